@@ -34,9 +34,9 @@ public class BlockRequest {
     /** Writes from the buffer; allocates the extent if it must. */
     WRITE,
     /**
-     * Writes so that no concurrent request sees or leaves a part of it (SBC-3 WRITE ATOMIC). Disks
-     * don't offer that, as a power cut may leave a part; servers of older versions do, and send
-     * such requests to the owners.
+     * Writes so that no concurrent request sees or leaves a part of it (SBC-3 WRITE ATOMIC). This
+     * version doesn't offer it to hosts, since a power cut may tear the write. Servers of older
+     * versions do, and send such requests to the primaries.
      */
     WRITE_ATOMIC,
     /**
@@ -51,9 +51,11 @@ public class BlockRequest {
     COMPARE_AND_WRITE,
     /** Replaces each byte by its bitwise OR with the buffer's. Atomic to every other request. */
     OR,
-    /** Makes durable all that was completed before, at the owners of the units; perhaps more. */
+    /**
+     * Makes all completed writes durable at the primaries of the given units; it may flush more.
+     */
     FLUSH,
-    /** Which units have an extent: one that has none reads as zeros and takes no space. */
+    /** Reports which units have an extent. A unit without one reads as zeros and takes no space. */
     ALLOCATION;
 
     /** Whether it changes bytes. */
@@ -66,20 +68,23 @@ public class BlockRequest {
       return this != COMPARE_AND_WRITE;
     }
 
-    /** Whether it is about a range of bytes, and so a partition's; else it asks whole owners. */
+    /**
+     * False for FLUSH and ALLOCATION, which go to several primaries instead of addressing bytes in
+     * one partition.
+     */
     public boolean concernsBytes() {
       return this != FLUSH && this != ALLOCATION;
     }
 
     /**
-     * Whether it may go on behind the end of its first unit, as long as all its units are at one
+     * Whether the request may extend beyond its first unit, provided that all its units are on one
      * server.
      */
     public boolean mayCrossUnits() {
       return this == WRITE_ATOMIC || this == COMPARE_AND_WRITE || this == OR;
     }
 
-    /** How many bytes of the buffer go to the owner. */
+    /** How many bytes of the buffer are sent to the primary. */
     public int bytesOut(int length) {
       return switch (this) {
         case WRITE, WRITE_ATOMIC, OR -> length;
@@ -115,13 +120,12 @@ public class BlockRequest {
   private int listeners;
 
   /**
-   * @param unit the stripe unit; with FLUSH and ALLOCATION the first
-   * @param offset in the unit
-   * @param buffer data, or where data go; empty if there are none
-   * @param index where in the buffer, if there are data
-   * @param length in bytes, of the range of the volume; with FLUSH and ALLOCATION the number of
-   *     units
-   * @param asker gets the answer
+   * @param unit the stripe unit; for FLUSH and ALLOCATION, the first one
+   * @param offset the byte offset in the unit
+   * @param buffer the data to write, or room for the data read; empty if the operation has no data
+   * @param index where the data begin in the buffer
+   * @param length the length of the range in bytes; for FLUSH and ALLOCATION, in units
+   * @param asker is notified when the request ends
    */
   public BlockRequest(
       Operation operation,
@@ -177,14 +181,14 @@ public class BlockRequest {
     return length;
   }
 
-  /** How many bytes of the buffer go to the owner. */
+  /** How many bytes of the buffer are sent to the primary. */
   public final int bytesOut() {
     return operation.bytesOut(length);
   }
 
   /**
-   * The epoch of the partition's entry in the map that the request was routed by; with FLUSH and
-   * ALLOCATION, which concern all partitions of an owner, the version of that map.
+   * The epoch of the partition's entry in the map that the request was routed by. For FLUSH and
+   * ALLOCATION, which concern all partitions of a primary, it is the version of that map.
    */
   public final long epoch() {
     return epoch;
@@ -218,7 +222,7 @@ public class BlockRequest {
     isLate = late;
   }
 
-  /** The branch or the point of the lineage that its nexus has logged in to. */
+  /** The number of the branch or snapshot point that the request's nexus has logged in to. */
   public final long viewNumber() {
     return viewNumber;
   }
@@ -304,8 +308,8 @@ public class BlockRequest {
   }
 
   /**
-   * Whether the thread that submits this FLUSH may wait for a fast disk: it has no other server to
-   * ask. Not sent to peers.
+   * Whether the thread that submits this FLUSH may block on a fast disk, because it has no other
+   * server to ask. Not sent to peers.
    */
   public boolean mayWait() {
     return mayWait;
@@ -315,7 +319,7 @@ public class BlockRequest {
     this.mayWait = mayWait;
   }
 
-  /** Whether its partition has replicas, so that the owner may be replaced. Not sent to peers. */
+  /** Whether the partition is replicated, so that its primary may fail over. Not sent to peers. */
   public final boolean isReplicated() {
     return isReplicated;
   }

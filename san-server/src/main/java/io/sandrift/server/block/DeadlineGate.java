@@ -55,7 +55,7 @@ final class DeadlineGate implements Stage {
     Batch batch = null;
     if (request.deadlineNanos() != BlockRequest.NO_DEADLINE) {
       batch = batch(partition, request.deadlineNanos() & -STEP_NANOS);
-      // Count first, then read the clock: this thread may stand still between any two lines.
+      // Count first, then read the clock: this thread may be paused between any two lines.
       batch.underWay.incrementAndGet();
       request.onEnd(batch);
     }

@@ -6,7 +6,7 @@ import java.util.stream.LongStream;
 /** The space that a store keeps for a lineage, all layers together. Safe for all threads. */
 public interface ExtentUsage {
 
-  /** No unit from this one on takes any. */
+  /** Returns a limit: this unit and all later ones are unallocated. */
   long unitLimit();
 
   /** Whether some layer has something of the unit. */

@@ -7,7 +7,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A volume that is open at this server, whether it owns some of it or not. Safe for all threads.
+ * A lineage that is open on this server, whether or not any of its partitions are stored here. Safe
+ * for all threads.
  */
 public interface HostedLineage {
 
@@ -23,7 +24,7 @@ public interface HostedLineage {
   /** The newest map that this server knows. */
   PartitionMap map();
 
-  /** Looks for a newer map in ZooKeeper, and takes it up. */
+  /** Reads the map from ZooKeeper, and applies it if it is newer. */
   CompletableFuture<PartitionMap> refresh();
 
   /** Refreshes the map, and fails unless data that it doesn't place here may be freed. */

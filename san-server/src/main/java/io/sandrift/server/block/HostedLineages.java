@@ -45,6 +45,6 @@ public interface HostedLineages {
     return 0;
   }
 
-  /** Has the trash give way at servers that lack room for copies. Doesn't block. */
+  /** Asks servers that lack space for replicas to purge volumes from the trash. Doesn't block. */
   default void askForSpace(Collection<ServerId> servers) {}
 }

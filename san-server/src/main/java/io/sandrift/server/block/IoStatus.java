@@ -12,26 +12,26 @@ public enum IoStatus {
   NO_SPACE,
   /** The medium failed: an I/O error, or bytes that cannot be trusted. */
   MEDIUM_ERROR,
-  /** The owner can't be reached now, or is stopping; the same I/O may succeed later. */
+  /** The primary can't be reached now, or is stopping; the same I/O may succeed later. */
   UNAVAILABLE,
   /**
-   * The connection to the owner was lost with the request under way, and doing it twice would not
-   * be doing it once: whether it was done is unknown.
+   * The connection to the primary was lost while a non-idempotent request was in flight, so its
+   * outcome is unknown.
    */
   CUT_OFF,
   /**
-   * The nexus has logged in elsewhere since: nothing was done, and nothing it asks for here will
-   * be.
+   * The nexus has logged in elsewhere since. The request wasn't executed, and no later one of this
+   * login will be.
    */
   FENCED,
   /**
-   * The server asked isn't the partition's owner, or knows another epoch of its entry; nothing was
-   * done. Stays between servers: {@link Route} looks for the owner and asks again.
+   * The server isn't the partition's primary, or has another epoch of its entry; nothing was done.
+   * Hosts never see this status: {@link Route} finds the primary and retries.
    */
   MOVED,
   /**
-   * A request that must be atomic spans units that aren't at one owner; nothing was done, and
-   * nothing would be if it were asked again.
+   * An atomic request spans units that have different primaries. Nothing was done, and a retry
+   * would fail too.
    */
   SPLIT,
   /**

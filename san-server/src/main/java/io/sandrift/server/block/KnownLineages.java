@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 /** All lineages, open or closed. Lags a little behind ZooKeeper. Safe for all threads. */
 public interface KnownLineages {
 
-  /** Empty until its partitions are placed. */
+  /** Returns a lineage; empty until its partitions are placed. */
   Optional<KnownLineage> find(VolumeId id);
 
   /** Whether its partitions are placed. */
@@ -22,7 +22,7 @@ public interface KnownLineages {
    */
   Lineage lineage(VolumeId id);
 
-  /** In the same order at all servers. */
+  /** Returns the ids of all lineages, in the same order on all servers. */
   List<VolumeId> ids();
 
   /** The servers that hold, or are to hold, any partition. */

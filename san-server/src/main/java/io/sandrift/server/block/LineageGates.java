@@ -15,17 +15,17 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This server's share of one volume, as an owner: every request to it, of a session here or of
- * another server, comes in by a {@link NexusGate}. Safe for all threads.
+ * The entry point to this server's partitions of one lineage. Every request, from a local session
+ * or from another server, comes in through a {@link NexusGate}. Safe for all threads.
  *
- * <p>A request passes two gates. That of its nexus is shut once the nexus has logged in anew, at
- * any server: so what an earlier login left behind can't land after what the later one wrote. That
- * of its partition is open only while this server is the owner. An owner is always sure of that: no
- * map changes a partition's owner but by a move in which the owner takes part. So a server that has
- * lost ZooKeeper goes on serving what it owns.
+ * <p>A request passes two gates. The nexus gate is shut once the nexus logs in again at any server,
+ * so a leftover write of an earlier login can't overwrite data of the later one. The partition gate
+ * is open only while this server is the primary. For an unreplicated partition it always knows
+ * that, since the primary changes only by a move in which it takes part. So a server that has lost
+ * ZooKeeper continues to serve those partitions.
  *
- * <p>That holds for partitions with one copy. Those with several are {@linkplain #lend lent} to
- * their replicas, which take their requests {@linkplain #interpose between the two gates}.
+ * <p>Replicated partitions are {@linkplain #lend lent} to their replicas, which take their requests
+ * {@linkplain #interpose between the two gates}.
  */
 public final class LineageGates {
 
@@ -45,8 +45,8 @@ public final class LineageGates {
   private boolean hasSuspended;
 
   /**
-   * @param store holds the bytes; asked only for units of partitions that are owned
-   * @param map as it is now; see {@link #follow}
+   * @param store holds the data; it gets requests only for partitions that are served here
+   * @param map the current map; see {@link #follow}
    */
   public LineageGates(ServerId self, StripeLayout layout, Stage store, PartitionMap map) {
     this.self = self;
@@ -59,7 +59,7 @@ public final class LineageGates {
     follow(map);
   }
 
-  /** Takes over what a newer map says; a partition that is lent, once it is back. */
+  /** Applies a newer map. A partition that is lent follows the map once it is given back. */
   public synchronized void follow(PartitionMap map) {
     if (map.version() >= newest.version()) {
       newest = map;
@@ -146,7 +146,9 @@ public final class LineageGates {
     return !nexuses.isEmpty();
   }
 
-  /** Shuts it for good, so that the volume can be closed; false if it is in use. */
+  /**
+   * Shuts the gates permanently, so that the lineage can be closed. Returns false if it is in use.
+   */
   public synchronized boolean retire() {
     isRetired = lentLeftovers == 0 && !hasSuspended && nexuses.retire();
     return isRetired;
@@ -157,26 +159,27 @@ public final class LineageGates {
   }
 
   /**
-   * Shuts out all logins but these and later ones.
+   * Fences all logins except the given ones and later ones.
    *
-   * @return completes when what the others had under way has ended
+   * @return completes when the fenced logins have no request in flight
    */
   public CompletableFuture<Void> admitOnly(ValidLogins valid) {
     return nexuses.admitOnly(valid);
   }
 
   /**
-   * Lets the gates forget nexuses that have left, by reading the valid logins now and then.
+   * Sets how the gates read the valid logins. They do that occasionally, so that they can forget
+   * nexuses that have left.
    *
-   * @param fresh reads them, no older than the call; doesn't block, and has a deadline
+   * @param fresh reads the logins as of the call or later; it doesn't block, and has a deadline
    */
   public void readLoginsBy(Supplier<CompletableFuture<ValidLogins>> fresh) {
     nexuses.readLoginsBy(fresh);
   }
 
   /**
-   * Whether only a new reading of the logins can tell if this one is valid. It begins one then, and
-   * the login should be offered again soon.
+   * Whether the valid logins must be reread to decide on this login. If so, the read is started,
+   * and the caller should retry soon.
    */
   public boolean isUndecided(String nexus, long epoch) {
     return nexuses.isUndecided(nexus, epoch);
@@ -193,7 +196,8 @@ public final class LineageGates {
   }
 
   /**
-   * Has requests for single copies repeated later, and keeps the lineage open, while disks change.
+   * Suspends or resumes unreplicated partitions while their disks change. Meanwhile their requests
+   * are retried later, and the lineage stays open.
    */
   public synchronized void setSuspended(Collection<Integer> some, boolean isSuspended) {
     some.forEach(partition -> partitions.get(partition).setSuspended(isSuspended));

@@ -10,20 +10,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Fails a session's next flush after unflushed writes of its volume were lost. It stands before the
- * session's {@link Route}. Safe for all threads.
+ * Fails a session's next flush after unflushed writes of its volume were lost. This stage comes
+ * before the session's {@link Route}. Safe for all threads.
  *
- * <p>The partition map {@linkplain PartitionMap#losses counts losses}, and primaries accept no
- * flush by a map that lacks one. So after a flush it is enough to compare counts.
+ * <p>The partition map {@linkplain PartitionMap#losses counts losses}, and primaries refuse a flush
+ * whose map lacks one. So it is enough to compare counts after a flush.
  *
  * <p>A loss is counted when the partition returns, which may be long after the power cut. A host
  * that has started in between lost nothing, and an error would shut its file system down. So a
  * session starts counting only once all primaries have answered it. Until then only its own writes
  * count.
  *
- * <p>A host that reconnects, under whatever ISID, inherits the notice that it is owed, see {@link
- * OwedNotices}. A host that has restarted logs in under the same name, but differs in asking for
- * the disk's size.
+ * <p>A host that reconnects, under any ISID, inherits the pending notice; see {@link OwedNotices}.
+ * A host that has restarted logs in under the same name, but is recognised because it reads the
+ * disk's size.
  */
 public final class LossNotice implements Stage {
 
@@ -40,7 +40,7 @@ public final class LossNotice implements Stage {
 
   private volatile boolean hasWritten;
 
-  /** Counts notices, so that all flushes fail that are under way during one. */
+  /** Counts notices, so that every flush in flight during a notice fails. */
   private int notices;
 
   /** Whether the notice has only reached a write with FUA. The next real flush fails too. */

@@ -13,18 +13,20 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An owner's memory of one volume's nexuses: the gate of each that is open, and of each the highest
- * epoch that was ever let in. Safe for all threads.
+ * A primary's record of one volume's nexuses: the gate of each open nexus, and the highest epoch
+ * ever admitted for each. Safe for all threads.
  *
- * <p>While a change of a shut gate is under way, all reads and writes are refused, and sent again.
- * Its host may be back under another nexus, whose login waits for that change only briefly.
+ * <p>While a write from a shut gate is still in flight, all reads and writes are refused, and their
+ * senders retry. The write's host may be back under another nexus, whose login waits for that write
+ * only briefly.
  *
- * <p>The epoch of a nexus that has left is kept until a reading of the {@link ValidLogins} refuses
- * its older logins too. A reading is asked for whenever {@link #READ_AFTER} of them have gathered.
+ * <p>The epoch of a nexus that has left is kept until the {@link ValidLogins} read from ZooKeeper
+ * refuse its older logins too. They are read whenever {@link #READ_AFTER} such epochs have
+ * accumulated.
  *
- * <p>If no reading comes, only the last {@link #REMEMBERED} are kept, and a floor rises to the
- * epochs that are forgotten. A nexus below the floor can't be told from one that was fenced, so it
- * is refused until the next reading.
+ * <p>If they can't be read, only the last {@link #REMEMBERED} epochs are kept, and a floor rises to
+ * the highest forgotten one. A nexus below the floor may have been fenced, so it is refused until
+ * the next read.
  */
 final class NexusGates {
 
@@ -45,17 +47,17 @@ final class NexusGates {
   private boolean isReading;
 
   /**
-   * @param next where the gates lead to
+   * @param next the stage behind the gates
    */
   NexusGates(Stage next) {
     this.next = next;
   }
 
   /**
-   * Lets a nexus in at an epoch; shuts the gate that it had, and answers when that one's last
-   * request has ended. The same epoch may come again: over another connection, after the first was
-   * lost with requests in it. Should what was sent over the first come only after that, then it is
-   * refused, too, by its number.
+   * Admits a nexus at an epoch. It shuts the nexus's previous gate, and answers when that gate's
+   * last request has ended. The same epoch may be opened again over a new connection, if the first
+   * was lost with requests in flight. Late arrivals from the first connection are then refused,
+   * because of their lower opening number.
    *
    * @param opening grows with each opening of this nexus at this epoch
    * @param onFenced told when a newer login shuts the gate
@@ -81,8 +83,8 @@ final class NexusGates {
       } else {
         opened = new NexusGate(nexus, epoch, opening, onFenced, this::pass);
         if (older != null) {
-          // Counts as under way until the older one is quiet: should a still newer login shut this
-          // gate meanwhile, that login must wait for the older one's requests as well.
+          // The new gate counts as busy until the old one has drained. If a still newer login shuts
+          // it meanwhile, that login must wait for the old gate's requests as well.
           opened.enter();
         }
         left.remove(nexus);
@@ -147,7 +149,7 @@ final class NexusGates {
     return true;
   }
 
-  /** The nexus has left; what it has under way goes on to its end. */
+  /** Closes the gate of a nexus that has left. Its requests in flight run to completion. */
   void close(NexusGate gate) {
     shut(gate, false, () -> forget(gate));
   }
@@ -232,7 +234,10 @@ final class NexusGates {
         .whenComplete((read, failure) -> endReading());
   }
 
-  /** A nexus that was forgotten before the reading began had also logged in before it. */
+  /**
+   * Drops the remembered epochs and the floor where the logins just read cover them. A nexus that
+   * was forgotten before the read began had also logged in before it.
+   */
   private synchronized void dropCovered(long floorBefore) {
     ValidLogins valid = Objects.requireNonNull(logins);
     left.entrySet().removeIf(last -> !valid.allows(last.getKey(), last.getValue() - 1));

@@ -5,8 +5,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The nexuses of a volume that are yet to hear of lost writes. A host whose own server lost power
- * comes back with a new session, which learns of the loss here. Nothing here blocks.
+ * The nexuses of a volume that must still be notified of lost writes. A host whose own server lost
+ * power returns with a new session, which learns of the loss here. Nothing here blocks.
  */
 public interface OwedNotices {
 
@@ -27,7 +27,10 @@ public interface OwedNotices {
         public void remove(String nexus, long losses) {}
       };
 
-  /** The nexus's host writes, and is owed a notice of all losses beyond that many. */
+  /**
+   * Notes that the nexus's host writes, and must be notified if the count of losses exceeds the
+   * given one.
+   */
   default void noteWriter(String nexus, long losses) {}
 
   /** Lists every nexus that hasn't logged out. To be done before a loss is counted. */
@@ -40,8 +43,8 @@ public interface OwedNotices {
   CompletableFuture<Boolean> isInheritedBy(String nexus, long losses);
 
   /**
-   * The nexus has been told of that many losses, or needn't be. If this fails, it may be told once
-   * more.
+   * Notes that the nexus knows of this many losses, or needs no notice. If saving that fails, it
+   * may be notified once more.
    */
   void remove(String nexus, long losses);
 }

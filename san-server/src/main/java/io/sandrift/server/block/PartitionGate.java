@@ -102,7 +102,7 @@ final class PartitionGate {
     state.getAndUpdate(value -> isSuspended ? value | SUSPENDED : value & ~SUSPENDED);
   }
 
-  /** Leaves the extents to the caller; false while anything else uses them. */
+  /** Lends the extents to the caller. Returns false while anything else uses them. */
   synchronized boolean lend() {
     boolean isFree = !isLent && state.get() == NOT_OPEN;
     isLent |= isFree;

@@ -35,7 +35,10 @@ final class RangeRequestRetry extends RequestRetry {
   private final Route route;
   private final BlockRequest request;
 
-  /** Units, from the first on, that have an extent at their owner. Guarded by itself. */
+  /**
+   * The allocated units that the primaries have reported, counted from the first unit. Guarded by
+   * itself.
+   */
   private final BitSet found = new BitSet();
 
   RangeRequestRetry(Route route, BlockRequest request) {
@@ -107,7 +110,7 @@ final class RangeRequestRetry extends RequestRetry {
       return known == null || mayBeTriedAgain(known.status, known.wasHere) ? another : known;
     }
 
-    /** Ignores an owner's leftovers of partitions that have moved away. */
+    /** Merges a primary's answer, and ignores its leftovers of partitions that have moved away. */
     private void collect(ServerId owner, BitSet its) {
       synchronized (found) {
         for (int i = its.nextSetBit(0); i >= 0; i = its.nextSetBit(i + 1)) {

@@ -11,8 +11,8 @@ import java.util.concurrent.CompletableFuture;
 public interface RemotePrimary extends Stage, AutoCloseable {
 
   /**
-   * Lets the owner know of the nexus before the first request. Fails when it can't be reached or
-   * the nexus has been fenced.
+   * Registers the nexus with the primary before the first request. Fails if the primary can't be
+   * reached, or the nexus has been fenced.
    */
   CompletableFuture<Void> open();
 

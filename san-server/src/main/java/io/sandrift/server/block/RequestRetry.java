@@ -5,16 +5,16 @@ import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
 
 /**
- * One request of a nexus, from owner to owner until it has ended.
+ * Sends one request of a nexus to its primary, and retries until it has a final result.
  *
  * <pre>
- *   MOVED                 look for a newer map, ask its owner
- *   UNAVAILABLE, CUT_OFF  (the owner can't be reached) ask again, after a pause
- *   FENCED                the nexus is over; its listener is told
+ *   MOVED                                  fetch a newer map, and ask the primary that it names
+ *   UNAVAILABLE, CUT_OFF (no connection)   ask again, after a pause
+ *   FENCED                                 the login has ended; its listener is told
  * </pre>
  *
- * <p>That goes on for as long as the route has patience. Each attempt at a change needs the host's
- * {@link WriteLease}, and waits for its renewal if necessary.
+ * <p>Retries continue until the route's timeout. Each attempt at a change needs the host's {@link
+ * WriteLease}, and waits for its renewal if necessary.
  */
 class RequestRetry implements EndListener {
 
@@ -34,7 +34,7 @@ class RequestRetry implements EndListener {
   private PartitionMap map;
   private boolean isHere;
 
-  /** When the first attempt began; 0 while it is at this server, where nothing is waited for. */
+  /** When the retry timeout began to run; 0 until the request waits or leaves this server. */
   private long begunNanos;
 
   private int failures;
@@ -101,7 +101,7 @@ class RequestRetry implements EndListener {
     route.submitTo(entry.primary(), request);
   }
 
-  /** From now on, if not already before, patience is running out. */
+  /** Starts the retry timeout, unless it is running already. */
   final void startClock() {
     if (begunNanos == 0) {
       begunNanos = System.nanoTime();
@@ -114,9 +114,9 @@ class RequestRetry implements EndListener {
   }
 
   /**
-   * An attempt has ended.
+   * Handles the end of an attempt.
    *
-   * @param wasHere whether it was this server that ended it so
+   * @param wasHere whether this server produced the status
    */
   final void ended(IoStatus status, boolean wasHere) {
     if (status == IoStatus.FENCED) {
@@ -143,9 +143,9 @@ class RequestRetry implements EndListener {
   }
 
   /**
-   * A host that is told of a failure may write again by another path, so it isn't told while an
-   * attempt may still land. UNAVAILABLE says that nothing was done, which a request in doubt can't
-   * promise.
+   * Ends the request, but delays a failure while an earlier attempt may still land: the host might
+   * write the same blocks again by another path. UNAVAILABLE promises that nothing was done, so a
+   * request in doubt never ends with it.
    */
   private void end(IoStatus status) {
     if (mayStillLand(status)
@@ -165,7 +165,7 @@ class RequestRetry implements EndListener {
         && mayLandUntilNanos - BootClock.SYSTEM.getAsLong() > 0;
   }
 
-  /** Whether another attempt may end otherwise. */
+  /** Whether a retry may have another result. */
   final boolean mayBeTriedAgain(IoStatus status, boolean wasHere) {
     return switch (status) {
       case MOVED -> true;
@@ -181,7 +181,7 @@ class RequestRetry implements EndListener {
     if (route.isClosed() || route.isOutOfPatience(begunNanos)) {
       end(IoStatus.UNAVAILABLE);
     } else if (reason == IoStatus.MOVED) {
-      // The first refusal by a former owner is answered at once by the newer map.
+      // After a former primary's first refusal, fetch the newer map and retry at once.
       route
           .refresh(map)
           .whenComplete(

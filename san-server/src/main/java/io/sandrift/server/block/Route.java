@@ -23,11 +23,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The first stage, one for each nexus: sends a request to the owner of its partition, see {@link
- * RequestRetry}, or to all owners of its range, see {@link RangeRequestRetry}.
+ * The first stage, one for each nexus. It sends a request to the primary of its partition (see
+ * {@link RequestRetry}), or to all primaries of its range (see {@link RangeRequestRetry}).
  *
- * <p>Requests come on any thread, mostly on the nexus's own event loop, where remote owners are
- * asked; local ones are asked on the thread that calls.
+ * <p>Requests arrive on any thread, mostly on the nexus's own event loop. Remote primaries are
+ * called on that loop, and local partitions on the calling thread.
  */
 public final class Route implements Stage, AutoCloseable {
 
@@ -56,10 +56,10 @@ public final class Route implements Stage, AutoCloseable {
 
   /**
    * @param viewNumber the branch or the point that the nexus has logged in to
-   * @param local the way to this server's own partitions; the caller's to close
-   * @param owners the ways to the others
-   * @param loop the nexus's thread, on which the others are asked
-   * @param patience how long after its begin a request is still tried again
+   * @param local the stage that leads to this server's own partitions; the caller closes it
+   * @param owners creates the links to remote primaries
+   * @param loop the nexus's thread, on which remote primaries are called
+   * @param patience how long a request is retried
    * @param lease gives each change its deadline
    * @param onFenced told once, on any thread, when the nexus has been fenced
    */
@@ -86,7 +86,7 @@ public final class Route implements Stage, AutoCloseable {
     this.onFenced = onFenced;
   }
 
-  /** How many requests found their bytes here. */
+  /** How many requests were served by this server. */
   public long localOperations() {
     return localOperations.sum();
   }
@@ -107,13 +107,13 @@ public final class Route implements Stage, AutoCloseable {
     attempts.begin();
   }
 
-  /** A write that is repeated now could land after those of the host's next session. */
+  /** Stops all retries, since a retried write could land after those of the host's next session. */
   @Override
   public void abandon() {
     close();
   }
 
-  /** The nexus is over: what is under way ends by itself, nothing more is begun. */
+  /** Closes the route. Requests in flight run to completion, and no new attempt begins. */
   @Override
   public void close() {
     isClosed = true;
@@ -126,10 +126,10 @@ public final class Route implements Stage, AutoCloseable {
   }
 
   /**
-   * Opens the ways to all owners now, so that what the nexus left behind elsewhere is fenced. An
-   * owner that can't be reached is opened when it can, before the first request to it.
+   * Opens links to all primaries now, which fences the requests that the nexus's earlier login left
+   * behind. A link to an unreachable primary is opened later, before the first request to it.
    *
-   * @return completes when every owner has answered or could not be reached; never fails
+   * @return completes when every primary has answered or could not be reached; never fails
    */
   public CompletableFuture<Void> open() {
     CompletableFuture<Void> all = new CompletableFuture<>();
@@ -162,7 +162,7 @@ public final class Route implements Stage, AutoCloseable {
         : Duration.ofNanos(Math.max(0, deadline - BootClock.SYSTEM.getAsLong()));
   }
 
-  // ---- What attempts use.
+  // ---- Used by the retry classes.
 
   StripeLayout layout() {
     return layout;
@@ -205,7 +205,7 @@ public final class Route implements Stage, AutoCloseable {
     return map.entry(layout.partitionOf(unit)).primary();
   }
 
-  /** The owners of the given number of units, starting at {@code first}. */
+  /** The primaries of the given number of units, starting at {@code first}. */
   Set<ServerId> owners(PartitionMap map, long first, int units) {
     Set<ServerId> owners = new TreeSet<>();
     for (int i = 0; i < Math.min(units, layout.partitions()); i++) {
@@ -214,7 +214,7 @@ public final class Route implements Stage, AutoCloseable {
     return owners;
   }
 
-  /** The same with the secondaries. */
+  /** All in-sync replicas of the given number of units, starting at {@code first}. */
   Set<ServerId> members(PartitionMap map, long first, int units) {
     Set<ServerId> members = new TreeSet<>();
     for (int i = 0; i < Math.min(units, layout.partitions()); i++) {
@@ -231,7 +231,7 @@ public final class Route implements Stage, AutoCloseable {
     return System.nanoTime() - begunNanos >= patience.toNanos();
   }
 
-  /** Hands a request to an owner, wherever that is. */
+  /** Submits a request to a primary, local or remote. */
   void submitTo(ServerId owner, BlockRequest request) {
     request.setViewNumber(viewNumber);
     if (isHere(owner)) {

@@ -3,8 +3,8 @@ package io.sandrift.server.block;
 import io.sandrift.volume.partition.PartitionEntry;
 
 /**
- * Repeats a write that found no space while a {@link SpaceSource} is freeing some, for as long as
- * the route has patience. One for each nexus, before its route.
+ * Retries a write that found no space while a {@link SpaceSource} is freeing some, until the
+ * route's timeout. Each nexus has one, before its route.
  */
 public final class SpaceWait implements Stage, EndListener {
   private static final long PAUSE_MILLIS = 100;

@@ -1,17 +1,17 @@
 package io.sandrift.server.block;
 
 /**
- * One stage on the way of a volume's requests to its bytes. A stage knows the next one and nothing
- * else, so that they stack in any order that makes sense:
+ * One stage on the path from a volume's requests to its data. A stage knows only the next one, so
+ * stages can be stacked in any sensible order:
  *
  * <pre>
  *   Route ─┬─▶ NexusGate ─▶ PartitionGates ─▶ the store
  *          └─▶ another server: NexusGate ─▶ …
  * </pre>
  *
- * <p>One that wants to know how a request ends {@linkplain BlockRequest#onEnd puts itself on its
- * way back} before it hands it on. One that needs others' help first, or other bytes, makes
- * requests of its own for that, and hands the first one on when they have ended.
+ * <p>A stage that needs a request's result {@linkplain BlockRequest#onEnd adds an end listener}
+ * before it passes the request on. A stage that needs other I/O first issues its own requests, and
+ * passes the original on when they have ended.
  */
 @FunctionalInterface
 public interface Stage {

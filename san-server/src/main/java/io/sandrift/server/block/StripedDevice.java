@@ -11,12 +11,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * A volume as one run of bytes: cuts each request where stripe units end, sends the parts to the
- * units' owners, and completes it when all parts have. Safe for all threads; completions and
- * buffers obey the rules of {@link BlockRequest} and {@link IoCompletion}.
+ * Presents a volume as one range of bytes. It splits each request at stripe unit boundaries, sends
+ * the parts to the units' primaries, and completes the request when all parts have completed. Safe
+ * for all threads; completions and buffers obey the rules of {@link BlockRequest} and {@link
+ * IoCompletion}.
  *
- * <p>All ranges lie within {@link #length}; the caller has checked that, as it owes the initiator
- * the error.
+ * <p>All ranges must lie within {@link #length}. The caller checks that, since it must report the
+ * error to the initiator.
  */
 public final class StripedDevice {
 
@@ -29,7 +30,7 @@ public final class StripedDevice {
 
   /**
    * @param length in bytes
-   * @param stage the first on the way to the volume's units
+   * @param stage the first stage that requests pass through
    */
   public StripedDevice(StripeLayout layout, long length, Stage stage) {
     this(layout, new AtomicLong(length), stage, false);
@@ -67,7 +68,10 @@ public final class StripedDevice {
     stage.sizeWasRead();
   }
 
-  /** If so, the caller asks for no change, as it owes the initiator the error. */
+  /**
+   * Whether the device is read-only. The caller must then reject changes itself, and report the
+   * error to the initiator.
+   */
   public boolean isReadOnly() {
     return isReadOnly;
   }
@@ -166,7 +170,7 @@ public final class StripedDevice {
   @FunctionalInterface
   public interface RunListener {
     /**
-     * @param run of use only with OK
+     * @param run valid only if the status is OK
      */
     void done(IoStatus status, AllocationRun run);
   }
@@ -177,13 +181,13 @@ public final class StripedDevice {
   }
 
   /**
-   * Makes durable what was completed before this call at the owners of the range.
+   * Makes completed writes durable at the primaries of the range.
    *
    * @param size 1 or more
    */
   public void flush(long offset, long size, IoCompletion completion) {
     long first = layout.unitOf(offset);
-    // So many units are in all partitions.
+    // This many consecutive units cover all partitions.
     int units = (int) Math.min(layout.partitions(), layout.unitOf(offset + size - 1) - first + 1);
     stage.submit(new BlockRequest(Operation.FLUSH, first, 0, units, completion));
   }

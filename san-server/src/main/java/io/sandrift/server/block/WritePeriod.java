@@ -29,7 +29,7 @@ final class WritePeriod implements EndListener {
     return views.get(number);
   }
 
-  /** Counts a write in, which then tells of its end; false if the period is over. */
+  /** Admits a write, which must later report its end. Returns false if the period is over. */
   boolean enter() {
     if ((state.incrementAndGet() & ENDED) == 0) {
       return true;

@@ -90,7 +90,7 @@ final class CatalogFollower implements VolumeListener, AutoCloseable {
     agreedWith = catalog.listVersion();
     List<Volume> volumes = catalog.list();
     try {
-      // A lineage opens with the spec of all its volumes.
+      // Count all volumes first, since a lineage's spec depends on all of them.
       thread.submit(() -> volumes.forEach(hosted::count)).get();
       thread.submit(() -> volumes.forEach(this::update)).get();
     } catch (InterruptedException e) {
@@ -254,7 +254,10 @@ final class CatalogFollower implements VolumeListener, AutoCloseable {
     return differing;
   }
 
-  /** Saves a request for each volume; empty if some record can't be read. */
+  /**
+   * Lists all ids at once, which saves a request for each volume. Returns none if some record can't
+   * be read.
+   */
   private Set<VolumeId> listedIds() {
     try {
       return catalog.list().stream().map(Volume::id).collect(Collectors.toSet());

@@ -29,9 +29,9 @@ import java.util.function.UnaryOperator;
  * Copies a part of a snapshot into an independent clone, for a few seconds. Used once; blocks.
  *
  * <p>A server that hangs and wakes must never write into a clone that another has completed. So an
- * attempt first enters its number in the clone's record, then logs in under the one name that all
+ * attempt first saves its number in the clone's record, then logs in under the nexus name that all
  * attempts share, and writes only if the record still has its number. The attempt that completes
- * the clone therefore has the newest login of all that write, and has fenced the others.
+ * the clone therefore has the newest login among the writers, and has fenced the others.
  */
 final class CopyAttempt {
   private static final String NEXUS = "independent-clone";
@@ -83,7 +83,10 @@ final class CopyAttempt {
     }
   }
 
-  /** An answer that was lost makes the change run again on its own result, which is no takeover. */
+  /**
+   * Updates the clone's record. If ZooKeeper's answer is lost, the change runs again on its own
+   * result, which must not be mistaken for a takeover by another attempt.
+   */
   private PendingCopy update(long expected, UnaryOperator<PendingCopy> change) {
     Volume updated =
         transitions.changeCopy(

@@ -27,7 +27,10 @@ record CopyingHost(Host host, CopyLogins.Login session, EventLoop loop, CopyLogi
     return host.rights().test(disk.targetName());
   }
 
-  /** Another disk as of now: a copy doesn't go on across a rollback. */
+  /**
+   * Returns another disk, fixed to its current view, so that a copy doesn't continue across a
+   * rollback.
+   */
   CopyDisk disk(OpenLun open, DiskDeviceServer disk) {
     long viewNumber = open.ownViewNumber();
     return new CopyDisk() {

@@ -59,10 +59,8 @@ final class DeletedVolumes {
    *     notification arrives and withdraws them
    * @return false if some data aren't freed yet
    */
-  boolean freeMarked(
-      DeletionMarks marks,
-      Set<VolumeId>
-          online) { // A disk that is away would keep its share for ever, once the marks are gone.
+  boolean freeMarked(DeletionMarks marks, Set<VolumeId> online) {
+    // Once the marks are removed, an absent disk would keep its data of these lineages forever.
     boolean areAllWorking = disks.areAllWorking();
     Set<VolumeId> here = new HashSet<>(disks.volumes());
     here.addAll(online);

@@ -43,8 +43,8 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
   private final Map<Object, CompletableFuture<OpenLineage>> openings = new ConcurrentHashMap<>();
 
   /**
-   * @param online what the others ask, empty until {@link #start}
-   * @param onOnline told of each volume that can be mounted from now on, on {@code volumes}
+   * @param online the registry that other code queries; empty until {@link #start}
+   * @param onOnline told of each volume that becomes mountable, on the thread {@code volumes}
    * @param keptOpen with more lineages than this, each is opened only when it is needed
    */
   public Hosting(

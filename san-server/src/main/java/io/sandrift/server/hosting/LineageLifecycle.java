@@ -69,8 +69,8 @@ final class LineageLifecycle {
   }
 
   /**
-   * The volume counts for its lineage's spec from now on, unless a newer version does. Returns the
-   * one that counts.
+   * Includes a volume in its lineage's spec, unless a newer version of it is known. Returns the
+   * version that is used.
    */
   Volume count(Volume volume) {
     deserted.remove(volume.lineage());
@@ -110,7 +110,7 @@ final class LineageLifecycle {
     return online.known().lineage(id);
   }
 
-  /** A lineage, which is opened if it has to be. */
+  /** Returns a lineage, and opens it if necessary. */
   OpenLineage open(VolumeId id) throws StoreException {
     Optional<OpenLineage> known = online.lineage(id);
     if (known.isPresent()) {
@@ -130,7 +130,7 @@ final class LineageLifecycle {
     }
   }
 
-  /** The same for a waiting caller: local primaries take the lead at once, if they can. */
+  /** Opens a lineage for a waiting caller. Local primaries resume at once, if they can. */
   OpenLineage wake(VolumeId id) throws StoreException {
     boolean wasClosed = online.lineage(id).isEmpty();
     OpenLineage opened = open(id);
@@ -181,7 +181,7 @@ final class LineageLifecycle {
     }
   }
 
-  /** Ends the lineages that could not be ended with their last volume here. */
+  /** Retries the removal of lineages that couldn't be removed together with their last volume. */
   void endDeserted() {
     List.copyOf(deserted.values()).forEach(this::endIfOver);
   }

@@ -34,7 +34,10 @@ record MirroredLineages(CatalogMirror mirror, Disks disks) implements KnownLinea
                     disks.extents(LineageSpec.of(members))));
   }
 
-  /** Background work leaves a plain lineage alone, which suits one that can't be read. */
+  /**
+   * Treats an unreadable lineage as one without snapshots or clones, which background work leaves
+   * alone.
+   */
   private Lineage lineageOrPlain(VolumeId id) {
     try {
       return lineage(id);

@@ -237,7 +237,7 @@ public final class OnlineVolumes implements HostedLineages {
     unopened.remove(lineage.spec().id());
   }
 
-  /** Takes up a change that leaves the key and the target as they are. */
+  /** Applies a change that keeps the volume's key and target. */
   synchronized void change(PublishedLun disk, LunSpec now) {
     named.remove(disk.volume().name(), disk);
     disk.become(now);

@@ -33,12 +33,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * A lineage at this server: its share of the partitions, its map, and the way to all of its bytes
- * for each nexus. Opened, changed and closed on {@link CatalogFollower}'s thread; asked on any.
+ * A lineage that is open on this server: its local partitions, its map, and a route to all its data
+ * for each nexus. Opened, changed and closed on {@link CatalogFollower}'s thread; queried on any.
  */
 final class OpenLineage implements ClosableLineage, AutoCloseable {
 
-  /** How long a login waits for the owners to fence what an earlier one left behind. */
+  /** How long a login waits for the primaries to fence the requests of an earlier login. */
   private static final Duration FENCING_LIMIT = Duration.ofSeconds(1);
 
   private static final Duration ZOOKEEPER_LIMIT = Duration.ofSeconds(10);
@@ -51,10 +51,11 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
   private static final Duration EPOCH_LIMIT = Duration.ofSeconds(5);
 
   /**
-   * One login's way to the bytes of its view.
+   * One login's route to the data of its view.
    *
-   * @param release ends it; run once its I/O has ended
-   * @param settled completes after that, when none of its writes can reach a primary any more
+   * @param release ends the login; to be run once its I/O has ended
+   * @param settled completes after the release, when none of its writes can reach a primary any
+   *     more
    */
   record Way(Route route, NexusLogin login, Runnable release, CompletableFuture<Void> settled) {
 
@@ -143,7 +144,7 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
     }
   }
 
-  /** Takes up a changed name, size or number of replicas. */
+  /** Applies a changed name, size or number of replicas. */
   void become(LineageSpec changed) {
     volume = changed;
     replicas.become(changed);
@@ -203,8 +204,8 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
   }
 
   /**
-   * Opens this server's own way to a target, for reads and flushes. Blocks on ZooKeeper, but not on
-   * other servers: they may be waiting for this one.
+   * Opens this server's own route to a target, for reads and flushes. Blocks on ZooKeeper, but not
+   * on other servers: they may be waiting for this one.
    */
   Way openOwn(NexusScope scope, long viewNumber, EventLoop loop) {
     return await(openFirst(scope.ownWay(self), viewNumber, WriteLease.NONE, loop));
@@ -233,7 +234,7 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
       Trace trace,
       EventLoop loop,
       Runnable onFenced) {
-    // An owner that doesn't answer is fenced before the first request to it.
+    // At a primary that doesn't answer now, the earlier login is fenced before the first request.
     return begin(nexus, viewNumber, lease, trace, loop, onFenced)
         .thenCompose(
             way ->
@@ -269,7 +270,7 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
     owned.open(
         nexus,
         epoch,
-        0, // a login opens once where it is itself
+        0, // the opening number: a login opens its local gate only once
         onFenced,
         gate -> {
           if (gate == null) {

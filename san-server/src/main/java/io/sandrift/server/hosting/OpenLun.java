@@ -40,7 +40,7 @@ final class OpenLun implements AutoCloseable {
   private final Map<String, Login> logins = new ConcurrentHashMap<>();
   private final PublishedLun online;
 
-  /** This server's own way: for the flush of a snapshot, and for copies from this disk. */
+  /** This server's own route, for the flush of a snapshot and for copies from this disk. */
   private volatile OpenLineage.Way own;
 
   /** The logins that have begun and aren't released. Guarded by this, like the fields below. */
@@ -63,7 +63,7 @@ final class OpenLun implements AutoCloseable {
   /**
    * Blocks on ZooKeeper.
    *
-   * @param loop for this server's own way
+   * @param loop the event loop of this server's own route
    * @throws CatalogException if ZooKeeper doesn't answer, or the volume is deleted
    */
   static OpenLun of(OpenLineage lineage, PublishedLun online, EventLoop loop) {
@@ -92,7 +92,7 @@ final class OpenLun implements AutoCloseable {
     return lineage;
   }
 
-  /** The disk by this server's own way. */
+  /** Returns the disk as a device that uses this server's own route. */
   StripedDevice device() {
     return unrouted.by(own.route());
   }
@@ -236,13 +236,13 @@ final class OpenLun implements AutoCloseable {
     return true;
   }
 
-  /** The way of a nexus that is open here, for its counters. */
+  /** Returns the route of a nexus that is logged in here, for its counters. */
   Optional<Route> route(String nexus) {
     return Optional.ofNullable(logins.get(nexus)).map(login -> login.way().route());
   }
 
   /**
-   * The share of its sessions' requests that found their bytes at this server, 0 to 1; 1 when there
+   * The share of its sessions' requests that this server served locally, from 0 to 1; 1 if there
    * were none.
    */
   double localShare() {

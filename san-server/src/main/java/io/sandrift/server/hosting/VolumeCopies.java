@@ -25,9 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fills independent clones, in turns, at the first of the servers. Progress is kept in each clone's
- * record, so the next server goes on where a dead one has stopped. Runs on the thread {@code
- * copies}, which sleeps while there is nothing to copy.
+ * Fills independent clones, a slice of each in turn, on the first of the servers. Progress is kept
+ * in each clone's record, so the next server continues where a dead one has stopped. Runs on the
+ * thread {@code copies}, which sleeps while there is nothing to copy.
  */
 public final class VolumeCopies implements VolumeListener, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(VolumeCopies.class);

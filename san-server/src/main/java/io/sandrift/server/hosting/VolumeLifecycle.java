@@ -153,7 +153,7 @@ final class VolumeLifecycle {
     online.put(disk);
   }
 
-  /** A disk that somebody asks for, which is opened if it has to be. */
+  /** Returns a requested disk, and opens it if necessary. */
   OpenLun use(PublishedLun disk) throws StoreException {
     if (!online.contains(disk)) {
       throw new CatalogException("'" + disk.disk().name() + "' doesn't exist any more");
@@ -237,7 +237,7 @@ final class VolumeLifecycle {
           .orTimeout(WITHDRAWAL_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
           .join();
     } catch (CompletionException e) {
-      // Owners refuse what comes later.
+      // Primaries refuse any later I/O.
       log.warn("I/O of '{}' is still under way, though it was withdrawn", disk.disk().name());
     }
     close(disk);

@@ -60,9 +60,9 @@ public final class VolumeOpener {
   private final Map<VolumeId, LineageGates> owned = new HashMap<>();
 
   /**
-   * @param loop for what this server itself does with volumes
+   * @param loop the event loop for this server's own I/O to volumes
    * @param guard runs before a lineage is opened, and throws to refuse it
-   * @param patience how long a request may wait for an owner that can't be reached
+   * @param patience how long a request may wait for a primary that can't be reached
    */
   public VolumeOpener(
       ServerId self,
@@ -117,7 +117,7 @@ public final class VolumeOpener {
         new OpenLineage(
             volume, self, layout, share, replicas, replica, follower, links, epochs, patience);
     forgetEarlierLogins(volume.id());
-    // The gates of an earlier opening knew which logins they had fenced.
+    // Reload the valid logins: only the gates of an earlier opening knew which ones were fenced.
     share.admitOnly(opened.await(epochs.logins(volume)));
     peers.publish(volume.id(), share);
     opened.start();

@@ -58,8 +58,8 @@ public final class VolumePlacer {
   }
 
   /**
-   * Like {@link #place}, but first places the blank partitions anew if one of their servers is
-   * away. That copies nothing, and the first write gets all its copies.
+   * Like {@link #place}, but first places the blank (never opened) partitions again if one of their
+   * servers is down. That copies nothing, and the first write reaches all its replicas.
    */
   public PartitionMap placeOnPresentServers(LineageSpec volume) {
     PartitionMap map = place(volume);

@@ -108,10 +108,10 @@ import java.util.UUID;
 import java.util.function.Supplier;
 
 /**
- * The fifth stage of a start: the admin API listens. Until this server is a member, it says that
- * the server is starting.
+ * The fifth stage of startup: the admin API listens. Until this server is a member, the API reports
+ * that it is starting.
  *
- * @param address with the port that it really has
+ * @param address the listening address, with the actual port
  */
 record AdminStage(
     HostPort address,

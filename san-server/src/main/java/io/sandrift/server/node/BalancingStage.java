@@ -21,8 +21,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The fourth stage of a start: which server has what, and who is served where. Begins to act once
- * this server is a member.
+ * The fourth stage of startup: replica placement, repartitioning and client distribution. They
+ * begin to act once this server is a member.
  */
 record BalancingStage(
     Repartitioner repartitioner,

@@ -27,11 +27,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The part of a start that compares the data directory with ZooKeeper.
+ * The part of startup that compares the data directory with ZooKeeper.
  *
- * @param outdated present if the server must wait for a recovery; nothing has begun then
- * @param replacement what was lost, if this start has replaced the data directory
- * @param oldDisk what it means for the volumes, if the data directory was old
+ * @param outdated present if the server must wait for a catalog recovery; nothing has been started
+ *     then
+ * @param replacement describes what was lost, if this start has replaced the data directory
+ * @param oldDisk describes the effect on the volumes, if the data directory was restored from an
+ *     older copy
  */
 record CatalogStart(
     CatalogCheck check,
@@ -94,7 +96,10 @@ record CatalogStart(
     }
   }
 
-  /** A backup that is tried out beside the original must not take that one out of its sets. */
+  /**
+   * Refuses to start while the same server runs elsewhere. A restored backup that is tried out
+   * beside the original must not remove the original from its in-sync sets.
+   */
   private static void requireNotRunning(ServerId self, CuratorFramework zookeeper)
       throws SetupException {
     Duration session =
@@ -112,7 +117,10 @@ record CatalogStart(
     return directory.store().resolve("catalog");
   }
 
-  /** A start outlasts an election in the ensemble, which drops all connections. */
+  /**
+   * Compares with retries, so that startup survives a ZooKeeper election, which drops all
+   * connections.
+   */
   private static CatalogCheck.Result compare(CatalogCheck check) {
     for (int attempt = 1; ; attempt++) {
       try {

@@ -87,7 +87,9 @@ final class CertificateWatch {
                                 : "replace the file")));
   }
 
-  /** Renewal is due when a third of the lifetime is left. */
+  /**
+   * Returns the remaining lifetime below which to warn: a sixth, since renewal is due at a third.
+   */
   static Duration warningFor(MachineState.Cluster cluster) {
     return cluster.certificateLifetime().dividedBy(6);
   }

@@ -14,9 +14,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.stream.Collectors;
 
 /**
- * The second stage of a start: who the other servers are, the ways to them, and what all agree on
- * of logical units. The target server is there, as it shares its threads with the ways to other
- * servers, and doesn't listen yet.
+ * The second stage of startup: membership, connections to the other servers, and the agreement on
+ * logical units. The target server is created here, because peer connections share its threads, but
+ * it doesn't listen yet.
  *
  * @param longWork see {@link VolumeTargets#longWork}
  */
@@ -28,7 +28,7 @@ record ClusterStage(
     ColdResets resets,
     ExecutorService longWork) {
 
-  /** How long the start waits for the other servers' word on the volumes' reservations. */
+  /** How long startup waits to learn the volumes' reservations from the other servers. */
   private static final Duration UNITS_LIMIT = Duration.ofSeconds(15);
 
   static ClusterStage open(NodeSettings settings, StorageStage storage, OpenParts parts)

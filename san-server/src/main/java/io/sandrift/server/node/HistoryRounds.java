@@ -109,8 +109,8 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
   }
 
   /**
-   * On {@code load-monitor}. An administrator who was just warned of overcommit finds its alert,
-   * too.
+   * Records a sample, on {@code load-monitor}. A change of provisioned space is checked at once, so
+   * that an administrator who was just warned of overcommit finds its alert, too.
    */
   private void sampled(Sample sample) {
     long promised = history.promises().totalBytes();

@@ -41,7 +41,10 @@ final class MachineRounds implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MachineRounds.class);
   private static final Duration PAUSE = Duration.ofSeconds(2);
 
-  /** Lets {@code server remove} end, which may be asking the very server that leaves. */
+  /**
+   * The delay before a removed server leaves. It lets {@code server remove} finish, which may be
+   * talking to this very server.
+   */
   private static final Duration LEAVE_AFTER = Duration.ofSeconds(15);
 
   private final StorageStage storage;

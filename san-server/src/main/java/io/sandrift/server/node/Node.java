@@ -30,20 +30,20 @@ import org.slf4j.LoggerFactory;
  * One running server.
  *
  * <pre>
- * start:  {@link StorageStage}    the data directory is locked, the store open, ZooKeeper reached
- *         {@link ClusterStage}   the others are known, and reach this server
- *         {@link VolumeStage}   the volumes are online, the portals open
- *         {@link BalancingStage}   who is served where, and which server has what: ready
- *         {@link AdminStage}  the admin API listens
- *         join       this server is a member, and all of it acts
- * close:  hand over what others wait for → the same backwards
+ *   start:  {@link StorageStage}    locks the data directory, opens the store, reaches ZooKeeper
+ *           {@link ClusterStage}    finds the other servers, and listens for them
+ *           {@link VolumeStage}     brings the volumes online, and opens the portals
+ *           {@link BalancingStage}  prepares replica placement and client distribution
+ *           {@link AdminStage}      opens the admin API
+ *           join                    makes this server a member, and starts the background work
+ *   close:  hands over what other servers wait for, then closes the stages in reverse order
  * </pre>
  *
  * <p>Membership comes last, because other servers may send initiators here as soon as they see it.
  *
- * <p>While ZooKeeper is empty or old, a start waits after the first stage; see {@link
- * RecoveryWait}. A running server that finds it so starts again, see {@link StartLoop}. What {@link
- * #start} has returned is then out of date.
+ * <p>While ZooKeeper is empty or outdated, startup waits after the first stage; see {@link
+ * RecoveryWait}. A running server that finds ZooKeeper in that state restarts its parts; see {@link
+ * StartLoop}. The result of {@link #start} is then out of date.
  */
 public final class Node implements AutoCloseable {
 
@@ -156,7 +156,10 @@ public final class Node implements AutoCloseable {
         zone(cluster));
   }
 
-  /** Servers that name no zone fail together with those that are reached at the same host. */
+  /**
+   * Returns the failure zone. Servers without a configured zone share one if they have the same
+   * host.
+   */
   private String zone(ClusterStage cluster) {
     String named = settings.get(ServerSettings.SERVER_ZONE);
     return named.isEmpty() ? cluster.peers().advertised().host() : named;
@@ -186,7 +189,7 @@ public final class Node implements AutoCloseable {
     balancing.startRepartition(settings);
     volumes.disks().service().start(admin.redundancies()::copiesOf);
     parts.add(new ScheduleRounds(ground, cluster, volumes, admin.snapshotRoom(), clock)).start();
-    // The first things of a stop, while everything still runs.
+    // Added last, so that a shutdown runs these first, while everything else still works.
     AutoCloseable sessions = cluster.portals().server()::endSessions;
     parts.add(sessions);
     AutoCloseable leaving = distribution::leave;

@@ -107,7 +107,7 @@ final class NodeDisks {
     return counters;
   }
 
-  /** There is one since {@link #start}. */
+  /** Returns the disk service, which exists once {@link #start} has run. */
   DiskService service() {
     return service.join();
   }

@@ -82,7 +82,10 @@ final class NodeDistribution implements DistributionEnvironment {
     return membership.find(server).map(Member::services).orElse(Set.of());
   }
 
-  /** As its control process reports it; without one, where other servers reach it. */
+  /**
+   * Returns a server's node as its control process reports it; without one, the host at which other
+   * servers reach it.
+   */
   @Override
   public String node(ServerId server) {
     return load.nodes()

@@ -181,7 +181,9 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
     }
   }
 
-  /** Which servers share a machine; there is a directory since {@link #open}. */
+  /**
+   * Returns the directory of which servers share a machine. It exists once {@link #open} has run.
+   */
   NodeDirectory nodes() {
     return Objects.requireNonNull(nodes, "the directory is made with the membership");
   }
@@ -219,7 +221,7 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
             .thenApply(report -> report.flatMap(node -> node.intake(claim.service())));
   }
 
-  /** The monitor; there is one since {@link #open}. */
+  /** Returns the monitor, which exists once {@link #open} has run. */
   LoadMonitor monitor() {
     return Objects.requireNonNull(monitor, "the load monitor is made with the membership");
   }

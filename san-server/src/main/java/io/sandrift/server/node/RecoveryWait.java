@@ -84,7 +84,7 @@ final class RecoveryWait {
           "{} --admin {}'",
           problem.substring(0, problem.length() - 1),
           settings.get(ServerSettings.ADMIN_ADDRESS).withPort(admin.port()));
-      // The last pause lets the answer to the recovery leave.
+      // The last pause gives the response to the recovery request time to be sent.
       while (!stopping.await(PAUSE.toMillis(), TimeUnit.MILLISECONDS)) {
         if (!isNeeded) {
           return;

@@ -81,7 +81,10 @@ record StorageStage(
     return new StorageStage(directory, store, ledger, ensemble, zookeeper, mirror, catalog);
   }
 
-  /** Has hosts told of writes that this server has lost. Called before any volume is opened. */
+  /**
+   * Records this server's lost writes, so that hosts are notified. Called before any volume is
+   * opened.
+   */
   void reportLoss(BiPredicate<VolumeId, Integer> isInDataDirectory) throws SetupException {
     if (store.run().hasUnreportedLoss()) {
       mirror.catchUp();
@@ -141,7 +144,7 @@ record StorageStage(
     } catch (IOException e) {
       throw new SetupException("the ledger in " + directory.ledger() + " can't be opened: " + e, e);
     }
-    // Opened after the store, and closed after it, too: it notes that the store has lost nothing.
+    // The ledger is closed after the store, because it records that the store closed cleanly.
     parts.<AutoCloseable>add(
         () -> {
           try (ledger) {

@@ -58,11 +58,10 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * The third stage of a start: the volumes are online, and then the portals open. In this order,
- * because an initiator that comes back after a restart takes "target not found" for an answer and
- * gives up.
+ * The third stage of startup: the volumes come online, and then the portals open. The order
+ * matters, because an initiator that reconnects after a restart gives up on "target not found".
  *
- * @param load measured from here on, as it counts what volumes do
+ * @param load measured from this stage on, since it counts the volumes' I/O
  */
 record VolumeStage(
     VolumeCatalog catalog,
@@ -327,8 +326,8 @@ record VolumeStage(
   }
 
   /**
-   * The servers that new partitions may be placed at: this one, and all that answer, but none that
-   * takes no writes or is being emptied, while there are others.
+   * The servers that may get new partitions: this one and all that answer. Servers that take no
+   * writes or are being drained are left out, unless there are no others.
    */
   private static Map<ServerId, Double> weights(
       NodeSettings settings,

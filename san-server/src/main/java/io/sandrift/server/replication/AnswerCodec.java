@@ -34,7 +34,7 @@ final class AnswerCodec {
   private static final int DIGESTED = 24;
   private static final int COMPARED = 25;
 
-  /** FAILED with a further byte, which version 0.2 doesn't read. */
+  /** FULL is encoded as FAILED plus one byte, which version 0.2 ignores. */
   private static final byte[] FULL = {1, 1};
 
   private AnswerCodec() {}

@@ -16,7 +16,7 @@ final class BatchedTask {
   private boolean isRunning;
 
   /**
-   * @param work says once, on any thread, whether it has succeeded
+   * @param work reports once, on any thread, whether it has succeeded
    */
   BatchedTask(ReplicaLoop loop, Consumer<Consumer<Boolean>> work) {
     this.loop = loop;

@@ -5,8 +5,8 @@ import io.sandrift.volume.partition.PartitionMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * What replicas need so that an old disk or an old ZooKeeper is recognised; see {@link Freshness}.
- * Safe for all threads; nothing here blocks.
+ * The checks that let replicas detect a disk or a ZooKeeper that was restored from an older copy;
+ * see {@link Freshness}. Safe for all threads; nothing here blocks.
  */
 public interface CatalogChecks {
   /** Completes once this server's disk has the lineage's map as ZooKeeper has it now. */

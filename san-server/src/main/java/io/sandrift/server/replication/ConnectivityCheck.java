@@ -12,12 +12,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a server that is cut off from the others, but not from ZooKeeper, from taking them out of
- * their sets: it first reaches some other server, or waits long enough for them to take it out. On
- * the loop.
+ * Keeps a server that is cut off from its peers, but not from ZooKeeper, from removing them from
+ * their in-sync sets. The server must first reach some peer, or wait long enough for the peers to
+ * remove it instead. Runs on the loop.
  */
 final class ConnectivityCheck {
-  /** Longer than a takeover. */
+  /** How long to wait if no peer answers. It is longer than a takeover needs. */
   static final Duration HEAD_START = Duration.ofMillis(2500);
 
   private static final int ASKED = 4;
@@ -29,8 +29,8 @@ final class ConnectivityCheck {
   private @Nullable CompletableFuture<Void> search;
 
   /**
-   * @param servers that are registered
-   * @param ping runs what it gets if that server answers
+   * @param servers supplies the registered servers
+   * @param ping pings a server, and runs the callback if it answers
    */
   ConnectivityCheck(
       ServerId self,

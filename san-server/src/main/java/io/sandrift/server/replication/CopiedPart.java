@@ -7,13 +7,13 @@ import io.sandrift.server.store.PieceHistory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A part of what a join copies for a range.
+ * One part of the data that a resync copies for a range.
  *
- * @param piece which of its unit it is about
- * @param history the bytes of a {@link PieceHistory}, borrowed as a {@link Payload}'s are; none if
- *     the whole unit is to be erased
- * @param next where the following part begins; known at the sender only, like {@code bytesSoFar}
- * @param bytesSoFar of this part and those before it
+ * @param piece the piece's number within its unit
+ * @param history the bytes of a {@link PieceHistory}, borrowed like those of a {@link Payload};
+ *     empty if the whole unit is to be erased
+ * @param next where the following part begins; only the sender knows this and {@code bytesSoFar}
+ * @param bytesSoFar the size of this part and those before it
  */
 record CopiedPart(int piece, ByteBuf history, @Nullable Place next, int bytesSoFar)
     implements Content {

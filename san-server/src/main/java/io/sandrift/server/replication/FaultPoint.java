@@ -18,7 +18,7 @@ final class FaultPoint {
 
   private FaultPoint() {}
 
-  /** The step is the kind of message that has come. */
+  /** Reaches the step that is named after the received message's type. */
   static void reach(ServerId self, Message message) {
     if (!FILE.isEmpty()) {
       reach(self, message.getClass().getSimpleName());
@@ -36,7 +36,7 @@ final class FaultPoint {
         Runtime.getRuntime().halt(137);
       }
     } catch (NoSuchFileException e) {
-      // Another server has just halted by it.
+      // Another server has just deleted the file, and halted.
     } catch (IOException e) {
       throw new IllegalStateException("the fault file " + FILE + " can't be used", e);
     }

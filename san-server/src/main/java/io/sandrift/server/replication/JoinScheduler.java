@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * with the fewest replicas, then from the oldest join. On the loop; the figures are for any thread.
  */
 final class JoinScheduler {
-  /** Pieces under way: those of two joins. */
+  /** The maximum number of pieces in flight, which is enough for two joins. */
   static final int WINDOW = 16;
 
   private record Key(PartitionId partition, ServerId to) {}
@@ -133,7 +133,11 @@ final class JoinScheduler {
     goOn();
   }
 
-  /** Works out the rate; called each time that this much time has passed. */
+  /**
+   * Updates the copy rate.
+   *
+   * @param passed the time since the last call
+   */
   void measure(Duration passed) {
     long now = bytes.get();
     double rate = (now - measuredBytes) * 1e9 / passed.toNanos();

@@ -23,11 +23,11 @@ import java.util.function.Function;
  * threads.
  */
 final class LineageMaps implements MapSource {
-  /** Asks for the map that the other server knows. */
+  /** Asks a peer for its cached map. */
   private static final Topic<byte[], byte[]> KNOWN =
       Topic.binary("map.known").since(ReplicaControl.PROTOCOL);
 
-  /** The same, after that server has looked in ZooKeeper. */
+  /** Asks a peer for the map, which it first reads from ZooKeeper. */
   private static final Topic<byte[], byte[]> FRESH =
       Topic.binary("map.fresh").since(ReplicaControl.PROTOCOL);
 

@@ -39,8 +39,9 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * The replicas of one volume at this server. A volume that never had any costs next to nothing.
- * Public methods are safe for all threads; the others are the loop's unless they only read.
+ * The replicas of one lineage on this server. A lineage that was never replicated costs almost
+ * nothing. Public methods are safe for all threads; the others must run on the loop unless they
+ * only read.
  */
 public final class LineageReplicas {
   private static final Logger LOG = LoggerFactory.getLogger(LineageReplicas.class);
@@ -68,7 +69,7 @@ public final class LineageReplicas {
   private volatile int minInSync;
   private volatile @Nullable LineageMaps maps;
 
-  /** One for each partition, or none as long as all have one copy. */
+  /** One lifecycle for each partition; empty as long as no partition is replicated. */
   private volatile List<ReplicaLifecycle> lifecycles = List.of();
 
   private volatile List<ReplicaStatus> standings = List.of();
@@ -137,7 +138,10 @@ public final class LineageReplicas {
     lifecycles.forEach(custody -> custody.follow(map));
   }
 
-  /** A disk has returned, and this map counts the losses of its single copies. */
+  /**
+   * Notes the map that records the lost writes of unreplicated partitions, after their disk has
+   * returned.
+   */
   public void noteLosses(PartitionMap counted) {
     withLosses = counted.losses() > 0 ? counted : null;
   }
@@ -166,7 +170,10 @@ public final class LineageReplicas {
         });
   }
 
-  /** Reads and changes the map through this follower, which tells {@link #follow}. */
+  /**
+   * Sets the follower through which the map is read and changed. The follower calls {@link
+   * #follow}.
+   */
   public void use(PartitionMapFollower follower) {
     maps = new LineageMaps(context, follower);
     follow(follower.current());
@@ -177,7 +184,7 @@ public final class LineageReplicas {
     return notices;
   }
 
-  /** Where requests get the map from; after {@link #use}. */
+  /** Returns the source of maps for requests. Call {@link #use} first. */
   public MapSource maps() {
     return volumeMaps();
   }
@@ -192,7 +199,7 @@ public final class LineageReplicas {
     minInSync = Math.min(changed.minInSync(), changed.replicas());
   }
 
-  /** Has the gates and the replicas take up a newer map. */
+  /** Passes a newer map to the gates and the replicas. */
   public void follow(PartitionMap newer) {
     extents.follow(newer);
     if (newer.isReplicated()) {
@@ -225,7 +232,8 @@ public final class LineageReplicas {
     for (ServerId server : fallenOut(before, newer)) {
       context.suspect().accept(server);
       if (server.equals(context.self())) {
-        // It may be the disk that hangs.
+        // This server may have been dropped because its disk hangs, so don't keep requests waiting
+        // for it.
         List.copyOf(awaited).forEach(reply -> reply.end(RequestOutcome.MOVED));
       }
       if (!behindBefore.contains(server)) {
@@ -239,7 +247,10 @@ public final class LineageReplicas {
     }
   }
 
-  /** A rebuild may go through thousands of volumes that have neither data here nor hosts. */
+  /**
+   * Lowers the log level for a volume with neither data here nor hosts: a rebuild may pass through
+   * thousands of them.
+   */
   private Level unlessEmpty(Level level) {
     return extents.unitLimit() > 0 || owned.hasNexuses() ? level : Level.DEBUG;
   }
@@ -261,7 +272,7 @@ public final class LineageReplicas {
     return servers;
   }
 
-  /** See {@link Surroundings#change}. */
+  /** See {@link io.sandrift.server.replication.protocol.ReplicaEnvironment#change}. */
   void change(int partition, PartitionEntry to, Consumer<Optional<PartitionEntry>> then) {
     LineageMaps through = maps;
     if (through == null || isClosed || !context.checks().mayChange(map)) {
@@ -280,7 +291,7 @@ public final class LineageReplicas {
                                 Optional.ofNullable(after).map(found -> found.entry(partition)))));
   }
 
-  /** See {@link Surroundings#fence}. */
+  /** See {@link io.sandrift.server.replication.protocol.ReplicaEnvironment#fence}. */
   void fence(Runnable then) {
     repeatUntilDone(fences, then);
   }
@@ -290,7 +301,7 @@ public final class LineageReplicas {
     repeatUntilDone(saves, then);
   }
 
-  /** Fails unless what the map doesn't place here may be freed. */
+  /** Fails unless it is safe to free the data that the map doesn't place on this server. */
   public CompletableFuture<?> beforeFreeing(PartitionMap newest) {
     return context.checks().beforeFreeing(newest);
   }
@@ -306,7 +317,7 @@ public final class LineageReplicas {
         });
   }
 
-  /** A change that counts a loss. It first lists who has to be told. */
+  /** Writes an entry that records lost writes, after listing the nexuses that must be notified. */
   void changeAfterLoss(int partition, PartitionEntry to, Consumer<Optional<PartitionEntry>> then) {
     noticeListings.ask(
         isDone -> {
@@ -318,7 +329,9 @@ public final class LineageReplicas {
         });
   }
 
-  /** Only to a server that reaches ZooKeeper: another couldn't take the lead. */
+  /**
+   * Hands over only if the target reaches ZooKeeper, since it couldn't become primary otherwise.
+   */
   void handOver(int partition, ServerId to) {
     LineageMaps through = maps;
     if (through != null) {
@@ -337,7 +350,7 @@ public final class LineageReplicas {
     return awaited;
   }
 
-  /** Another server knows a newer map. */
+  /** Rereads the map, because another server knows a newer one. */
   void refresh() {
     LineageMaps through = maps;
     if (through != null) {
@@ -345,7 +358,7 @@ public final class LineageReplicas {
     }
   }
 
-  /** Runs something once the newest map is taken up, or can't be read. */
+  /** Runs a callback once the newest map has been applied, or has proved unreadable. */
   void refreshThen(Runnable then) {
     LineageMaps through = maps;
     if (through == null) {
@@ -383,7 +396,7 @@ public final class LineageReplicas {
     }
   }
 
-  /** Brings the standings up to date, after all that the loop was given before. */
+  /** Updates {@link #standings} after the work that is already queued on the loop. */
   public CompletableFuture<Void> tellStandings() {
     return CompletableFuture.runAsync(this::publishStandings, context.loop()::soon);
   }

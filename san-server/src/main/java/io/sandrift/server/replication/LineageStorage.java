@@ -40,7 +40,10 @@ record LineageStorage(StripeLayout layout, Home home, BatchedTask syncs) impleme
     return home.disk().store().hasRoom();
   }
 
-  /** Watched from here on, since the thread that is to begin it may hang at the disk. */
+  /**
+   * Starts the disk watch before the sync is queued, since the thread that would begin it may
+   * itself hang on the disk.
+   */
   @Override
   public void sync(Consumer<Boolean> then) {
     watch().syncs.begin();

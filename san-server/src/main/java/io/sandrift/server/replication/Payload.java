@@ -13,7 +13,7 @@ import io.sandrift.volume.lineage.View;
  */
 record Payload(View view, ByteBuf buffer, int index, int length) implements Content {
 
-  /** Zeros, as many as the range has; they take no space. */
+  /** A payload of zeros that fills its range, and takes no space. */
   static Payload zeros(View view) {
     return of(view, Unpooled.EMPTY_BUFFER);
   }

@@ -16,32 +16,35 @@ public interface ReplicaControl {
   int PROTOCOL = 2;
 
   /**
-   * Changes which servers hold a partition that this one leads. New ones join by themselves, and
-   * those that are left out free their copies.
+   * Changes which servers hold a partition whose primary is this server. New replicas join by
+   * themselves, and dropped ones free their data.
    *
-   * @param epoch of the entry by which this was decided
-   * @param replicas this server among them
+   * @param epoch the epoch of the entry on which the decision was based
+   * @param replicas the new servers, including this one
    */
   void place(VolumeId volume, int partition, long epoch, List<ServerId> replicas);
 
-  /** Gives the lead of a partition to another member of its set. */
+  /** Hands the primary role for a partition to another in-sync replica. */
   void handOver(VolumeId volume, int partition, ServerId to);
 
   /** Has joins copy at this pace from now on. */
   void paceBy(JoinPace pace);
 
-  /**
-   * Tells of each change of a map or of a replica's role from now on; the listener must not block.
-   */
+  /** Sets the listener for changes of a map or of a replica's role. It must not block. */
   void onChange(Runnable listener);
 
-  /** This server's replicas, of partitions that have several; no older than a second. */
+  /**
+   * Returns the status of this server's replicas of replicated partitions, at most a second old.
+   */
   List<ReplicaStatus> standings(VolumeId volume);
 
-  /** Notes, by volume, the servers that lack the room for its missing copies. Replaces the last. */
+  /**
+   * Notes, by volume, the servers that lack space for its missing replicas. Replaces the previous
+   * note.
+   */
   default void noteWithoutRoom(Map<VolumeId, Set<ServerId>> servers) {}
 
-  /** As last noted. */
+  /** Returns the servers that {@link #noteWithoutRoom} last named for the volume. */
   default Set<ServerId> withoutRoom(VolumeId volume) {
     return Set.of();
   }
@@ -49,7 +52,7 @@ public interface ReplicaControl {
   /** How many bytes this server has sent to joining replicas since its start. */
   long copiedBytes();
 
-  /** The same for each second, lately. */
+  /** The recent rate of {@link #copiedBytes}, in bytes per second. */
   double copiedBytesPerSecond();
 
   /** How often this server has taken a partition over from another one since its start. */

@@ -22,8 +22,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the holder of one partition's extents on this server: its gate or a replica. Follows the
- * map. Runs on the loop.
+ * Tracks what holds one partition's extents on this server: the partition's gate if it is
+ * unreplicated, or else a replica. Follows the map. Runs on the loop.
  *
  * <pre>
  *  the gate's ──one of several replicas, gate quiet──▶ a replica's
@@ -32,10 +32,11 @@ import org.jspecify.annotations.Nullable;
  *      └──── dropped: writes ended, record erased ◀────────┘
  * </pre>
  *
- * <p>The record goes before the extents may be freed: else a later join would copy too little.
+ * <p>The replica's record is erased before the extents may be freed; otherwise a later resync would
+ * copy too little.
  *
  * <p>While the partition's home can't be used, there is no replica, as if this server were down for
- * that one partition. A replica that is made afterwards is like one after a restart.
+ * that one partition. A replica that is created afterwards behaves like one after a restart.
  */
 final class ReplicaLifecycle {
   private static final Duration WAIT_FOR_QUIET = Duration.ofMillis(5);
@@ -52,7 +53,7 @@ final class ReplicaLifecycle {
   /** The homes at which a stopped replica still has writes under way. */
   private final Set<Home> stillWriting = new HashSet<>();
 
-  /** Whether a replica was stopped, and the gate may open without having its logins. */
+  /** Whether a replica was stopped, so that ended logins must be fenced before the gate opens. */
   private boolean needsFence;
 
   private boolean isReleasing;
@@ -143,7 +144,10 @@ final class ReplicaLifecycle {
     }
   }
 
-  /** The only copy in sync goes on as long as its disk allows, since no other can take over. */
+  /**
+   * Returns the partition's home, or null if it can't be used. The only in-sync replica continues
+   * as long as its disk allows, since no other can take over.
+   */
   private @Nullable Home usableHome() {
     Home found = volume.extents().home(number);
     if (found == null || volume.extents().isSuspended(number) || stillWriting.contains(found)) {
@@ -194,8 +198,9 @@ final class ReplicaLifecycle {
   }
 
   /**
-   * Tells the other members in turn to take over, while the entry names this server. They can't
-   * notice by themselves, because its leases go on for the other disks.
+   * Asks the other members in turn to take over, as long as the entry names this server as primary.
+   * They can't notice the failure themselves, because this server keeps renewing its leases for its
+   * other disks.
    */
   private void releaseLead(int attempt) {
     List<ServerId> others = entry.inSync().stream().skip(1).toList();
@@ -209,7 +214,7 @@ final class ReplicaLifecycle {
     }
   }
 
-  /** Whether there is no replica, and nothing of an earlier one is under way. */
+  /** Whether no replica runs, and an earlier one has no operations in flight. */
   boolean isStopped() {
     return home == null && !isBusy && stillWriting.isEmpty();
   }
@@ -219,7 +224,7 @@ final class ReplicaLifecycle {
     if (lent == null) {
       lent = volume.owned().lend(number);
       if (isPrimary()) {
-        // As a single copy it was written past the ledger.
+        // While the partition was unreplicated, its writes bypassed the ledger.
         at.storage().ledger().setDirty();
       }
     }
@@ -254,7 +259,8 @@ final class ReplicaLifecycle {
 
   private void giveBack(PartitionLedger ledger) {
     ReplicaRecord record = ledger.record();
-    // A record that is ahead of the entry belongs to a growth that may still be made.
+    // A record with a newer epoch than the entry's was saved by grow(), whose change may still
+    // succeed.
     boolean isOutdated = !record.isNone() && record.member() <= entry.epoch();
     if (lent != null && (!isOutdated || isPrimary())) {
       FaultPoint.reach(context.self(), "giving-back");
@@ -280,7 +286,10 @@ final class ReplicaLifecycle {
     }
   }
 
-  /** A single copy has no marks: its record says so before anybody can join it. */
+  /**
+   * Adds replicas to an unreplicated partition. Its earlier writes have no marks, so it first saves
+   * a record that says so.
+   */
   private void grow(PartitionEntry grown, LineageStorage store) {
     PartitionLedger ledger = store.ledger().partition(number);
     isBusy = true;
@@ -305,7 +314,7 @@ final class ReplicaLifecycle {
     return entry.primary().equals(context.self());
   }
 
-  /** Null unless a replica here leads. */
+  /** Returns null unless the local replica is primary. */
   @Nullable PrimaryRole leading() {
     ReplicatedPartition kept = partition;
     return kept == null ? null : kept.replica().leading();
@@ -321,7 +330,7 @@ final class ReplicaLifecycle {
     }
   }
 
-  /** Without waiting for the next tick. */
+  /** Starts a new primary's joins without waiting for the next tick. */
   private void beginJoins() {
     ReplicatedPartition kept = partition;
     if (kept != null && kept.replica().leading() != null) {
@@ -357,9 +366,9 @@ final class ReplicaLifecycle {
   }
 
   /**
-   * Ends the replica, if there is one.
+   * Closes the replica, if there is one.
    *
-   * @param quiet run once it writes nothing any more
+   * @param quiet runs once it has no write in flight
    */
   void close(Runnable quiet) {
     ReplicatedPartition kept = partition;

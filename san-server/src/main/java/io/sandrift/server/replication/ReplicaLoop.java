@@ -31,7 +31,10 @@ final class ReplicaLoop {
 
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaLoop.class);
 
-  /** Some microseconds: longer than a request's turn, shorter than a switch of threads. */
+  /**
+   * Spins this often for a turn. That takes some microseconds: longer than a request's turn,
+   * shorter than a thread switch.
+   */
   private static final int SPINS = 256;
 
   /** The limit on deferred tasks, since each may hold a write's data. */
@@ -102,14 +105,17 @@ final class ReplicaLoop {
     }
   }
 
-  /** One thread's part. */
+  /** The state of one thread that takes turns. */
   private final class Driver implements Executor {
     private final boolean isLoop;
 
     /** Null unless the thread is a guest: a session's event loop. */
     private final @Nullable Executor guest;
 
-    /** A queue, as each may take another turn, thousands deep. */
+    /**
+     * The work deferred until after the turn. It is queued, since each task may take another turn,
+     * and recursion would go thousands deep.
+     */
     private final Queue<Runnable> due = new ArrayDeque<>();
 
     private boolean isDoingDue;
@@ -148,7 +154,7 @@ final class ReplicaLoop {
       return true;
     }
 
-    /** Guests let the loop's thread go first: the leases depend on it. */
+    /** Acquires the turn. Guests yield to the loop's thread, because it renews the leases. */
     private boolean begin() {
       for (int spin = 0; spin < SPINS && (isLoop || guest != null); spin++) {
         if (!turn.hasQueuedThreads() && turn.tryLock()) {

@@ -70,8 +70,8 @@ final class ReplicaStage implements Stage {
   }
 
   /**
-   * A FLUSH or an ALLOCATION names the version of the sender's map. It goes on only if that map has
-   * the same entries for its range as this server's.
+   * Handles a FLUSH or an ALLOCATION, which carries the version of the sender's map. The request
+   * proceeds only if that map has the same entries for its range as this server's.
    */
   private void toRange(BlockRequest request) {
     PartitionMap map = volume.map();

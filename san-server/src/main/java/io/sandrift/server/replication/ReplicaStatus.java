@@ -5,14 +5,14 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * One replica as its server sees it.
+ * The status of one replica, as its server sees it.
  *
- * @param isLeading whether it serves the partition now
- * @param lastInSync the last epoch at which its disk knows it to have been in sync; 0 for an empty
+ * @param isLeading whether it is the primary now
+ * @param lastInSync the last epoch at which it was in sync, according to its disk; 0 for an empty
  *     disk
  * @param isUnsure whether it may have lost writes that weren't flushed
- * @param bytesToCopy of a primary: what each replica that is joining now still lacks
- * @param withoutSpace of a primary: the replicas whose joins stand, because they have no space
+ * @param bytesToCopy on a primary, the bytes that each joining replica still lacks
+ * @param withoutSpace on a primary, the replicas whose joins have stalled for lack of space
  */
 public record ReplicaStatus(
     int partition,

@@ -31,7 +31,7 @@ final class ReplicatedPartition implements Stage {
   private final ReplicaLoop loop;
   private final IntSupplier minInSync;
 
-  /** Changes that the replica has been given. On the loop. */
+  /** The number of changes in flight at the replica. Used on the loop. */
   private int underWay;
 
   private boolean isDraining;
@@ -136,7 +136,10 @@ final class ReplicatedPartition implements Stage {
     }
   }
 
-  /** Mending hasn't helped. The mark has the next join write the range anew. */
+  /**
+   * Handles a read that still fails after a repair. It marks the range, so that the next resync
+   * rewrites it.
+   */
   private void readFailed(PrimaryRole primaryRole, BlockRequest request) {
     copy.mark(copy.rangeOf(request));
     primaryRole.readFailed(outcome -> endAfterTurn(request, status(outcome)));
@@ -191,7 +194,10 @@ final class ReplicatedPartition implements Stage {
     }
   }
 
-  /** Replicas that wait for space are sent all zeros, so for those they count. */
+  /**
+   * Checks min-in-sync. Replicas that wait for space still get ZERO requests, so they count for
+   * those.
+   */
   private boolean hasEnoughCopies(PrimaryRole primaryRole, BlockRequest request) {
     return replica.entry().inSync().size() >= minInSync.getAsInt()
         || (request.operation() == Operation.ZERO && hasEnoughButForSpace(primaryRole));
@@ -220,7 +226,7 @@ final class ReplicatedPartition implements Stage {
     }
   }
 
-  /** Not from within the replica: it may still use the buffer in this turn. */
+  /** Ends a request after the turn, since the replica may use its buffer until then. */
   private void endAfterTurn(BlockRequest request, IoStatus status) {
     loop.afterTurn(() -> end(request, status));
   }

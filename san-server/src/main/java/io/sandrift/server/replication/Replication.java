@@ -54,8 +54,8 @@ public final class Replication implements ReplicaControl, AutoCloseable {
   private static final Duration PUBLISH_EVERY = Duration.ofMillis(500);
 
   /**
-   * How long a stop waits for others to take the lead: less than its promise, after which it would
-   * take the lead back.
+   * How long a shutdown waits for other servers to take over. It is shorter than this server's
+   * promise, after which it would become primary again.
    */
   private static final Duration HAND_OVER_LIMIT = Duration.ofMillis(1300);
 
@@ -82,10 +82,11 @@ public final class Replication implements ReplicaControl, AutoCloseable {
   private boolean isPublishing;
 
   /**
-   * @param servers that are registered now
-   * @param suspect told of each server that has fallen out of a set
+   * @param servers supplies the servers that are registered now
+   * @param suspect is told of each server that has dropped out of an in-sync set
    * @param hasLeases whether this machine's clock can be relied on
-   * @param unsureWait how long a copy that lost power waits for members that may not have
+   * @param unsureWait how long a replica that lost power waits for members that may still have all
+   *     writes
    */
   public Replication(
       ServerId self,
@@ -135,7 +136,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
   }
 
   /**
-   * Has volumes opened whose replicas another server asks for.
+   * Sets how a closed volume is opened when another server asks for its replicas.
    *
    * @param byId doesn't block; completes soon, once the volume is open or can't be opened
    */
@@ -143,7 +144,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
     opener = byId;
   }
 
-  /** Takes up a volume, or finds it again. Blocks on the disk. */
+  /** Returns a lineage's replicas, and opens them if necessary. Blocks on the disk. */
   public LineageReplicas open(
       LineageSpec volume,
       PartitionMap map,
@@ -270,7 +271,8 @@ public final class Replication implements ReplicaControl, AutoCloseable {
     FaultPoint.reach(context.self(), message);
     if ((message instanceof Message.Open || message instanceof Message.AskLease)
         && splits.standsAside()) {
-      // So the primaries take this server out of their sets, and flushes no longer need it.
+      // This answer makes the primaries remove this server from their in-sync sets, so flushes no
+      // longer need it.
       reply.accept(Answer.Plain.FAILED);
       return;
     }
@@ -285,7 +287,8 @@ public final class Replication implements ReplicaControl, AutoCloseable {
         return;
       }
       if (volume != null && context.replicas().replica(open.partition()) == null) {
-        // The primary knows a newer map. Refused, it would rest before it asks again.
+        // The primary knows a newer map, so read it first. After a refusal, the primary would pause
+        // before it asks again.
         volume.refreshThen(() -> context.replicas().handle(from, open, reply));
         return;
       }
@@ -293,7 +296,10 @@ public final class Replication implements ReplicaControl, AutoCloseable {
     context.replicas().handle(from, message, reply);
   }
 
-  /** A disk that only hangs may be back soon, and FAILED would make the primary rest for long. */
+  /**
+   * Whether the partition's disk has failed. A hung disk doesn't count: it may be back soon, and
+   * FAILED makes the primary pause for long.
+   */
   private static boolean hasFailed(SpreadLineage extents, int partition) {
     Home home = extents.home(partition);
     return home == null
@@ -344,7 +350,10 @@ public final class Replication implements ReplicaControl, AutoCloseable {
     return tried;
   }
 
-  /** The volume may have been opened just for this, and can't reach its other copies yet. */
+  /**
+   * Waits while the replica is starting: the volume may have been opened just for this repair, and
+   * have no links yet.
+   */
   private void mend(Replica replica, Range range, long view, Runnable then) {
     if (replica.isStarting()) {
       loop.after(TICK, () -> mend(replica, range, view, then));
@@ -406,8 +415,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
   }
 
   /**
-   * Gives the lead of all partitions away, so that nobody waits for a takeover, and ends the
-   * replicas.
+   * Hands over all primary roles, so that no request waits for a failover, and closes the replicas.
    */
   @Override
   public void close() {

@@ -62,7 +62,7 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
 
   @Override
   public void send(ServerId server, Message message, Consumer<Answer> then) {
-    // Within the turn: after it, the request may end and its buffer be gone.
+    // Encode within the turn: afterwards the request may end, and release its buffer.
     ByteBuf encoded = MessageCodec.encode(message);
     Consumer<byte @Nullable []> answered =
         bytes -> {

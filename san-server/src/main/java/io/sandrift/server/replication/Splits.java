@@ -28,8 +28,8 @@ public interface Splits {
   boolean standsAside();
 
   /**
-   * Completes when this server may take another out of a set. If this one has to step aside, that
-   * is only after the other has had time to do so first. Never fails.
+   * Completes when this server may remove another from an in-sync set. If this server is the one
+   * that must step aside, it first gives the other time to remove it instead. Never fails.
    */
   CompletableFuture<?> beforeRemoving(ServerId server);
 }

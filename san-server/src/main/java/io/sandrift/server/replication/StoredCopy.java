@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * the partition: its units, one after the other. A range lies in one unit. On the loop.
  */
 final class StoredCopy implements LocalCopy {
-  /** A full queue at the store is no reason to give a copy up. */
+  /** The delay before a retry when the store's queue is full, which doesn't count as a failure. */
   private static final Duration WAIT_FOR_QUEUE = Duration.ofMillis(5);
 
   private final LineageStorage store;
@@ -84,7 +84,10 @@ final class StoredCopy implements LocalCopy {
         status -> then.accept(status == IoStatus.OK ? Payload.of(view, buffer) : null));
   }
 
-  /** The range is a whole unit if that was empty when its turn was asked for; it may not be now. */
+  /**
+   * The range is a whole unit if the unit was empty when the copy was queued. It may have been
+   * written since.
+   */
   @Override
   public void readToCopy(Range range, @Nullable Content after, Consumer<@Nullable Content> then) {
     long unit = unitAt(range.offset());
@@ -136,8 +139,8 @@ final class StoredCopy implements LocalCopy {
   }
 
   /**
-   * The store looks the view up with the unit locked: once it is deleted, merges change what it
-   * shows.
+   * The store resolves the view under the unit's lock, because merges change what a view shows once
+   * it is deleted.
    */
   @Override
   public void salvage(Range range, long view, Consumer<@Nullable SalvagedRange> then) {
@@ -196,7 +199,7 @@ final class StoredCopy implements LocalCopy {
     return store.extents().isFull();
   }
 
-  /** Needs no mark: it changes nothing that can be read. */
+  /** Rewrites lost sectors. This needs no mark, since it changes no readable data. */
   private void mend(Range range, SalvagedSectors good, Consumer<Written> then) {
     if (!isWholeSectors(range) || good.length() != range.length()) {
       then.accept(Written.FAILED);
@@ -238,7 +241,7 @@ final class StoredCopy implements LocalCopy {
     }
   }
 
-  /** Watched as a sync, since it may wait for one. */
+  /** Writes a part of a resync. The disk watch counts it as a sync, since it may wait for one. */
   private void restore(Range range, CopiedPart part, Consumer<Written> then) {
     long unit = unitAt(range.offset());
     if (part.isEmptyUnit() && range.length() == layout.unitBytes()) {
@@ -285,7 +288,7 @@ final class StoredCopy implements LocalCopy {
         });
   }
 
-  /** Another server may have sent it. */
+  /** Validates a range, which may have come from another server. */
   private boolean isPossible(Range range) {
     return range.offset() / PIECE_BYTES < Integer.MAX_VALUE
         && unitAt(range.offset()) <= Integer.MAX_VALUE
@@ -354,7 +357,8 @@ final class StoredCopy implements LocalCopy {
 
   @Override
   public void sync(Consumer<Boolean> then) {
-    // A disk that is out of service doesn't raise its counter, so no marks may be cleared by it.
+    // A disk that is out of service doesn't raise its counter, so its sync must not allow marks to
+    // be cleared.
     store.sync(isDone -> then.accept(isDone && !(isClosed && !store.home().disk().isWorking())));
   }
 

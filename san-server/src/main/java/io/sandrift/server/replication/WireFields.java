@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * IndexOutOfBoundsException}.
  */
 final class WireFields {
-  /** One bit for each piece of 64 TiB. */
+  /** The largest bitmap: one bit for each piece of a 64 TiB partition. */
   private static final int MAX_MARK_BYTES = 128 << 20;
 
   private WireFields() {}
@@ -129,7 +129,10 @@ final class WireFields {
     return view;
   }
 
-  /** A blank entry's epoch is negated. None exists while a server of an earlier version does. */
+  /**
+   * Writes an entry, with the epoch negated if it is blank. No entry is blank while a server of an
+   * earlier version is in the cluster.
+   */
   static void putEntry(ByteBuf out, PartitionEntry entry) {
     out.writeLong(entry.isBlank() ? -entry.epoch() : entry.epoch());
     putList(out, entry.replicas(), WireFields::putServer);
@@ -168,7 +171,7 @@ final class WireFields {
     return new RequestIds.Known(in.readLong(), list(in, WireFields::id));
   }
 
-  /** Deflated; nothing may follow. */
+  /** Writes the marks deflated. They must be the last field. */
   static void putMarks(ByteBuf out, BitSet marks) {
     try (OutputStream deflating = new DeflaterOutputStream(new ByteBufOutputStream(out))) {
       deflating.write(marks.toByteArray());

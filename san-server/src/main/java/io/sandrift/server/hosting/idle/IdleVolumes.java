@@ -220,7 +220,10 @@ public final class IdleVolumes implements AutoCloseable {
     }
   }
 
-  /** Until it is closed again, unless it stays open for another reason. */
+  /**
+   * Whether a volume counts against the limit of those opened for background work. It does until it
+   * is closed, unless it stays open for another reason.
+   */
   private boolean takesATurn(VolumeId id) {
     ClosableLineage volume = volumes.closable(id).orElse(null);
     return volume != null

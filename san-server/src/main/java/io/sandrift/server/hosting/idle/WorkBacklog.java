@@ -150,7 +150,10 @@ final class WorkBacklog {
         && map.distinctEntries().stream().allMatch(PartitionEntry::isBlank);
   }
 
-  /** The holders share the volumes, so that they don't compete for a map. */
+  /**
+   * Whether this server is responsible for the volume. Its holders divide the volumes among them,
+   * so that they don't compete for a map.
+   */
   private boolean isTurnOfSelf(PackedMap map) {
     List<ServerId> present = map.servers().stream().filter(outlook.servers()::isPresent).toList();
     return !present.isEmpty()

@@ -9,18 +9,18 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Tells a server that is cut off from one whose peers have died. Neither hears from anybody, but
- * the first loses its partitions, and the second gets them for itself. A server whose disk hangs is
- * judged in the same way.
+ * Decides whether this server is cut off, or its peers have died. It hears from nobody in either
+ * case, but a server that is cut off loses its partitions, whereas a survivor becomes their only
+ * replica. A server whose disk hangs is judged in the same way.
  *
- * <p>Time is counted in rounds of questions, so a pause of this server, however long, is one round.
+ * <p>Time is counted in rounds of probes, so a pause of this server, however long, is one round.
  * Pure; for one thread.
  */
 final class Isolation {
 
   static final Duration ROUND = Duration.ofMillis(400);
 
-  /** Together longer than a takeover. */
+  /** The number of silent rounds before a verdict. Together they last longer than a takeover. */
   static final int SILENT_ROUNDS = 5;
 
   /** The best answer of a round. */
@@ -38,7 +38,7 @@ final class Isolation {
     REACHES_NOBODY,
     /** The others go on without it, and what its sessions have begun at the disk doesn't end. */
     DISK_HANGS,
-    /** It has lost to a server that it can't reach; see {@link SplitRule}. */
+    /** This server must yield to one that it can't reach; see {@link SplitRule}. */
     SPLIT
   }
 
@@ -58,11 +58,12 @@ final class Isolation {
   }
 
   /**
-   * Steps aside only if it has lost more partitions than it leads alone. So a survivor stays though
-   * it was still joining a few, and of two servers that take each other out at least one stays.
+   * Decides whether this server steps aside. It does only if it has lost more partitions than it
+   * serves alone. So a survivor stays even if it was still joining a few, and of two servers that
+   * remove each other at least one stays.
    *
-   * @param partitions of all volumes; read only after a silence or a hang
-   * @param registered the servers that ZooKeeper takes to be running
+   * @param partitions the entries of all volumes; read only after a silence or a hang
+   * @param registered the servers that ZooKeeper lists as running
    */
   Verdict judge(Stream<PartitionEntry> partitions, Set<ServerId> registered) {
     if (roundsWithoutServers < SILENT_ROUNDS && !hasHungForLong) {

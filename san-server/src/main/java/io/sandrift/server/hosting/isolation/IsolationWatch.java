@@ -50,7 +50,7 @@ public final class IsolationWatch implements AutoCloseable {
   private volatile Set<ServerId> splitFrom = Set.of();
   private boolean isTurningAway;
 
-  /** They are listed until their I/O has ended. */
+  /** The sessions that were dropped. The target server lists them until their I/O has ended. */
   private Set<Session> dropped = Set.of();
 
   /**
@@ -144,7 +144,10 @@ public final class IsolationWatch implements AutoCloseable {
     return volumes.allHosted().stream().map(IsolationWatch::entries).flatMap(List::stream);
   }
 
-  /** None of a volume with one copy: a second one is only on its way, and replaces no server. */
+  /**
+   * Returns no entries for an unreplicated volume: its second replica exists only during a move,
+   * and can't replace a server.
+   */
   private static List<PartitionEntry> entries(HostedLineage volume) {
     return volume.spec().replicas() > 1 ? volume.map().entries() : List.of();
   }
@@ -174,7 +177,10 @@ public final class IsolationWatch implements AutoCloseable {
         || volume.map().entries().stream().anyMatch(entry -> splitFrom.containsAll(entry.inSync()));
   }
 
-  /** In every round, since a login may have been under way in the last. */
+  /**
+   * Drops the affected sessions. It runs in every round, since a login may have been in progress
+   * during the last.
+   */
   private void turnAway() {
     Set<VolumeId> lineages =
         volumes.allHosted().stream()

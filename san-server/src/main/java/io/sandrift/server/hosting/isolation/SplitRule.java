@@ -57,7 +57,8 @@ final class SplitRule {
   }
 
   /**
-   * A third server has brought word from one that this one can't reach, or the other way round.
+   * Notes a message that a third server has relayed between this server and one that it can't
+   * reach.
    *
    * @param isConfirmed whether the split has lasted; a server that starts or wakes has brief ones
    */

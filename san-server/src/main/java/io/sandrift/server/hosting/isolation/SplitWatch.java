@@ -74,7 +74,7 @@ public final class SplitWatch implements Splits {
     /** How many inquiries the silent server has answered. */
     int reports;
 
-    /** Completes when the witnesses that were asked first have had their say. */
+    /** Completes when the first inquiry through witnesses has ended. */
     @Nullable CompletableFuture<?> inquiry;
   }
 

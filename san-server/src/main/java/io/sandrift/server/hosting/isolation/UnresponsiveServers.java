@@ -66,7 +66,10 @@ public final class UnresponsiveServers {
         });
   }
 
-  /** A server that is starting, or older, may not know the question. That is an answer too. */
+  /**
+   * Pings a server. An error from one that is starting, or too old to know the topic, counts as an
+   * answer.
+   */
   private CompletableFuture<Boolean> answers(ServerId server) {
     return peers
         .ask(server, PeerProbes.PING, new byte[0], ANSWER_LIMIT)

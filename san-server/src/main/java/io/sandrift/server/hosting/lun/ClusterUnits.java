@@ -33,21 +33,21 @@ import org.slf4j.LoggerFactory;
 /**
  * The logical units that this server presents, and its part in the agreement on their states.
  *
- * <p>What a server that is cut off from ZooKeeper may do. For two thirds of the session timeout
- * since ZooKeeper last confirmed the membership, everything: until then no other server goes on
- * without this one. After that, a unit whose copy here grants anybody anything, a registration or
- * RESERVE, answers BUSY to all commands that a reservation could refuse, until the membership is
- * confirmed (or a new one has begun) and the unit's state was read again. A unit whose copy grants
- * nobody anything goes on: it may miss the <em>first</em> registration, made while this server was
- * cut off from ZooKeeper and from the server that made it, and admit commands, to its own
- * partitions, that a reservation under it excludes. Changes (PERSISTENT RESERVE OUT, RESERVE,
- * RELEASE, MODE SELECT, resets) are not made at all by a server that is cut off.
+ * <p>A server that is cut off from ZooKeeper serves normally until its {@link MembershipLease}
+ * ends, since no other server continues without it before then. After that, a unit with a
+ * registration or a RESERVE answers BUSY to all commands that a reservation could refuse. That
+ * lasts until the membership is confirmed (or a new one has begun) and the unit's state has been
+ * read again. A unit with neither continues to serve. So it may miss the <em>first</em>
+ * registration, if this server is cut off both from ZooKeeper and from the server that made it, and
+ * may admit commands to its own partitions that a reservation excludes. A server that is cut off
+ * makes no changes (PERSISTENT RESERVE OUT, RESERVE, RELEASE, MODE SELECT, resets).
  *
- * <p>What power loss is. A unit has power while any server runs ({@link ClusterUptime}). The first
- * to open it after all were down forgets registrations without APTPL, RESERVE and mode parameters.
+ * <p>In SCSI's terms, a unit has power while any server runs ({@link ClusterUptime}). The first
+ * server to open it after all were down drops registrations without APTPL, RESERVE and mode
+ * parameters.
  *
- * <p>{@link #open}, {@link #close(VolumeId)} and {@link #awaitKnown} may be called from any thread;
- * a unit can be opened before {@link #start}, and is BUSY until then.
+ * <p>{@link #open}, {@link #close(VolumeId)} and {@link #awaitKnown} may be called from any thread.
+ * A unit can be opened before {@link #start}, and is BUSY until then.
  */
 public final class ClusterUnits implements UnitChanges, AutoCloseable {
 
@@ -139,7 +139,7 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
   }
 
   /**
-   * Takes part from now on; the server is a member already. *
+   * Joins the agreement. The server must be a member already.
    *
    * @param fence shuts out the revoked logins of a volume that has partitions open here, but no
    *     unit
@@ -310,7 +310,10 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
 
   // ---- On the thread.
 
-  /** Half as often while no unit grants anything: no read or write depends on the lease then. */
+  /**
+   * Renews the lease, half as often while no unit has a registration or a RESERVE: no read or write
+   * depends on it then.
+   */
   private void renewIfDue() {
     boolean skips =
         maySkipRenewal

@@ -72,7 +72,10 @@ final class ClusterUptime {
             });
   }
 
-  /** An earlier version has all units open, and so has already dropped what a power loss took. */
+  /**
+   * Asks one server for its uptime. A server of an earlier version has all units open, and so has
+   * already dropped the state that a power loss ends.
+   */
   private CompletableFuture<Long> ask(ServerId server) {
     return peers
         .ask(server, TOPIC, new byte[0], ANSWER_LIMIT)

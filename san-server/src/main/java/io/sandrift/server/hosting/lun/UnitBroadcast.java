@@ -31,7 +31,7 @@ final class UnitBroadcast {
   /** How long one attempt may take: others may have to wait for I/O that they end. */
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(10);
 
-  /** A server that is no member is dead, as a rule. */
+  /** The timeout for a server that isn't a member, which is usually dead. */
   private static final Duration NON_MEMBER_LIMIT = Duration.ofSeconds(2);
 
   private static final Duration RETRY_AFTER = Duration.ofMillis(200);

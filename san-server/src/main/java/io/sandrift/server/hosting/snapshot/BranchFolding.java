@@ -20,18 +20,18 @@ import java.util.function.Supplier;
  * Makes sure that no store has layers of the branches that {@link FoldRules} would fold. Blocks;
  * throws {@link RetryableSnapshotException}.
  *
- * <p>A layer of a branch that has left its lineage is read by nobody, and is freed. So one store
- * that hadn't moved its layers would lose them, and every server is asked: also those without a
- * partition, which may rejoin with what they once had. They are asked twice, because a copy between
- * two stores can bring a layer back to one that has answered:
+ * <p>Once a branch has left its lineage, its layers are freed. A store that hadn't moved those
+ * layers yet would lose data, so every server is asked, including those without a partition, which
+ * may rejoin with their old data. They are asked twice, because a resync can bring a layer back to
+ * a store that has already answered:
  *
  * <ol>
- *   <li>Each moves the layers, and says whether none is left.
- *   <li>Each refuses such layers from now on, looks again, and makes the result durable.
+ *   <li>Each moves the layers, and reports whether none is left.
+ *   <li>Each refuses such layers from now on, checks again, and makes the result durable.
  * </ol>
  *
- * <p>A store forgets that refusal when it restarts. But it receives copies after a restart only if
- * the partition map changes, and then the attempt fails.
+ * <p>A store forgets that refusal when it restarts. But after a restart it is resynced only if the
+ * partition map changes, and then the attempt fails.
  */
 final class BranchFolding {
 

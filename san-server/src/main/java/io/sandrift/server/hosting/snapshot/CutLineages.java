@@ -20,7 +20,7 @@ record CutLineages(
   HostedLineage get(VolumeId lineage) {
     Optional<HostedLineage> open = volumes.hosted(lineage);
     if (open.isEmpty()) {
-      volumes.open(lineage); // for the next attempt
+      volumes.open(lineage); // opens it in time for the next attempt
     }
     return open.orElseThrow(CutLineages::notOpen);
   }

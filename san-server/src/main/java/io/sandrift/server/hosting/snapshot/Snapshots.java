@@ -59,7 +59,10 @@ public final class Snapshots implements AutoCloseable {
   /** The version of the peer protocol that has snapshots. */
   static final int PROTOCOL = 2;
 
-  /** Longer than a takeover, and than the session of a coordinator that has died. */
+  /**
+   * How long an operation is retried: longer than a takeover, and than the ZooKeeper session of a
+   * coordinator that has died.
+   */
   private static final Duration PATIENCE = Duration.ofSeconds(20);
 
   /** Sizes are left out rather than waited for. */
@@ -68,8 +71,8 @@ public final class Snapshots implements AutoCloseable {
   private static final Duration HOLD = Duration.ofMillis(100);
 
   /**
-   * After so many cuts have failed, the next may hold longer: on slow disks there would be none
-   * else.
+   * After this many failed cuts, the next may hold writes longer. Otherwise no cut would succeed on
+   * slow disks.
    */
   private static final int SHORT_HOLDS = 5;
 
@@ -121,7 +124,7 @@ public final class Snapshots implements AutoCloseable {
   }
 
   /**
-   * Answers other servers, and frees what was deleted, from now on. *
+   * Starts answering other servers, and freeing the data of deleted snapshots.
    *
    * @param guard runs before anything of a lineage is freed, and throws to refuse it
    */
@@ -226,7 +229,10 @@ public final class Snapshots implements AutoCloseable {
     return despiteTrash(volumes, () -> takeWithoutRoomCheck(names, volumes, schedule, labels));
   }
 
-  /** Repeats a change that meets a lineage's limit, as long as the trash can give way. */
+  /**
+   * Retries a change that hits a lineage's limit, as long as one of its volumes can be purged from
+   * the trash.
+   */
   private <T> T despiteTrash(List<Volume> volumes, Supplier<T> change) {
     while (true) {
       try {
@@ -343,11 +349,11 @@ public final class Snapshots implements AutoCloseable {
   }
 
   /**
-   * Has a volume show what the snapshot does. Sessions that are open are dropped; nothing that they
-   * had under way reaches the restored volume.
+   * Rolls a volume back to a snapshot. Open sessions are dropped, and none of their writes in
+   * flight reaches the restored volume.
    *
-   * @param keepsStateBefore whether the state before becomes a snapshot, or is freed
-   * @return that snapshot
+   * @param keepsStateBefore whether the previous state becomes a snapshot, or is freed
+   * @return the snapshot of the previous state
    */
   public Optional<Point> rollBack(SnapshotName name, boolean keepsStateBefore) {
     Volume volume = volume(name).requireLive();
@@ -503,7 +509,7 @@ public final class Snapshots implements AutoCloseable {
     }
   }
 
-  /** Interrupts nothing: that would close the store's files. */
+  /** Stops the threads without an interrupt, which would close the store's files. */
   @Override
   public void close() {
     List<Worker> all = List.of(timer, surveying, housekeeping, folding, collecting);

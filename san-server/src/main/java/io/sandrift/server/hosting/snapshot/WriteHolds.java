@@ -26,7 +26,7 @@ final class WriteHolds {
   static final Topic<Numbers, Boolean> CONFIRM =
       Topic.json("cut.confirm", Numbers.class, Boolean.class).since(Snapshots.PROTOCOL);
 
-  /** Writes never wait longer for one attempt, whatever is asked. */
+  /** The longest that one attempt holds writes, whatever the coordinator asks for. */
   static final Duration LONGEST = Duration.ofSeconds(1);
 
   /**
@@ -35,7 +35,7 @@ final class WriteHolds {
   record Numbers(Map<UUID, Long> numbers) {}
 
   /**
-   * @param millis after which the server lets go by itself
+   * @param millis the time after which the server releases the writes by itself
    */
   record Hold(Map<UUID, Long> numbers, long millis) {}
 

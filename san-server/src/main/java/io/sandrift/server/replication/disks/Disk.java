@@ -112,14 +112,14 @@ public final class Disk {
     try {
       usage = store.usageOnDisk();
     } catch (IOException e) {
-      // The last answer is nearer the truth than none.
+      // Keep the last measurement, which is better than none.
       return;
     }
   }
 
   /**
-   * Does work on this disk's own thread, and waits unless the disk hangs. Work that is given up may
-   * still be done, but before any later work.
+   * Runs work on this disk's own thread, and waits for it unless the disk hangs. Abandoned work may
+   * still run, but before any later work.
    */
   public <T> T call(Callable<T> work) throws StoreException {
     CompletableFuture<T> result = thread.submit(work);

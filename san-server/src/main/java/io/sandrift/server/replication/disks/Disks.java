@@ -137,7 +137,7 @@ public final class Disks {
     setState(disk, Disk.State.GONE);
   }
 
-  /** Has the open lineages take up the homes that couldn't be reached before. */
+  /** Opens the homes of open lineages that couldn't be reached before. */
   public synchronized void reopenHomes() {
     lineages.values().forEach(this::openHomesOrWarn);
   }
@@ -155,7 +155,10 @@ public final class Disks {
                     : Homes.NOWHERE);
   }
 
-  /** Opens a lineage, or finds it again. The partitions that are placed here get homes. */
+  /**
+   * Returns a lineage, and opens it if necessary. Partitions that are placed on this server get
+   * homes.
+   */
   public synchronized SpreadLineage open(LineageSpec spec, PartitionMap map) throws StoreException {
     SpreadLineage lineage = lineages.get(spec.id());
     if (lineage == null) {
@@ -302,7 +305,10 @@ public final class Disks {
     }
   }
 
-  /** Makes an open lineage's place on a disk, and empties it of some partitions, for a move. */
+  /**
+   * Prepares a disk as the target of a move: opens the lineage there, and erases what it has of the
+   * given partitions.
+   */
   public Home prepare(SpreadLineage lineage, Disk disk, Collection<Integer> partitions)
       throws StoreException {
     LineageSpec spec = lineage.spec();
@@ -323,12 +329,15 @@ public final class Disks {
     return home;
   }
 
-  /** Whether a disk that takes no copies is no home, and isn't about to become one. */
+  /** Whether a disk that takes no new replicas holds no partition, and isn't about to get one. */
   public synchronized boolean isUnused(int disk) {
     return volumes().stream().noneMatch(id -> mayBeHome(disk, id));
   }
 
-  /** Where no record says which data count, any data on the disk may be the only copy. */
+  /**
+   * Whether the disk may hold a partition of the lineage. Without a readable record, any data on it
+   * may be the only replica.
+   */
   public boolean mayBeHome(int disk, VolumeId id) {
     Homes homes = homesOf(id);
     boolean isUnknown = records.find(id).isEmpty() || homes.uses(Homes.UNKNOWN);
@@ -342,13 +351,16 @@ public final class Disks {
         || units(disk, spec, partition).findAny().isPresent();
   }
 
-  /** Erases what a disk has of a partition whose home it isn't. Stops if it becomes the home. */
+  /**
+   * Erases a partition's leftovers from a disk that isn't its home. Stops if the disk becomes its
+   * home.
+   */
   public void eraseStray(LineageSpec spec, Disk disk, int partition) throws StoreException {
     LineageStore extents = disk.store().find(spec.id()).orElse(null);
     if (extents == null || !hasAnything(disk, spec, partition)) {
       return;
     }
-    // The record goes first: with it, a later join would copy too little.
+    // Erase the record first: if it outlived the data, a later resync would copy too little.
     unlessHome(
         spec,
         disk,
@@ -411,7 +423,7 @@ public final class Disks {
     }
     List<Disk> candidates = takingCopies();
     if (candidates.isEmpty()) {
-      // Only a member of the set can't wait for a disk.
+      // Only in-sync replicas need a home at once; the others can wait for a disk.
       homeless = homeless.stream().filter(p -> map.entry(p).inSync().contains(self)).toList();
       candidates = List.of(first);
     }
@@ -490,7 +502,10 @@ public final class Disks {
     return usage(working());
   }
 
-  /** The same, but empty while a disk is away, since the others may then look full. */
+  /**
+   * Like {@link #usage()}, but empty while a disk is unavailable, since the others may then look
+   * full.
+   */
   public Optional<StoreUsage> completeUsage() {
     List<Disk> working = working();
     return working.stream().map(Disk::number).toList().containsAll(records.disks())

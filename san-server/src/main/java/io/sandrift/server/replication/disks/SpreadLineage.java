@@ -89,7 +89,7 @@ public final class SpreadLineage implements Stage, ExtentUsage {
     return layout.open();
   }
 
-  /** Takes up other homes, or other disks. */
+  /** Replaces the homes, and the open disks behind them. */
   void set(Homes homes, Map<Integer, Home> open) {
     Layout now =
         new Layout(
@@ -107,7 +107,7 @@ public final class SpreadLineage implements Stage, ExtentUsage {
     listener = newListener;
   }
 
-  /** Takes up a newer map, before any gate does. */
+  /** Applies a newer map. It is called before any gate sees the map. */
   public synchronized void follow(PartitionMap newer) {
     if (newer.version() >= map.version()) {
       map = newer;
@@ -204,7 +204,10 @@ public final class SpreadLineage implements Stage, ExtentUsage {
         .anyMatch(unit -> !home.equals(now.of(stripes.partitionOf(unit))));
   }
 
-  /** A disk in trouble matters only if it has a single copy: replicas answer for themselves. */
+  /**
+   * Flushes the disks that hold unreplicated partitions. Replicated partitions are flushed through
+   * their replicas.
+   */
   private void flush(Layout now, BlockRequest request) {
     PartitionMap placed = map;
     Set<Home> homes = new HashSet<>();
@@ -266,7 +269,7 @@ public final class SpreadLineage implements Stage, ExtentUsage {
     parts.ended(request, IoStatus.OK);
   }
 
-  /** Ends a request when all its parts have ended, and once more for the caller. */
+  /** Ends a request when all its parts have ended. The caller counts as one more part. */
   private static final class Parts implements EndListener {
     private final BlockRequest request;
     private final AtomicInteger left;
@@ -319,7 +322,10 @@ public final class SpreadLineage implements Stage, ExtentUsage {
     return extents().bytesByPartition(of);
   }
 
-  /** A disk that has just returned may still have the partition's record, which must go first. */
+  /**
+   * Refuses while an added disk still has the partition's record, which must be erased first. That
+   * happens when a disk has just returned.
+   */
   @Override
   public IoStatus erase(long unit) {
     int partition = stripes.partitionOf(unit);

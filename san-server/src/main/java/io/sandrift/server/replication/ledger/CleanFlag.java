@@ -58,7 +58,7 @@ final class CleanFlag implements TableChange {
     return isClean;
   }
 
-  /** All writes have ended, and were synced. */
+  /** Marks the volume clean. All its writes must have ended, and been synced. */
   synchronized void setClean() {
     if (!isClean && !isRetired && waiters.isEmpty()) {
       isClean = true;
@@ -134,7 +134,7 @@ final class CleanFlag implements TableChange {
     waiters.answer(false);
   }
 
-  /** Saves nothing from now on, and gives up its row. For the ledger's thread. */
+  /** Stops saving the flag, and releases its row. Runs on the ledger's thread. */
   void retire(IntConsumer rows) {
     synchronized (this) {
       if (!isRetired && row != LedgerTable.NO_ROW) {

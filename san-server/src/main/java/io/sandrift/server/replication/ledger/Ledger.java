@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The records and marks of all replicas in one store. Safe for all threads, but for its own: what
- * is handed to a {@link PartitionLedger} must not call a method here that blocks.
+ * The records and marks of all replicas in one store. Safe for all threads except the ledger's own:
+ * a callback given to a {@link PartitionLedger} must not call a blocking method here.
  */
 public final class Ledger implements AutoCloseable {
 
@@ -31,9 +31,9 @@ public final class Ledger implements AutoCloseable {
   /**
    * The store that a ledger describes.
    *
-   * @param id what was written under another id counts for nothing
-   * @param volumes those that it has at the start; the ledgers of others are dropped
-   * @param isHealthy false from its first failed sync on
+   * @param id the store's id; rows written under another id are ignored
+   * @param volumes the volumes in the store at startup; the ledgers of others are dropped
+   * @param isHealthy false from the store's first failed sync on
    * @param hasLostWrites whether unsynced writes of an earlier run may be lost
    */
   public record Store(
@@ -66,9 +66,9 @@ public final class Ledger implements AutoCloseable {
   }
 
   /**
-   * The same with the store's view of the page cache.
+   * Opens the ledger with the store's id for the page cache.
    *
-   * @param cacheId changes when unsynced piece marks may be lost; empty if that can't be told
+   * @param cacheId changes when unsynced piece marks may be lost; empty if that is unknown
    */
   public static Ledger open(Path directory, Store store, String cacheId) throws IOException {
     return open(new DiskFiles(directory), store, cacheId);
@@ -164,7 +164,7 @@ public final class Ledger implements AutoCloseable {
     closeWith(writer::noteClosedInOrder);
   }
 
-  /** Closes without vouching for the store: to the next start it is like a kill. */
+  /** Closes without recording a clean shutdown, so the next start treats it as a crash. */
   @Override
   public void close() {
     closeWith(() -> {});

@@ -27,8 +27,8 @@ interface LedgerFiles extends Closeable {
     void sync() throws IOException;
 
     /**
-     * Whether writing over a part needs no space. If it may, the file must not be mapped: a full
-     * disk would be a SIGBUS, which Java throws as an InternalError at some later place.
+     * Whether overwriting needs no new space. Otherwise the file must not be mapped: a full disk
+     * would cause a SIGBUS, which Java throws as an InternalError at some later point.
      */
     default boolean isWrittenInPlace() throws IOException {
       return true;

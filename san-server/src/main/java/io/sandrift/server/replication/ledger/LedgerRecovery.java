@@ -15,8 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the ledger at a start, and accounts for a power cut and for damage. Each result is durable
- * before its evidence is repaired, so a start may be cut short anywhere. Used once, by one thread.
+ * Reads the ledger at startup, and accounts for a power cut and for damage. Each conclusion is made
+ * durable before the damage that led to it is repaired, so recovery may be interrupted at any
+ * point. Used once, by one thread.
  */
 final class LedgerRecovery {
 
@@ -58,7 +59,7 @@ final class LedgerRecovery {
     boolean areRegionsWhole =
         tables.regions().read((row, content) -> spans.put(row, RegionRow.read(content)));
     restoreFlags(lastRun != null && lastRun.hasFlags());
-    // A failing disk may have taken the ledger's note of a failed sync, but not the store's.
+    // A failing disk may have saved the ledger's note of a failed sync, but not the store's.
     hasLostWrites =
         hasStoreLostWrites || lastRun == null || lastRun.state() == RunRow.State.SYNC_FAILED;
     arePagesLost = hasLostWrites || lastRun == null || !lastRun.leftPieceMarksTo(thisRun);
@@ -102,7 +103,7 @@ final class LedgerRecovery {
   private void checkPages() throws IOException {
     tables.pieces().keepUpTo(spans.keySet().stream().reduce(0, Math::max));
     if (arePagesLost) {
-      return; // no page is believed
+      return; // no page of piece marks is trusted
     }
     for (Map.Entry<Integer, RegionRow> span : spans.entrySet()) {
       if (!tables.pieces().page(span.getKey()).isWhole()) {

@@ -19,7 +19,7 @@ record LedgerTables(
         new PieceFile(files));
   }
 
-  /** Notes durably how the server's run stands. */
+  /** Durably records the state of the server's current run. */
   void note(RunRow row) throws IOException {
     run.put(RunRow.ROW, row.content());
     run.commit();

@@ -21,7 +21,7 @@ final class LedgerWriter {
   /** How soon a failed commit is tried again, and a failed store is noticed. */
   private static final Duration TICK = Duration.ofMillis(100);
 
-  /** The same until a replica uses the ledger. */
+  /** The tick interval until a replica uses the ledger. */
   private static final Duration UNUSED_TICK = Duration.ofSeconds(10);
 
   /** How long a caller waits for a disk that hangs. */
@@ -110,7 +110,8 @@ final class LedgerWriter {
   }
 
   /**
-   * Notes that nothing written is lost, if that is so. For the ledger's thread, after all marks.
+   * Records a clean shutdown, if ledger and store are healthy. Runs on the ledger's thread, after
+   * the last mark.
    */
   void noteClosedInOrder() throws IOException {
     if (!isHealthy || !isStoreHealthy.getAsBoolean()) {

@@ -19,7 +19,7 @@ public final class LineageLedger {
   /** The partitions that are in use, or have marks. Guarded by this. */
   private final Map<Integer, StoredPartition> partitions = new TreeMap<>();
 
-  /** The records of all others. */
+  /** The records of all other partitions. */
   private final PackedRecords packed = new PackedRecords();
 
   private volatile int count;
@@ -80,8 +80,9 @@ public final class LineageLedger {
   }
 
   /**
-   * See {@link Ledger#pack}. Regions without marked pieces only spare a later write its wait, and a
-   * copy without a record is compared in full anyway.
+   * See {@link Ledger#pack}. It may drop marked regions without marked pieces, which only save a
+   * later write a commit, and the marks of a replica without a record, which is compared in full
+   * anyway.
    */
   void pack(LedgerTables tables) throws IOException {
     synchronized (this) {
@@ -146,7 +147,10 @@ public final class LineageLedger {
     flag.retire(flagRows::add);
   }
 
-  /** Records go first, so that none is ever found without its marks. For the ledger's thread. */
+  /**
+   * Erases records before marks, so that a crash never leaves a record without its marks. Runs on
+   * the ledger's thread.
+   */
   void erase(LedgerTables tables) throws IOException {
     retire();
     eraseRows(tables.records(), recordRows);

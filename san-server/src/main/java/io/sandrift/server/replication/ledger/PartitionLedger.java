@@ -13,7 +13,7 @@ public interface PartitionLedger {
   /** The size of the piece that one mark covers. */
   int PIECE_BYTES = 64 * 1024;
 
-  /** As last saved; {@link ReplicaRecord#NONE} if it never was. */
+  /** Returns the record that was saved last; {@link ReplicaRecord#NONE} if there is none. */
   ReplicaRecord record();
 
   /**
@@ -38,7 +38,7 @@ public interface PartitionLedger {
    */
   void whenDurable(Consumer<Boolean> then);
 
-  /** The pieces that are marked; the caller's to change. */
+  /** Returns the marked pieces. The caller may change the result. */
   BitSet marks();
 
   /** From now on pieces are marked in a second set. */

@@ -4,7 +4,7 @@ import io.sandrift.server.replication.protocol.ReplicaRecord;
 import java.io.IOException;
 import java.util.function.IntConsumer;
 
-/** A partition's record on its way to the disk. Its lock is never held while the disk works. */
+/** A partition's record, and its pending commit. Its lock is never held during disk I/O. */
 final class PartitionRecord implements TableChange {
 
   private final PartitionKey key;
@@ -68,7 +68,7 @@ final class PartitionRecord implements TableChange {
     // The waiters keep waiting for a successful commit.
   }
 
-  /** Saves nothing from now on, and gives up its row. */
+  /** Stops saving the record, and releases its row. */
   synchronized void retire(IntConsumer rows) {
     if (!isRetired && row != LedgerTable.NO_ROW) {
       rows.accept(row);

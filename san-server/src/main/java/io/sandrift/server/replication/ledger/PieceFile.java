@@ -35,7 +35,10 @@ final class PieceFile {
     this.isMapped = file.isWrittenInPlace();
   }
 
-  /** To be called first: takes over the file up to this page. The rest is filled before use. */
+  /**
+   * Keeps the file's contents up to this page; later pages are overwritten before use. Must be
+   * called first.
+   */
   void keepUpTo(int lastPage) throws IOException {
     long keptBytes = lastPage == 0 ? 0 : (lastPage / SEGMENT_PAGES + 1L) * SEGMENT_BYTES;
     filledBytes = Math.min(file.size(), keptBytes);

@@ -42,7 +42,10 @@ final class PiecePage {
         .allMatch(word -> bytes.getLong(word * Long.BYTES) == checked(get(word)));
   }
 
-  /** The factor is odd, so no two words have one check. Zeros don't pass, nor another page. */
+  /**
+   * Adds a check to a word of marks. The factor is odd, so different words have different checks.
+   * Zeroed bytes, and words from another page, fail the check.
+   */
   private long checked(int marks) {
     int check = marks * 0x9e3779b1 + number;
     return ((long) check << Integer.SIZE) | Integer.toUnsignedLong(marks);

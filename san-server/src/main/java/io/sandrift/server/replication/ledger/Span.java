@@ -15,7 +15,7 @@ final class Span {
 
   static final int PIECES = PiecePage.WORDS * Integer.SIZE;
 
-  /** For how many clearings a region stays marked after its last piece was. */
+  /** A region stays marked for this many clearings after its last piece was marked. */
   static final int STICKY_CLEARINGS = 8;
 
   private static final int REGION_WORDS = PiecePage.WORDS / Long.SIZE;
@@ -25,7 +25,7 @@ final class Span {
   private int row = LedgerTable.NO_ROW;
   private PiecePage page;
 
-  /** As long as it has to be. Only the partition's replica touches it. */
+  /** The young marks. The array grows as needed, and only the partition's replica uses it. */
   private int[] young = NO_WORDS;
 
   private long regionsWithYoungPieces;
@@ -45,7 +45,10 @@ final class Span {
     this.page = page;
   }
 
-  /** A span as a start finds it. Unless its page is trusted, regions stand for all their pieces. */
+  /**
+   * Restores a span at startup. Unless its page is trusted, all pieces of a marked region count as
+   * marked.
+   */
   static Span restore(int row, RegionRow saved, PiecePage page, boolean isPageTrusted) {
     Span span = new Span(saved.span(), page);
     for (int word = 0; word < PiecePage.WORDS; word++) {
@@ -148,7 +151,8 @@ final class Span {
   }
 
   /**
-   * The disk has these regions. Those dropped meanwhile don't count: the next commit erases them.
+   * Notes the regions that a commit has saved. Those dropped meanwhile don't count: the next commit
+   * erases them.
    */
   void setDurable(long saved) {
     durableRegions = saved & regions;

@@ -57,11 +57,8 @@ final class RangeRepair {
             view,
             own -> {
               if (own == null) {
-                reply.end(
-                    RequestOutcome
-                        .DONE); // The store is failing, which is not data damage. The next read
-                                // will report
-                // it.
+                // The store is failing, which is not data damage. The next read will report it.
+                reply.end(RequestOutcome.DONE);
               } else {
                 gather(part, own, List.copyOf(primaryRole.membership().members()).iterator(), true);
               }

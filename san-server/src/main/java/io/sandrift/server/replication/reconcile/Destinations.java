@@ -32,9 +32,11 @@ final class Destinations {
   private static final long BUSY_NANOS = Duration.ofMillis(300).toNanos();
 
   /**
-   * @param held how many transfers of this server it counts
-   * @param isBusy whether it has turned a wish down
-   * @param hasAnswered if not, it counts as having no room
+   * A server's last answer.
+   *
+   * @param held how many of this server's transfers it has admitted
+   * @param isBusy whether it has refused a requested transfer
+   * @param hasAnswered false if it was silent; it then counts as having no room
    */
   private record Heard(
       boolean hasAnswered, long roomBytes, int held, boolean isBusy, long at, long validNanos) {}
@@ -48,13 +50,16 @@ final class Destinations {
     this.nanoTime = nanoTime;
   }
 
-  /** False if it has lately said that it hasn't, or has said nothing. */
+  /** Returns false if the server has recently reported too little room, or has failed to answer. */
   boolean mayHaveRoom(ServerId server, long bytes) {
     Heard last = heard.get(server);
     return last == null || JoinAdmission.fits(bytes, last.roomBytes());
   }
 
-  /** Whether it has lately said that it hasn't. Silence, as of a starting server, says nothing. */
+  /**
+   * Whether the server has recently reported too little room. Silence, as from a starting server,
+   * doesn't count.
+   */
   boolean lacksRoom(ServerId server, long bytes) {
     Heard last = heard.get(server);
     return last != null && last.hasAnswered() && !mayHaveRoom(server, bytes);
@@ -87,16 +92,18 @@ final class Destinations {
     return last != null && last.roomBytes() < 0;
   }
 
-  /** Whether it has just turned a wish down: those for other servers get their turn meanwhile. */
+  /**
+   * Whether the server has just refused a transfer. Transfers to other servers go first meanwhile.
+   */
   boolean isBusy(ServerId server) {
     Heard last = heard.get(server);
     return last != null && last.isBusy() && age(last) < BUSY_NANOS;
   }
 
   /**
-   * Tells each server what is new for it, and waits for the answers.
+   * Sends each server the changes to its transfers, and waits for the answers.
    *
-   * @return of each server that was asked, the indexes of the wishes that it admits
+   * @return for each server that was asked, the indexes of the requested transfers that it admits
    */
   Map<ServerId, BitSet> ask(
       Map<ServerId, List<Transfer>> underWay, Map<ServerId, List<Transfer>> wished) {

@@ -115,7 +115,9 @@ public final class KnownVersions {
     areAllNew = servers.isEmpty();
   }
 
-  /** They may have gone back to the older version. */
+  /**
+   * Deletes the notes of servers that run an older version, since they may have been downgraded.
+   */
   private List<ServerId> withdrawNotes(List<ServerId> older) throws Exception {
     for (ServerId server : older) {
       if (!awaited.contains(server)) {

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
  */
 final class LedPartition {
 
-  /** How long an entry must stay unchanged before the lead returns. */
+  /** How long an entry must stay unchanged before the primary role is handed back. */
   static final long STEADY_NANOS = Duration.ofSeconds(5).toNanos();
 
   /**

@@ -70,7 +70,9 @@ final class LeftoverSweeper {
     return volume.extents().unitsOf(volume.layout(), partition);
   }
 
-  /** Borrows the partition for one unit only: it may be placed here again at any time. */
+  /**
+   * Borrows the partition for one unit at a time, since it may be placed here again at any moment.
+   */
   private static boolean erase(HostedLineage volume, int partition, long unit) {
     LentPartition lent = volume.owned().lendLeftovers(partition);
     if (lent == null) {

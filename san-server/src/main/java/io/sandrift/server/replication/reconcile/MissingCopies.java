@@ -20,8 +20,8 @@ record MissingCopies(
     VolumeId volume, List<ReplicaBuilder.Wish> wishes, Set<ServerId> candidates, long bytes) {
 
   /**
-   * The volume with the fewest copies first, and then the one that is whole soonest. The trash
-   * comes last.
+   * Orders volumes by need: the fewest replicas first, then the one that is complete soonest.
+   * Volumes in the trash come last.
    */
   static final Comparator<MissingCopies> BY_NEED =
       Comparator.comparing((MissingCopies each) -> each.wishes.get(0).volume().isInTrash())

@@ -32,9 +32,9 @@ public final class MoveOrders {
   }
 
   /**
-   * These are the moves of all plans that run. One that is left out is broken off.
+   * Replaces the moves of all running plans. A move that is left out is aborted.
    *
-   * @param limits of each move, in bytes a second; 0 for none
+   * @param limits each move's limit, in bytes a second; 0 for none
    */
   public void post(Map<Move, Double> limits) {
     Map<VolumeId, Double> byVolume = new HashMap<>();

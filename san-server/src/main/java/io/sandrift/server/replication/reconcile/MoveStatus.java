@@ -6,11 +6,11 @@ import io.sandrift.volume.placement.Topology;
 import io.sandrift.volume.repartition.Move;
 
 /**
- * How far a move of a replica is, at the partition's primary.
+ * The progress of a replica's move, as the partition's primary sees it.
  *
  * @param isBegun whether a replacement is among the replicas
- * @param copiedBytes to the replacement
- * @param obstacle what holds it up, in words; empty if nothing does
+ * @param copiedBytes the bytes copied to the replacement
+ * @param obstacle why the move waits, as text; empty if it doesn't
  */
 public record MoveStatus(boolean isBegun, long copiedBytes, String obstacle) {
 

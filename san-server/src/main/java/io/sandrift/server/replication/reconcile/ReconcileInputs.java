@@ -17,7 +17,7 @@ import java.util.Set;
 public record ReconcileInputs(
     Topology servers, Set<ServerId> overdue, Map<VolumeId, List<Move>> moves) {
 
-  /** Until the servers are known: nothing can be done. */
+  /** The inputs until the servers are known, with which nothing can be done. */
   public static final ReconcileInputs NONE =
       new ReconcileInputs(new Topology(Map.of(), Set.of(), Set.of(), Set.of()), Set.of(), Map.of());
 }

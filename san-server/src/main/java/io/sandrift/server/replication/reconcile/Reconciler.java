@@ -24,7 +24,10 @@ public final class Reconciler implements AutoCloseable {
 
   private static final long PAUSE_NANOS = Duration.ofMillis(250).toNanos();
 
-  /** One step is soon followed by the next, so the pause begins short after each, and doubles. */
+  /**
+   * The pause after a step. It starts short, since the next step usually follows soon, and then
+   * doubles.
+   */
   private static final long SHORTEST_PAUSE_NANOS = Duration.ofMillis(30).toNanos();
 
   private static final long LONGEST_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
@@ -129,7 +132,8 @@ public final class Reconciler implements AutoCloseable {
         LOG.error("placing replicas failed unexpectedly; trying again", e);
         pause = LONGEST_PAUSE_NANOS;
       }
-      // Thousands of partitions that wait are no reason to take a whole processor.
+      // Rest in proportion to the poll's duration, so that thousands of waiting partitions don't
+      // take a whole processor.
       long rest = Math.min(LONGEST_PAUSE_NANOS, 3 * (System.nanoTime() - began));
       park(rest, () -> false);
       park(pause - rest, isCalled::get);

@@ -69,10 +69,13 @@ final class Reconciliation {
 
   private Set<ServerId> inMaintenance = Set.of();
 
-  /** Those in maintenance too, which {@link #servers} leaves out: they make no outage. */
+  /**
+   * The absent servers, including those in maintenance, which {@link #servers} leaves out since
+   * they are no outage.
+   */
   private Set<ServerId> absent = Set.of();
 
-  /** When a join last got on. */
+  /** When a join last made progress. */
   private OptionalLong copiedAt = OptionalLong.empty();
 
   private boolean hasWarnedOfRoom;
@@ -315,7 +318,10 @@ final class Reconciliation {
     return overdue;
   }
 
-  /** Whether the destination can't finish its copy. The policy then drops that, as in a pause. */
+  /**
+   * Whether the destination can't finish its copy. The policy then drops that replica, as it does
+   * when a plan is paused.
+   */
   private boolean breaksOff(Move move, LedPartition led, int wanted) {
     PartitionEntry entry = led.entry();
     ServerId to = move.to();

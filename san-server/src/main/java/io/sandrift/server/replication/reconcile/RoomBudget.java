@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.function.ToLongFunction;
 
 /**
- * Shares the servers' room among the volumes that lack copies. A volume is as safe as its weakest
- * partition, so copies of only some would take the room of others and gain nothing. Used for one
- * round, by one thread.
+ * Divides the servers' free space among the volumes that lack replicas. A volume is only as safe as
+ * its weakest partition, so replicas of only some partitions would take space from other volumes
+ * and gain nothing. Used for one round, by one thread.
  */
 final class RoomBudget {
   private final ToLongFunction<ServerId> roomAt;

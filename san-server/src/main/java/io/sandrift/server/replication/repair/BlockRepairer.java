@@ -89,7 +89,7 @@ public final class BlockRepairer implements AutoCloseable {
         damage.foundBlocks(), round.damagedBlocks, !round.cause.equals(cause()), round.losses);
   }
 
-  /** Without an interrupt, which would close the store's files. */
+  /** Stops the thread without an interrupt, which would close the store's files. */
   @Override
   public void close() {
     thread.finish();

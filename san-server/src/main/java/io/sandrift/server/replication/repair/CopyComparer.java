@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
 public final class CopyComparer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CopyComparer.class);
 
-  /** For a partition to be led, with all its members linked. */
+  /** How long to wait for a partition to have a primary that is linked to all members. */
   private static final Duration PATIENCE = Duration.ofSeconds(15);
 
   private static final Duration RETRY = Duration.ofMillis(200);
@@ -71,7 +71,7 @@ public final class CopyComparer implements AutoCloseable {
     this.catalog = catalog;
   }
 
-  /** Has all copies compared, after the pass that is under way. */
+  /** Requests a comparison of all replicas, to start after the current pass. */
   public void begin() {
     asked.incrementAndGet();
     worker.execute(this::run);
@@ -112,7 +112,7 @@ public final class CopyComparer implements AutoCloseable {
     private ComparisonReport found = ComparisonReport.NONE;
     private int opened;
 
-    /** After a wait in vain, waits are short until a comparison succeeds. */
+    /** False after a wait has timed out. Waits are then short until a comparison succeeds. */
     private boolean isPatient = true;
 
     void run() {
@@ -190,7 +190,10 @@ public final class CopyComparer implements AutoCloseable {
       }
     }
 
-    /** Null if the unit can't be compared. Rests as long as it has worked. */
+    /**
+     * Returns a unit's differences; null if it can't be compared. It then pauses for as long as the
+     * comparison took.
+     */
     private @Nullable List<Difference> differences(VolumeId id, long unit) {
       long end = System.nanoTime() + (isPatient ? PATIENCE : RETRY).toNanos();
       while (!worker.isClosed()) {

@@ -30,7 +30,7 @@ public final class CopyRateControl {
   /** Minimum rate, so that a throttled move still finishes. */
   static final double LEAST_RATE = 4e6;
 
-  /** The same while a copy is missing. */
+  /** The minimum rate while a replica is missing. */
   static final double LEAST_RATE_OF_REPAIRS = 32e6;
 
   /** Repairs skip rests for this long. A returning server usually catches up in that time. */
@@ -156,7 +156,7 @@ public final class CopyRateControl {
       adapt(now);
     }
     double rate = rate();
-    // Little is saved up, so that copying comes in single pieces rather than in bursts.
+    // Little credit accumulates, so that pieces are copied one by one rather than in bursts.
     credit = Math.min(rate / 500, credit + (now - lastNanos) / 1e9 * rate);
     lastNanos = now;
     credit -= bytes;
@@ -177,9 +177,9 @@ public final class CopyRateControl {
   }
 
   /**
-   * Begins to keep a rest if it is time for one.
+   * Starts a rest if one is due.
    *
-   * @return how many milliseconds are left of it
+   * @return the milliseconds that are left of it
    */
   private long beginRest() {
     long millis = clock.millis();

@@ -16,16 +16,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 
-/** Whether a plan can be run as it was made, perhaps long ago. */
+/** Checks whether a plan, which may have been made long ago, can still be run. */
 final class PlanCheck {
 
   private PlanCheck() {}
 
   /**
-   * Why it can't, and what to do; empty if it can.
+   * Returns why the plan can't run, and the remedy; empty if it can.
    *
-   * @param standing as it is now
-   * @param maps the newest of each lineage, whatever its name is by now; empty if it is gone
+   * @param standing the cluster's current state
+   * @param maps finds a lineage's newest map, even if it was renamed; empty if it is gone
    */
   static Optional<String> obstacle(
       Plan plan,

@@ -111,10 +111,10 @@ final class PlanInputs implements AutoCloseable {
   }
 
   /**
-   * The cluster's standing, as far as servers answer; one that is registered and doesn't counts as
-   * one that isn't alive.
+   * Collects the cluster's state from the servers. A registered server that doesn't answer counts
+   * as down.
    *
-   * @param catalog the volumes that there are
+   * @param catalog all existing lineages
    */
   ClusterStanding take(List<LineageSpec> catalog) {
     Map<ServerId, Answer> answers = ask();

@@ -257,7 +257,7 @@ public final class RepartitionAgent implements AutoCloseable {
     }
   }
 
-  /** How far it is; asked by {@link PlanReports}. */
+  /** Returns this server's progress on a plan, for {@link PlanReports}. */
   private Optional<MoveReport> reportOf(PlanRecord plan) {
     Optional<MoveReport> copying = replicaMoves.report(plan.plan());
     if (copying.isPresent() || !replicaMoves.hasPart(plan.plan())) {

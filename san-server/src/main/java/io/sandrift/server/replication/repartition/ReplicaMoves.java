@@ -91,7 +91,10 @@ final class ReplicaMoves {
     return orders.status(move).map(MoveStatus::obstacle).filter(words -> !words.isEmpty());
   }
 
-  /** The plan's moves that this server is copying for, by the name of the first. */
+  /**
+   * Reports on the plan's moves that this server is copying. The report is named after the first of
+   * them.
+   */
   Optional<MoveReport> report(Plan plan) {
     Map<Move, Long> copied = new LinkedHashMap<>();
     for (Move move : plan.moves()) {

@@ -82,7 +82,9 @@ final class ReplicaPace implements JoinPace {
     return nanoTime.getAsLong() - heldAt < LATELY_NANOS;
   }
 
-  /** A move pays for each piece before it goes, so that pieces are evenly spaced at any rate. */
+  /**
+   * Charges a move for each piece before it is sent, so that pieces are evenly spaced at any rate.
+   */
   @Override
   public long untilTurn(VolumeId volume, int partition, ServerId to) {
     long now = nanoTime.getAsLong();
