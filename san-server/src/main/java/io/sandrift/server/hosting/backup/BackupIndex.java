@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BackupIndex {
 
-  /** The part of an id that tells its second. */
+  /** The length of the id's prefix that gives its time, to the second. */
   private static final int TIME_CHARACTERS = 15;
 
   /**

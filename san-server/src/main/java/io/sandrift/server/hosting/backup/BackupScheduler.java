@@ -32,10 +32,10 @@ final class BackupScheduler implements AutoCloseable {
   private static final Duration COLLECT_EVERY = Duration.ofHours(1);
   private static final Duration LOOK_EVERY = Duration.ofSeconds(10);
 
-  /** For each server, kind and target; further volumes wait for their turn. */
+  /** The maximum number of queued jobs for each server, kind and target; further volumes wait. */
   private static final int MOST_QUEUED = 4;
 
-  /** Begins the failure of a standby volume that is tried again without a pause. */
+  /** The prefix of a standby volume's failure message that is retried without a pause. */
   private static final String UNREADABLE = "the target can't be read: ";
 
   private static final int ENDED_JOBS_KEPT = 100;

@@ -258,7 +258,8 @@ final class CreateTask implements JobTask {
                         since == null ? null : new SnapshotName(volume.name(), since.name()),
                         new SnapshotName(volume.name(), to.name()),
                         offset);
-            // The question went by names, which can be given to other snapshots.
+            // The query used snapshot names, which may have been given to other snapshots
+            // meanwhile.
             if (exists(volume, to) && (since == null || exists(volume, since))) {
               return page;
             }

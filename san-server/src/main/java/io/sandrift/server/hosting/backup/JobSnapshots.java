@@ -14,7 +14,7 @@ import java.util.Optional;
  */
 public final class JobSnapshots {
 
-  /** Stands where a snapshot names its schedule. */
+  /** The value that these snapshots have in place of a schedule's name. */
   static final String OWNER = "backup";
 
   private static final int ID_CHARACTERS = 24;

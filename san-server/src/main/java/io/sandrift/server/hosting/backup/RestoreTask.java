@@ -24,7 +24,7 @@ final class RestoreTask implements JobTask {
   /** The id of a standby volume's import mark. */
   static final String STANDBY_MARK = "standby";
 
-  /** Begins the id of a restored volume's import mark. */
+  /** The prefix of the id of a restored volume's import mark. */
   static final String RESTORE_MARK = "restore-";
 
   private final BackupHost host;

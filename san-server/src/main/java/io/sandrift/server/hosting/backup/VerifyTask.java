@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 /** Reads backups, and records which are damaged. */
 final class VerifyTask implements JobTask {
 
-  /** Begins the failure of a job that has done its work, and found damage. */
+  /** The prefix of the failure message of a job that has finished, and found damage. */
   private static final String FOUND = "damaged: ";
 
   private final BackupHost host;
@@ -50,7 +50,7 @@ final class VerifyTask implements JobTask {
                     control.save("", own -> own);
                   }
                 });
-    // A backup that was deleted meanwhile has lost its pieces rightly.
+    // A backup that was deleted meanwhile is expected to lack pieces, and doesn't count as damaged.
     List<BackupName> remaining = all.get();
     damaged.keySet().retainAll(new HashSet<>(remaining));
     if (!damaged.isEmpty() && target.writable()) {

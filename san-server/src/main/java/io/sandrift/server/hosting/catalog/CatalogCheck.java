@@ -44,7 +44,10 @@ public final class CatalogCheck implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CatalogCheck.class);
   private static final Duration SAVE_LIMIT = Duration.ofSeconds(10);
 
-  /** Between two requests of the whole cluster for changed maps that nobody waits for. */
+  /**
+   * The minimum interval between two reads of changed maps that nobody waits for, over the whole
+   * cluster.
+   */
   private static final Duration MAP_INTERVAL = Duration.ofMillis(50);
 
   private final CuratorFramework zookeeper;
@@ -210,7 +213,7 @@ public final class CatalogCheck implements AutoCloseable {
     return changes.get();
   }
 
-  /** Lets absent servers count as checked, on an operator's word. Blocks. */
+  /** Counts absent servers as checked, at an operator's request. Blocks. */
   void waive(Set<ServerId> servers) {
     requireAgreement();
     checked.update(checkedSession, servers);

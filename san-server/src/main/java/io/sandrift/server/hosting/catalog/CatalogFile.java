@@ -86,7 +86,8 @@ public final class CatalogFile {
   }
 
   /**
-   * Enough for a rewrite, and for the changes until the next one. In steps, to be written seldom.
+   * Reserves space for a rewrite, and for the changes until the next one. The size grows in steps,
+   * so that the spare file is seldom written.
    */
   private void holdSpare() {
     spare.hold(4 * Long.highestOneBit(wholeBytes + LEAST_CHANGES_BYTES));

@@ -30,9 +30,10 @@ import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
 
 /**
- * Takes the copies in an old data directory out of their sets, at a start and before anything is
- * opened. It may be cut short anywhere: the directory counts as old until its counter is raised, so
- * the next start repeats it. Blocks on the disk and on ZooKeeper.
+ * Removes the replicas of a data directory that was restored from an older copy from their in-sync
+ * sets, at startup and before anything is opened. It may be interrupted at any point: the directory
+ * counts as old until its counter is raised, so the next start repeats the work. Blocks on the disk
+ * and on ZooKeeper.
  */
 public final class OldCopies {
   private static final Duration SAVE_LIMIT = Duration.ofMinutes(1);

@@ -25,9 +25,9 @@ import org.apache.curator.framework.recipes.cache.ChildData;
  * One server's copy of the catalog, or a change to it. The copy has every change up to {@code
  * zxid}, except that partition maps may lag. Immutable.
  *
- * @param zxid the newest transaction that has left a trace in the catalog
+ * @param zxid the newest transaction that has changed the catalog
  * @param seenMillis the latest time at which the server is known to have reached this ZooKeeper
- * @param counters of all servers, as last read
+ * @param counters the counters of all servers, as last read
  * @param removed the paths that a change deletes; empty in a whole copy
  */
 public record SavedCatalog(

@@ -92,7 +92,7 @@ public final class ServerCounter {
     raise(identity, find());
   }
 
-  /** The disk comes first, so that ZooKeeper is never ahead of a current disk. */
+  /** Writes the disk before ZooKeeper, so that ZooKeeper is never ahead of a current disk. */
   private void raise(ClusterIdentity identity, Optional<ChildData> znode) throws IOException {
     long found = znode.map(ServerCounter::decode).orElse(0L);
     long next = Math.max(found, state().sent()) + 1;

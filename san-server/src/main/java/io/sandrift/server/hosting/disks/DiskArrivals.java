@@ -22,7 +22,7 @@ import org.apache.curator.framework.CuratorFramework;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Brings the maps into agreement with what a disk has lost, before that disk is used. Blocks. */
+/** Records in the partition maps what a disk has lost, before that disk is used. Blocks. */
 public final class DiskArrivals {
   private static final Logger LOG = LoggerFactory.getLogger(DiskArrivals.class);
   private static final long LIMIT_SECONDS = 30;
@@ -53,7 +53,10 @@ public final class DiskArrivals {
     this.volumes = volumes;
   }
 
-  /** May be cut short anywhere: the disk counts as old, or as having lost writes, until the end. */
+  /**
+   * Prepares a disk for use. This may be interrupted at any point: until the end, the disk still
+   * counts as old, or as having lost writes.
+   */
   void prepare(DiskList.Entry entry, AddedDisk added) throws IOException {
     counters.requireCatalogIsCurrent(entry.number(), added.mount());
     ExtentStore store = added.disk().store();

@@ -25,7 +25,7 @@ final class DiskBalance {
   /** The share of a disk that moves leave to the hosts' writes. */
   private static final int RESERVE_DIVISOR = 50;
 
-  /** So many bytes may move before the two disks are equally full. */
+  /** A transfer between two disks, of as many bytes as leave both equally full. */
   record Shedding(int from, int to, long bytes) {}
 
   private DiskBalance() {}

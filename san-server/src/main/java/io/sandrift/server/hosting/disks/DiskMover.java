@@ -65,7 +65,7 @@ final class DiskMover {
   private final Map<Integer, Long> restUntil = new HashMap<>();
   private final Map<Integer, Long> outSince = new HashMap<>();
 
-  /** The disks that may have leftovers are those not in here. */
+  /** The disks that are known to have no leftovers. */
   private final Set<Disk> swept = new HashSet<>();
 
   DiskMover(
@@ -140,7 +140,10 @@ final class DiskMover {
     return !entry.replicas().contains(setup.server());
   }
 
-  /** A stale copy may be the last one, unless the primary says that its own copy works. */
+  /**
+   * Whether a partition's local replica can be rebuilt. A stale replica may be the last one, unless
+   * the primary reports that its own works.
+   */
   static boolean canBeRebuilt(ServerId self, PartitionCopies partition) {
     PartitionEntry entry = partition.entry();
     return !entry.inSync().contains(self)
@@ -336,7 +339,10 @@ final class DiskMover {
     }
   }
 
-  /** So that only a few partitions lack a copy at any time. */
+  /**
+   * Waits for the moved replicas to rejoin, so that only a few partitions lack a replica at any
+   * time.
+   */
   private void awaitRejoined(VolumeId id, PartitionMap before, Set<Integer> partitions) {
     long end = System.nanoTime() + REJOIN_LIMIT.toNanos();
     Predicate<PartitionMap> isBack =

@@ -249,7 +249,10 @@ public final class DiskService implements AutoCloseable {
         .toList();
   }
 
-  /** A member with a working disk takes this copy out of the set within seconds. */
+  /**
+   * Whether this server may have a partition's last replica. If a member with a working disk
+   * exists, it removes this replica from the in-sync set within seconds.
+   */
   static boolean mayBeLastCopy(ServerId self, PartitionEntry entry, Set<ServerId> otherServers) {
     return entry.inSync().contains(self)
         || (entry.replicas().contains(self) && Collections.disjoint(entry.inSync(), otherServers));

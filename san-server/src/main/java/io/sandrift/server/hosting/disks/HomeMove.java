@@ -107,7 +107,7 @@ final class HomeMove {
       }
       copier.flush();
       copier.copyLedgers();
-      // A sync that fails at the source is recorded there, and would be forgotten.
+      // A failed sync is recorded only on the source disk, so the move would lose that record.
       if (!Stream.concat(Stream.of(source), targets.values().stream())
           .allMatch(home -> home.disk().isWorking() && home.disk().store().isHealthy())) {
         throw new StoreException("a disk has stopped working");
@@ -168,7 +168,10 @@ final class HomeMove {
     }
   }
 
-  /** After a failure ZooKeeper may have either record, so neither disk may be written. */
+  /**
+   * Saves the new homes, and retries until that succeeds: after a failure ZooKeeper may have either
+   * record, so neither disk may be written.
+   */
   private void record(Map<Integer, Integer> homes) throws StoreException {
     while (!isStopping.getAsBoolean()) {
       try {

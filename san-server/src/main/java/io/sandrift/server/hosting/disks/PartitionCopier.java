@@ -97,7 +97,7 @@ final class PartitionCopier implements AutoCloseable {
   }
 
   private void copy(long number) throws StoreException {
-    // Before the read, so that a write which the read misses notes the piece again.
+    // Remove the mark before the read, so that a write that the read misses marks the piece again.
     written.remove(number);
     long unit = number / piecesInUnit;
     int piece = (int) (number % piecesInUnit);

@@ -56,9 +56,9 @@ public final class AbandonedLogins {
   private record TargetId(VolumeId lineage, NexusScope scope) {}
 
   /**
-   * The remembered part of a reading of all logins.
+   * The cached result of reading all logins.
    *
-   * @param membersChange ZooKeeper's number of the last change of members before the reading
+   * @param membersChange ZooKeeper's number of the last change of members before the read
    * @param places the servers where the target can have logins as long as the members stay the same
    */
   private record Reading(long membersChange, Set<LoginRecord> places) {}
@@ -80,7 +80,7 @@ public final class AbandonedLogins {
     this.lost = lost;
   }
 
-  /** Shuts out for other servers from now on, in the lineage that they name. */
+  /** Starts answering other servers' requests to fence the revoked logins of a lineage. */
   public void start(Function<VolumeId, Optional<HostedLineage>> volumes) {
     peers.serve(
         TOPIC,
@@ -279,7 +279,10 @@ public final class AbandonedLogins {
                     : completedFuture(null));
   }
 
-  /** An unresponsive server loses leadership, and its successor reads the logins. */
+  /**
+   * Fences the revoked logins at all of the lineage's servers. One that doesn't answer loses its
+   * primary roles, and its successor reads the logins.
+   */
   private CompletableFuture<Void> shutOutEverywhere(HostedLineage volume, List<LoginRecord> ended) {
     List<CompletableFuture<byte[]>> awaited = new ArrayList<>();
     for (ServerId server : volume.map().servers()) {

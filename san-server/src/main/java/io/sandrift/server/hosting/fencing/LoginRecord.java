@@ -8,7 +8,7 @@ import io.sandrift.load.membership.ServerId;
  * The content of a nexus's znode.
  *
  * @param server where the nexus logged in last
- * @param isLost whether that login was ended without the process that served it
+ * @param isLost whether another process ended that login, and not the one that served it
  */
 record LoginRecord(ServerId server, boolean isLost) {
 

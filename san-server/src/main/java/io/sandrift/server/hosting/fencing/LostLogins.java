@@ -67,7 +67,7 @@ public final class LostLogins {
   }
 
   /**
-   * Whether the nexus's last login was lost, and with it what the nexus was to be told. To be asked
+   * Whether the nexus's last login was lost, and with it the pending unit attentions. Call this
    * just before the next epoch is taken: ZooKeeper answers in order.
    *
    * @return never fails
@@ -129,8 +129,9 @@ public final class LostLogins {
   }
 
   /**
-   * Whether the volume needn't wait for this server: its disk hangs, and it is in no set. What it
-   * has under way then changes no copy that counts, and it reads the logins before it leads again.
+   * Whether fencing needn't wait for this server, because its disk hangs and it is in no in-sync
+   * set. Its writes in flight then change no replica that counts, and it reads the logins before it
+   * becomes primary again.
    */
   public boolean isOutOf(PartitionMap map) {
     return isDiskHung.getAsBoolean()

@@ -24,7 +24,9 @@ final class NexusReleases {
 
   private static final int MAX_IN_ROUND = 500;
 
-  /** Further znodes stay, as after a kill. */
+  /**
+   * The maximum number of queued deletions. Beyond that, znodes are left behind, as after a crash.
+   */
   private static final int MAX_WAITING = 100_000;
 
   private static final int MAX_ATTEMPTS = 60;

@@ -18,7 +18,10 @@ public record NexusScope(String suffix) {
    */
   static final NexusScope FIRST = new NexusScope("");
 
-  /** No bare name ends so: an initiator port's ends with its ISID, or with a portal group. */
+  /**
+   * Matches a scope's suffix. No bare name ends like this: an initiator port's ends with its ISID,
+   * or with a portal group.
+   */
   private static final Pattern SUFFIX = Pattern.compile("@[0-9a-f-]{36}$");
 
   /**

@@ -93,7 +93,9 @@ final class Admission {
         roster.named(joiner.name()).orElseThrow(), cluster, shared, state.seats());
   }
 
-  /** Returns whether the joiner is a known server, with its data or with leave to replace them. */
+  /**
+   * Returns whether the joiner is a known server that has its data, or is allowed to replace them.
+   */
   private boolean checkData(JoinMessages.Request request) {
     String name = request.machine().name();
     Optional<String> known =

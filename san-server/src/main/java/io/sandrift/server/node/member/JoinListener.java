@@ -31,7 +31,7 @@ final class JoinListener implements AutoCloseable {
   private final Function<JoinMessages.Request, JoinMessages.Answer> admission;
   private final Semaphore places = new Semaphore(MOST_CONNECTIONS);
 
-  /** One more accepts, and another ends late connections. */
+  /** A thread for each connection, one that accepts, and one that closes overdue connections. */
   private final Worker threads = new Worker("join", MOST_CONNECTIONS + 2);
 
   JoinListener(

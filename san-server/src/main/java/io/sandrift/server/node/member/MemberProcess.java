@@ -193,7 +193,7 @@ public final class MemberProcess {
     }
   }
 
-  /** ZooKeeper's own start, with a way to its peer. */
+  /** Starts ZooKeeper as its own main class does, and gives access to the quorum peer. */
   private final class Launcher extends QuorumPeerMain {
 
     void run(Path configuration) throws Exception {

@@ -115,8 +115,8 @@ public final class DataIdentity {
   }
 
   /**
-   * Notes there that this server knows replicas. At once, since a start that fails later must not
-   * leave a server that looks like an older one.
+   * Notes in ZooKeeper that this server supports replicas. This is done early, since a start that
+   * fails later must not leave the server looking like an older version.
    */
   public static void noteVersion(CuratorFramework zookeeper, ServerId server)
       throws SetupException {

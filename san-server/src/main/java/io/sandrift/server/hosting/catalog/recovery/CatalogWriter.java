@@ -64,7 +64,8 @@ final class CatalogWriter {
     for (Map.Entry<ServerId, Long> counter : plan.counters().entrySet()) {
       createOrSet(ServerCounter.path(counter.getKey()), ServerCounter.encode(counter.getValue()));
     }
-    // No server can know better than the new catalog, not even one that was given up.
+    // Count all servers as checked: none can have a newer catalog than this one, not even one that
+    // was given up.
     createOrSet(
         CatalogPaths.CHECKED,
         CheckedServers.encode(plan.counters().keySet(), ZnodeTrees.session(zookeeper)));
