@@ -87,7 +87,7 @@ final class SessionSampler {
     double queue = ServerSampler.depth(busyNanos, ended, now.underWay(), seconds);
     ConnectionWait wait =
         ConnectionWait.between(
-            before.connection(), now.connection(), busyNanos / 1e9 / Math.max(1, ended));
+            before.connection(), now.connection(), seconds, busyNanos / 1e9 / Math.max(1, ended));
     heldByHosts += wait.isHolding() ? queue : 0;
     failures += failed;
     SessionLoad earlier = last.load();

@@ -20,17 +20,21 @@ public record ConnectionWait(double linkSeconds, boolean isHolding) {
   private static final double SHARE_ON_LINK = 1.0 / 16;
 
   /**
+   * @param windowSeconds the time between the two counts
    * @param latencySeconds the mean time of the window's commands in the server
    */
   public static ConnectionWait between(
-      ConnectionCounts before, ConnectionCounts now, double latencySeconds) {
+      ConnectionCounts before, ConnectionCounts now, double windowSeconds, double latencySeconds) {
     boolean isAwaiting = before.awaitsData() && now.awaitsData();
     boolean isHolding = now.isBackedUp() || isAwaiting;
     TcpState earlier = before.tcp();
     TcpState tcp = now.tcp();
     if (earlier == null || tcp == null) {
-      return new ConnectionWait(0, isHolding);
+      return new ConnectionWait(0, isHolding || before.isBackedUp());
     }
+    // A slow host may have emptied its socket just now.
+    double unreadSeconds = (tcp.windowLimitedMicros() - earlier.windowLimitedMicros()) / MICROS;
+    isHolding |= unreadSeconds > windowSeconds / 2;
     double wait = toHost(earlier, tcp);
     if (now.bytesWritten() - before.bytesWritten() > now.bytesRead() - before.bytesRead()) {
       long echoes = now.echo().count() - before.echo().count();

@@ -40,6 +40,18 @@ class ConnectionWaitTest {
   }
 
   @Test
+  void aSlowHostHasHeldItsCommandsEvenIfItsSocketIsEmptyNow() {
+    windowLimited = 9 * SECOND / 10;
+    assertThat(measured().isHolding()).isTrue();
+  }
+
+  @Test
+  void aHostThatReadsLateForAMomentHoldsNoCommands() {
+    windowLimited = SECOND / 10;
+    assertThat(measured().isHolding()).isFalse();
+  }
+
+  @Test
   void aWindowThatASlowLinkFillsCountsForItsRoundTrip() {
     segments = 100;
     unsent = 4_000_000;
@@ -118,6 +130,6 @@ class ConnectionWaitTest {
             isWriting ? 0 : 1_000_000,
             isWriting ? 1_000_000 : 0,
             0);
-    return ConnectionWait.between(before, now, 0.001);
+    return ConnectionWait.between(before, now, 1, 0.001);
   }
 }
