@@ -17,7 +17,7 @@ import java.util.List;
  * @param low no move begins while all servers are below this pressure
  * @param high no move begins while all servers are above this pressure
  * @param highEnter overrides {@code high} if a server is above this many times the mean
- * @param residence the minimum time that a moved session stays
+ * @param residence how long a moved session stays; {@link MoveHistory} has the exceptions
  * @param settle how long a session must have been on its server before its load is trusted
  * @param movesPerSecond the budget of the whole cluster
  * @param moveShare the budget as a share of all sessions per second; the larger budget applies
@@ -87,7 +87,12 @@ record AdaptiveRules(
           "high-enter", 1.5, 1, 100, "", "unless one is above so many times the mean.");
   private static final PolicyParameter RESIDENCE =
       PolicyParameter.number(
-          "residence", 120, 0, 86_400, "s", "How long a moved session stays at the least.");
+          "residence",
+          120,
+          0,
+          86_400,
+          "s",
+          "How long a moved session stays, unless a server is impaired or new.");
   private static final PolicyParameter SETTLE =
       PolicyParameter.number(
           "settle", 4, 0, 600, "s", "How long a session is there before its load is believed.");
