@@ -87,6 +87,7 @@ class DashboardTroubleIT {
     cluster.launchAll();
     cluster.awaitOutput("cluster status", "cluster recover", Duration.ofMinutes(1));
 
+    browser.go("about:blank");
     dashboard.open("/volumes");
 
     dashboard.awaitText("h1", "waits for recovery");
