@@ -8,7 +8,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Comparator;
@@ -40,19 +39,7 @@ final class FaultyDisk {
 
   /** Builds the library in a directory. */
   static Path compile(Path directory) throws Exception {
-    Tool.require("gcc", "gcc libc6-dev");
-    Path library = directory.resolve("faulty-disk.so");
-    Tool.run(
-            Duration.ofMinutes(2),
-            "gcc",
-            "-shared",
-            "-fPIC",
-            "-o",
-            library.toString(),
-            "src/test/c/faulty-disk.c",
-            "-ldl")
-        .expectSuccess();
-    return library;
+    return Tool.compileLibrary("faulty-disk", directory);
   }
 
   /** Returns the environment variables that make a process use this disk. */

@@ -107,6 +107,54 @@ class FencingIT {
 
   @Test
   @Tag("long")
+  void aWriteThatWasGivenUpDoesNotLandAfterAPauseThatTheServersClockMissed() throws Exception {
+    Duration pause = HostLease.TERM.plusSeconds(4);
+    StoppedClock clock = new StoppedClock(directory);
+    Server paused = cluster.server(3);
+    clock.environment().forEach(paused::setVariable);
+    restart(paused);
+    try {
+      List<RawLogin> lost = new ArrayList<>();
+      List<RawLogin> others = new ArrayList<>();
+      for (int copies = 1; copies <= 2; copies++) {
+        create("hidden" + copies, copies, true);
+        lost.add(login(paused, "hidden" + copies, HOST));
+        others.add(login(cluster.server(1), "hidden" + copies, HOST));
+      }
+      // The paused server only forwards the first write, and is the primary of the second.
+      int[] blocks = {
+        blockAwayFrom(paused, "hidden1"), UNIT_BLOCKS * primaries("hidden2").indexOf(paused.id())
+      };
+      for (int i = 0; i < 2; i++) {
+        lost.get(i).sendNop();
+        write(lost.get(i), blocks[i], 1);
+      }
+
+      paused.pause();
+      for (int i = 0; i < 2; i++) {
+        lost.get(i).begin(writeCommand(blocks[i]), filled(2));
+      }
+      await().pollDelay(pause).atMost(PATIENCE).until(() -> true);
+      for (int i = 0; i < 2; i++) {
+        write(others.get(i), blocks[i], 3);
+      }
+      clock.hide(pause);
+      paused.resume();
+
+      // The hosts' goodbyes were lost in the pause, so their connections stay open.
+      await()
+          .during(Duration.ofSeconds(4))
+          .atMost(PATIENCE)
+          .until(() -> read(others.get(0), blocks[0]) == 3 && read(others.get(1), blocks[1]) == 3);
+      await().atMost(PATIENCE).until(() -> paused.output().contains("clock has missed"));
+    } finally {
+      paused.setVariable("LD_PRELOAD", "");
+      restart(paused);
+    }
+  }
+
+  @Test
+  @Tag("long")
   void hostsWriteAgainAfterASilence() throws Exception {
     create("idle", 1, true);
     DeviceUrl url = DeviceUrl.parse(cluster.server(1).url("idle"));
@@ -318,6 +366,13 @@ class FencingIT {
         .contains("attached to host1");
     cluster.sandrift("snapshot", "rollback", "away:old", "--force");
     assertThat(cluster.sandrift("attachment", "list", "away")).doesNotContain("host1");
+  }
+
+  private static void restart(Server server) throws Exception {
+    server.resume();
+    server.stop();
+    server.restart();
+    cluster.awaitOutput("server list", "(?m)^" + server.id() + " +alive", PATIENCE);
   }
 
   /** Returns the initiator name. */

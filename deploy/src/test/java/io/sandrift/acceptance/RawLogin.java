@@ -12,6 +12,7 @@ import io.sandrift.iscsi.pdu.LoginRequest;
 import io.sandrift.iscsi.pdu.LoginResponse;
 import io.sandrift.iscsi.pdu.LoginStage;
 import io.sandrift.iscsi.pdu.LoginStatus;
+import io.sandrift.iscsi.pdu.NopOut;
 import io.sandrift.iscsi.pdu.Pdu;
 import io.sandrift.iscsi.pdu.ScsiCommand;
 import io.sandrift.iscsi.pdu.ScsiResponse;
@@ -141,6 +142,11 @@ final class RawLogin implements AutoCloseable {
   /** The parameter list of PERSISTENT RESERVE OUT. */
   static byte[] keys(long own, long other) {
     return ByteBuffer.allocate(24).putLong(own).putLong(other).array();
+  }
+
+  /** Pings, as Linux and QEMU do. The answer is skipped later. */
+  void sendNop() throws IOException {
+    send(new NopOut(true, 0, 3, -1, 1, 0, Unpooled.EMPTY_BUFFER));
   }
 
   /** Sends a command that reads nothing, and doesn't wait for its status. */

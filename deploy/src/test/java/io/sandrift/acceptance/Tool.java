@@ -28,6 +28,23 @@ final class Tool {
 
   private Tool() {}
 
+  /** Builds a library for LD_PRELOAD from its source in {@code src/test/c}. */
+  static Path compileLibrary(String name, Path directory) throws Exception {
+    require("gcc", "gcc libc6-dev");
+    Path library = directory.resolve(name + ".so");
+    run(
+            Duration.ofMinutes(2),
+            "gcc",
+            "-shared",
+            "-fPIC",
+            "-o",
+            library.toString(),
+            "src/test/c/" + name + ".c",
+            "-ldl")
+        .expectSuccess();
+    return library;
+  }
+
   /**
    * Skips the test when a program is missing, and says which Debian package has it; fails instead
    * where the environment variable SANDRIFT_REQUIRE_TOOLS is set, as it is in continuous

@@ -2,7 +2,7 @@ package io.sandrift.server.block;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.sandrift.load.task.BootClock;
+import io.sandrift.load.task.DeadlineClock;
 import io.sandrift.volume.lineage.View;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -200,7 +200,7 @@ public class BlockRequest {
   }
 
   /**
-   * The time, by this server's {@link BootClock}, from which a change must not begin, since its
+   * The time, by this server's {@link DeadlineClock}, from which a change must not begin, since its
    * host may have given it up. {@link #NO_DEADLINE} for all other requests, and for those of older
    * servers.
    */

@@ -1,5 +1,6 @@
 package io.sandrift.server.block;
 
+import io.sandrift.server.block.BlockRequest.Operation;
 import io.sandrift.volume.stripe.StripeLayout;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,12 +46,14 @@ final class DeadlineGate implements Stage {
 
   @Override
   public void submit(BlockRequest request) {
-    if (!request.operation().concernsBytes()) {
+    if (request.operation() == Operation.FLUSH) {
       next.submit(request);
       return;
     }
     int crossing = layout.partitions();
-    boolean crosses = (long) request.offset() + request.length() > layout.unitBytes();
+    boolean crosses =
+        !request.operation().concernsBytes()
+            || (long) request.offset() + request.length() > layout.unitBytes();
     int partition = crosses ? crossing : layout.partitionOf(request.unit());
     Batch batch = null;
     if (request.deadlineNanos() != BlockRequest.NO_DEADLINE) {

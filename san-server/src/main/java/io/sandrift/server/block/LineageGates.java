@@ -1,7 +1,7 @@
 package io.sandrift.server.block;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.BootClock;
+import io.sandrift.load.task.DeadlineClock;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.stripe.StripeLayout;
@@ -55,7 +55,7 @@ public final class LineageGates {
     this.behindNexuses = partitions;
     this.newest = map;
     this.lineage = new SnapshotGate(map.volume(), request -> behindNexuses.submit(request));
-    this.nexuses = new NexusGates(new DeadlineGate(layout, BootClock.SYSTEM, lineage));
+    this.nexuses = new NexusGates(new DeadlineGate(layout, DeadlineClock.SYSTEM, lineage));
     follow(map);
   }
 

@@ -1,5 +1,6 @@
 package io.sandrift.server.block;
 
+import io.sandrift.server.block.BlockRequest.Operation;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -105,19 +106,17 @@ final class NexusGates {
   }
 
   private void shut(NexusGate gate, boolean isFenced, Runnable quiet) {
+    abandoned.add(gate);
     gate.shut(
         isFenced,
         () -> {
           abandoned.remove(gate);
           quiet.run();
         });
-    if (gate.hasChangesUnderWay()) {
-      abandoned.add(gate);
-    }
   }
 
   private void pass(BlockRequest request) {
-    if (request.operation().concernsBytes() && hasAbandonedChanges()) {
+    if (request.operation() != Operation.FLUSH && hasAbandonedChanges()) {
       request.setLate(true);
       request.end(IoStatus.UNAVAILABLE);
     } else {
@@ -129,8 +128,8 @@ final class NexusGates {
     if (abandoned.isEmpty()) {
       return false;
     }
-    abandoned.removeIf(gate -> !gate.hasChangesUnderWay());
-    return !abandoned.isEmpty();
+    abandoned.removeIf(gate -> gate.isShut() && !gate.hasChangesUnderWay());
+    return abandoned.stream().anyMatch(gate -> gate.isShut() && gate.hasChangesUnderWay());
   }
 
   /** See {@link LineageGates#readLoginsBy}. */

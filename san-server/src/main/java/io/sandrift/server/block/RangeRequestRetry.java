@@ -92,7 +92,8 @@ final class RangeRequestRetry extends RequestRetry {
       if (status == IoStatus.OK) {
         collect(owner, part.allocated());
       } else {
-        failure.accumulateAndGet(new Failure(status, route.isHere(owner)), this::worse);
+        failure.accumulateAndGet(
+            new Failure(status, route.isHere(owner) && !part.isLate()), this::worse);
       }
       if (remaining.decrementAndGet() == 0) {
         Failure worst = failure.get();

@@ -1,6 +1,6 @@
 package io.sandrift.server.block;
 
-import io.sandrift.load.task.BootClock;
+import io.sandrift.load.task.DeadlineClock;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
 
@@ -65,7 +65,7 @@ class RequestRetry implements EndListener {
     request.setDeadlineNanos(expiry);
     request.setLate(false);
     return expiry == BlockRequest.NO_DEADLINE
-        || expiry - BootClock.SYSTEM.getAsLong() > LEAST_LEASE_NANOS;
+        || expiry - DeadlineClock.SYSTEM.getAsLong() > LEAST_LEASE_NANOS;
   }
 
   private void awaitLease() {
@@ -162,7 +162,7 @@ class RequestRetry implements EndListener {
             || status == IoStatus.CUT_OFF
             || status == IoStatus.IN_DOUBT)
         && !route.isClosed()
-        && mayLandUntilNanos - BootClock.SYSTEM.getAsLong() > 0;
+        && mayLandUntilNanos - DeadlineClock.SYSTEM.getAsLong() > 0;
   }
 
   /** Whether a retry may have another result. */

@@ -2,7 +2,7 @@ package io.sandrift.server.block;
 
 import io.netty.util.concurrent.EventExecutor;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.BootClock;
+import io.sandrift.load.task.DeadlineClock;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.stripe.StripeLayout;
 import java.time.Duration;
@@ -159,7 +159,7 @@ public final class Route implements Stage, AutoCloseable {
     long deadline = lastCutOffDeadline;
     return deadline == BlockRequest.NO_DEADLINE
         ? Duration.ZERO
-        : Duration.ofNanos(Math.max(0, deadline - BootClock.SYSTEM.getAsLong()));
+        : Duration.ofNanos(Math.max(0, deadline - DeadlineClock.SYSTEM.getAsLong()));
   }
 
   // ---- Used by the retry classes.

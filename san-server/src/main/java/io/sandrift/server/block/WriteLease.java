@@ -1,6 +1,6 @@
 package io.sandrift.server.block;
 
-import io.sandrift.load.task.BootClock;
+import io.sandrift.load.task.DeadlineClock;
 
 /**
  * The time until which a host can't have given up its writes. Each write takes that time along as
@@ -25,7 +25,7 @@ public interface WriteLease {
         }
       };
 
-  /** By {@link BootClock}. */
+  /** By {@link DeadlineClock}. */
   long expiryNanos();
 
   /** Asks the host whether it is still there. If it is, the expiry advances soon. */

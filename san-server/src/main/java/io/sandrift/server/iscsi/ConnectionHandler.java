@@ -17,7 +17,7 @@ import io.sandrift.iscsi.pdu.NopOut;
 import io.sandrift.iscsi.pdu.TargetPdu;
 import io.sandrift.iscsi.text.SessionParameters;
 import io.sandrift.iscsi.text.TargetAddress;
-import io.sandrift.load.task.BootClock;
+import io.sandrift.load.task.DeadlineClock;
 import io.sandrift.server.iscsi.login.LoginOutcome;
 import io.sandrift.server.iscsi.login.LoginPhase;
 import io.sandrift.server.iscsi.login.LoginStep;
@@ -404,7 +404,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
             new HostConnection(ctx.channel(), () -> Objects.requireNonNull(session)),
             target.multipath(),
             ctx.executor(),
-            BootClock.SYSTEM);
+            DeadlineClock.SYSTEM);
     Host host = new Host(lease, environment.rights(identity));
     server
         .loginQueue()

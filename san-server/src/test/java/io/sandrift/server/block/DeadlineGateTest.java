@@ -3,6 +3,7 @@ package io.sandrift.server.block;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.Unpooled;
+import io.sandrift.server.block.BlockRequest.Operation;
 import io.sandrift.volume.stripe.StripeLayout;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,6 +85,15 @@ class DeadlineGateTest {
     now += 7 * SECOND;
     writeAcrossUnits(0);
     assertThat(admitted).hasSize(1);
+  }
+
+  @Test
+  void noBlockIsCalledUnmappedWhileAnOverdueWriteMayMapIt() {
+    write(1, now + 6 * SECOND);
+    now += 7 * SECOND;
+    gate.submit(
+        new BlockRequest(Operation.ALLOCATION, 0, 0, 4, (request, status) -> ends.add(status)));
+    assertThat(ends).containsExactly(IoStatus.UNAVAILABLE);
   }
 
   @Test

@@ -1,6 +1,6 @@
 package io.sandrift.server.block;
 
-import io.sandrift.load.task.BootClock;
+import io.sandrift.load.task.DeadlineClock;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -9,10 +9,10 @@ final class FakeLease implements WriteLease {
 
   final AtomicInteger renewals = new AtomicInteger();
   volatile boolean hasEnded;
-  private volatile long expiryNanos = BootClock.SYSTEM.getAsLong();
+  private volatile long expiryNanos = DeadlineClock.SYSTEM.getAsLong();
 
   void expireIn(Duration time) {
-    expiryNanos = BootClock.SYSTEM.getAsLong() + time.toNanos();
+    expiryNanos = DeadlineClock.SYSTEM.getAsLong() + time.toNanos();
   }
 
   @Override

@@ -8,7 +8,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.DefaultEventLoop;
 import io.netty.channel.EventLoop;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.BootClock;
+import io.sandrift.load.task.DeadlineClock;
 import io.sandrift.server.block.BlockRequest.Operation;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionEntry;
@@ -417,7 +417,7 @@ class RouteTest {
       assertThat(get(beginWrite(host, Duration.ZERO))).isEqualTo(IoStatus.UNAVAILABLE);
     }
 
-    assertThat(BootClock.SYSTEM.getAsLong() - host.expiryNanos()).isNotNegative();
+    assertThat(DeadlineClock.SYSTEM.getAsLong() - host.expiryNanos()).isNotNegative();
   }
 
   @Test

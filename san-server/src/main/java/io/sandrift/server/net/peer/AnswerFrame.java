@@ -6,18 +6,17 @@ import io.sandrift.server.block.IoStatus;
 import java.util.List;
 
 /**
- * Answers an OPEN, an IO, a PING, or a CALL that was carried out.
+ * Answers an OPEN, an IO, a PING, a CLOCK, or a CALL that was carried out.
  *
  * <pre>
- *   1  status      8  handle      16  clock      32  offset of the mismatch
+ *   1  status      8  handle      32  offset of the mismatch
  * </pre>
  *
  * @param handle of the nexus that was opened; else 0
  * @param mismatchOffset where a COMPARE AND WRITE found other bytes; else 0
- * @param clock a reading for {@link PeerClock}, since version 3
  * @param data the bytes read, or the call's answer; the receiver releases them
  */
-record AnswerFrame(int id, IoStatus status, int handle, int mismatchOffset, int clock, ByteBuf data)
+record AnswerFrame(int id, IoStatus status, int handle, int mismatchOffset, ByteBuf data)
     implements PeerFrame {
 
   /** By their number on the wire. */
@@ -34,10 +33,6 @@ record AnswerFrame(int id, IoStatus status, int handle, int mismatchOffset, int 
           IoStatus.SPLIT,
           IoStatus.IN_DOUBT);
 
-  AnswerFrame(int id, IoStatus status, int handle, int mismatchOffset, ByteBuf data) {
-    this(id, status, handle, mismatchOffset, PeerClock.NONE, data);
-  }
-
   static AnswerFrame of(int id, IoStatus status) {
     return new AnswerFrame(id, status, 0, 0, Unpooled.EMPTY_BUFFER);
   }
@@ -52,7 +47,6 @@ record AnswerFrame(int id, IoStatus status, int handle, int mismatchOffset, int 
         status(header, at),
         header.getInt(at + 8),
         header.getInt(at + 32),
-        header.getInt(at + 16),
         data);
   }
 
@@ -75,7 +69,6 @@ record AnswerFrame(int id, IoStatus status, int handle, int mismatchOffset, int 
     header
         .setByte(at + 1, STATUSES.indexOf(status))
         .setInt(at + 8, handle)
-        .setInt(at + 16, clock)
         .setInt(at + 32, mismatchOffset);
   }
 

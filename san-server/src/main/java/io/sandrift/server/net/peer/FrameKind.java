@@ -16,7 +16,8 @@ enum FrameKind {
   PING(8, 1, PingFrame::read),
   ANSWER(9, 1, AnswerFrame::read),
   REFUSED(10, 1, RefusedFrame::read),
-  CALL_FAILED(11, 2, CallFailedFrame::read);
+  CALL_FAILED(11, 2, CallFailedFrame::read),
+  CLOCK(12, PeerClock.SINCE, ClockFrame::read);
 
   /** Decodes a frame from its bytes. */
   private interface Reader {

@@ -1,40 +1,50 @@
 package io.sandrift.server.net.peer;
 
+import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.BlockRequest;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Translates deadlines to the clock of the server at the other end of one connection. Confined to
  * the connection's event loop.
  *
- * <p>Each answer to an OPEN or a write carries a reading of that clock. The reading is at least as
- * old as the answer, so a translated deadline is never later than the original. The two clocks need
- * not agree, and only have to run at about the same speed.
+ * <p>The connection asks for a reading of that clock before its first request, and then every
+ * second while it is in use. A reading is at least as old as its answer, so a translated deadline
+ * is never later than the original. The two clocks need not agree, and only have to run at about
+ * the same speed.
  *
- * <p>On the wire, a time is 32 bits of ticks of 17 ms, which wrap around after two years.
+ * <p>On the wire, a deadline is 32 bits of ticks of 17 ms, which wrap around after two years.
  */
 final class PeerClock {
 
   /** The version of the protocol that has readings and deadlines. */
   static final int SINCE = 3;
 
-  /** On the wire: no reading, or no deadline. */
+  /** On the wire: no deadline. */
   static final int NONE = 0;
 
+  /** How often an unused connection with a nexus takes a reading, so that drift stays small. */
+  static final Duration IDLE_INTERVAL = Duration.ofMinutes(5);
+
+  private static final long INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
   private static final int TICK_BITS = 24;
 
   /**
    * Clocks drift apart, so a reading is extrapolated by no more than this. A write after a longer
-   * pause is refused once, and that answer brings a new reading.
+   * pause is refused once, and has a new reading when it is sent again.
    */
   private static final long LONGEST_EXTRAPOLATION_NANOS = Duration.ofMinutes(10).toNanos();
 
-  private int reading = NONE;
-  private long readAtNanos;
+  private final ServerId peer;
+  private final PeerClocks clocks;
+  private PeerClocks.@Nullable Reading reading;
+  private long nextQuestionNanos;
 
-  /** A reading of this server's clock, for an answer. */
-  static int reading(long nowNanos) {
-    return notNone((int) (nowNanos >> TICK_BITS));
+  PeerClock(ServerId peer, PeerClocks clocks) {
+    this.peer = peer;
+    this.clocks = clocks;
+    this.nextQuestionNanos = clocks.now();
   }
 
   /** The time by this server's clock that a deadline from a peer stands for. */
@@ -44,22 +54,28 @@ final class PeerClock {
     return (nowTicks + ticksLeft) << TICK_BITS;
   }
 
+  /** Enters a question among the requests and returns it, or null if none is due. */
+  @Nullable ClockFrame askIfDue(PendingRequests underWay) {
+    long now = clocks.now();
+    if (now - nextQuestionNanos < 0) {
+      return null;
+    }
+    nextQuestionNanos = now + INTERVAL_NANOS;
+    return clocks.question(underWay.add(new PendingClock(this, now)), peer);
+  }
+
   /** Takes the reading of an answer that has just come. */
-  void read(int peerReading, long nowNanos) {
-    reading = peerReading;
-    readAtNanos = nowNanos;
+  void read(long clockId, long nanos, long askedNanos) {
+    reading = clocks.read(peer, clockId, nanos, askedNanos);
   }
 
   /** A deadline by the peer's clock; {@link #NONE} if the peer is too old to know deadlines. */
   int translate(long deadlineNanos) {
-    if (reading == NONE || deadlineNanos == BlockRequest.NO_DEADLINE) {
+    if (reading == null || deadlineNanos == BlockRequest.NO_DEADLINE) {
       return NONE;
     }
-    long ahead = Math.min(deadlineNanos - readAtNanos, LONGEST_EXTRAPOLATION_NANOS);
-    return notNone(reading + (int) (ahead >> TICK_BITS));
-  }
-
-  private static int notNone(int ticks) {
+    long ahead = Math.min(deadlineNanos - reading.answeredNanos(), LONGEST_EXTRAPOLATION_NANOS);
+    int ticks = (int) ((reading.nanos() + ahead) >> TICK_BITS);
     return ticks == NONE ? NONE - 1 : ticks;
   }
 }

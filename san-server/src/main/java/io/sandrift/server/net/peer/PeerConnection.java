@@ -7,7 +7,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.BootClock;
 import io.sandrift.load.task.Rounds;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.BlockRequest;
@@ -71,7 +70,8 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
   private final HelloFrame hello;
   private final ScheduledFuture<?> handshakeTimer;
   private final Rounds ticks;
-  private final PeerClock clock = new PeerClock();
+  private final PeerClock clock;
+  private @Nullable ScheduledFuture<?> idleReadings;
   private State state = State.CONNECTING;
   private int version;
   private long lastHeardNanos = System.nanoTime();
@@ -95,7 +95,9 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
       Handshake handshake,
       PeerLimits limits,
       Channel channel,
-      LongAdder failures) {
+      LongAdder failures,
+      PeerClocks clocks) {
+    this.clock = new PeerClock(peer, clocks);
     this.failures = failures;
     this.peer = peer;
     this.handshake = handshake;
@@ -162,6 +164,9 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     state = State.CLOSED;
     reason = why;
     handshakeTimer.cancel(false);
+    if (idleReadings != null) {
+      idleReadings.cancel(false);
+    }
     // TLS says goodbye first, and what comes meanwhile would go into buffers that are others' by
     // then: whoever is cut off asks again for the same ones.
     decoder.stop();
@@ -203,6 +208,13 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
    * @param opening grows with each time that this is asked of the peer for the same epoch
    */
   void open(VolumeId volume, NexusLogin login, int opening, PendingOpen.Listener listener) {
+    if (idleReadings == null && version >= PeerClock.SINCE) {
+      long interval = PeerClock.IDLE_INTERVAL.toMillis();
+      idleReadings =
+          channel
+              .eventLoop()
+              .scheduleWithFixedDelay(this::wake, interval, interval, TimeUnit.MILLISECONDS);
+    }
     int id = enter(new PendingOpen(listener));
     sender.send(new OpenFrame(id, volume, login, opening));
   }
@@ -267,11 +279,27 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
   }
 
   private int enter(PendingRequest request) {
+    wake();
+    return underWay.add(request);
+  }
+
+  /** Begins to watch the peer, if it has owed nothing until now. */
+  private void wake() {
     if (underWay.isEmpty()) {
       lastHeardNanos = System.nanoTime();
       ticks.wake();
+      askForClock();
     }
-    return underWay.add(request);
+  }
+
+  /**
+   * Goes ahead of further requests, so that a peer that was paused knows it before it serves them.
+   */
+  private void askForClock() {
+    ClockFrame question = version >= PeerClock.SINCE ? clock.askIfDue(underWay) : null;
+    if (question != null) {
+      sender.send(question);
+    }
   }
 
   // ---- What comes in.
@@ -328,9 +356,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
   }
 
   private void answered(AnswerFrame answer) {
-    if (answer.clock() != PeerClock.NONE) {
-      clock.read(answer.clock(), BootClock.SYSTEM.getAsLong());
-    }
+
     PendingRequest request = underWay.take(answer.id());
     if (request == null) {
       // A PING's.
@@ -356,6 +382,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
       isPingUnderWay = false;
       return false;
     }
+    askForClock();
     if (overdue() != null) {
       // This thread may have stood still itself. Unlike execute, this has it read its sockets
       // first.

@@ -16,6 +16,7 @@ sealed interface PeerFrame
     permits AnswerFrame,
         CallFailedFrame,
         CallFrame,
+        ClockFrame,
         CloseFrame,
         HelloFrame,
         IoFrame,

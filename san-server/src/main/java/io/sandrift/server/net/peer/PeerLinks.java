@@ -9,6 +9,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.DeadlineClock;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashMap;
@@ -46,6 +47,7 @@ public final class PeerLinks implements AutoCloseable {
   private final PeerAddressResolver names = new PeerAddressResolver();
   private final Map<Way, OfLoop> loops = new ConcurrentHashMap<>();
   private final LongAdder failures = new LongAdder();
+  private final PeerClocks clocks = new PeerClocks(DeadlineClock.SYSTEM);
   private volatile boolean isClosed;
 
   /**
@@ -233,7 +235,7 @@ public final class PeerLinks implements AutoCloseable {
 
     private PeerConnection prepare(ServerId peer, SocketChannel channel) {
       PeerConnection connection =
-          new PeerConnection(peer, lane, handshake, limits, channel, failures);
+          new PeerConnection(peer, lane, handshake, limits, channel, failures, clocks);
       if (security.connecting() != null) {
         SslHandler tls = security.connecting().newHandler(channel.alloc());
         tls.setHandshakeTimeoutMillis(limits.connectTimeout().toMillis());

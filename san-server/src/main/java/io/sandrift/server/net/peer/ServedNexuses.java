@@ -6,7 +6,7 @@ import io.netty.channel.Channel;
 import io.netty.util.collection.IntObjectHashMap;
 import io.netty.util.collection.IntObjectMap;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.BootClock;
+import io.sandrift.load.task.DeadlineClock;
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.BlockRequest.Operation;
 import io.sandrift.server.block.IoStatus;
@@ -126,8 +126,7 @@ final class ServedNexuses {
               gate.epoch());
       lastHandle++;
       handles.put(lastHandle, new Opened(volume, gate, open.login().viewNumber()));
-      sender.send(
-          new AnswerFrame(open.id(), IoStatus.OK, lastHandle, 0, clock(), Unpooled.EMPTY_BUFFER));
+      sender.send(new AnswerFrame(open.id(), IoStatus.OK, lastHandle, 0, Unpooled.EMPTY_BUFFER));
     }
   }
 
@@ -189,15 +188,9 @@ final class ServedNexuses {
     request.setTicket(io.ticket());
     if (io.deadline() != PeerClock.NONE) {
       request.setDeadlineNanos(
-          PeerClock.deadlineNanos(io.deadline(), BootClock.SYSTEM.getAsLong()));
+          PeerClock.deadlineNanos(io.deadline(), DeadlineClock.SYSTEM.getAsLong()));
     }
     opened.gate.submit(request);
-  }
-
-  private int clock() {
-    return sender.version() >= PeerClock.SINCE
-        ? PeerClock.reading(BootClock.SYSTEM.getAsLong())
-        : PeerClock.NONE;
   }
 
   /** The store has answered; on any thread. */
@@ -221,14 +214,7 @@ final class ServedNexuses {
           request.operation() == Operation.ALLOCATION && status == IoStatus.OK
               ? Unpooled.wrappedBuffer(request.allocated().toByteArray())
               : Unpooled.EMPTY_BUFFER;
-      sender.send(
-          new AnswerFrame(
-              id,
-              status,
-              0,
-              request.mismatchOffset(),
-              request.operation().isChange() ? clock() : PeerClock.NONE,
-              data));
+      sender.send(new AnswerFrame(id, status, 0, request.mismatchOffset(), data));
     }
     room.giveBack(size);
     room.look();

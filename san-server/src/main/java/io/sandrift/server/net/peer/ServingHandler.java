@@ -8,6 +8,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.DeadlineClock;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.net.DataShare;
 import io.sandrift.server.net.UnsentData;
@@ -119,6 +120,8 @@ final class ServingHandler extends ChannelInboundHandlerAdapter {
       nexuses.open(open, from);
     } else if (frame instanceof CloseFrame close) {
       nexuses.close(close);
+    } else if (frame instanceof ClockFrame clock) {
+      sender.send(clock.answer(DeadlineClock.SYSTEM, from));
     } else if (frame instanceof PingFrame ping) {
       sender.send(AnswerFrame.of(ping.id(), IoStatus.OK));
     } else {

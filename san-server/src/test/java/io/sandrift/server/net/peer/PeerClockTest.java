@@ -2,6 +2,8 @@ package io.sandrift.server.net.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.DeadlineClock;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -13,7 +15,9 @@ class PeerClockTest {
   private static final long SECOND = 1000 * MILLI;
   private static final long HOUR = 3600 * SECOND;
 
-  private final PeerClock clock = new PeerClock();
+  private long now;
+  private final PeerClock clock =
+      new PeerClock(new ServerId("b"), new PeerClocks(new DeadlineClock(() -> now)));
 
   @Test
   void aDeadlineIsNeverLaterAtThePeerWhateverItsClockShows() {
@@ -22,7 +26,8 @@ class PeerClockTest {
       long here = random.nextLong();
       long lead = random.nextLong();
       long delay = random.nextLong(SECOND);
-      clock.read(PeerClock.reading(here + lead), here + delay);
+      now = here + delay;
+      clock.read(i + 1, here + lead, here);
       long deadline = here + 6 * SECOND;
 
       long there =
@@ -35,8 +40,9 @@ class PeerClockTest {
 
   @Test
   void anOldReadingGivesADeadlineThatHasPassed() {
-    clock.read(PeerClock.reading(HOUR), HOUR);
-    long now = 2 * HOUR;
+    now = HOUR;
+    clock.read(1, HOUR, HOUR);
+    now = 2 * HOUR;
     assertThat(PeerClock.deadlineNanos(clock.translate(now + SECOND), now)).isLessThan(now);
   }
 

@@ -9,6 +9,7 @@ import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.DeadlineClock;
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.BlockRequest.Operation;
 import io.sandrift.server.block.IoStatus;
@@ -45,6 +46,10 @@ class PeerConnectionTest {
   private static final byte[] SECRET = "the cluster's secret".getBytes(StandardCharsets.UTF_8);
 
   private final Handshake theirs = new Handshake(PEER, SECRET, PeerVersions.OURS);
+  private long ourNanos;
+  private long theirNanos;
+  private final DeadlineClock ourClock = new DeadlineClock(() -> ourNanos);
+  private final DeadlineClock theirClock = new DeadlineClock(() -> theirNanos);
   private final Holding holding = new Holding();
   private final EmbeddedChannel channel = new EmbeddedChannel(holding);
   private final PeerConnection connection =
@@ -54,7 +59,8 @@ class PeerConnectionTest {
           new Handshake(SELF, SECRET, PeerVersions.OURS),
           LIMITS,
           channel,
-          new LongAdder());
+          new LongAdder(),
+          new PeerClocks(ourClock));
   private final List<IoStatus> ends = new ArrayList<>();
 
   @BeforeEach
@@ -67,6 +73,30 @@ class PeerConnectionTest {
     assertThat(Frames.sentBy(channel)).hasSize(1);
     Frames.deliver(channel, new ReadyFrame());
     assertThat(connection.isOpen()).isTrue();
+    readOnce();
+  }
+
+  @Test
+  void aPausedPeerIsToldTheTimeBeforeItGetsARequest() {
+    ourNanos += Duration.ofSeconds(20).toNanos();
+    readOnce();
+    assertThat(Duration.ofNanos(theirClock.getAsLong())).isGreaterThan(Duration.ofSeconds(19));
+  }
+
+  @Test
+  void aDeadlineFromBeforeAHiddenPauseHasPassedAtThePeerAfterANewReading() {
+    long deadline = Duration.ofSeconds(6).toNanos();
+    ourNanos += Duration.ofSeconds(1).toNanos();
+    theirNanos += Duration.ofSeconds(20).toNanos();
+    readOnce();
+    BlockRequest write =
+        new BlockRequest(
+            Operation.ZERO, 0, 0, Unpooled.EMPTY_BUFFER, 0, 4096, (request, status) -> {});
+    write.setDeadlineNanos(deadline);
+    connection.submit(1, write);
+    List<PeerFrame> sent = Frames.sentBy(channel);
+    IoFrame io = (IoFrame) sent.get(sent.size() - 1);
+    assertThat(PeerClock.deadlineNanos(io.deadline(), theirNanos)).isLessThan(theirNanos);
   }
 
   @AfterEach
@@ -79,6 +109,8 @@ class PeerConnectionTest {
   @Test
   void onlyAConnectionThatHasCarriedRequestsIsProbed() {
     List<LinkReading> roundTrips = new ArrayList<>();
+    connection.probe(reading -> {});
+    assertThat(Frames.sentBy(channel)).hasSize(1);
     connection.probe(roundTrips::add);
     assertThat(Frames.sentBy(channel)).isEmpty();
     submit(Operation.READ);
@@ -143,6 +175,15 @@ class PeerConnectionTest {
         1,
         new BlockRequest(operation, 0, 0, buffer, 0, 4096, (request, status) -> ends.add(status)));
     return buffer;
+  }
+
+  /** Sends a read, expects a question for the clock ahead of it, and answers both. */
+  private void readOnce() {
+    submit(Operation.READ);
+    List<PeerFrame> sent = Frames.sentBy(channel);
+    Frames.deliver(channel, ((ClockFrame) sent.get(0)).answer(theirClock, SELF));
+    Frames.deliver(channel, answerTo(sent.get(1), IoStatus.OK, new byte[4096]));
+    ends.clear();
   }
 
   private static PeerFrame answerTo(PeerFrame request, IoStatus status, byte[] data) {

@@ -14,7 +14,7 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.BootClock;
+import io.sandrift.load.task.DeadlineClock;
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.BlockRequest.Operation;
 import io.sandrift.server.block.HoldingReplica;
@@ -175,7 +175,7 @@ class PeersOverLoopbackTest {
           BlockRequest write =
               Requests.write(0, 0, Unpooled.wrappedBuffer(new byte[] {1}), 0, 1, done::complete);
           write.setEpoch(map.entry(0).epoch());
-          write.setDeadlineNanos(BootClock.SYSTEM.getAsLong() + time.toNanos());
+          write.setDeadlineNanos(DeadlineClock.SYSTEM.getAsLong() + time.toNanos());
           loop.execute(() -> remote.submit(write));
         });
   }

@@ -11,6 +11,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.DeadlineClock;
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.BlockRequest.Operation;
 import io.sandrift.server.block.EndListener;
@@ -142,7 +143,8 @@ class VersionOneTest {
             new Handshake(ASKING, SECRET, PeerVersions.OURS, () -> nonce(0)),
             PeerLimits.DEFAULT,
             channel,
-            new LongAdder());
+            new LongAdder(),
+            new PeerClocks(DeadlineClock.SYSTEM));
     channel.pipeline().addLast(connection.decoder(), connection);
     channel.pipeline().fireChannelActive();
     List<String> said = new ArrayList<>();
