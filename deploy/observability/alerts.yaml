@@ -69,7 +69,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} is at {{ $value | humanizePercentage }} of what it can do"
+          summary: "{{ $labels.instance }} is saturated, at a pressure of {{ $value | humanize }}"
           description: "The part with the largest value in sandrift_pressure_part_ratio says which resource it is."
           runbook: docs/operating.md#it-is-slow
 

@@ -63,6 +63,18 @@ public record Pressure(double value, Map<Part, Double> parts) {
     parts = Collections.unmodifiableMap(sorted);
   }
 
+  /** The largest of the parts that a move of partitions can change. */
+  public double ofPartitions() {
+    Bottleneck cause = largest().bottleneck();
+    return cause == null || cause == Bottleneck.DISK
+        ? Math.max(0, value)
+        : parts.entrySet().stream()
+            .filter(part -> part.getKey().bottleneck() == null || part.getKey() == Part.DISK)
+            .mapToDouble(Map.Entry::getValue)
+            .max()
+            .orElse(0);
+  }
+
   /** The part that gives the value; DEPTH when all are 0. */
   public Part largest() {
     Part largest = Part.DEPTH;

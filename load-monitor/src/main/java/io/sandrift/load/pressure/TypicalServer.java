@@ -16,24 +16,33 @@ import java.util.function.ToDoubleFunction;
  * @param work commands per second, where large commands count as several
  * @param linkBytesPerSecond in the busier direction
  * @param pressures the measured pressure of each bottleneck
+ * @param loopDelayMillis of the servers whose event loops are late
  */
 public record TypicalServer(
-    double knee, double work, double linkBytesPerSecond, Map<Bottleneck, Double> pressures) {
+    double knee,
+    double work,
+    double linkBytesPerSecond,
+    Map<Bottleneck, Double> pressures,
+    double loopDelayMillis) {
 
   /** Transferring this many bytes is about as much work as one command. */
   private static final double BYTES_PER_COMMAND = 32 << 10;
 
   public static TypicalServer of(Collection<Sample> samples, PressureFormula formula) {
     List<Sample> busy = samples.stream().filter(sample -> work(sample) > 0).toList();
+    // Older servers don't measure waits, so nobody can be found worse than they are.
+    List<Sample> measuring = busy.stream().filter(sample -> sample.waits() != null).toList();
+    List<Sample> late = samples.stream().filter(sample -> loopDelay(sample) > 0).toList();
     Map<Bottleneck, Double> pressures = new EnumMap<>(Bottleneck.class);
     for (Bottleneck cause : Bottleneck.values()) {
-      pressures.put(cause, median(busy, sample -> formula.measured(sample, cause)));
+      pressures.put(cause, median(measuring, sample -> formula.measured(sample, cause)));
     }
     return new TypicalServer(
         median(samples, Sample::knee),
-        median(busy, TypicalServer::work),
+        median(measuring, TypicalServer::work),
         median(busy, TypicalServer::linkBytesPerSecond),
-        pressures);
+        pressures,
+        median(late, TypicalServer::loopDelay));
   }
 
   double pressure(Bottleneck cause) {
@@ -46,6 +55,10 @@ public record TypicalServer(
 
   static double linkBytesPerSecond(Sample sample) {
     return Math.max(sample.readBytesPerSecond(), sample.writtenBytesPerSecond());
+  }
+
+  private static double loopDelay(Sample sample) {
+    return sample.knownWaits().loopDelayMillis();
   }
 
   private static double median(Collection<Sample> samples, ToDoubleFunction<Sample> figure) {

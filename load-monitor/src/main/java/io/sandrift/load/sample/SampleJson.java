@@ -164,6 +164,7 @@ public final class SampleJson {
     putUnlessZero(node, "diskMillis", waits.diskMillis());
     putUnlessZero(node, "processorMillis", waits.processorMillis());
     putUnlessZero(node, "usualMillis", waits.usualProcessorMillis());
+    putUnlessZero(node, "loopDelayMillis", waits.loopDelayMillis());
     putUnlessZero(node, "failed", waits.failedShare());
     putUnlessZero(node, "onLink", waits.onLink());
     putUnlessZero(node, "heldByHosts", waits.heldByHosts());
@@ -185,7 +186,8 @@ public final class SampleJson {
         number(node, "onLink"),
         number(node, "heldByHosts"),
         impairment(node.path("impaired")),
-        number(node, "usualMillis"));
+        number(node, "usualMillis"),
+        number(node, "loopDelayMillis"));
   }
 
   /** Returns null also for a cause that only a newer version knows. */

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param heldByHosts how many of the commands in flight wait for their own connection
  * @param impairment null unless the server serves worse than others
  * @param usualProcessorMillis the processor wait of a typical other server
+ * @param loopDelayMillis how late the event loops run, however few commands wait for them
  */
 public record Waits(
     double linkMillis,
@@ -25,7 +26,8 @@ public record Waits(
     double onLink,
     double heldByHosts,
     @Nullable Impairment impairment,
-    double usualProcessorMillis) {
+    double usualProcessorMillis,
+    double loopDelayMillis) {
 
   /** Nothing waits. */
   public static final Waits NONE = new Waits(0, 0, 0, 0, 0, 0, 0, null);
@@ -49,6 +51,7 @@ public record Waits(
         onLink,
         heldByHosts,
         impairment,
+        0,
         0);
   }
 
@@ -63,6 +66,7 @@ public record Waits(
         onLink,
         heldByHosts,
         found,
-        usualMillis);
+        usualMillis,
+        loopDelayMillis);
   }
 }

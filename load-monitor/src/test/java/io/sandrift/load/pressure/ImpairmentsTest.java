@@ -105,6 +105,21 @@ class ImpairmentsTest {
   }
 
   @Test
+  void aServerIsNotFoundWorseThanServersThatMeasureNoWaits() {
+    TypicalServer older = TypicalServer.of(List.of(sample(160, null)), FORMULA);
+    for (int window = 0; window < 10; window++) {
+      impairments.judge(sample(100, SLOW_DISK), older);
+    }
+    assertThat(impairments.current()).isNull();
+  }
+
+  @Test
+  void aSlowLinkToTheHostsIsNoReasonToMovePartitions() {
+    assertThat(FORMULA.of(sample(40, FULL_LINK)).ofPartitions()).isLessThan(1);
+    assertThat(FORMULA.of(sample(40, SLOW_DISK)).ofPartitions()).isEqualTo(8);
+  }
+
+  @Test
   void aDiskThatIsFastAgainIsSoonForgiven() {
     assertThat(pass(10, 100, SLOW_DISK)).isNotNull();
     assertThat(pass(11, 0, Waits.NONE)).isNull();

@@ -43,8 +43,14 @@ final class MeasuredNode implements MeasuredServer {
   private final Probes probes;
   private final Supplier<SystemLoad> load;
 
-  /** Each session's commands at the last sample. Confined to {@code load-monitor}. */
-  private Map<Session, Long> lastCommands = Map.of();
+  /** On a very slow link, a command's data are under way for several samples. */
+  private static final int ACTIVE_SAMPLES = 20;
+
+  /** A session's commands, and for how many samples that count has stood still. */
+  private record Commands(long count, int idleSamples) {}
+
+  /** At the last sample. Confined to {@code load-monitor}. */
+  private Map<Session, Commands> lastCommands = Map.of();
 
   MeasuredNode(
       ServerId self,
@@ -69,12 +75,14 @@ final class MeasuredNode implements MeasuredServer {
   @Override
   public List<MeasuredSession> sessions() {
     List<MeasuredSession> measured = new ArrayList<>();
-    Map<Session, Long> commands = new HashMap<>();
+    Map<Session, Commands> commands = new HashMap<>();
     for (Session session : portals.server().listSessions()) {
       if (!session.identity().isDiscovery()) {
         long count = session.counters().commands();
-        commands.put(session, count);
-        measured.add(session(session, count != lastCommands.getOrDefault(session, 0L)));
+        Commands last = lastCommands.getOrDefault(session, new Commands(0, ACTIVE_SAMPLES));
+        int idle = count == last.count() ? Math.min(ACTIVE_SAMPLES, last.idleSamples() + 1) : 0;
+        commands.put(session, new Commands(count, idle));
+        measured.add(session(session, idle < ACTIVE_SAMPLES));
       }
     }
     lastCommands = commands;

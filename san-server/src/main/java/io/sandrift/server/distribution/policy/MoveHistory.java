@@ -1,6 +1,8 @@
 package io.sandrift.server.distribution.policy;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.sample.Bottleneck;
+import io.sandrift.load.sample.Impairment;
 import io.sandrift.load.sample.SessionLoad;
 import io.sandrift.load.view.SystemLoad;
 import java.time.Duration;
@@ -140,7 +142,17 @@ final class MoveHistory {
         stay == null
             || (from.isImpaired() && !now.isBefore(stay.ifImpaired()))
             || (stay.onward() != null && stay.onward().allows(to, now));
-    return mayLeave && !hasHurt(session, from.load().server(), to.load().server(), now);
+    boolean isEscape = harmsItsOwnSessions(from) && !to.isImpaired();
+    return mayLeave
+        && (isEscape || !hasHurt(session, from.load().server(), to.load().server(), now));
+  }
+
+  /** Then even a move that once hurt is better than staying. A slow disk or peer link harms all. */
+  private static boolean harmsItsOwnSessions(ServerTrack server) {
+    Impairment impairment = server.load().impairment();
+    return impairment != null
+        && impairment.cause() != Bottleneck.DISK
+        && impairment.cause() != Bottleneck.PEERS;
   }
 
   private @Nullable Stay stay(String session, Instant now) {

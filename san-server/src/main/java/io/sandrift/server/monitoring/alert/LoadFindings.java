@@ -28,8 +28,8 @@ public final class LoadFindings {
       findings.add(
           new Finding(
               AlertType.SATURATED,
-              "server %s is at %.0f %% of what it can do; 'sandrift load' shows which resource is short"
-                  .formatted(load.server(), 100 * load.pressure().value())));
+              "server %s is saturated, at a pressure of %.2f; 'sandrift load' shows which resource is short"
+                  .formatted(load.server(), load.pressure().value())));
     }
     double p99Millis = sample.latencyP99Micros() / 1000;
     if (p99Millis > MOST_P99_MILLIS) {
@@ -59,7 +59,7 @@ public final class LoadFindings {
           "the link of server %s to the other servers is slow or loses packets; check its cable and switch port (ping, ethtool)"
               .formatted(server);
       case DISK ->
-          "the disk of server %s is much slower than those of the others; check it (iostat -x, smartctl)"
+          "the disk of server %s is much slower than those of the others; check it (iostat -x, smartctl), or move its partitions with 'sandrift repartition'"
               .formatted(server);
       case PROCESSOR ->
           "server %s waits for its processors much longer than the others; look for other programs there (top)"

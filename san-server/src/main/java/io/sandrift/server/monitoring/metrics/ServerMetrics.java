@@ -52,7 +52,7 @@ public final class ServerMetrics {
           "sandrift_pressure_part_ratio",
           "ratio",
           "part",
-          "Used share of each resource; the largest is the pressure.");
+          "Each part of the pressure, where 1 is saturated; the largest is the pressure.");
 
   public static final Metric KNEE =
       gauge(

@@ -147,10 +147,12 @@ public final class ServerSampler implements Sampler {
         waits.sample(
             new WaitSampler.Activity(
                 isQuiet ? List.of() : sessions.all(),
+                sessions::addressOf,
                 heldByHosts,
                 sessions.failures(),
                 partitions.stream().mapToDouble(ResourceLoad::operationsPerSecond).sum()),
-            impairments.current());
+            impairments.current(),
+            typical.loopDelayMillis());
     Sample measured =
         new Sample(
             self,

@@ -48,6 +48,12 @@ final class SessionSampler {
     return known.values().stream().map(Known::load).toList();
   }
 
+  /** The address from which one of {@link #all} comes. */
+  String addressOf(SessionLoad load) {
+    Known its = known.get(load.session());
+    return its == null ? "" : its.counts().connection().address();
+  }
+
   /** The window's commands in flight that waited for their own connection; not smoothed. */
   double heldByHosts() {
     return heldByHosts;

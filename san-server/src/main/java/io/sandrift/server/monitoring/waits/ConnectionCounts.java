@@ -4,17 +4,20 @@ import io.sandrift.server.iscsi.session.AnswerEcho;
 import io.sandrift.server.iscsi.session.Session;
 import io.sandrift.server.iscsi.session.SessionCounters;
 import io.sandrift.server.net.TcpState;
+import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The cumulative counters and the present state of a session's connection.
  *
+ * @param address the other end's, without the port
  * @param tcp null if the system doesn't tell it
  * @param isBackedUp whether the connection takes no more data for the host now
  * @param awaitsData whether the host owes data that it was asked for
  * @param failures commands that the storage has failed
  */
 public record ConnectionCounts(
+    String address,
     @Nullable TcpState tcp,
     boolean isBackedUp,
     boolean awaitsData,
@@ -24,7 +27,7 @@ public record ConnectionCounts(
     long failures) {
 
   public static final ConnectionCounts NONE =
-      new ConnectionCounts(null, false, false, new AnswerEcho.Totals(0, 0), 0, 0, 0);
+      new ConnectionCounts("", null, false, false, new AnswerEcho.Totals(0, 0), 0, 0, 0);
 
   /**
    * Reads a session's counts, on any thread.
@@ -34,6 +37,9 @@ public record ConnectionCounts(
   public static ConnectionCounts of(Session session, boolean isActive) {
     SessionCounters counters = session.counters();
     return new ConnectionCounts(
+        session.channel().remoteAddress() instanceof InetSocketAddress remote
+            ? remote.getHostString()
+            : "",
         isActive ? TcpState.of(session.channel()) : null,
         !session.channel().isWritable(),
         counters.awaitedBytes() > 0,

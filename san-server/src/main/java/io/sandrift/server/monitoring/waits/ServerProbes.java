@@ -23,7 +23,7 @@ public final class ServerProbes implements Probes {
   private static final long TIMER_SPACING_NANOS = TimeUnit.MILLISECONDS.toNanos(113);
 
   /** An event loop rounds its sleep up to a millisecond. */
-  private static final long TIMER_SLACK_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+  static final long TIMER_SLACK_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
   /** One standstill, such as a paused process, counts only this much. */
   static final long LONGEST_NANOS = TimeUnit.MILLISECONDS.toNanos(250);

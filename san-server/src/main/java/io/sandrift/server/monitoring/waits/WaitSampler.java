@@ -5,6 +5,7 @@ import io.sandrift.load.sample.Impairment;
 import io.sandrift.load.sample.SessionLoad;
 import io.sandrift.load.sample.Waits;
 import java.util.Collection;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Makes a server's {@link Waits} from its sessions and probes. Confined to one thread. */
@@ -28,6 +29,8 @@ public final class WaitSampler {
   private final Smoothed roundTrip = new Smoothed();
   private final Smoothed losses = new Smoothed();
   private final Smoothed disk = new Smoothed();
+  private final Smoothed diskRequests = new Smoothed();
+  private final Smoothed loopDelay = new Smoothed();
   private final Smoothed processor = new Smoothed();
 
   /** The share of the failures that began here and not at another server. */
@@ -37,12 +40,14 @@ public final class WaitSampler {
    * A server's activity in one window.
    *
    * @param sessions all of its sessions
+   * @param addresses the address from which each session comes
    * @param heldByHosts the commands in flight that wait for their own connection
    * @param failures the sessions' failed commands
    * @param requestsPerSecond the requests to its partitions, from here and from other servers
    */
   public record Activity(
       Collection<SessionLoad> sessions,
+      Function<SessionLoad, String> addresses,
       double heldByHosts,
       long failures,
       double requestsPerSecond) {}
@@ -55,8 +60,9 @@ public final class WaitSampler {
    * Ends a window.
    *
    * @param known the server's impairment so far, if any
+   * @param theirDelayMillis how late the other servers' event loops run
    */
-  public Waits sample(Activity activity, @Nullable Impairment known) {
+  public Waits sample(Activity activity, @Nullable Impairment known, double theirDelayMillis) {
     double commands = 0;
     double onLink = 0;
     double failing = 0;
@@ -67,29 +73,44 @@ public final class WaitSampler {
     }
     double work = Math.max(commands, activity.requestsPerSecond());
     Probes.Readings read = probes.turn(work >= 1);
-    double pingMillis = roundTrip.after(felt(read.peersSeconds(), commands * read.peersSeconds()));
+    double delay = loopDelay.after(read.processorSeconds());
+    // A ping waits for the processors at both ends.
+    double ping =
+        roundTrip.after(read.peersSeconds())
+            - TURNS_OF_PING * turn(Math.max(delay, theirDelayMillis / 1000));
+    double pingMillis = ping <= 0 ? 0 : felt(ping, commands * ping);
     double lost = LOSS_SECONDS * read.peerLoss();
     double lossMillis = losses.after(felt(lost, commands * lost));
-    double diskMillis = disk.after(felt(read.diskSeconds(), read.diskRequests()));
+    double request = disk.after(read.diskSeconds());
+    double onDisk = request - TURNS_OF_REQUEST * turn(delay);
+    double requests = diskRequests.after(read.diskRequests());
+    double diskMillis = onDisk <= 0 ? 0 : felt(onDisk, requests * onDisk / request);
     double processorMillis =
         processor.after(felt(read.processorSeconds(), work * read.processorSeconds()));
     if (activity.failures() > 0) {
       double own = 1 - (double) read.peerFailures() / activity.failures();
       ownFailures = own < STRAY_FAILURES ? 0 : own;
     }
-    Witnesses witnesses = new Witnesses(activity.sessions());
+    Witnesses witnesses = new Witnesses(activity.sessions(), activity.addresses());
     Bottleneck cause = known == null ? null : known.cause();
     return new Waits(
         felt(witnesses.linkMillis(cause == Bottleneck.LINK) / 1000, onLink),
-        Math.max(lossMillis, pingMillis - TURNS_OF_PING * processorMillis),
-        Math.max(0, diskMillis - TURNS_OF_REQUEST * processorMillis),
+        Math.max(lossMillis, pingMillis),
+        diskMillis,
         processorMillis,
         witnesses.failedShare(cause == Bottleneck.ERRORS)
             * ownFailures
             * Math.min(1, failing / FREQUENT_FAILURES),
         onLink,
         activity.heldByHosts(),
-        null);
+        null,
+        0,
+        1000 * delay);
+  }
+
+  /** One wait for a processor. The timers that measure it don't show its first millisecond. */
+  private static double turn(double delaySeconds) {
+    return delaySeconds + Math.min(delaySeconds, ServerProbes.TIMER_SLACK_NANOS / 1e9);
   }
 
   /** A wait in milliseconds. One slow request now and then is no load, so it counts less. */

@@ -3,6 +3,7 @@ package io.sandrift.server.monitoring.waits;
 import io.sandrift.load.sample.SessionLoad;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 
@@ -12,8 +13,10 @@ import java.util.stream.Collectors;
  */
 final class Witnesses {
 
-  /** A session with fewer commands per second tells nothing. */
+  /** A session with fewer commands per second tells nothing, unless it waits for its link. */
   private static final double ACTIVE = 0.5;
+
+  private static final double WAITING_MILLIS = 100;
 
   /** TCP shares a link unevenly, so one host may wait this many times as long as the next. */
   private static final double UNEVEN = 3;
@@ -21,11 +24,16 @@ final class Witnesses {
   /** The active sessions of each host; if there is only one host, each session by itself. */
   private final List<List<SessionLoad>> witnesses;
 
-  Witnesses(Collection<SessionLoad> sessions) {
-    List<SessionLoad> active =
-        sessions.stream().filter(session -> session.operationsPerSecond() >= ACTIVE).toList();
+  /**
+   * Hosts go by their addresses, because a node of a platform has an initiator name for each
+   * volume. If all have one address, it may be a proxy's, and they go by their names.
+   */
+  Witnesses(Collection<SessionLoad> sessions, Function<SessionLoad, String> addresses) {
+    List<SessionLoad> active = sessions.stream().filter(Witnesses::isActive).toList();
+    Function<SessionLoad, String> host =
+        active.stream().map(addresses).distinct().count() > 1 ? addresses : SessionLoad::client;
     Collection<List<SessionLoad>> hosts =
-        active.stream().collect(Collectors.groupingBy(SessionLoad::client)).values();
+        active.stream().collect(Collectors.groupingBy(host)).values();
     this.witnesses = hosts.size() > 1 ? List.copyOf(hosts) : active.stream().map(List::of).toList();
   }
 
@@ -54,6 +62,10 @@ final class Witnesses {
   double failedShare(boolean isKnown) {
     double[] shares = sorted(SessionLoad::failedShare, SessionLoad::operationsPerSecond);
     return shares.length < (isKnown ? 1 : 2) ? 0 : shares[(shares.length - 1) / 2];
+  }
+
+  private static boolean isActive(SessionLoad session) {
+    return session.operationsPerSecond() >= ACTIVE || session.linkMillis() >= WAITING_MILLIS;
   }
 
   private double[] sorted(

@@ -130,7 +130,7 @@ final class PlanInputs implements AutoCloseable {
                 member.weight(),
                 answer.capacityBytes,
                 answer.freeBytes,
-                known == null ? 0 : Math.max(0, known.pressure().value()),
+                known == null ? 0 : known.pressure().ofPartitions(),
                 isDraining.test(member.id()),
                 member.zone()));
       }

@@ -101,6 +101,7 @@ class ConnectionWaitTest {
   private ConnectionWait measured() {
     ConnectionCounts before =
         new ConnectionCounts(
+            "",
             new TcpState(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0),
             false,
             false,
@@ -123,6 +124,7 @@ class ConnectionWaitTest {
             0);
     ConnectionCounts now =
         new ConnectionCounts(
+            "",
             tcp,
             isBackedUp,
             false,

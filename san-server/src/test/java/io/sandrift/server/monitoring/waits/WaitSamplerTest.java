@@ -20,6 +20,7 @@ class WaitSamplerTest {
   private final List<SessionLoad> sessions = new ArrayList<>();
   private Probes.Readings readings = new Probes.Readings(0, 0, 0, 0, 0, 0);
   private Impairment known;
+  private double theirDelayMillis;
 
   @Test
   void aLinkOnWhichAllHostsWaitIsTheServers() {
@@ -73,7 +74,37 @@ class WaitSamplerTest {
     readings = new Probes.Readings(0.1, 0.08, 5, 0.03, 0, 0);
     Waits waits = waits();
     assertThat(new double[] {waits.peersMillis(), waits.diskMillis(), waits.processorMillis()})
-        .containsExactly(new double[] {10, 20, 30}, within(0.01));
+        .containsExactly(new double[] {7, 18, 30}, within(0.01));
+  }
+
+  @Test
+  void aPingThatWaitsForThePeersProcessorIsNotBlamedOnTheLink() {
+    session("a", 1000, 0, 0);
+    readings = new Probes.Readings(0.03, 0, 0, 0, 0, 0);
+    theirDelayMillis = 10;
+    assertThat(waits().peersMillis()).isZero();
+  }
+
+  @Test
+  void aWaitForTheProcessorIsNotBlamedOnPeersUnderLightLoad() {
+    session("a", 100, 0, 0);
+    readings = new Probes.Readings(0.009, 0, 0, 0.002, 0, 0);
+    assertThat(waits().peersMillis()).isLessThan(0.01);
+  }
+
+  @Test
+  void aNodeWithAnInitiatorNameForEachVolumeIsOneHost() {
+    session("node:one", 40, 100, 0);
+    session("node:two", 40, 100, 0);
+    session("light", 2, 0.1, 0);
+    assertThat(waits().linkMillis()).isLessThan(0.5);
+  }
+
+  @Test
+  void aLinkThatCarriesOnlyOneCommandInSecondsIsSeen() {
+    session("a", 0.3, 1000, 0);
+    session("b", 0.3, 1000, 0);
+    assertThat(waits().linkMillis()).isGreaterThan(500);
   }
 
   @Test
@@ -113,10 +144,12 @@ class WaitSamplerTest {
         sessions.stream()
             .mapToDouble(each -> each.operationsPerSecond() * each.failedShare())
             .sum();
-    WaitSampler.Activity activity = new WaitSampler.Activity(sessions, 0, Math.round(failures), 0);
+    WaitSampler.Activity activity =
+        new WaitSampler.Activity(
+            sessions, session -> session.client().split(":")[0], 0, Math.round(failures), 0);
     for (int window = 0; window < 30; window++) {
-      sampler.sample(activity, known);
+      sampler.sample(activity, known, theirDelayMillis);
     }
-    return sampler.sample(activity, known);
+    return sampler.sample(activity, known, theirDelayMillis);
   }
 }
