@@ -142,10 +142,9 @@ class FencingIT {
       paused.resume();
 
       // The hosts' goodbyes were lost in the pause, so their connections stay open.
-      await()
-          .during(Duration.ofSeconds(4))
-          .atMost(PATIENCE)
-          .until(() -> read(others.get(0), blocks[0]) == 3 && read(others.get(1), blocks[1]) == 3);
+      await().pollDelay(Duration.ofSeconds(4)).until(() -> true);
+      assertThat(List.of(read(others.get(0), blocks[0]), read(others.get(1), blocks[1])))
+          .containsExactly(3, 3);
       await().atMost(PATIENCE).until(() -> paused.output().contains("clock has missed"));
     } finally {
       paused.setVariable("LD_PRELOAD", "");
