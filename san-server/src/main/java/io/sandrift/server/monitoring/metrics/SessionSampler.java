@@ -3,6 +3,7 @@ package io.sandrift.server.monitoring.metrics;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.sample.SessionLoad;
 import io.sandrift.server.monitoring.waits.ConnectionWait;
+import io.sandrift.server.monitoring.waits.Distances;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -24,6 +25,7 @@ final class SessionSampler {
           .reversed()
           .thenComparing(SessionLoad::session);
 
+  private final Distances distances = new Distances();
   private Map<String, Known> known = new HashMap<>();
   private double heldByHosts;
   private long failures;
@@ -37,6 +39,7 @@ final class SessionSampler {
   void turn(List<MeasuredSession> present, double seconds) {
     heldByHosts = 0;
     failures = 0;
+    distances.pass(seconds);
     Map<String, Known> next = new HashMap<>();
     for (MeasuredSession now : present) {
       next.put(now.session(), measure(now, known.get(now.session()), seconds));
@@ -79,6 +82,7 @@ final class SessionSampler {
   }
 
   private Known measure(MeasuredSession now, @Nullable Known last, double seconds) {
+    double distance = distances.of(now.connection());
     if (last == null || !last.counts().since().equals(now.since())) {
       return new Known(
           now,
@@ -93,7 +97,11 @@ final class SessionSampler {
     double queue = ServerSampler.depth(busyNanos, ended, now.underWay(), seconds);
     ConnectionWait wait =
         ConnectionWait.between(
-            before.connection(), now.connection(), seconds, busyNanos / 1e9 / Math.max(1, ended));
+            before.connection(),
+            now.connection(),
+            seconds,
+            busyNanos / 1e9 / Math.max(1, ended),
+            distance);
     heldByHosts += wait.isHolding() ? queue : 0;
     failures += failed;
     SessionLoad earlier = last.load();

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The cumulative counters and the present state of a session's connection.
  *
- * @param address the other end's, without the port
+ * @param address the other end's, without the port; empty for an idle session
  * @param tcp null if the system doesn't tell it
  * @param isBackedUp whether the connection takes no more data for the host now
  * @param awaitsData whether the host owes data that it was asked for
@@ -37,8 +37,8 @@ public record ConnectionCounts(
   public static ConnectionCounts of(Session session, boolean isActive) {
     SessionCounters counters = session.counters();
     return new ConnectionCounts(
-        session.channel().remoteAddress() instanceof InetSocketAddress remote
-            ? remote.getHostString()
+        isActive && session.channel().remoteAddress() instanceof InetSocketAddress remote
+            ? remote.getAddress().getHostAddress()
             : "",
         isActive ? TcpState.of(session.channel()) : null,
         !session.channel().isWritable(),

@@ -22,9 +22,14 @@ public record ConnectionWait(double linkSeconds, boolean isHolding) {
   /**
    * @param windowSeconds the time between the two counts
    * @param latencySeconds the mean time of the window's commands in the server
+   * @param distanceSeconds the round trip to the host when nothing queues
    */
   public static ConnectionWait between(
-      ConnectionCounts before, ConnectionCounts now, double windowSeconds, double latencySeconds) {
+      ConnectionCounts before,
+      ConnectionCounts now,
+      double windowSeconds,
+      double latencySeconds,
+      double distanceSeconds) {
     boolean isAwaiting = before.awaitsData() && now.awaitsData();
     boolean isHolding = now.isBackedUp() || isAwaiting;
     TcpState earlier = before.tcp();
@@ -39,9 +44,10 @@ public record ConnectionWait(double linkSeconds, boolean isHolding) {
     if (now.bytesWritten() - before.bytesWritten() > now.bytesRead() - before.bytesRead()) {
       long echoes = now.echo().count() - before.echo().count();
       double echo = echoes <= 0 ? 0 : (now.echo().nanos() - before.echo().nanos()) / 1e9 / echoes;
-      wait = fromHost(earlier, tcp, Math.max(echo, isAwaiting ? latencySeconds : 0));
+      wait =
+          fromHost(earlier, tcp, Math.max(echo, isAwaiting ? latencySeconds : 0), distanceSeconds);
     }
-    return new ConnectionWait(Math.max(0, wait - tcp.leastRoundTripMicros() / MICROS), isHolding);
+    return new ConnectionWait(Math.max(0, wait - distanceSeconds), isHolding);
   }
 
   /** The time in which the link delivers what is queued for it now. */
@@ -62,8 +68,9 @@ public record ConnectionWait(double linkSeconds, boolean isHolding) {
   }
 
   /** The wait for the host's data, if TCP shows a queue or losses on the way. */
-  private static double fromHost(TcpState before, TcpState now, double waitSeconds) {
-    double queueing = (now.roundTripMicros() - now.leastRoundTripMicros()) / MICROS;
+  private static double fromHost(
+      TcpState before, TcpState now, double waitSeconds, double distanceSeconds) {
+    double queueing = now.roundTripMicros() / MICROS - distanceSeconds;
     boolean isLossy = now.outOfOrderPackets() > before.outOfOrderPackets();
     return isLossy || queueing >= SHARE_ON_LINK * waitSeconds ? waitSeconds : 0;
   }

@@ -1,0 +1,56 @@
+package io.sandrift.server.monitoring.waits;
+
+import io.sandrift.server.net.TcpState;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * The round trip to the hosts of each subnet when nothing queues. A connection that began on a full
+ * link has never seen that, and would take the queue for distance. Confined to one thread.
+ */
+public final class Distances {
+
+  static final Duration MEMORY = Duration.ofDays(1);
+  private static final int MOST_SUBNETS = 4096;
+
+  private record Least(long micros, double seenAtSeconds) {}
+
+  private final Map<String, Least> subnets = new LinkedHashMap<>();
+  private double nowSeconds;
+
+  /** Begins the next window. */
+  public void pass(double seconds) {
+    nowSeconds += seconds;
+  }
+
+  /** Takes a connection's least round trip, and returns its subnet's, in seconds. */
+  public double of(ConnectionCounts connection) {
+    TcpState tcp = connection.tcp();
+    if (tcp == null) {
+      return 0;
+    }
+    String subnet = subnet(connection.address());
+    Least least = subnets.get(subnet);
+    if (least == null
+        || tcp.leastRoundTripMicros() <= least.micros()
+        || nowSeconds - least.seenAtSeconds() > MEMORY.toSeconds()) {
+      least = new Least(tcp.leastRoundTripMicros(), nowSeconds);
+      subnets.put(subnet, least);
+      if (subnets.size() > MOST_SUBNETS) {
+        subnets.remove(subnets.keySet().iterator().next());
+      }
+    }
+    return least.micros() / 1e6;
+  }
+
+  /** The first 24 bits of an IPv4 address, or the first 64 of an IPv6 address in Java's form. */
+  private static String subnet(String address) {
+    boolean isV6 = address.indexOf(':') >= 0;
+    int end = address.length();
+    for (int dropped = 0; dropped < (isV6 ? 4 : 1); dropped++) {
+      end = Math.max(0, address.lastIndexOf(isV6 ? ':' : '.', end - 1));
+    }
+    return address.substring(0, end);
+  }
+}
