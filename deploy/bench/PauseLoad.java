@@ -9,17 +9,23 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Writes, flushes and verifies blocks of the volume at a URL. Started by lost-leader.
  *
- * <p>For each line of standard input, it verifies every block, and prints the longest request since
- * the previous line, in seconds. An I/O error or a wrong byte ends it with exit code 1.
+ * <p>Ten times a second, a pass writes a block of each partition, flushes, and verifies a block. A
+ * pause is the time of consecutive slow passes, so waits for several partitions add up. For each
+ * line of standard input, it verifies every block, and prints the longest pause since the previous
+ * line, in seconds. An I/O error or a wrong byte ends it with exit code 1.
  */
 public final class PauseLoad {
 
   private static final int BLOCK = 4096;
-  private static final int PLACES = 64;
+  private static final int PARTITIONS = 6;
+  private static final int PLACES = 10 * PARTITIONS;
+  private static final long REST_NANOS = 100_000_000;
+  private static final long SLOW_NANOS = 500_000_000;
 
   /** A stripe unit, so that the blocks lie in all partitions. */
   private static final long DISTANCE = 1 << 20;
@@ -27,11 +33,6 @@ public final class PauseLoad {
   private final BlockDevice device;
   private final long[] versions = new long[PLACES];
   private final AtomicLong questions = new AtomicLong();
-  private long longestNanos;
-
-  private interface Request {
-    void run() throws IOException;
-  }
 
   private PauseLoad(BlockDevice device) {
     this.device = device;
@@ -40,13 +41,7 @@ public final class PauseLoad {
   public static void main(String[] arguments) throws Exception {
     PauseLoad load =
         new PauseLoad(new Initiator(InitiatorOptions.DEFAULT).open(DeviceUrl.parse(arguments[0])));
-    Thread thread = new Thread(load::run);
-    thread.setUncaughtExceptionHandler(
-        (failed, cause) -> {
-          cause.printStackTrace();
-          System.exit(1);
-        });
-    thread.start();
+    new Thread(load::runOrExit).start();
     BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     while (in.readLine() != null) {
       load.questions.incrementAndGet();
@@ -54,34 +49,57 @@ public final class PauseLoad {
     System.exit(0);
   }
 
-  private void run() {
+  private void runOrExit() {
+    try {
+      run();
+    } catch (IOException | RuntimeException e) {
+      e.printStackTrace();
+      System.exit(1);
+    }
+  }
+
+  private void run() throws IOException {
     Random random = new Random(1);
     for (int place = 0; place < PLACES; place++) {
       write(place);
     }
+    long pause = 0;
+    long longest = 0;
     for (long answered = 0; ; ) {
-      write(random.nextInt(PLACES));
-      timed(device::flush);
+      boolean isAsked = answered < questions.get();
+      long start = System.nanoTime();
+      int first = random.nextInt(PLACES / PARTITIONS) * PARTITIONS;
+      for (int place = first; place < first + PARTITIONS; place++) {
+        write(place);
+      }
+      device.flush();
       verify(random.nextInt(PLACES));
-      if (answered < questions.get()) {
+      long took = System.nanoTime() - start;
+      pause = took > SLOW_NANOS ? pause + took : 0;
+      longest = Math.max(longest, Math.max(pause, took));
+      if (pause > 0) {
+        continue;
+      }
+      if (isAsked) {
         for (int place = 0; place < PLACES; place++) {
           verify(place);
         }
-        System.out.println(longestNanos / 1e9);
-        longestNanos = 0;
+        System.out.println(longest / 1e9);
+        longest = 0;
         answered++;
       }
+      LockSupport.parkNanos(REST_NANOS);
     }
   }
 
-  private void write(int place) {
+  private void write(int place) throws IOException {
     versions[place]++;
-    timed(() -> device.write(place * DISTANCE, contents(place)));
+    device.write(place * DISTANCE, contents(place));
   }
 
-  private void verify(int place) {
+  private void verify(int place) throws IOException {
     ByteBuffer found = ByteBuffer.allocate(BLOCK);
-    timed(() -> device.read(place * DISTANCE, found));
+    device.read(place * DISTANCE, found);
     if (!found.clear().equals(contents(place))) {
       throw new IllegalStateException("block " + place + " isn't version " + versions[place]);
     }
@@ -91,15 +109,5 @@ public final class PauseLoad {
     byte[] bytes = new byte[BLOCK];
     new Random(versions[place] * PLACES + place).nextBytes(bytes);
     return ByteBuffer.wrap(bytes);
-  }
-
-  private void timed(Request request) {
-    long start = System.nanoTime();
-    try {
-      request.run();
-    } catch (IOException e) {
-      throw new IllegalStateException("a request has failed", e);
-    }
-    longestNanos = Math.max(longestNanos, System.nanoTime() - start);
   }
 }
