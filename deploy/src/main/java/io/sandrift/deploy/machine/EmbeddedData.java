@@ -63,7 +63,7 @@ record EmbeddedData(Path dataDir) {
   /** Keeps the embedded ZooKeeper from starting. */
   void retire(ClusterDirectory directory) throws IOException {
     if (Files.isDirectory(original())) {
-      Files.move(original(), moved());
+      DurableFiles.rename(original(), moved());
     }
     if (Files.notExists(dataDir)) {
       directory.handOver(Files.createDirectories(dataDir));

@@ -8,20 +8,14 @@ import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.server.store.file.DurableFiles;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -144,21 +138,7 @@ public record ClusterDirectory(Path path) {
 
   /** Replaces a file durably, so that a crash leaves the old one or the new one. */
   public void write(Path file, byte[] bytes) throws IOException {
-    Path temporary = file.resolveSibling(file.getFileName() + ".new");
-    Files.deleteIfExists(temporary);
-    try (FileChannel channel =
-        FileChannel.open(
-            temporary,
-            Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
-      for (ByteBuffer left = ByteBuffer.wrap(bytes); left.hasRemaining(); ) {
-        channel.write(left);
-      }
-      handOver(temporary);
-      channel.force(true);
-    }
-    Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-    DurableFiles.syncName(file);
+    DurableFiles.replacePrivate(file, bytes, Files.getOwner(path));
   }
 
   /** Gives a file to this directory's owner. Doesn't follow a link. */
@@ -183,8 +163,7 @@ public record ClusterDirectory(Path path) {
     if (Files.exists(zookeeper())) {
       Path old = path.resolve("zookeeper.old");
       delete(old);
-      Files.move(zookeeper(), old);
-      DurableFiles.syncDirectory(path);
+      DurableFiles.rename(zookeeper(), old);
     }
   }
 

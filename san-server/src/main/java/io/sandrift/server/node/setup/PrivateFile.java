@@ -1,15 +1,12 @@
 package io.sandrift.server.node.setup;
 
+import io.sandrift.server.store.file.DurableFiles;
 import io.sandrift.volume.files.SecretFile;
 import io.sandrift.volume.files.TextFile;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 
 /** Files and directories that hold secrets: nobody but their owner may read them. */
@@ -45,21 +42,12 @@ public final class PrivateFile {
   }
 
   /**
-   * Makes a file with one line. Written beside and moved, so that a crash leaves none or all of it.
+   * Makes a file with one line. A crash leaves none or all of it.
    *
    * @throws IOException if it can't be written
    */
   static void create(Path path, String line) throws IOException {
-    Path temporary = path.resolveSibling(path.getFileName() + ".new");
-    Files.deleteIfExists(temporary);
-    Files.createFile(
-        temporary,
-        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-    try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
-      channel.write(ByteBuffer.wrap((line + "\n").getBytes(StandardCharsets.UTF_8)));
-      channel.force(true);
-    }
-    Files.move(temporary, path, StandardCopyOption.ATOMIC_MOVE);
+    DurableFiles.replacePrivate(path, (line + "\n").getBytes(StandardCharsets.UTF_8), null);
   }
 
   /**
