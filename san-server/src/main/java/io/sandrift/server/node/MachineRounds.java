@@ -28,6 +28,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -94,15 +96,21 @@ final class MachineRounds implements AutoCloseable {
 
   /** Blocks on ZooKeeper. */
   List<Finding> clusterFindings() {
+    Set<ServerId> inMaintenance = distribution.maintenance().ends().keySet();
     return machine
-        .flatMap(own -> znodes.read().map(state -> findings(state, own.cluster(), clock.instant())))
+        .flatMap(
+            own ->
+                znodes
+                    .read()
+                    .map(state -> findings(state, own.cluster(), inMaintenance, clock.instant())))
         .orElse(List.of());
   }
 
-  static List<Finding> findings(EnsembleState state, MachineState.Cluster cluster, Instant now) {
+  static List<Finding> findings(
+      EnsembleState state, MachineState.Cluster cluster, Set<ServerId> inMaintenance, Instant now) {
     List<Finding> findings = new ArrayList<>();
     state
-        .problem()
+        .problem(inMaintenance.stream().map(ServerId::value).collect(Collectors.toSet()))
         .ifPresent(words -> findings.add(new Finding(AlertType.ZOOKEEPER_MEMBER_DOWN, words)));
     long soonMillis = now.plus(CertificateWatch.warningFor(cluster)).toEpochMilli();
     List<String> witnesses =

@@ -22,6 +22,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -73,7 +74,7 @@ class CertificateWatchTest {
             1,
             Map.of(1, new Presence(true, START.toEpochMilli(), "")));
 
-    assertThat(MachineRounds.findings(state, STATE.cluster(), START))
+    assertThat(MachineRounds.findings(state, STATE.cluster(), Set.of(), START))
         .extracting(Finding::type)
         .containsExactly(AlertType.CERTIFICATE_EXPIRING);
   }

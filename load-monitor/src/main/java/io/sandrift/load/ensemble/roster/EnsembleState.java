@@ -40,11 +40,15 @@ public record EnsembleState(
     return Math.max(0, alive - (voters.size() / 2 + 1));
   }
 
-  /** Names the members that are down; empty if all run. */
-  public Optional<String> problem() {
+  /**
+   * Names the members that are down; empty if all run.
+   *
+   * @param excused the names of machines that may be down
+   */
+  public Optional<String> problem(Set<String> excused) {
     List<String> down =
         roster.machines().stream()
-            .filter(each -> !runs(each) && !each.leaving())
+            .filter(each -> !runs(each) && !each.leaving() && !excused.contains(each.name()))
             .map(Machine::name)
             .toList();
     return down.isEmpty()

@@ -17,6 +17,7 @@ import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /** {@code /v1/ensemble}: the machines of the ZooKeeper that Sandrift runs. */
@@ -49,7 +50,7 @@ public final class EnsembleResource implements AdminResource {
     found.ifPresent(
         state -> {
           view.put("spareVoters", state.spareVoters()).put("summary", state.summary());
-          state.problem().ifPresent(words -> view.put("problem", words));
+          state.problem(Set.of()).ifPresent(words -> view.put("problem", words));
           state.roster().machines().forEach(each -> describe(state, each, machines.addObject()));
         });
     return view;
