@@ -18,6 +18,7 @@ import io.sandrift.server.settings.HostPort;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.server.settings.SettingsException;
+import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
@@ -104,7 +105,7 @@ final class LocalMachine {
           e);
     } catch (IOException e) {
       throw new CommandFailure(ExitCode.FAILURE, FileFailure.told(e), e);
-    } catch (GeneralSecurityException | SetupException | RosterException e) {
+    } catch (GeneralSecurityException | SetupException | RosterException | CatalogException e) {
       throw new CommandFailure(ExitCode.FAILURE, String.valueOf(e.getMessage()), e);
     }
   }

@@ -6,6 +6,7 @@ import io.sandrift.load.ensemble.roster.Machine;
 import io.sandrift.load.ensemble.roster.Presence;
 import io.sandrift.load.ensemble.roster.Roster;
 import io.sandrift.load.ensemble.roster.RosterZnodes;
+import io.sandrift.server.iscsi.access.PassSalt;
 import io.sandrift.server.node.member.KeyRotation;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.volume.cli.CommandFailure;
@@ -30,7 +31,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "rotate-keys",
     description = {
-      "Replace the cluster's authority and all certificates, without a restart. Join tokens become invalid.",
+      "Replace the cluster's authority and all certificates, without a restart. Join tokens become invalid, and so do the passes of running exports and imports.",
       "",
       "Use it after a machine was stolen. First cut that one off the network, and remove it. All other machines must run. Needs root. Can be repeated after it was cut off."
     },
@@ -84,6 +85,10 @@ final class RotateKeysCommand implements Runnable {
               case DISTRUST -> "Dropping the old authority.";
             });
         awaitAll(znodes, step);
+        if (step.advanced().isEmpty()) {
+          // Not earlier: until now, the old keys could read the new value.
+          PassSalt.replace(client);
+        }
         now =
             table.update(
                 KeyRotation.KEY,

@@ -49,6 +49,7 @@ public final class CatalogPaths {
           Ensemble.ROOT + "/channels",
           Ensemble.ROOT + "/silences",
           Ensemble.ROOT + "/limits",
+          Ensemble.ROOT + "/pass-salt",
           Ensemble.ROOT + "/policies",
           Ensemble.ROOT + "/secret");
 

@@ -47,7 +47,7 @@ public final class AccessLists implements AutoCloseable {
 
   private final CuratorFramework zookeeper;
   private final SecretCipher cipher;
-  private final CopyPasses passes;
+  private final CopyPasses unsalted;
   private final AccessList unlisted;
   private final ZnodeWatch watch;
 
@@ -55,6 +55,8 @@ public final class AccessLists implements AutoCloseable {
   private final ZnodeTable<AccessList> table;
 
   private final Map<VolumeId, AccessList> lists = new ConcurrentHashMap<>();
+
+  private volatile CopyPasses passes;
 
   /**
    * @param zookeeper started by the caller, and closed by it after this
@@ -64,9 +66,10 @@ public final class AccessLists implements AutoCloseable {
   public AccessLists(CuratorFramework zookeeper, byte[] clusterSecret, boolean isOpen) {
     this.zookeeper = Objects.requireNonNull(zookeeper);
     this.cipher = new SecretCipher(clusterSecret);
-    this.passes = new CopyPasses(clusterSecret, InstantSource.system());
+    this.unsalted = new CopyPasses(clusterSecret, InstantSource.system());
+    this.passes = unsalted;
     this.unlisted = isOpen ? AccessList.OPEN : AccessList.CLOSED;
-    this.watch = new ZnodeWatch(zookeeper, List.of(ROOT), new Reader());
+    this.watch = new ZnodeWatch(zookeeper, List.of(ROOT, PassSalt.PATH), new Reader());
     this.table =
         ZnodeTable.beneath(
             zookeeper,
@@ -368,6 +371,10 @@ public final class AccessLists implements AutoCloseable {
     if (node.getPath().equals(ROOT)) {
       return;
     }
+    if (node.getPath().equals(PassSalt.PATH)) {
+      passes = unsalted.salted(node.getData());
+      return;
+    }
     try {
       VolumeId volume = VolumeId.parse(node.getPath().substring(ROOT.length() + 1));
       try {
@@ -386,7 +393,7 @@ public final class AccessLists implements AutoCloseable {
 
     @Override
     public void readAll() {
-      Set<String> paths = new HashSet<>();
+      Set<String> paths = new HashSet<>(Set.of(PassSalt.PATH));
       lists.keySet().forEach(volume -> paths.add(ROOT + "/" + volume));
       Znodes.children(zookeeper, ROOT).forEach(child -> paths.add(ROOT + "/" + child));
       read(paths);

@@ -60,6 +60,11 @@ final class CopyPasses {
     this.clock = clock;
   }
 
+  /** Returns passes whose key also depends on a {@link PassSalt}. */
+  CopyPasses salted(byte[] salt) {
+    return new CopyPasses(mac(key, "salt " + HexFormat.of().formatHex(salt)), clock);
+  }
+
   /** A pass for a volume under a new name. */
   CopyPass begin(VolumeId volume) {
     byte[] nonce = new byte[NONCE_BYTES];

@@ -11,6 +11,7 @@ import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.VolumeId;
 import java.net.InetAddress;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -163,6 +164,20 @@ class AccessListsTest {
     one.chap(volume, "host1", "secret-of-host1", false);
     AccessLists stranger = started("another secret, which is too new".getBytes(), false);
     assertThat(stranger.authentication(volume, HOST, USUAL)).isNull();
+  }
+
+  @Test
+  void afterANewSaltTheClusterSecretAloneMakesNoPass() throws Exception {
+    String stolen = new CopyPasses(SECRET, InstantSource.system()).begin(volume).initiator();
+    assertThat(other.admits(volume, stolen, from)).isTrue();
+    zookeeper.createContainers("/sandrift");
+
+    PassSalt.replace(zookeeper);
+
+    await(() -> !one.admits(volume, stolen, from) && !other.admits(volume, stolen, from));
+    String issued = one.pass(volume, "").initiator();
+    assertThat(other.admits(volume, issued, from)).isTrue();
+    assertThat(started(SECRET, false).admits(volume, issued, from)).isTrue();
   }
 
   @Test

@@ -1,0 +1,38 @@
+package io.sandrift.server.iscsi.access;
+
+import io.sandrift.volume.catalog.CatalogException;
+import java.security.SecureRandom;
+import org.apache.curator.framework.CuratorFramework;
+
+/**
+ * A random value in ZooKeeper, from which the key of the passes is derived together with the
+ * cluster's secret. Once it is replaced, whoever has stolen that secret can make no pass.
+ */
+public final class PassSalt {
+
+  /** Exists from the first replacement on. */
+  public static final String PATH = "/sandrift/pass-salt";
+
+  private static final SecureRandom RANDOM = new SecureRandom();
+  private static final int BYTES = 32;
+
+  private PassSalt() {}
+
+  /**
+   * Makes all passes invalid, at all servers. Blocks.
+   *
+   * @throws CatalogException if ZooKeeper doesn't answer
+   */
+  public static void replace(CuratorFramework zookeeper) {
+    byte[] salt = new byte[BYTES];
+    RANDOM.nextBytes(salt);
+    try {
+      zookeeper.create().orSetData().forPath(PATH, salt);
+    } catch (Exception e) {
+      if (e instanceof InterruptedException) {
+        Thread.currentThread().interrupt();
+      }
+      throw new CatalogException("ZooKeeper doesn't answer (" + e + "); repeat the command", e);
+    }
+  }
+}
