@@ -10,14 +10,18 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSocket;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The port at which new machines ask to join. Anybody may connect, so connections are few and
- * short.
+ * The port at which new machines ask to join, and at which the leader tells a member that it misses
+ * the list of members. Only the leader has a certificate of the cluster. Anybody may connect, so
+ * connections are few and short.
  */
 final class JoinListener implements AutoCloseable {
 
@@ -29,16 +33,21 @@ final class JoinListener implements AutoCloseable {
   private final ServerSocket listener;
   private final SSLContext tls;
   private final Function<JoinMessages.Request, JoinMessages.Answer> admission;
+  private final Consumer<Configuration> fromLeader;
   private final Semaphore places = new Semaphore(MOST_CONNECTIONS);
 
   /** A thread for each connection, one that accepts, and one that closes overdue connections. */
   private final Worker threads = new Worker("join", MOST_CONNECTIONS + 2);
 
   JoinListener(
-      String address, SSLContext tls, Function<JoinMessages.Request, JoinMessages.Answer> admission)
+      String address,
+      SSLContext tls,
+      Function<JoinMessages.Request, JoinMessages.Answer> admission,
+      Consumer<Configuration> fromLeader)
       throws IOException {
     this.tls = tls;
     this.admission = admission;
+    this.fromLeader = fromLeader;
     this.listener = new ServerSocket();
     listener.setReuseAddress(true);
     listener.bind(new InetSocketAddress(address, Machine.JOIN_PORT));
@@ -46,6 +55,10 @@ final class JoinListener implements AutoCloseable {
 
   void start() {
     threads.every(Duration.ZERO, Duration.ofMillis(10), this::accept);
+  }
+
+  boolean hasConnections() {
+    return places.availablePermits() < MOST_CONNECTIONS;
   }
 
   private void accept() {
@@ -63,15 +76,29 @@ final class JoinListener implements AutoCloseable {
 
   private void serve(Socket plain) {
     Future<?> deadline = threads.after(CONNECTION_LIMIT, () -> closeQuietly(plain));
-    try (Socket socket = tls.getSocketFactory().createSocket(plain, null, true)) {
-      JoinMessages.send(
-          socket, admission.apply(JoinMessages.receive(socket, JoinMessages.Request.class)));
+    try (SSLSocket socket = (SSLSocket) tls.getSocketFactory().createSocket(plain, null, true)) {
+      socket.setWantClientAuth(true);
+      socket.startHandshake();
+      if (isFromMember(socket)) {
+        fromLeader.accept(JoinMessages.receive(socket, Configuration.class));
+      } else {
+        JoinMessages.send(
+            socket, admission.apply(JoinMessages.receive(socket, JoinMessages.Request.class)));
+      }
     } catch (IOException e) {
       LOG.debug("The connection from {} has failed: {}", plain.getInetAddress(), e.getMessage());
     } finally {
       deadline.cancel(false);
       closeQuietly(plain);
       places.release();
+    }
+  }
+
+  private static boolean isFromMember(SSLSocket socket) {
+    try {
+      return socket.getSession().getPeerCertificates().length > 0;
+    } catch (SSLPeerUnverifiedException e) {
+      return false;
     }
   }
 

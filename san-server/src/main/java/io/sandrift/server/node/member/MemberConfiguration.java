@@ -14,6 +14,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Writes what ZooKeeper reads at the member's start. docs/decisions/0015 explains the timing. */
@@ -23,6 +25,9 @@ final class MemberConfiguration {
 
   /** Without a version in its name, so that any configuration of another member replaces it. */
   private static final String FIRST_SEATS = "zoo.cfg.dynamic";
+
+  private static final Pattern VERSIONED_SEATS =
+      Pattern.compile(Pattern.quote(FIRST_SEATS) + "\\.([0-9a-f]{1,15})");
 
   private static final String FIXED =
       """
@@ -64,7 +69,7 @@ final class MemberConfiguration {
   static Path write(ClusterDirectory directory, MachineState state) throws IOException {
     Machine self = state.machine();
     Path data = directory.zookeeper().resolve("data");
-    Path file = directory.zookeeper().resolve("zoo.cfg");
+    Path file = file(directory);
     Files.createDirectories(data);
     DurableFiles.syncDirectory(directory.path());
     directory.write(data.resolve("myid"), self.number() + "\n");
@@ -93,18 +98,34 @@ final class MemberConfiguration {
     return file;
   }
 
+  /** The list that ZooKeeper has saved; without seats if there is none. */
+  static Configuration saved(ClusterDirectory directory) throws IOException {
+    Path kept = keptSeats(file(directory));
+    Matcher name = VERSIONED_SEATS.matcher(String.valueOf(kept.getFileName()));
+    return new Configuration(
+        name.matches() ? Long.parseLong(name.group(1), 16) : 0,
+        Files.exists(kept) ? Seat.parse(Files.readString(kept)) : List.of());
+  }
+
+  private static Path file(ClusterDirectory directory) {
+    return directory.zookeeper().resolve("zoo.cfg");
+  }
+
+  private static Path keptSeats(Path file) throws IOException {
+    Properties before = new Properties();
+    if (Files.exists(file)) {
+      before.load(new ByteArrayInputStream(Files.readAllBytes(file)));
+    }
+    return file.resolveSibling(Path.of(before.getProperty(SEATS_KEY, FIRST_SEATS)).getFileName());
+  }
+
   /**
    * Keeps ZooKeeper's own list if that has this member. Otherwise the member starts as an observer
    * of the last known voters, so that new members can't form a majority among themselves.
    */
   private static Path seats(ClusterDirectory directory, Path file, Machine self)
       throws IOException {
-    Properties before = new Properties();
-    if (Files.exists(file)) {
-      before.load(new ByteArrayInputStream(Files.readAllBytes(file)));
-    }
-    Path kept =
-        file.resolveSibling(Path.of(before.getProperty(SEATS_KEY, FIRST_SEATS)).getFileName());
+    Path kept = keptSeats(file);
     List<Seat> known = Files.exists(kept) ? Seat.parse(Files.readString(kept)) : directory.seats();
     if (Files.exists(kept) && known.stream().anyMatch(seat -> seat.number() == self.number())) {
       return kept;

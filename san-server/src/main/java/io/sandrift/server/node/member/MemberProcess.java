@@ -44,6 +44,7 @@ public final class MemberProcess {
   private final MachineState state;
   private final Duration replaceAfter;
   private final MachineKeys keys;
+  private final RestoreGuard guard;
 
   private volatile @Nullable QuorumPeer peer;
   private volatile boolean isRemoved;
@@ -59,6 +60,7 @@ public final class MemberProcess {
     this.state = state;
     this.replaceAfter = replaceAfter;
     this.keys = new MachineKeys(directory, InstantSource.system());
+    this.guard = new RestoreGuard(directory, state.machine());
   }
 
   /**
@@ -80,6 +82,9 @@ public final class MemberProcess {
       directory.deleteMatching("keytool-\\d+\\.p12(\\.new)?");
       keys.renewIfDue(state);
       serve();
+      if (guard.dropOutdatedData()) {
+        throw new SetupException("the ZooKeeper member has given up its old data; start it again");
+      }
       if (!isRemoved) {
         throw new SetupException("the ZooKeeper member has stopped; the lines above say why");
       }
@@ -99,9 +104,7 @@ public final class MemberProcess {
     // Only a super user may change the configuration.
     System.setProperty(
         "zookeeper.X509AuthenticationProvider.superUser", "CN=" + state.machine().name());
-    SSLContext tls =
-        PemFiles.serverContext(directory.certificate(), directory.certificate(), "cluster.dir");
-    Path configuration = MemberConfiguration.write(directory, state);
+    SSLContext tls = PemFiles.mutualContext(directory.certificate(), directory.trusted());
     Duration renewalPause =
         Collections.min(
             List.of(state.cluster().certificateLifetime().dividedBy(60), Duration.ofMinutes(10)));
@@ -110,16 +113,26 @@ public final class MemberProcess {
             new JoinListener(
                 state.machine().address(),
                 tls,
-                new Admission(client, state.cluster(), keys, InstantSource.system())::answer);
+                new Admission(client, state.cluster(), keys, InstantSource.system())::answer,
+                this::hear);
+        AbsentMembers absent = new AbsentMembers(tls);
         Worker renewals = new Worker("certificate");
         Worker thread = new Worker("member")) {
-      MemberRounds rounds = new MemberRounds(directory, state, keys, client, replaceAfter);
-      client.start();
+      MemberRounds rounds = new MemberRounds(directory, state, keys, client, absent, replaceAfter);
       joins.start();
+      guard.listen(joins::hasConnections);
+      guard.dropOutdatedData();
+      Path configuration = MemberConfiguration.write(directory, state);
+      client.start();
       renewals.every(renewalPause, this::renew);
       thread.every(PAUSE, () -> round(client, rounds));
       runZooKeeper(configuration);
     }
+  }
+
+  private void hear(Configuration leaders) {
+    QuorumPeer now = peer;
+    guard.hear(leaders, now != null && now.getPeerState() == QuorumPeer.ServerState.LEADING);
   }
 
   private void runZooKeeper(Path configuration) throws IOException, SetupException {
@@ -168,6 +181,10 @@ public final class MemberProcess {
 
   private void round(CuratorFramework client, MemberRounds rounds) {
     QuorumPeer now = peer;
+    if (now != null && now.isAlive() && guard.isOutdated()) {
+      now.shutdown();
+      return;
+    }
     if (now == null || !client.getZookeeperClient().isConnected()) {
       rounds.pause();
       tell("waits for a majority of the voters");

@@ -28,7 +28,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * What a member does each second: it shows that it runs, saves the configuration, follows a key
- * rotation, and, as the leader, makes the configuration match the roster. Confined to one thread.
+ * rotation, and, as the leader, makes the configuration match the roster and calls the absent
+ * members. Confined to one thread.
  */
 final class MemberRounds {
 
@@ -40,6 +41,7 @@ final class MemberRounds {
   private final MachineKeys keys;
   private final RosterZnodes znodes;
   private final ZnodeTable<KeyRotation> rotations;
+  private final AbsentMembers absent;
   private final Duration replaceAfter;
 
   /** When this member first missed each of the others. */
@@ -57,12 +59,14 @@ final class MemberRounds {
       MachineState state,
       MachineKeys keys,
       CuratorFramework zookeeper,
+      AbsentMembers absent,
       Duration replaceAfter) {
     this.directory = directory;
     this.state = state;
     this.keys = keys;
     this.znodes = new RosterZnodes(zookeeper);
     this.rotations = KeyRotation.table(zookeeper);
+    this.absent = absent;
     this.replaceAfter = replaceAfter;
   }
 
@@ -82,6 +86,7 @@ final class MemberRounds {
       return false;
     }
     if (isLeader && ensemble.runs(self)) {
+      absent.tell(ensemble);
       reconfigure(ensemble);
     }
     followRotation();

@@ -23,6 +23,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 
@@ -64,6 +65,22 @@ public final class PemFiles {
               + " -nocrypt)",
           e);
     }
+  }
+
+  /**
+   * What both ends of a connection speak TLS with, if they know each other by these authorities.
+   * Changed files are used from the next connection on.
+   *
+   * @param identity a certificate and its key
+   */
+  public static SSLContext mutualContext(Path identity, Path authorities)
+      throws IOException, GeneralSecurityException {
+    SSLContext context = SSLContext.getInstance("TLSv1.3");
+    context.init(
+        new KeyManager[] {new ReloadingKeys(identity, identity)},
+        new TrustManager[] {new ReloadingTrust(authorities)},
+        null);
+    return context;
   }
 
   /** Reads a certificate chain and its key, and checks that they belong together. */

@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.sandrift.load.ensemble.roster.EnsembleState;
 import io.sandrift.load.ensemble.roster.Machine;
+import io.sandrift.load.ensemble.roster.Roster;
+import io.sandrift.load.ensemble.roster.Seat;
 import io.sandrift.server.node.setup.ClusterDirectory;
 import io.sandrift.server.node.setup.MachineState;
 import io.sandrift.server.node.setup.PemFiles;
@@ -20,10 +23,12 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -49,7 +54,11 @@ class MachineKeysTest {
           "/data",
           new MachineState.Cluster("id", "", LIFETIME.toMillis()));
 
+  private static final Configuration LIST =
+      new Configuration(7, List.of(new Seat(2, "192.0.2.12", true)));
+
   private final List<JoinMessages.Request> heard = new CopyOnWriteArrayList<>();
+  private final List<Configuration> told = new CopyOnWriteArrayList<>();
   private Instant now = Instant.now();
   private ClusterDirectory directory;
   private MachineKeys keys;
@@ -125,6 +134,33 @@ class MachineKeysTest {
   }
 
   @Test
+  void theLeaderTellsAnAbsentMemberItsList() throws Exception {
+    try (JoinListener listener = listen();
+        AbsentMembers absent = new AbsentMembers(tlsOf(directory))) {
+      absent.tell(
+          new EnsembleState(Roster.of(STATE.machine()), LIST.seats(), LIST.version(), Map.of()));
+
+      await().atMost(Duration.ofMinutes(1)).until(() -> told.contains(LIST));
+    }
+  }
+
+  @Test
+  void aListFromACallerWithoutACertificateIsIgnored() throws Exception {
+    SSLContext anonymous = SSLContext.getInstance("TLSv1.3");
+    anonymous.init(
+        null,
+        new TrustManager[] {PemFiles.trusting(PemFiles.certificates(directory.trusted()))},
+        null);
+    try (JoinListener listener = listen();
+        Socket socket = anonymous.getSocketFactory().createSocket(ADDRESS, Machine.JOIN_PORT)) {
+      JoinMessages.send(socket, LIST);
+
+      assertThat(socket.getInputStream().read()).isEqualTo(-1);
+      assertThat(told).isEmpty();
+    }
+  }
+
+  @Test
   void aConnectionBeyondTheLimitIsClosed() throws Exception {
     List<Socket> silent = new ArrayList<>();
     try (JoinListener listener = listen()) {
@@ -146,9 +182,11 @@ class MachineKeysTest {
     return Files.readString(file).replaceAll("(?s)-----BEGIN PRIVATE.*", "");
   }
 
+  private static SSLContext tlsOf(ClusterDirectory directory) throws Exception {
+    return PemFiles.mutualContext(directory.certificate(), directory.trusted());
+  }
+
   private JoinListener listen() throws Exception {
-    SSLContext tls =
-        PemFiles.serverContext(directory.certificate(), directory.certificate(), "cluster.dir");
     JoinListener listener =
         await()
             .ignoreException(BindException.class)
@@ -156,12 +194,13 @@ class MachineKeysTest {
                 () ->
                     new JoinListener(
                         ADDRESS,
-                        tls,
+                        tlsOf(directory),
                         request -> {
                           heard.add(request);
                           return new JoinMessages.Answer(
                               JoinMessages.Outcome.CONFLICT, "heard", null);
-                        }),
+                        },
+                        told::add),
                 Objects::nonNull);
     listener.start();
     return listener;

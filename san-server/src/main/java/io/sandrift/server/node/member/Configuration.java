@@ -1,0 +1,25 @@
+package io.sandrift.server.node.member;
+
+import io.sandrift.load.ensemble.roster.Machine;
+import io.sandrift.load.ensemble.roster.Seat;
+import java.util.List;
+
+/**
+ * ZooKeeper's list of members.
+ *
+ * @param version rises with each change of the list; 0 until a leader has confirmed it
+ */
+record Configuration(long version, List<Seat> seats) {
+
+  Configuration {
+    seats = List.copyOf(seats);
+  }
+
+  boolean hasOnlyVoter(Machine machine) {
+    return seats.stream()
+        .filter(Seat::voter)
+        .map(Seat::number)
+        .toList()
+        .equals(List.of(machine.number()));
+  }
+}

@@ -1,0 +1,97 @@
+package io.sandrift.server.node.member;
+
+import io.sandrift.load.ensemble.roster.Machine;
+import io.sandrift.server.node.setup.ClusterDirectory;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a member whose directory was restored from forming a second ensemble. Safe for all threads.
+ *
+ * <p>The first machine was once the only voter, and a copy of its directory from that time knows no
+ * other machine. So it can't ask; the leader tells it ({@link AbsentMembers}). A member that has a
+ * majority by an older list than the leader's gives up its data, and copies the leader's. That
+ * loses nothing, because the leader has a majority without it.
+ */
+final class RestoreGuard {
+
+  private static final Logger LOG = LoggerFactory.getLogger(RestoreGuard.class);
+
+  /** The leader calls at least once in this time. */
+  private static final Duration LISTEN_FOR = Duration.ofSeconds(3);
+
+  private static final Duration LONGEST_CALL = Duration.ofSeconds(30);
+  private static final Duration PAUSE = Duration.ofMillis(50);
+
+  private final ClusterDirectory directory;
+  private final Machine self;
+
+  private volatile @Nullable Configuration newer;
+
+  RestoreGuard(ClusterDirectory directory, Machine self) {
+    this.directory = directory;
+    this.self = self;
+  }
+
+  /**
+   * Gives the leader time to call, if this member would need no other to form a majority.
+   *
+   * @param isCalled whether a connection is open, which may be the leader's
+   */
+  void listen(BooleanSupplier isCalled) throws IOException {
+    Configuration own = MemberConfiguration.saved(directory);
+    if (own.version() == 0 || !own.hasOnlyVoter(self)) {
+      return;
+    }
+    long start = System.nanoTime();
+    while (!isOutdated()
+        && System.nanoTime() - start
+            < (isCalled.getAsBoolean() ? LONGEST_CALL : LISTEN_FOR).toNanos()) {
+      LockSupport.parkNanos(PAUSE.toNanos());
+    }
+  }
+
+  /**
+   * Takes the list of a leader that misses this member. A member that has only missed a change
+   * keeps its data: ZooKeeper brings it up to date.
+   */
+  void hear(Configuration leaders, boolean isLeading) {
+    try {
+      Configuration own = MemberConfiguration.saved(directory);
+      if (leaders.version() > own.version() && (isLeading || own.hasOnlyVoter(self))) {
+        newer = leaders;
+      }
+    } catch (IOException e) {
+      LOG.debug("The list of members is compared at the leader's next call", e);
+    }
+  }
+
+  boolean isOutdated() {
+    return newer != null;
+  }
+
+  /**
+   * Sets outdated data aside. ZooKeeper must not be running.
+   *
+   * @return whether it did
+   */
+  boolean dropOutdatedData() throws IOException {
+    Configuration leaders = newer;
+    if (leaders == null) {
+      return false;
+    }
+    LOG.warn(
+        "{} was restored: the other machines have a newer list of voters. ZooKeeper's data are set aside, and copied from them",
+        directory.path());
+    // In this order, a crash between the two leaves the old list, and the leader calls again.
+    directory.saveSeats(leaders.seats());
+    directory.setMemberDataAside();
+    newer = null;
+    return true;
+  }
+}

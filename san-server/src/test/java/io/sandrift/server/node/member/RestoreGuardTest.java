@@ -1,0 +1,95 @@
+package io.sandrift.server.node.member;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sandrift.load.ensemble.roster.Machine;
+import io.sandrift.load.ensemble.roster.Seat;
+import io.sandrift.server.node.setup.ClusterDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class RestoreGuardTest {
+
+  private static final Seat OWN = new Seat(1, "192.0.2.11", true);
+  private static final List<Seat> THREE =
+      List.of(OWN, new Seat(2, "192.0.2.12", true), new Seat(3, "192.0.2.13", true));
+  private static final long SAVED = 0x10000000aL;
+  private static final Configuration NEWER = new Configuration(SAVED + 1, THREE);
+
+  private ClusterDirectory directory;
+  private RestoreGuard guard;
+
+  @BeforeEach
+  void makeGuard(@TempDir Path path) {
+    directory = new ClusterDirectory(path);
+    guard = new RestoreGuard(directory, new Machine(1, "a", "192.0.2.11", "", false, "", false));
+  }
+
+  @Test
+  void aFormerOnlyVoterGivesUpItsDataForTheLeadersList() throws IOException {
+    zooKeeperSaves(List.of(OWN, new Seat(2, "192.0.2.12", false)));
+
+    guard.hear(NEWER, false);
+
+    assertThat(guard.dropOutdatedData()).isTrue();
+    assertThat(directory.zookeeper()).doesNotExist();
+    assertThat(directory.seats()).isEqualTo(THREE);
+  }
+
+  @Test
+  void anOnlyVoterIgnoresALeaderWithAnOlderList() throws IOException {
+    zooKeeperSaves(List.of(OWN));
+
+    guard.hear(new Configuration(SAVED - 1, THREE), true);
+
+    assertThat(guard.dropOutdatedData()).isFalse();
+  }
+
+  @Test
+  void aVoterThatHasOnlyMissedAChangeKeepsItsData() throws IOException {
+    zooKeeperSaves(THREE);
+
+    guard.hear(NEWER, false);
+
+    assertThat(guard.dropOutdatedData()).isFalse();
+  }
+
+  @Test
+  void theLeaderOfASecondEnsembleGivesUp() throws IOException {
+    zooKeeperSaves(THREE);
+
+    guard.hear(NEWER, true);
+
+    assertThat(guard.isOutdated()).isTrue();
+  }
+
+  @Test
+  void anOnlyVoterListensForTheLeaderBeforeItStarts() throws IOException {
+    zooKeeperSaves(List.of(OWN));
+    AtomicInteger looks = new AtomicInteger();
+
+    guard.listen(
+        () -> {
+          if (looks.incrementAndGet() == 3) {
+            guard.hear(NEWER, false);
+          }
+          return true;
+        });
+
+    assertThat(guard.isOutdated()).isTrue();
+  }
+
+  private void zooKeeperSaves(List<Seat> seats) throws IOException {
+    Path file =
+        Files.createDirectories(directory.zookeeper())
+            .resolve("zoo.cfg.dynamic." + Long.toHexString(SAVED));
+    Files.write(file, seats.stream().map(Seat::line).toList());
+    Files.writeString(file.resolveSibling("zoo.cfg"), "dynamicConfigFile=" + file);
+  }
+}
