@@ -199,7 +199,8 @@ class AdminApiIT {
                     .isEqualTo("audited");
               });
     }
-    awaitSaid("PUT /v1/policies/audited", "audit", "--user", "local", "--since", "1h");
+    awaitSaid(
+        "Set the policy of a service class (audited)", "audit", "--user", "local", "--since", "1h");
     assertThat(json(cluster.server(1), "/v1/audit?user=nobody").path("entries")).isEmpty();
   }
 

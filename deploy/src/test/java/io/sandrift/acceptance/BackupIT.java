@@ -130,7 +130,8 @@ class BackupIT {
         .doesNotContain("Allow")
         .doesNotContain("CHAP");
     assertThat(Sandrift.run("audit", "--admin", server.admin()).expectSuccess().output())
-        .contains("POST /v1/volumes/db/access/pass");
+        .contains("Issue a pass to copy a volume (db)")
+        .doesNotContain("POST /v1/");
   }
 
   private static void create(String volume) throws Exception {

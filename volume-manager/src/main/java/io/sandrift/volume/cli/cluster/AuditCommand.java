@@ -108,11 +108,15 @@ public final class AuditCommand implements Runnable {
           cell(entry, "server"),
           entry.has("id") ? "-" : cell(entry, "outcome"),
           cell(entry, "trace"),
-          entry
-              .path("summary")
-              .asText(entry.path("request").asText() + " " + entry.path("detail").asText()));
+          what(entry));
     }
     return table;
+  }
+
+  /** Older servers send no description, and the oldest no summary either. */
+  private static String what(JsonNode entry) {
+    String request = entry.path("request").asText() + " " + entry.path("detail").asText();
+    return entry.path("description").asText(entry.path("summary").asText(request));
   }
 
   private static String cell(JsonNode entry, String field) {
