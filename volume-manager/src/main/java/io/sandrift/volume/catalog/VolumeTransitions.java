@@ -1,5 +1,6 @@
 package io.sandrift.volume.catalog;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.volume.catalog.VolumeStatus.Deletion;
 import java.time.Duration;
 import java.time.Instant;
@@ -90,6 +91,21 @@ public final class VolumeTransitions {
               now.name().reservedFor(now.id()),
               now.status().withDeletion(deletion).withTarget(now.name().substituteFor(now.id())));
         });
+  }
+
+  /** Lowers the replicas of a volume in the trash. Does nothing if it has left the trash. */
+  public Volume limitReplicas(Volume seen, int most) {
+    return change(
+        "change",
+        seen,
+        (now, operations) ->
+            !now.isInTrash() || now.live().replicas() <= most
+                ? now
+                : now.changed(
+                    JsonNodeFactory.instance
+                        .objectNode()
+                        .put("replicas", most)
+                        .put("minInSync", Math.min(most, now.live().minInSync()))));
   }
 
   /**

@@ -26,6 +26,11 @@ public final class RemovalWords {
     this.volumes = all.stream().filter(each -> each.isAt(server)).toList();
   }
 
+  /** Whether the server has no copy of any of the volumes. */
+  public boolean concernsNoVolume() {
+    return volumes.isEmpty();
+  }
+
   /** The volumes in which one of the server's partitions can't be read anywhere. */
   public List<VolumeName> unreachableVolumes() {
     return Redundancy.names(volumes, each -> !unreachable(each).isEmpty());

@@ -53,6 +53,10 @@ public final class GoneServers {
     return status.members().stream().noneMatch(member -> member.id().equals(server));
   }
 
+  Set<ServerId> running() {
+    return status.members().stream().map(Member::id).collect(Collectors.toSet());
+  }
+
   /** Whether it has ever run in this cluster. */
   boolean isKnown(ServerId server) {
     try {

@@ -98,8 +98,8 @@ public final class ServerRemoval implements OperationSource {
     if (obstacle.isPresent()) {
       throw new Problem(409, "plan-refused", obstacle.get());
     }
-    // Its part of a deleted volume may be the only one, and would hold the removal up.
-    trash.giveWayAt(server);
+    trash.purgeLostWith(server, other -> distribution.isRemoved(other) && gone.isGone(other));
+    trash.fitWithout(server, gone.running(), distribution::isRemoved);
     change(() -> distribution.remove(server, by));
     return gone.replicasAt(server) > 0 ? KIND + "-" + server : DrainOperations.id(server);
   }
@@ -115,7 +115,12 @@ public final class ServerRemoval implements OperationSource {
         planDespiteTrash(
             () -> repartitioner.plan(request),
             () -> repartitioner.planWithoutTrash(request),
-            () -> trash.giveWayAt(server));
+            () -> {
+              trash.fitWithout(server, gone.running(), distribution::isRemoved);
+              if (repartitioner.plan(request) instanceof Planning.Refused) {
+                trash.giveWayAt(server);
+              }
+            });
     if (planning instanceof Planning.Refused refused) {
       throw new Problem(409, "plan-refused", refused.reason());
     }
@@ -212,7 +217,10 @@ public final class ServerRemoval implements OperationSource {
         server
             + " is gone; copies still to be made elsewhere: "
             + left
-            + removal.flatMap(this::noDestination).map(words -> "; " + words).orElse("");
+            + removal.flatMap(this::noDestination).map(words -> "; " + words).orElse("")
+            + (removal.filter(RemovalWords::concernsNoVolume).isPresent()
+                ? ", all of deleted volumes; 'sandrift trash empty' saves the wait"
+                : "");
     Operation.State state = left == 0 ? Operation.State.DONE : Operation.State.RUNNING;
     return new Operation(
         KIND + "-" + server,

@@ -7,10 +7,15 @@ import io.sandrift.volume.catalog.VolumeRefusal;
 import io.sandrift.volume.catalog.VolumeTransitions;
 import io.sandrift.volume.lineage.Lineages;
 import io.sandrift.volume.mirror.CatalogMirror;
+import io.sandrift.volume.partition.MissingDisk;
+import io.sandrift.volume.partition.PackedMap;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -106,23 +111,62 @@ public final class Trash {
     return oldest.isPresent();
   }
 
-  /**
-   * Purges the lineages that are wholly in the trash and have copies at a server. The copies of
-   * other lineages would stay there anyway.
-   */
+  /** Purges the trash that has copies at a running server, if that can't be emptied otherwise. */
   public void giveWayAt(ServerId server) {
-    List<Volume> there =
-        list().stream()
-            .filter(volume -> PurgeRules.isWhollyInTrash(mirror.volumesOf(volume.lineage())))
-            .filter(
-                volume ->
-                    mirror
-                        .map(volume.lineage())
-                        .filter(map -> map.replicasAt(server) > 0)
-                        .isPresent())
-            .toList();
-    there.forEach(volume -> purge(volume, "server " + server + " is being removed"));
+    whollyInTrashAt(server).forEach(volume -> purgeFor(server, volume));
     mirror.catchUp();
+  }
+
+  /**
+   * Purges the trash that is lost with a dead server: some part of it has no current copy anywhere
+   * else. The rest is rebuilt like other volumes.
+   *
+   * @param hasLeft whether another server is gone for good
+   */
+  public void purgeLostWith(ServerId server, Predicate<ServerId> hasLeft) {
+    for (Volume volume : whollyInTrashAt(server)) {
+      if (mirror.map(volume.lineage()).stream()
+          .flatMap(map -> map.distinctEntries().stream())
+          .anyMatch(entry -> entry.inSync().stream().allMatch(hasLeft.or(server::equals)))) {
+        purgeFor(server, volume);
+      }
+    }
+    mirror.catchUp();
+  }
+
+  /**
+   * Gives the trash at a server no more replicas than the other servers can hold. Otherwise its
+   * copies there could never be dropped.
+   *
+   * @param running the registered servers; those that are away count where they have copies
+   * @param isRemoved whether another server is being removed, too
+   */
+  public void fitWithout(ServerId server, Set<ServerId> running, Predicate<ServerId> isRemoved) {
+    for (Volume volume : whollyInTrashAt(server)) {
+      Set<ServerId> staying = new HashSet<>(running);
+      mirror.map(volume.lineage()).map(PackedMap::servers).ifPresent(staying::addAll);
+      staying.removeIf(isRemoved.or(server::equals).or(MissingDisk::isOne));
+      try {
+        transitions.limitReplicas(volume, Math.max(1, staying.size()));
+      } catch (VolumeRefusal e) {
+        log.debug("Volume '{}' keeps its replicas: {}", volume.name(), e.getMessage());
+      }
+    }
+    mirror.catchUp();
+  }
+
+  /** Lineages with a volume in use are left out: their copies stay anyway. */
+  private List<Volume> whollyInTrashAt(ServerId server) {
+    return list().stream()
+        .filter(volume -> PurgeRules.isWhollyInTrash(mirror.volumesOf(volume.lineage())))
+        .filter(
+            volume ->
+                mirror.map(volume.lineage()).filter(map -> map.replicasAt(server) > 0).isPresent())
+        .toList();
+  }
+
+  private void purgeFor(ServerId removed, Volume volume) {
+    purge(volume, "server " + removed + " is being removed");
   }
 
   private Optional<Volume> end(Volume volume, boolean keepsSnapshots) {

@@ -1,0 +1,122 @@
+package io.sandrift.server.hosting.trash;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sandrift.load.json.Json;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.catalog.LineageSpec;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.catalog.VolumeSpec;
+import io.sandrift.volume.catalog.VolumeTransitions;
+import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
+import io.sandrift.volume.lineage.Lineages;
+import io.sandrift.volume.mirror.CatalogMirror;
+import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionMaps;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.retry.RetryOneTime;
+import org.apache.curator.test.TestingServer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Server A is removed. Deleted volumes have their two copies at A and B. */
+class TrashAtRemovalTest {
+
+  private static final InstantSource CLOCK = InstantSource.system();
+  private static final ServerId A = new ServerId("a");
+  private static final ServerId B = new ServerId("b");
+  private static final ServerId C = new ServerId("c");
+
+  private TestingServer server;
+  private CuratorFramework zookeeper;
+  private CatalogMirror mirror;
+  private Trash trash;
+
+  @BeforeEach
+  void start() throws Exception {
+    server = new TestingServer();
+    zookeeper = CuratorFrameworkFactory.newClient(server.getConnectString(), new RetryOneTime(100));
+    zookeeper.start();
+    mirror = new CatalogMirror(zookeeper);
+    mirror.start();
+    trash =
+        new Trash(
+            new VolumeTransitions(zookeeper, CLOCK),
+            new Lineages(zookeeper, CLOCK),
+            mirror,
+            Duration.ofDays(1),
+            () -> {},
+            id -> {});
+  }
+
+  @AfterEach
+  void close() throws Exception {
+    mirror.close();
+    zookeeper.close();
+    server.close();
+  }
+
+  @Test
+  void onlyAVolumeWithoutAnotherCurrentCopyIsPurged() {
+    Volume safe = deleted("safe", List.of(A, B));
+    deleted("stale", List.of(A));
+
+    trash.purgeLostWith(A, other -> false);
+
+    assertThat(trash.list()).containsExactly(safe);
+  }
+
+  @Test
+  void aCopyAtAServerThatHasLeftDoesNotCount() {
+    deleted("db", List.of(A, B));
+
+    trash.purgeLostWith(A, B::equals);
+
+    assertThat(trash.list()).isEmpty();
+  }
+
+  @Test
+  void aVolumeKeepsAsManyReplicasAsServersStay() {
+    deleted("db", List.of(A, B));
+
+    trash.fitWithout(A, Set.of(B, C), C::equals);
+
+    assertThat(trash.list().get(0).live().replicas()).isEqualTo(1);
+  }
+
+  @Test
+  void aServerThatIsOnlyAwayStillCountsForItsCopies() {
+    Volume db = deleted("db", List.of(A, B));
+
+    trash.fitWithout(A, Set.of(C), other -> false);
+
+    assertThat(trash.list()).containsExactly(db);
+  }
+
+  /** All partitions but the first are in sync at both servers. */
+  private Volume deleted(String name, List<ServerId> firstInSync) {
+    ZooKeeperVolumeCatalog catalog = new ZooKeeperVolumeCatalog(zookeeper, CLOCK);
+    catalog.create(VolumeSpec.of(new VolumeName(name), 1 << 20));
+    Volume volume =
+        catalog
+            .change(
+                new VolumeName(name),
+                Json.MAPPER.createObjectNode().put("replicas", 2).put("minInSync", 2))
+            .orElseThrow();
+    List<PartitionEntry> entries =
+        new ArrayList<>(
+            Collections.nCopies(volume.fixed().partitions(), PartitionEntry.first(List.of(A, B))));
+    entries.set(0, new PartitionEntry(1, List.of(A, B), firstInSync));
+    new PartitionMaps(zookeeper).findOrPlace(LineageSpec.of(volume), () -> entries);
+    return trash.delete(volume, false, false).orElseThrow();
+  }
+}
