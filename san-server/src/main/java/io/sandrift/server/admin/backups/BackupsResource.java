@@ -10,6 +10,7 @@ import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
+import io.sandrift.server.admin.volumes.OlderServers;
 import io.sandrift.server.hosting.backup.BackupException;
 import io.sandrift.server.hosting.backup.BackupIndex;
 import io.sandrift.server.hosting.backup.BackupJob;
@@ -51,14 +52,20 @@ public final class BackupsResource implements AdminResource {
   private final Backups backups;
   private final BackupViews views;
   private final VolumeCatalog catalog;
+  private final OlderServers older;
   private final ZooKeeperStatus coordination;
   private final InstantSource clock;
 
   public BackupsResource(
-      Backups backups, VolumeCatalog catalog, ZooKeeperStatus coordination, InstantSource clock) {
+      Backups backups,
+      VolumeCatalog catalog,
+      OlderServers older,
+      ZooKeeperStatus coordination,
+      InstantSource clock) {
     this.backups = backups;
     this.views = new BackupViews(backups);
     this.catalog = catalog;
+    this.older = older;
     this.coordination = coordination;
     this.clock = clock;
   }
@@ -127,6 +134,7 @@ public final class BackupsResource implements AdminResource {
     if (isReadOnly && takesOver) {
       throw new Problem(422, "a target that is taken over isn't read-only; choose one");
     }
+    older.requireNone("backup targets can't be added");
     Targets.Use writing = takesOver ? Targets.Use.TAKE_OVER : Targets.Use.WRITE_IF_FREE;
     exchange.answer(
         BackupViews.target(

@@ -14,11 +14,11 @@ import java.util.function.Supplier;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
- * The servers that can't read the records of trashed, renamed or protected volumes. Safe for all
- * threads; blocks on ZooKeeper.
+ * The servers that know neither backups nor the records of trashed, renamed or protected volumes.
+ * Safe for all threads; blocks on ZooKeeper.
  */
 public final class OlderServers {
-  /** The version of the peer protocol that came with those records. */
+  /** The version of the peer protocol that came with both. */
   private static final int PROTOCOL = 3;
 
   private final KnownVersions versions;
@@ -49,7 +49,7 @@ public final class OlderServers {
    * @param what can't be done, as in "volumes can't be renamed"
    * @throws Problem 409 if there are any
    */
-  void requireNone(String what) {
+  public void requireNone(String what) {
     Set<ServerId> older = find();
     if (!older.isEmpty()) {
       throw new Problem(

@@ -133,10 +133,6 @@ public final class Targets {
         && (secrets.accessKeyId().isEmpty() || secrets.secretAccessKey().isEmpty())) {
       throw new IllegalArgumentException("an S3 target needs an access key and its secret key");
     }
-    if (host.ableServers().size() < host.membership().members().size()) {
-      throw BackupException.conflict(
-          "a server runs a version without backups; finish the upgrade first");
-    }
     ObjectStore store = location.open(secrets.accessKeyId(), secrets.secretAccessKey());
     Optional<Repository> found = Repository.find(store, secrets.key(), BRIEFLY);
     requireNoClash(name, found.map(Repository::id).orElse(""), use);
@@ -194,7 +190,10 @@ public final class Targets {
 
   private ProbeResult probe(BackupTarget target) {
     try {
-      open(target, BRIEFLY);
+      Repository repository = open(target, BRIEFLY);
+      if (target.writable()) {
+        repository.requireWritable();
+      }
       return new ProbeResult("");
     } catch (RuntimeException e) {
       return new ProbeResult(String.valueOf(e.getMessage()));

@@ -142,6 +142,13 @@ public final class Repository {
     put(WRITER, (cluster + "\n").getBytes(UTF_8));
   }
 
+  /** Throws unless a server can write and delete here. Leaves nothing behind. */
+  public void requireWritable() {
+    String name = "probe-" + UUID.randomUUID();
+    put(name, new byte[1]);
+    delete(name);
+  }
+
   /** Throws unless the repository is there, and this cluster is its writer. */
   public void requireWriter(String cluster) {
     requirePresent();
