@@ -362,7 +362,7 @@ record AdminStage(
                 link),
             new OperationsResource(
                 repartitioner, distribution, removal, moves, clones, new BackupOperations(backups)),
-            new BackupsResource(backups, catalog, link, clock),
+            new BackupsResource(backups, catalog, older, link, clock),
             new AuditResource(audit, status, questions, history.alerts()::goneSince),
             new TrendsResource(
                 history.trends(), storage.self(), history::keepers, questions, clock),
