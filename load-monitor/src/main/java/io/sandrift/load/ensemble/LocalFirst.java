@@ -44,7 +44,7 @@ final class LocalFirst implements HostProvider {
     return ATTEMPTS_IN_A_SESSION;
   }
 
-  /** Never sleeps: ZooKeeper's client pauses before each further attempt. */
+  /** Never sleeps; {@link PacedAttempts} does. */
   @Override
   public synchronized InetSocketAddress next(long spinDelay) {
     long now = nanoTime.getAsLong();

@@ -66,7 +66,7 @@ public final class OrderlyExpiry implements ZookeeperFactory {
         sessionTimeout,
         new Orderly(watcher),
         canBeReadOnly,
-        new LocalFirst(local, fallback, System::nanoTime),
+        new PacedAttempts(new LocalFirst(local, fallback, System::nanoTime), System::nanoTime),
         configuration);
   }
 
