@@ -107,14 +107,7 @@ class LoopDisksIT {
             .skip(1)
             .mapToLong(JsonNode::asLong)
             .sum();
-    long written = 0;
-    for (int number = 0; ; number++) {
-      a.run("volume create v" + number + " --size 16MiB --partitions 16");
-      if (!a.qemu("v" + number, "write -P 5 0 16M")) {
-        break;
-      }
-      written += 16 << 20;
-    }
+    long written = TestDisks.fill(a, "--partitions 16");
 
     System.out.printf("%d of %d bytes were written%n%s", written, capacity, a.run("disk list"));
     assertThat(written).isGreaterThan(capacity * 9 / 10);

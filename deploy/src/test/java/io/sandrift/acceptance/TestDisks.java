@@ -1,17 +1,24 @@
 package io.sandrift.acceptance;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.client.BlockDevice;
 import io.sandrift.client.DeviceUrl;
 import io.sandrift.client.Initiator;
 import io.sandrift.client.InitiatorOptions;
 import io.sandrift.load.json.Json;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 
 /** Directories that stand for the disks of a server in a test. */
 final class TestDisks {
+  private static final int MIB = 1 << 20;
+
   private TestDisks() {}
 
   /** Adds disks, and empties the data directory. */
@@ -49,6 +56,31 @@ final class TestDisks {
       }
     }
     throw new AssertionError("no disk " + id + ":" + name);
+  }
+
+  /**
+   * Creates volumes v0, v1 and so on, and fills each with fives, until a write finds no space.
+   *
+   * @return the bytes that were written before that
+   */
+  static long fill(RestartableNode server, String options) throws IOException {
+    byte[] fives = new byte[MIB];
+    Arrays.fill(fives, (byte) 5);
+    long written = 0;
+    try (Initiator initiator = new Initiator(InitiatorOptions.DEFAULT)) {
+      for (int number = 0; ; number++) {
+        server.run("volume create v" + number + " --size 16MiB " + options);
+        try (BlockDevice device = initiator.open(DeviceUrl.parse(server.url("v" + number)))) {
+          for (long offset = 0; offset < device.sizeBytes(); offset += MIB) {
+            device.write(offset, ByteBuffer.wrap(fives));
+            written += MIB;
+          }
+        } catch (IOException e) {
+          assertThat(e).hasMessageContaining("no space left");
+          return written;
+        }
+      }
+    }
   }
 
   static CheckedLoad load(RestartableNode server, String volume, long bytes) throws IOException {

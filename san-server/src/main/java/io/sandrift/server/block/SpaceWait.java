@@ -45,7 +45,7 @@ public final class SpaceWait implements Stage, EndListener {
     boolean mayRepeat = request.operation().isRepeatable() || !entry.isReplicated();
     boolean waits =
         mayRepeat
-            && source.askFor(entry.replicas())
+            && source.askFor(entry.replicas(), sinceNanos)
             && !route.isClosed()
             && !route.isOutOfPatience(sinceNanos)
             && route.later(() -> submitAgain(request, sinceNanos), PAUSE_MILLIS);

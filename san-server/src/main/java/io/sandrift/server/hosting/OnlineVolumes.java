@@ -5,6 +5,7 @@ import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.KnownLineages;
+import io.sandrift.server.block.SpaceSource;
 import io.sandrift.server.hosting.trash.TrashSpace;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.volume.catalog.Volume;
@@ -52,14 +53,23 @@ public final class OnlineVolumes implements HostedLineages {
   private final Set<VolumeId> unusable = new HashSet<>();
   private final KnownLineages known;
   private final TrashSpace trash;
+  private final SpaceSource space;
   private volatile Function<VolumeId, CompletableFuture<HostedLineage>> opener =
       id -> CompletableFuture.completedFuture(hosted(id)).thenApply(Optional::orElseThrow);
 
   private final Set<VolumeId> unopened = new HashSet<>();
 
-  public OnlineVolumes(CatalogMirror mirror, Disks disks) {
+  /**
+   * @param space asked by the writes that find none
+   */
+  public OnlineVolumes(CatalogMirror mirror, Disks disks, SpaceSource space) {
+    this.space = space;
     this.known = new MirroredLineages(mirror, disks);
     this.trash = new TrashSpace(mirror, disks::allocatedBytes, System::nanoTime);
+  }
+
+  SpaceSource space() {
+    return space;
   }
 
   public TrashSpace trash() {

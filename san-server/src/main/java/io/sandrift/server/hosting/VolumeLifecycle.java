@@ -99,7 +99,7 @@ final class VolumeLifecycle {
       return lineages.enter(volume);
     } catch (UnconfirmedCatalogException e) {
       if (online.find(volume.id()).isEmpty()) {
-        publish(new PublishedLun(new LunSpec(volume, null), online.trash()));
+        publish(new PublishedLun(new LunSpec(volume, null), online.space()));
         tellOnline(volume);
       }
       throw e;
@@ -138,7 +138,7 @@ final class VolumeLifecycle {
   }
 
   private PublishedLun present(LunSpec disk) throws StoreException {
-    PublishedLun presented = new PublishedLun(disk, online.trash());
+    PublishedLun presented = new PublishedLun(disk, online.space());
     if (lineages.keepsAllOpen() && disk.hasTarget()) {
       open(presented);
     }

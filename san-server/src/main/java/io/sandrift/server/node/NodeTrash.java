@@ -2,22 +2,25 @@ package io.sandrift.server.node;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.hosting.OnlineVolumes;
+import io.sandrift.server.hosting.SpaceRequests;
 import io.sandrift.server.hosting.catalog.CatalogGuard;
+import io.sandrift.server.hosting.trash.DiskFill;
 import io.sandrift.server.hosting.trash.Trash;
 import io.sandrift.server.hosting.trash.TrashPurger;
 import io.sandrift.server.iscsi.access.AccessLists;
-import io.sandrift.server.replication.disks.Disks;
+import io.sandrift.server.net.peer.PeerRpc;
+import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
-import io.sandrift.server.store.StoreUsage;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.VolumeTransitions;
 import io.sandrift.volume.lineage.Lineages;
 import io.sandrift.volume.text.Words;
 import java.time.Clock;
+import java.util.List;
 import java.util.Set;
 
-/** Wires the trash, and starts its purger. */
+/** Wires the trash, starts its purger, and lets writes without space ask for room. */
 final class NodeTrash {
   private NodeTrash() {}
 
@@ -26,7 +29,7 @@ final class NodeTrash {
       StorageStage storage,
       ClusterStage cluster,
       OnlineVolumes online,
-      Disks disks,
+      NodeDisks disks,
       CatalogGuard guard,
       AccessLists access,
       Clock clock,
@@ -39,17 +42,25 @@ final class NodeTrash {
             settings.get(ServerSettings.VOLUME_TRASH),
             () -> requireChecked(guard),
             access::remove);
-    parts
-        .add(
+    TrashPurger purger =
+        parts.add(
             new TrashPurger(
                 trash,
                 online.trash(),
                 storage.mirror(),
-                () -> disks.completeUsage().orElse(new StoreUsage(0, 0, 0)),
+                () -> disks.open().working().stream().map(NodeTrash::fill).toList(),
                 () -> cluster.membership().isFirst(storage.self()),
-                clock))
-        .start();
+                clock));
+    purger.start();
+    SpaceRequests.serve(
+        new PeerRpc(cluster.peers().calls()),
+        List.of(purger::mayMakeRoom, disks.service()::makeRoom));
     return trash;
+  }
+
+  private static DiskFill fill(Disk disk) {
+    return new DiskFill(
+        disk::usage, disk.store()::allocatedBytes, disk.store()::hasRefusedSpaceWithin);
   }
 
   /** Any server with data may be the only one that knows of a restore. */

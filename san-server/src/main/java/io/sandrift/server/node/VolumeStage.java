@@ -7,6 +7,7 @@ import io.sandrift.server.hosting.Hosting;
 import io.sandrift.server.hosting.ImportGuard;
 import io.sandrift.server.hosting.NewVolumeIds;
 import io.sandrift.server.hosting.OnlineVolumes;
+import io.sandrift.server.hosting.SpaceRequests;
 import io.sandrift.server.hosting.TargetSearch;
 import io.sandrift.server.hosting.VolumeGuard;
 import io.sandrift.server.hosting.VolumeOpener;
@@ -29,6 +30,7 @@ import io.sandrift.server.iscsi.login.Authentication;
 import io.sandrift.server.iscsi.portal.PortalGroup;
 import io.sandrift.server.iscsi.qos.Qos;
 import io.sandrift.server.monitoring.metrics.ServerMetrics;
+import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.node.setup.ChapFiles;
 import io.sandrift.server.node.setup.ClusterSecret;
 import io.sandrift.server.node.setup.SetupException;
@@ -149,7 +151,9 @@ record VolumeStage(
                     storage.directory().lineages(), storage.zookeeper(), catalog, mirror, clock),
                 storage.store()::activity));
     NodeDisks disks = new NodeDisks(settings, storage, guard::saveChanges, parts);
-    OnlineVolumes online = new OnlineVolumes(mirror, disks.open());
+    OnlineVolumes online =
+        new OnlineVolumes(
+            mirror, disks.open(), new SpaceRequests(new PeerRpc(cluster.peers().calls())));
     SplitWatch splits =
         new SplitWatch(
             storage.self(),
@@ -260,8 +264,7 @@ record VolumeStage(
       throw new SetupException(String.valueOf(e.getMessage()), e);
     }
     Trash trash =
-        NodeTrash.start(
-            settings, storage, cluster, online, disks.open(), guard, access, clock, parts);
+        NodeTrash.start(settings, storage, cluster, online, disks, guard, access, clock, parts);
     Snapshots snapshots =
         parts.add(
             new Snapshots(

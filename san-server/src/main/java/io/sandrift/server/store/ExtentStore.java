@@ -18,6 +18,7 @@ import io.sandrift.server.store.slot.Writeback;
 import io.sandrift.volume.catalog.VolumeId;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.BitSet;
@@ -286,6 +287,11 @@ public final class ExtentStore implements AutoCloseable {
    */
   public boolean hasRoom() {
     return space.disk().hasRoom(System.nanoTime());
+  }
+
+  /** Whether a write has found no space within that time. Doesn't ask the disk. */
+  public boolean hasRefusedSpaceWithin(Duration time) {
+    return space.hasRefusedWithin(time);
   }
 
   /** Flush counts and unflushed bytes, for the load monitor. */

@@ -6,6 +6,7 @@ import io.sandrift.server.store.file.FileLayer;
 import io.sandrift.server.store.slot.SlotPool;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -38,6 +39,9 @@ final class StoreSpace {
    * again.
    */
   private volatile long stalledBytes;
+
+  /** When a write was last refused; at first, long ago. */
+  private volatile long refusedNanos = System.nanoTime() - TimeUnit.DAYS.toNanos(1);
 
   StoreSpace(FileLayer layer, Path directory, StoreOptions options) {
     this.layer = layer;
@@ -99,6 +103,14 @@ final class StoreSpace {
     return hasRoom(now)
         || pool.isSolid(slot, offset, length)
         || (!pool.hasHoles() && disk.hasHalfTheReserve(now));
+  }
+
+  void noteRefusal() {
+    refusedNanos = System.nanoTime();
+  }
+
+  boolean hasRefusedWithin(Duration time) {
+    return System.nanoTime() - refusedNanos < time.toNanos();
   }
 
   /** Whether space was freed that can't be used yet, and soon will. */

@@ -290,6 +290,14 @@ final class UnitIo {
   }
 
   private IoStatus failed(long unit, String done, Exception e) {
+    IoStatus status = statusOf(unit, done, e);
+    if (status == IoStatus.NO_SPACE) {
+      records.slots().noteRefusal();
+    }
+    return status;
+  }
+
+  private IoStatus statusOf(long unit, String done, Exception e) {
     if (e instanceof ChecksumException) {
       return IoStatus.MEDIUM_ERROR;
     }

@@ -78,6 +78,11 @@ final class VolumeSlots {
     return slot;
   }
 
+  /** Notes that a write has found no space, in the files or in the index. */
+  void noteRefusal() {
+    store.space().noteRefusal();
+  }
+
   /** To be called when the index doesn't name the slot any more, or never did. */
   void freeHome(long home) {
     count(-homes.slotBytes());

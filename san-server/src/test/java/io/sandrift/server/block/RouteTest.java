@@ -455,19 +455,21 @@ class RouteTest {
   @Test
   void aWriteWithoutSpaceIsRepeatedWhileSpaceIsBeingFreed() throws Exception {
     owner(B).answer(IoStatus.NO_SPACE, IoStatus.NO_SPACE);
-    assertThat(writeAskingForSpace(PATIENT, servers -> servers.contains(B))).isEqualTo(IoStatus.OK);
+    assertThat(writeAskingForSpace(PATIENT, (servers, since) -> servers.contains(B)))
+        .isEqualTo(IoStatus.OK);
   }
 
   @Test
   void aWriteWithoutSpaceFailsAtOnceIfNoneCanBeFreed() throws Exception {
     owner(B).answer(IoStatus.NO_SPACE);
-    assertThat(writeAskingForSpace(PATIENT, servers -> false)).isEqualTo(IoStatus.NO_SPACE);
+    assertThat(writeAskingForSpace(PATIENT, (servers, since) -> false))
+        .isEqualTo(IoStatus.NO_SPACE);
   }
 
   @Test
   void aWriteWaitsForSpaceNoLongerThanTheRoutesPatience() throws Exception {
     owner(B).always = IoStatus.NO_SPACE;
-    assertThat(writeAskingForSpace(Duration.ofMillis(300), servers -> true))
+    assertThat(writeAskingForSpace(Duration.ofMillis(300), (servers, since) -> true))
         .isEqualTo(IoStatus.NO_SPACE);
   }
 

@@ -664,7 +664,7 @@ class HostingTest {
 
   private Hosting volumes(VolumeCatalog followed, Duration lookEvery) {
     Disks disks = Disks.one(SELF, store, ledger);
-    online = new OnlineVolumes(mirror, disks);
+    online = new OnlineVolumes(mirror, disks, (servers, since) -> false);
     return new Hosting(
         new VolumeOpener(
             SELF,

@@ -124,7 +124,8 @@ public final class StorageServer implements AutoCloseable {
 
   public void open(Volume opened) throws Exception {
     volume = opener.open(LineageSpec.of(opened));
-    disk = opener.open(volume, new PublishedLun(new LunSpec(opened, null), servers -> false));
+    disk =
+        opener.open(volume, new PublishedLun(new LunSpec(opened, null), (servers, since) -> false));
   }
 
   OpenLineage volume() {

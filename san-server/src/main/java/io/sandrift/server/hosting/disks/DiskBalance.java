@@ -17,6 +17,9 @@ final class DiskBalance {
   /** Below this share, a disk keeps what it has. */
   private static final double FILLING = 0.75;
 
+  /** Above this share, a disk sheds even a partition that leaves it emptier than the other. */
+  private static final double NEARLY_FULL = 0.9;
+
   private static final double LEAST_GAP = 0.04;
 
   /** Partitions move together up to this size, since each move ends with a short pause. */
@@ -25,28 +28,35 @@ final class DiskBalance {
   /** The share of a disk that moves leave to the hosts' writes. */
   private static final int RESERVE_DIVISOR = 50;
 
-  /** A transfer between two disks, of as many bytes as leave both equally full. */
-  record Shedding(int from, int to, long bytes) {}
+  /**
+   * A transfer to another disk.
+   *
+   * @param bytes as many as leave both disks equally full
+   * @param mostBytes the limit for a single partition, if none is as small as that
+   */
+  record Shedding(int to, long bytes, long mostBytes) {}
 
   private DiskBalance() {}
 
-  /** The fullest disk gives to the emptiest, if it is filling and they differ enough. */
-  static Optional<Shedding> shedding(Map<Integer, StoreUsage> disks) {
-    List<Map.Entry<Integer, StoreUsage>> byShare =
-        disks.entrySet().stream()
-            .filter(disk -> disk.getValue().capacity() > 0)
-            .sorted(Comparator.comparingDouble(disk -> share(disk.getValue())))
-            .toList();
-    if (byShare.size() < 2) {
+  /** A filling disk gives to the disk that can take most, among those that are clearly emptier. */
+  static Optional<Shedding> shedding(int from, Map<Integer, StoreUsage> disks) {
+    StoreUsage source = disks.get(from);
+    if (source == null || source.capacity() == 0 || share(source) <= FILLING) {
       return Optional.empty();
     }
-    Map.Entry<Integer, StoreUsage> to = byShare.get(0);
-    Map.Entry<Integer, StoreUsage> from = byShare.get(byShare.size() - 1);
-    double gap = share(from.getValue()) - share(to.getValue());
-    long bytes = (long) (gap / (1.0 / from.getValue().capacity() + 1.0 / to.getValue().capacity()));
-    return share(from.getValue()) > FILLING && gap > LEAST_GAP
-        ? Optional.of(new Shedding(from.getKey(), to.getKey(), bytes))
-        : Optional.empty();
+    return disks.entrySet().stream()
+        .filter(to -> to.getValue().capacity() > 0)
+        .filter(to -> share(source) - share(to.getValue()) > LEAST_GAP)
+        .map(to -> shedding(source, to.getKey(), to.getValue()))
+        .max(Comparator.comparingLong(Shedding::mostBytes));
+  }
+
+  /** The target stays emptier than the source was, so that nothing moves straight back. */
+  private static Shedding shedding(StoreUsage source, int to, StoreUsage target) {
+    double gap = share(source) - share(target);
+    long most = (long) ((gap - LEAST_GAP / 2) * target.capacity());
+    long even = Math.min(most, (long) (gap / (1.0 / source.capacity() + 1.0 / target.capacity())));
+    return new Shedding(to, even, share(source) > NEARLY_FULL ? most : even);
   }
 
   /** The partitions with data that fit into a shedding. */
@@ -60,6 +70,15 @@ final class DiskBalance {
       }
     }
     return chosen;
+  }
+
+  /** The smallest partition with data, if it is within the limit. */
+  static List<Integer> smallest(Map<Integer, Long> sizes, long mostBytes) {
+    return sizes.entrySet().stream()
+        .filter(partition -> partition.getValue() > 0 && partition.getValue() <= mostBytes)
+        .min(Map.Entry.comparingByValue())
+        .map(partition -> List.of(partition.getKey()))
+        .orElse(List.of());
   }
 
   /** Returns disks for the next partitions of a drain; none for those that fit nowhere. */

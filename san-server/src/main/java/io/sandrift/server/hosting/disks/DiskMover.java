@@ -54,6 +54,12 @@ final class DiskMover {
   private static final Duration REJOIN_LIMIT = Duration.ofSeconds(10);
   private static final Duration LOOK = Duration.ofMillis(20);
 
+  /** A disk that has refused a write within this time may have writes waiting for it. */
+  private static final Duration LATELY = Duration.ofSeconds(5);
+
+  /** How long the space that a move has freed may take to become usable. */
+  private static final Duration RECLAIMING = Duration.ofSeconds(2);
+
   private final DiskSetup setup;
   private final Disks disks;
   private final DiskRegistry registry;
@@ -64,6 +70,9 @@ final class DiskMover {
   private final Map<Integer, String> problems = new ConcurrentHashMap<>();
   private final Map<Integer, Long> restUntil = new HashMap<>();
   private final Map<Integer, Long> outSince = new HashMap<>();
+
+  /** When a move last took partitions off each disk. */
+  private final Map<Integer, Long> relievedAt = new HashMap<>();
 
   /** The disks that are known to have no leftovers. */
   private final Set<Disk> swept = new HashSet<>();
@@ -254,12 +263,39 @@ final class DiskMover {
     }
   }
 
-  private void shed(Disk disk) {
-    DiskBalance.Shedding shedding =
-        DiskBalance.shedding(usages()).filter(its -> its.from() == disk.number()).orElse(null);
-    if (shedding == null) {
-      return;
+  /** Sheds from the disks that have refused writes. Returns whether such a write may fit now. */
+  boolean makeRoom() {
+    List<Disk> full =
+        disks.working().stream()
+            .filter(disk -> disk.store().hasRefusedSpaceWithin(LATELY))
+            .toList();
+    if (full.isEmpty() || disks.working().size() == 1) {
+      return false;
     }
+    try {
+      measure(disks.takingCopies());
+    } catch (StoreException e) {
+      LOG.debug("A disk doesn't tell its space: {}", e.getMessage());
+    }
+    full.stream().filter(disk -> !problems.containsKey(disk.number())).forEach(this::shed);
+    long now = System.nanoTime();
+    return full.stream()
+        .map(disk -> relievedAt.get(disk.number()))
+        .anyMatch(at -> at != null && now - at < RECLAIMING.toNanos());
+  }
+
+  /** Prefers partitions that even the disks out to one that overshoots. */
+  private void shed(Disk disk) {
+    DiskBalance.Shedding shedding = DiskBalance.shedding(disk.number(), usages()).orElse(null);
+    if (shedding != null
+        && !shed(disk, shedding.to(), sizes -> DiskBalance.toShed(sizes, shedding.bytes()))
+        && !shed(disk, shedding.to(), sizes -> DiskBalance.smallest(sizes, shedding.mostBytes()))) {
+      rest(disk.number());
+    }
+  }
+
+  /** Moves what is chosen of one lineage. Returns false if nothing is chosen of any. */
+  private boolean shed(Disk disk, int to, Function<Map<Integer, Long>, List<Integer>> choice) {
     List<VolumeId> ids = new ArrayList<>(lineagesOn(disk.number()));
     Collections.shuffle(ids);
     for (VolumeId candidate : ids) {
@@ -268,17 +304,16 @@ final class DiskMover {
           disk.number(),
           candidate,
           id -> {
-            DiskBalance.toShed(sizes(id, disk), shedding.bytes())
-                .forEach(partition -> targets.put(partition, shedding.to()));
+            choice.apply(sizes(id, disk)).forEach(partition -> targets.put(partition, to));
             if (!targets.isEmpty()) {
               move(id, disk, targets, () -> true);
             }
           });
       if (!targets.isEmpty()) {
-        return;
+        return true;
       }
     }
-    rest(disk.number());
+    return false;
   }
 
   private Map<Integer, StoreUsage> usages() {
@@ -329,8 +364,12 @@ final class DiskMover {
     if (!sweep(from, id)) {
       swept.remove(from);
     }
-    for (Disk disk :
-        Stream.concat(Stream.of(from), destinations.values().stream()).distinct().toList()) {
+    relievedAt.put(from.number(), System.nanoTime());
+    measure(Stream.concat(Stream.of(from), destinations.values().stream()).distinct().toList());
+  }
+
+  private static void measure(List<Disk> changed) throws StoreException {
+    for (Disk disk : changed) {
       disk.call(
           () -> {
             disk.measure();

@@ -30,6 +30,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -66,6 +67,9 @@ public final class DiskService implements AutoCloseable {
   private final Worker placing = new Worker("disk-homes");
   private final Set<VolumeId> unplaced = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean isMoving = new AtomicBoolean();
+
+  private final AtomicReference<CompletableFuture<Boolean>> makingRoom =
+      new AtomicReference<>(CompletableFuture.completedFuture(false));
 
   /** Null until this server is a member. */
   private volatile @Nullable Function<VolumeId, List<PartitionCopies>> survey;
@@ -279,6 +283,15 @@ public final class DiskService implements AutoCloseable {
   }
 
   // ---- Background work.
+
+  /** Moves partitions off full disks at once, and tells whether a refused write may fit soon. */
+  public CompletableFuture<Boolean> makeRoom() {
+    if (!isMoving.get()) {
+      return CompletableFuture.completedFuture(false);
+    }
+    // All who ask share one task, since a long move may hold the thread.
+    return makingRoom.updateAndGet(last -> last.isDone() ? moves.submit(mover::makeRoom) : last);
+  }
 
   private void round(Function<VolumeId, List<PartitionCopies>> survey) {
     try {

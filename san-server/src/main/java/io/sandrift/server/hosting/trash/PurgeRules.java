@@ -20,7 +20,7 @@ final class PurgeRules {
   /** The most volumes in the trash. Each costs the servers what a closed volume does. */
   static final int MOST_VOLUMES = 1000;
 
-  /** A store that is fuller than this purges the trash that it holds. */
+  /** A disk that is fuller than this purges the trash that it holds. */
   private static final int FULL_PERCENT = 90;
 
   private PurgeRules() {}
@@ -50,7 +50,7 @@ final class PurgeRules {
         .toList();
   }
 
-  /** How much a store must free; zero or less if it has room. */
+  /** How much a disk must free; zero or less if it has room. */
   static long excessBytes(StoreUsage usage) {
     return usage.allocated() - usage.capacity() / 100 * FULL_PERCENT;
   }

@@ -10,21 +10,27 @@ import io.sandrift.volume.lineage.LineageException;
 import io.sandrift.volume.mirror.CatalogMirror;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.concurrent.Callable;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Purges in the background, on the thread {@code trash}, which sleeps while nothing is deleted. The
- * first of the servers purges what has expired. Every server purges when its own store is nearly
- * full, or when its hosts' writes find no space.
+ * first of the servers purges what has expired. Every server purges what is on a disk of its own
+ * that is nearly full, or has refused a write.
  */
 public final class TrashPurger implements VolumeListener, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(TrashPurger.class);
   private static final Duration PAUSE = Duration.ofSeconds(1);
+
+  /** A disk that has refused a write within this time may have writes waiting for it. */
+  private static final Duration LATELY = Duration.ofSeconds(5);
 
   /** The most expired volumes in one round, so that waiting writes get their turn. */
   private static final int MOST_EXPIRED = 100;
@@ -32,7 +38,7 @@ public final class TrashPurger implements VolumeListener, AutoCloseable {
   private final Trash trash;
   private final TrashSpace space;
   private final CatalogMirror mirror;
-  private final Callable<StoreUsage> store;
+  private final Supplier<List<DiskFill>> disks;
   private final BooleanSupplier isFirst;
   private final InstantSource clock;
   private final Worker thread = new Worker("trash");
@@ -45,13 +51,13 @@ public final class TrashPurger implements VolumeListener, AutoCloseable {
       Trash trash,
       TrashSpace space,
       CatalogMirror mirror,
-      Callable<StoreUsage> store,
+      Supplier<List<DiskFill>> disks,
       BooleanSupplier isFirst,
       InstantSource clock) {
     this.trash = trash;
     this.space = space;
     this.mirror = mirror;
-    this.store = store;
+    this.disks = disks;
     this.isFirst = isFirst;
     this.clock = clock;
   }
@@ -83,6 +89,15 @@ public final class TrashPurger implements VolumeListener, AutoCloseable {
     }
   }
 
+  /** Tells whether the trash may soon give space back to a disk that has refused a write. */
+  public CompletableFuture<Boolean> mayMakeRoom() {
+    return thread.submit(
+        () ->
+            disks.get().stream()
+                .filter(disk -> disk.hasRefusedWithin().test(LATELY) || excessBytes(disk) > 0)
+                .anyMatch(disk -> space.isFreeing() || !trashOn(disk).isEmpty()));
+  }
+
   /** Returns whether another round is needed. */
   boolean round() {
     try {
@@ -103,24 +118,28 @@ public final class TrashPurger implements VolumeListener, AutoCloseable {
 
   private void makeRoom() {
     Predicate<Volume> isInTheWay = space.takeRequests();
-    // This is read first: bytes that are freed in between must not count as excess.
-    long beingFreed = space.bytesBeingFreed();
-    long stored = excessBytes();
-    long excess = stored - beingFreed;
-    if (space.isSettling() || (stored > 0 && excess <= 0)) {
-      // Writes that still find no space ask again.
+    if (space.isSettling()) {
+      // Copies that still find no space ask again.
       return;
     }
-    List<Volume> chosen =
-        excess > 0
-            ? PurgeRules.freeing(
-                inTrash().stream().filter(space::isStoredHere).toList(),
-                excess,
-                space::bytesOf,
-                batch)
-            : List.of();
+    Set<Volume> chosen = new LinkedHashSet<>();
+    boolean isWaiting = false;
+    for (DiskFill disk : disks.get()) {
+      // This is read first: bytes that are freed in between must not count as excess.
+      long beingFreed = space.bytesBeingFreed(disk);
+      long excess = excessBytes(disk);
+      isWaiting |= excess > 0 && excess <= beingFreed;
+      if (excess > beingFreed) {
+        chosen.addAll(
+            PurgeRules.freeing(
+                trashOn(disk), excess - beingFreed, volume -> space.bytesOf(volume, disk), batch));
+      }
+    }
+    if (chosen.isEmpty() && isWaiting) {
+      return;
+    }
     if (chosen.isEmpty()) {
-      chosen = inTrash().stream().filter(isInTheWay).limit(batch).toList();
+      inTrash().stream().filter(isInTheWay).limit(batch).forEach(chosen::add);
     }
     for (Volume volume : chosen) {
       if (trash.purge(volume, "its space is needed")) {
@@ -130,13 +149,15 @@ public final class TrashPurger implements VolumeListener, AutoCloseable {
     batch = chosen.isEmpty() ? 1 : Math.min(2 * batch, PurgeRules.MOST_VOLUMES);
   }
 
-  private long excessBytes() {
-    try {
-      return PurgeRules.excessBytes(store.call());
-    } catch (Exception e) {
-      log.debug("The store doesn't tell its space", e);
-      return 0;
-    }
+  /** A disk that has just refused a write needs some space, unless it is reclaiming some. */
+  private static long excessBytes(DiskFill disk) {
+    StoreUsage usage = disk.usage().get();
+    boolean isRefusing = usage.reclaiming() == 0 && disk.hasRefusedWithin().test(PAUSE);
+    return Math.max(PurgeRules.excessBytes(usage), isRefusing ? 1 : 0);
+  }
+
+  private List<Volume> trashOn(DiskFill disk) {
+    return inTrash().stream().filter(volume -> disk.has(volume.lineage())).toList();
   }
 
   private List<Volume> inTrash() {

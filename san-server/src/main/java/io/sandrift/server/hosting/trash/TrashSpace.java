@@ -1,7 +1,6 @@
 package io.sandrift.server.hosting.trash;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.block.SpaceSource;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.mirror.CatalogMirror;
@@ -15,10 +14,10 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
- * The space that the trash takes at this server, and the writes that wait for space anywhere. Safe
+ * The space that the trash takes at this server, and the copies that wait for space anywhere. Safe
  * for all threads; doesn't block.
  */
-public final class TrashSpace implements SpaceSource {
+public final class TrashSpace {
   /** How long the servers may take to free what was purged. */
   static final Duration FREEING_TIME = Duration.ofSeconds(10);
 
@@ -28,10 +27,10 @@ public final class TrashSpace implements SpaceSource {
   private final CatalogMirror mirror;
   private final ToLongFunction<VolumeId> storedBytes;
   private final LongSupplier nanoTime;
-  private final Set<ServerId> asked = ConcurrentHashMap.newKeySet();
+
   private final Set<ServerId> askedForCopies = ConcurrentHashMap.newKeySet();
   private final Map<VolumeId, Long> purgedAtNanos = new ConcurrentHashMap<>();
-  private volatile long freedByNanos;
+
   private volatile long settledByNanos;
 
   /**
@@ -42,8 +41,7 @@ public final class TrashSpace implements SpaceSource {
     this.mirror = mirror;
     this.storedBytes = storedBytes;
     this.nanoTime = nanoTime;
-    this.freedByNanos = nanoTime.getAsLong();
-    this.settledByNanos = freedByNanos;
+    this.settledByNanos = nanoTime.getAsLong();
   }
 
   /** Counts the lineages that are wholly in the trash. What a clone alone takes isn't known. */
@@ -60,14 +58,10 @@ public final class TrashSpace implements SpaceSource {
     return PurgeRules.isWhollyInTrash(mirror.volumesOf(lineage));
   }
 
-  /** What purging just this volume is sure to free here. */
-  long bytesOf(Volume volume) {
+  /** What purging just this volume is sure to free on a disk. */
+  long bytesOf(Volume volume, DiskFill disk) {
     boolean isAlone = volume.isUnusable() && mirror.volumesOf(volume.lineage()).size() == 1;
-    return isAlone ? storedBytes.applyAsLong(volume.lineage()) : 0;
-  }
-
-  boolean isStoredHere(Volume volume) {
-    return storedBytes.applyAsLong(volume.lineage()) > 0;
+    return isAlone ? disk.storedBytes().applyAsLong(volume.lineage()) : 0;
   }
 
   private boolean isAtAny(Volume volume, Collection<ServerId> servers) {
@@ -75,17 +69,6 @@ public final class TrashSpace implements SpaceSource {
         .map(volume.lineage())
         .filter(map -> servers.stream().anyMatch(server -> map.replicasAt(server) > 0))
         .isPresent();
-  }
-
-  @Override
-  public boolean askFor(Collection<ServerId> servers) {
-    if (mirror.deleted().stream()
-        .anyMatch(volume -> volume.isInTrash() && isAtAny(volume, servers))) {
-      asked.addAll(servers);
-      expectFreeing();
-      return true;
-    }
-    return freedByNanos - nanoTime.getAsLong() > 0;
   }
 
   /**
@@ -102,16 +85,10 @@ public final class TrashSpace implements SpaceSource {
     return volume.isInTrash() && isAtAny(volume, servers) && !countsAsFree(volume.lineage());
   }
 
-  /** A volume has left the trash, or is about to, and its space will be free soon. */
-  private void expectFreeing() {
-    freedByNanos = nanoTime.getAsLong() + FREEING_TIME.toNanos();
-  }
-
   /** Notes that some server has purged a volume. */
   void notePurged(Volume volume) {
     purgedAtNanos.values().removeIf(this::isOverdue);
     purgedAtNanos.put(volume.lineage(), nanoTime.getAsLong());
-    expectFreeing();
   }
 
   /** Notes that this server has purged a volume to make room. */
@@ -125,12 +102,17 @@ public final class TrashSpace implements SpaceSource {
     return settledByNanos - nanoTime.getAsLong() > 0;
   }
 
-  /** What this server still stores of the lineages that were just purged. */
-  long bytesBeingFreed() {
+  /** Whether a volume was purged so recently that a disk may still get space back. */
+  boolean isFreeing() {
+    return purgedAtNanos.values().stream().anyMatch(at -> !isOverdue(at));
+  }
+
+  /** What a disk still stores of the lineages that were just purged. */
+  long bytesBeingFreed(DiskFill disk) {
     purgedAtNanos.values().removeIf(this::isOverdue);
     return purgedAtNanos.keySet().stream()
         .filter(lineage -> mirror.volumesOf(lineage).isEmpty())
-        .mapToLong(storedBytes)
+        .mapToLong(disk.storedBytes())
         .sum();
   }
 
@@ -138,16 +120,10 @@ public final class TrashSpace implements SpaceSource {
     return nanoTime.getAsLong() - purgedNanos > FREEING_TIME.toNanos();
   }
 
-  /** Tells which volumes are in the way of the writes and copies that asked since the last call. */
+  /** Tells which volumes are in the way of the copies that asked since the last call. */
   Predicate<Volume> takeRequests() {
-    Set<ServerId> forWrites = take(asked);
-    Set<ServerId> forCopies = take(askedForCopies);
-    return volume -> isAtAny(volume, forWrites) || isInTheWayOfCopies(volume, forCopies);
-  }
-
-  private static Set<ServerId> take(Set<ServerId> requests) {
-    Set<ServerId> servers = Set.copyOf(requests);
-    requests.removeAll(servers);
-    return servers;
+    Set<ServerId> servers = Set.copyOf(askedForCopies);
+    askedForCopies.removeAll(servers);
+    return volume -> isInTheWayOfCopies(volume, servers);
   }
 }

@@ -3,8 +3,8 @@
  * needed.
  *
  * <p>Called by the admin API, by snapshots that meet a limit, and by writes that find no space.
- * Purging in the background runs on the thread {@code trash}. Imports {@code block}, the store's
- * usage and volume-manager.
+ * Purging in the background runs on the thread {@code trash}. Imports the store's usage and
+ * volume-manager.
  */
 @NullMarked
 package io.sandrift.server.hosting.trash;

@@ -499,25 +499,11 @@ public final class Disks {
 
   /** The space of all working disks. A disk that is being emptied offers none. */
   public StoreUsage usage() {
-    return usage(working());
-  }
 
-  /**
-   * Like {@link #usage()}, but empty while a disk is unavailable, since the others may then look
-   * full.
-   */
-  public Optional<StoreUsage> completeUsage() {
-    List<Disk> working = working();
-    return working.stream().map(Disk::number).toList().containsAll(records.disks())
-        ? Optional.of(usage(working))
-        : Optional.empty();
-  }
-
-  private StoreUsage usage(List<Disk> disks) {
     long capacity = 0;
     long allocated = 0;
     long reclaiming = 0;
-    for (Disk disk : disks) {
+    for (Disk disk : working()) {
       StoreUsage its = disk.usage();
       capacity += records.takesCopies(disk.number()) ? its.capacity() : its.allocated();
       allocated += its.allocated();

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.retry.RetryOneTime;
@@ -84,9 +85,26 @@ class TrashTest {
   void aWriteWithoutSpacePurgesWhatCountsAsFreeToo() {
     trash.purge(clone, "it isn't needed");
     mirror.catchUp();
-    space.askFor(SERVERS);
-    purgeOnce();
+    purgeOnce(refusing(db));
     assertThat(trash.list()).isEmpty();
+  }
+
+  @Test
+  void aFullDiskPurgesOnlyItsOwnTrashAlthoughTheServerHasRoom() {
+    purgeOnce(disk(100, false, db), disk(950, false, clone));
+    assertThat(trash.list()).containsExactly(db);
+  }
+
+  @Test
+  void aWriteWaitsOnlyForTrashOnTheDiskThatRefusedIt() {
+    try (TrashPurger elsewhere = purger(refusing(), disk(100, false, db, clone));
+        TrashPurger there = purger(refusing(db))) {
+      elsewhere.round();
+
+      assertThat(trash.list()).containsExactly(db, clone);
+      assertThat(elsewhere.mayMakeRoom().join()).isFalse();
+      assertThat(there.mayMakeRoom().join()).isTrue();
+    }
   }
 
   @Test
@@ -117,17 +135,14 @@ class TrashTest {
 
   @Test
   void aWaitingWritePurgesMoreOnlyAfterTheLastPurgeHadTimeToHelp() {
-    space.askFor(SERVERS);
-    purgeOnce();
+    purgeOnce(refusing(db, clone));
     mirror.catchUp();
-    space.askFor(SERVERS);
-    purgeOnce();
+    purgeOnce(refusing(clone));
     nanos += TrashSpace.SETTLING_TIME.toNanos();
     purgeOnce();
     assertThat(trash.list()).containsExactly(clone);
 
-    space.askFor(SERVERS);
-    purgeOnce();
+    purgeOnce(refusing(clone));
     assertThat(trash.list()).isEmpty();
   }
 
@@ -136,11 +151,29 @@ class TrashTest {
   }
 
   private void purgeOnce(long allocated) {
-    try (TrashPurger purger =
-        new TrashPurger(
-            trash, space, mirror, () -> new StoreUsage(1000, allocated, 0), () -> true, CLOCK)) {
+    purgeOnce(disk(allocated, false, db, clone));
+  }
+
+  private void purgeOnce(DiskFill... disks) {
+    try (TrashPurger purger = purger(disks)) {
       purger.round();
     }
+  }
+
+  private TrashPurger purger(DiskFill... disks) {
+    return new TrashPurger(trash, space, mirror, () -> List.of(disks), () -> true, CLOCK);
+  }
+
+  private static DiskFill refusing(Volume... stored) {
+    return disk(2, true, stored);
+  }
+
+  /** A disk of 1000 bytes, on which each of these volumes takes 100. */
+  private static DiskFill disk(long allocated, boolean isRefusing, Volume... stored) {
+    return new DiskFill(
+        () -> new StoreUsage(1000, allocated, 0),
+        lineage -> Stream.of(stored).anyMatch(each -> each.lineage().equals(lineage)) ? 100 : 0,
+        time -> isRefusing);
   }
 
   private void requireCurrent() {

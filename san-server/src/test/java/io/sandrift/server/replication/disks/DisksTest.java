@@ -195,15 +195,6 @@ class DisksTest {
   }
 
   @Test
-  void theUsageIsIncompleteWhileADiskIsMissingOrHangs() {
-    assertThat(disks.completeUsage()).isEmpty();
-    disks.add(opened.get(2));
-    assertThat(disks.completeUsage()).isPresent();
-    disks.setState(opened.get(2), Disk.State.HUNG);
-    assertThat(disks.completeUsage()).isEmpty();
-  }
-
-  @Test
   void aHomeIsNeverErasedAsALeftover() throws Exception {
     run(open(1, 1), BlockRequest.Operation.WRITE, 0, new byte[] {7});
 

@@ -1,0 +1,100 @@
+package io.sandrift.server.hosting;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.block.SpaceSource;
+import io.sandrift.server.net.peer.PeerRpc;
+import io.sandrift.server.net.peer.Topic;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Asks the servers of a partition to make room for a write that found none. Only a server knows
+ * which of its disks is full, and whether it can purge trash there or move partitions away. Safe
+ * for all threads; doesn't block.
+ */
+public final class SpaceRequests implements SpaceSource {
+  private record Question() {}
+
+  private record Answer(boolean isMakingRoom) {}
+
+  private static final Topic<Question, Answer> TOPIC =
+      Topic.json("space.make-room", Question.class, Answer.class).since(VolumePlacer.PROTOCOL);
+
+  private static final Duration DEADLINE = Duration.ofSeconds(10);
+
+  /** A server that is still at work after this time says so, and is asked again. */
+  private static final long ANSWER_MILLIS = 1000;
+
+  private final Function<ServerId, CompletableFuture<Boolean>> ask;
+  private final Map<ServerId, AtomicBoolean> isAsking = new ConcurrentHashMap<>();
+
+  /** For each server, when the last question was sent that it declined or didn't answer. */
+  private final Map<ServerId, Long> declinedNanos = new ConcurrentHashMap<>();
+
+  public SpaceRequests(PeerRpc peers) {
+    this(
+        server ->
+            peers.ask(server, TOPIC, new Question(), DEADLINE).thenApply(Answer::isMakingRoom));
+  }
+
+  SpaceRequests(Function<ServerId, CompletableFuture<Boolean>> ask) {
+    this.ask = ask;
+  }
+
+  /**
+   * Answers the servers' questions from now on.
+   *
+   * @param ways each begins to make room without blocking, and tells whether waiting may help
+   */
+  public static void serve(PeerRpc peers, List<Supplier<CompletableFuture<Boolean>>> ways) {
+    peers.serve(
+        TOPIC,
+        (from, question) ->
+            ways.stream()
+                .map(Supplier::get)
+                .map(way -> way.exceptionally(failure -> false))
+                .reduce((one, other) -> one.thenCombine(other, Boolean::logicalOr))
+                .orElseThrow()
+                .completeOnTimeout(true, ANSWER_MILLIS, TimeUnit.MILLISECONDS)
+                .thenApply(Answer::new));
+  }
+
+  /** A write waits until each server has declined a question that was sent after its refusal. */
+  @Override
+  public boolean askFor(Collection<ServerId> servers, long sinceNanos) {
+    List<ServerId> undecided =
+        servers.stream().filter(server -> !hasDeclined(server, sinceNanos)).toList();
+    undecided.forEach(this::askOnce);
+    return !undecided.isEmpty();
+  }
+
+  private boolean hasDeclined(ServerId server, long sinceNanos) {
+    Long declined = declinedNanos.get(server);
+    return declined != null && declined - sinceNanos >= 0;
+  }
+
+  private void askOnce(ServerId server) {
+    AtomicBoolean isUnderWay = isAsking.computeIfAbsent(server, first -> new AtomicBoolean());
+    if (isUnderWay.getAndSet(true)) {
+      return;
+    }
+    long sentNanos = System.nanoTime();
+    ask.apply(server)
+        .exceptionally(failure -> false)
+        .thenAccept(
+            isMakingRoom -> {
+              if (!isMakingRoom) {
+                declinedNanos.put(server, sentNanos);
+              }
+              isUnderWay.set(false);
+            });
+  }
+}

@@ -1,0 +1,24 @@
+package io.sandrift.server.hosting.trash;
+
+import io.sandrift.server.store.StoreUsage;
+import io.sandrift.volume.catalog.VolumeId;
+import java.time.Duration;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+
+/**
+ * What the trash needs to know of one disk.
+ *
+ * @param storedBytes of a lineage
+ * @param hasRefusedWithin whether the disk had no space for a write within that time
+ */
+public record DiskFill(
+    Supplier<StoreUsage> usage,
+    ToLongFunction<VolumeId> storedBytes,
+    Predicate<Duration> hasRefusedWithin) {
+
+  boolean has(VolumeId lineage) {
+    return storedBytes.applyAsLong(lineage) > 0;
+  }
+}
