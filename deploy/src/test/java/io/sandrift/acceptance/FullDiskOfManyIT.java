@@ -18,7 +18,9 @@ class FullDiskOfManyIT {
   @Test
   void aWriteWaitsWhilePartitionsLeaveItsFullDisk() throws Exception {
     try (RestartableNode a = new RestartableNode(directory.resolve("a"), "a", "")) {
-      a.with(ServerSettings.STORE_CAPACITY, "16MiB").start();
+      a.with(ServerSettings.STORE_CAPACITY, "16MiB")
+          .with(ServerSettings.PEER_PATIENCE, "1m")
+          .start();
       TestDisks.add(a, "a", "d1");
       a.run("volume create db --size 28MiB --partitions 4");
       assertThat(a.qemu("db", "write -P 1 0 4M")).isTrue();

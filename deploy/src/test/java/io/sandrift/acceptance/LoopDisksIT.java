@@ -127,7 +127,7 @@ class LoopDisksIT {
     RestartableNode server =
         new RestartableNode(directory.resolve(id), id, zookeeper.getConnectString());
     servers.add(server);
-    server.with(ServerSettings.STORE_RESERVE, "8MiB");
+    server.with(ServerSettings.STORE_RESERVE, "8MiB").with(ServerSettings.PEER_PATIENCE, "1m");
     server.start();
     for (int i = 0; i < mebibytes.length; i++) {
       Path image = directory.resolve(id + i + ".img");

@@ -28,21 +28,27 @@ public final class VolumePlacer {
   /** The version of the peer protocol whose servers know blank entries. */
   public static final int PROTOCOL = 3;
 
+  /**
+   * The servers that partitions may be placed at; at least one.
+   *
+   * @param areFreeBytes false if the weights are the servers' settings
+   */
+  public record Weights(Map<ServerId, Double> byServer, boolean areFreeBytes) {}
+
   private final PartitionMaps maps;
   private final Supplier<List<Member>> members;
-  private final Supplier<Map<ServerId, Double>> weights;
+  private final Supplier<Weights> weights;
   private final Predicate<List<Member>> areAllUpgraded;
   private final CatalogChecks checks;
 
   /**
    * @param members the servers that are registered now
-   * @param weights the servers that partitions may be placed at; at least one
    * @param areAllUpgraded whether these members, and all absent servers, speak {@link #PROTOCOL}
    */
   public VolumePlacer(
       CuratorFramework zookeeper,
       Supplier<List<Member>> members,
-      Supplier<Map<ServerId, Double>> weights,
+      Supplier<Weights> weights,
       Predicate<List<Member>> areAllUpgraded,
       CatalogChecks checks) {
     this.maps = new PartitionMaps(zookeeper);
@@ -100,12 +106,14 @@ public final class VolumePlacer {
     Map<ServerId, String> zones = new HashMap<>();
     present.forEach(member -> zones.put(member.id(), member.zone()));
     Map<ServerId, Topology.Site> sites = new HashMap<>();
-    weights
-        .get()
+    Weights now = weights.get();
+    now.byServer()
         .forEach(
             (server, weight) ->
                 sites.put(server, new Topology.Site(zones.getOrDefault(server, ""), weight)));
     int copies = volume.replicas() > 1 && areAllUpgraded.test(present) ? volume.replicas() : 1;
-    return FirstPlacement.of(volume, copies, sites);
+    return now.areFreeBytes()
+        ? FirstPlacement.byFreeSpace(volume, copies, sites)
+        : FirstPlacement.of(volume, copies, sites);
   }
 }

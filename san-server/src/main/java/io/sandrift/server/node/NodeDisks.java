@@ -3,6 +3,7 @@ package io.sandrift.server.node;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.hosting.Hosting;
 import io.sandrift.server.hosting.OnlineVolumes;
+import io.sandrift.server.hosting.VolumePlacer;
 import io.sandrift.server.hosting.disks.DiskArrivals;
 import io.sandrift.server.hosting.disks.DiskCounters;
 import io.sandrift.server.hosting.disks.DiskList;
@@ -116,22 +117,25 @@ final class NodeDisks {
    * Once a server has added disks, servers differ much in size, and so they are weighed by their
    * free space. Weights that an administrator has set are kept.
    */
-  Map<ServerId, Double> bySpace(Map<ServerId, Double> weights, NodeLoad load) {
+  VolumePlacer.Weights bySpace(Map<ServerId, Double> weights, NodeLoad load) {
     boolean areUnset = weights.values().stream().allMatch(weight -> weight == 1);
     OptionalDouble mean =
         weights.keySet().stream()
             .flatMapToLong(server -> load.freeBytes(server).stream())
             .average();
     if (registry.ofAllServers().isEmpty() || !areUnset || mean.isEmpty()) {
-      return weights;
+      return new VolumePlacer.Weights(weights, false);
     }
-    return weights.keySet().stream()
-        .collect(
-            Collectors.toMap(
-                server -> server,
-                server ->
-                    Math.max(
-                        1.0, (double) load.freeBytes(server).orElse((long) mean.getAsDouble()))));
+    Map<ServerId, Double> free =
+        weights.keySet().stream()
+            .collect(
+                Collectors.toMap(
+                    server -> server,
+                    server ->
+                        Math.max(
+                            1.0,
+                            (double) load.freeBytes(server).orElse((long) mean.getAsDouble()))));
+    return new VolumePlacer.Weights(free, true);
   }
 
   /** The troubles of added disks. Those of the data directory are the server's own. */

@@ -688,7 +688,7 @@ class HostingTest {
             new VolumePlacer(
                 zookeeper,
                 List::of,
-                () -> Map.of(SELF, 1.0),
+                () -> new VolumePlacer.Weights(Map.of(SELF, 1.0), false),
                 members -> true,
                 new TrustedCatalog()),
             lineage -> {},

@@ -115,7 +115,7 @@ public final class StorageServer implements AutoCloseable {
             new VolumePlacer(
                 zookeeper,
                 List::of,
-                () -> Map.of(first, 1.0),
+                () -> new VolumePlacer.Weights(Map.of(first, 1.0), false),
                 members -> true,
                 new TrustedCatalog()),
             lineage -> {},

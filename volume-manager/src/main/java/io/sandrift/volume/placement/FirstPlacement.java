@@ -25,6 +25,7 @@ import java.util.Set;
 public final class FirstPlacement {
 
   static final int SERVERS_PER_TIB = 6;
+  private static final int FEW_SERVERS = 2 * SERVERS_PER_TIB;
   private static final long TIB = 1L << 40;
 
   private final LineageSpec volume;
@@ -39,12 +40,12 @@ public final class FirstPlacement {
   /** How many copies each drawn server lacks of its share; negative if it has more. */
   private final Map<ServerId, Double> lacking = new HashMap<>();
 
-  private FirstPlacement(LineageSpec volume, Map<ServerId, Topology.Site> sites) {
+  private FirstPlacement(LineageSpec volume, Map<ServerId, Topology.Site> sites, boolean isNarrow) {
     this.volume = volume;
     this.servers = new Topology(sites, Set.of(), Set.of(), Set.of());
     Map<ServerId, Double> weights = new HashMap<>();
     sites.forEach((server, site) -> weights.put(server, site.weight()));
-    this.drawn = draw(volume, weights);
+    this.drawn = isNarrow ? draw(volume, weights) : Map.copyOf(weights);
     weights.keySet().removeAll(drawn.keySet());
     this.spares = RendezvousPlacement.byScore(volume.id(), 0, weights);
   }
@@ -57,7 +58,34 @@ public final class FirstPlacement {
    */
   public static List<PartitionEntry> of(
       LineageSpec volume, int copies, Map<ServerId, Topology.Site> sites) {
-    return new FirstPlacement(volume, sites).place(Math.min(copies, sites.size()));
+    return new FirstPlacement(volume, sites, true).place(Math.min(copies, sites.size()));
+  }
+
+  /**
+   * Like {@link #of}, for servers whose weights are their free bytes. The volume uses all servers
+   * if they are few, since the luck of the draw would fill a small one early. It also does if a
+   * drawn server has no room for its share.
+   */
+  public static List<PartitionEntry> byFreeSpace(
+      LineageSpec volume, int copies, Map<ServerId, Topology.Site> sites) {
+    int placed = Math.min(copies, sites.size());
+    if (sites.size() > FEW_SERVERS) {
+      List<PartitionEntry> narrow = of(volume, copies, sites);
+      if (fits(narrow, (double) volume.sizeBytes() / volume.partitions(), sites)) {
+        return narrow;
+      }
+    }
+    return new FirstPlacement(volume, sites, false).place(placed);
+  }
+
+  private static boolean fits(
+      List<PartitionEntry> entries, double partitionBytes, Map<ServerId, Topology.Site> sites) {
+    Map<ServerId, Double> bytes = new HashMap<>();
+    entries.forEach(
+        entry ->
+            entry.replicas().forEach(server -> bytes.merge(server, partitionBytes, Double::sum)));
+    return sites.entrySet().stream()
+        .allMatch(site -> bytes.getOrDefault(site.getKey(), 0.0) <= site.getValue().weight());
   }
 
   /** How many servers a volume should use. */
@@ -79,10 +107,7 @@ public final class FirstPlacement {
   }
 
   private List<PartitionEntry> place(int copies) {
-    double allWeights = drawn.values().stream().mapToDouble(Double::doubleValue).sum();
-    drawn.forEach(
-        (server, weight) ->
-            lacking.put(server, weight / allWeights * volume.partitions() * copies));
+    share(copies);
     Map<ServerId, List<ServerId>> groups = groups(copies);
     List<List<ServerId>> partitions = new ArrayList<>();
     for (ServerId primary :
@@ -104,6 +129,26 @@ public final class FirstPlacement {
         .map(PartitionEntry::first)
         .map(entry -> entry.isReplicated() ? entry.blank() : entry)
         .toList();
+  }
+
+  /**
+   * Shares the copies by weight. A server can't have two of a partition, so one whose share is that
+   * large gets one of each, and the others share the rest.
+   */
+  private void share(int copies) {
+    Map<ServerId, Double> rest = new HashMap<>(drawn);
+    for (int left = copies; !rest.isEmpty(); left--) {
+      double sum = rest.values().stream().mapToDouble(Double::doubleValue).sum();
+      Map.Entry<ServerId, Double> heaviest =
+          Collections.max(rest.entrySet(), Map.Entry.comparingByValue());
+      if (left == 1 || heaviest.getValue() * left <= sum) {
+        double perWeight = volume.partitions() * left / sum;
+        rest.forEach((server, weight) -> lacking.put(server, weight * perWeight));
+        return;
+      }
+      lacking.put(heaviest.getKey(), Double.POSITIVE_INFINITY);
+      rest.remove(heaviest.getKey());
+    }
   }
 
   /** The group of each server; empty unless equal shares can be grouped across zones. */

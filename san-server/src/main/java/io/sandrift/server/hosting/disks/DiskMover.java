@@ -277,7 +277,7 @@ final class DiskMover {
     } catch (StoreException e) {
       LOG.debug("A disk doesn't tell its space: {}", e.getMessage());
     }
-    full.stream().filter(disk -> !problems.containsKey(disk.number())).forEach(this::shed);
+    full.forEach(this::shed);
     long now = System.nanoTime();
     return full.stream()
         .map(disk -> relievedAt.get(disk.number()))
