@@ -300,9 +300,14 @@ class FencingIT {
         cluster
             .send(cluster.server(1), "PUT", "/v1/volumes/stuck/attachments/host2", Map.of())
             .get();
+    HttpResponse<String> deletion =
+        cluster
+            .send(cluster.server(1), "DELETE", "/v1/volumes/stuck?disconnect=true", Map.of())
+            .get();
     hung.resume();
 
     assertThat(detached).isEqualTo(503);
+    assertThat(deletion.body()).contains("disconnect-uncertain");
     assertThat(second.body()).contains("attached-elsewhere", "host1");
     await().atMost(PATIENCE).until(() -> detach("stuck", "host1").statusCode() == 204);
   }
@@ -317,6 +322,31 @@ class FencingIT {
       assertThat(detach("begun", "host1").statusCode()).isEqualTo(204);
       assertThat(login.finish()).isNotEqualTo(LoginStatus.SUCCESS);
     }
+  }
+
+  @Test
+  @Tag("long")
+  void onlyAnEndedAttachmentIsToldThatItIsNotAllowed() throws Exception {
+    create("denied", 1, true);
+    String initiator = attach("denied", "host1");
+    cluster.sandrift("access", "deny", "denied", "--initiator", initiator);
+    assertThat(firstAnswer("denied", initiator)).isEqualTo(LoginStatus.SERVICE_UNAVAILABLE);
+
+    assertThat(detach("denied", "host1").statusCode()).isEqualTo(204);
+    assertThat(firstAnswer("denied", initiator)).isEqualTo(LoginStatus.AUTHORIZATION_FAILURE);
+  }
+
+  @Test
+  @Tag("long")
+  void aDelayedDetachmentSparesALaterAttachment() throws Exception {
+    create("again", 1, true);
+    String delayed = "host1?initiator=" + attach("again", "host1");
+    assertThat(detach("again", delayed).statusCode()).isEqualTo(204);
+    assertThat(attachments("again")).doesNotContain("host1");
+    String later = attach("again", "host1");
+
+    assertThat(detach("again", delayed).statusCode()).isEqualTo(204);
+    assertThat(attachments("again")).contains(later);
   }
 
   @Test
@@ -372,6 +402,18 @@ class FencingIT {
     server.stop();
     server.restart();
     cluster.awaitOutput("server list", "(?m)^" + server.id() + " +alive", PATIENCE);
+  }
+
+  private static LoginStatus firstAnswer(String volume, String initiator) throws Exception {
+    try (RawLogin login =
+        RawLogin.begun(
+            cluster.server(1).portal(), "iqn.2026-11.io.sandrift:" + volume, initiator)) {
+      return login.status();
+    }
+  }
+
+  private static String attachments(String volume) throws Exception {
+    return cluster.get(cluster.server(1), "/v1/volumes/" + volume + "/attachments");
   }
 
   /** Returns the initiator name. */

@@ -19,13 +19,10 @@ import java.util.function.Supplier;
  */
 public final class AttachedHosts {
 
-  /** The ability that all servers need before a volume gets attachments. */
-  public static final String ABILITY = "attachments";
-
   private static final Duration LIMIT = Duration.ofSeconds(2);
 
   /** One session, and how long ago its host last sent anything. */
-  public record Contact(String initiator, ServerId server, long silentMillis) {}
+  public record Contact(String initiator, long silentMillis) {}
 
   /**
    * @param silent the servers that didn't answer; they may have further sessions
@@ -47,15 +44,14 @@ public final class AttachedHosts {
    *
    * @param servers those that run now
    */
-  public AttachedHosts(
-      ServerId self, VolumeTargets targets, PeerCalls peers, Supplier<Set<ServerId>> servers) {
+  public AttachedHosts(VolumeTargets targets, PeerCalls peers, Supplier<Set<ServerId>> servers) {
     this.peers = new PeerRpc(peers);
     this.servers = servers;
     this.peers.serve(
         HEARD,
         (from, question) ->
             CompletableFuture.completedFuture(
-                new Answer(contactsHere(self, targets, question.volume()))));
+                new Answer(contactsHere(targets, question.volume()))));
   }
 
   public Survey survey(VolumeId volume) {
@@ -71,11 +67,11 @@ public final class AttachedHosts {
     return "naa." + HexFormat.of().formatHex(DiskIdentity.naaDesignator(volume.value()));
   }
 
-  private static List<Contact> contactsHere(ServerId self, VolumeTargets targets, VolumeId volume) {
+  private static List<Contact> contactsHere(VolumeTargets targets, VolumeId volume) {
     return targets.sessionsOf(volume).stream()
         .map(
             session ->
-                new Contact(session.identity().initiatorName(), self, session.silence().toMillis()))
+                new Contact(session.identity().initiatorName(), session.silence().toMillis()))
         .toList();
   }
 }

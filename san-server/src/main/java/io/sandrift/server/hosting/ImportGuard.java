@@ -45,6 +45,11 @@ public final class ImportGuard implements TargetGuard {
         && volumes.apply(target.name()).filter(id -> keepsOut(id, target, initiator)).isEmpty();
   }
 
+  @Override
+  public boolean isAttached(Target target, String initiator) {
+    return other.isAttached(target, initiator);
+  }
+
   private boolean keepsOut(VolumeId volume, Target target, String initiator) {
     ImportMark mark = marks.cached(volume).orElse(null);
     return mark != null

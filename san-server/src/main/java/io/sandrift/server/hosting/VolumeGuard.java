@@ -55,6 +55,14 @@ public final class VolumeGuard implements TargetGuard {
   }
 
   @Override
+  public boolean isAttached(Target target, String initiator) {
+    return volumes
+        .apply(target.name())
+        .flatMap(volume -> lists.of(volume).attachments().admitting(initiator))
+        .isPresent();
+  }
+
+  @Override
   public @Nullable Authentication authentication(Target target, String initiator) {
     return volumes
         .apply(target.name())

@@ -29,6 +29,7 @@ import io.sandrift.volume.catalog.VolumeId;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -44,6 +45,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Presents volumes and published snapshots as iSCSI targets: one target for each, whose LUN 0 is a
@@ -88,6 +91,10 @@ public final class VolumeTargets implements LunPresenter {
   private final AccessLists access;
   private final Supplier<List<String>> portals;
   private final Map<String, Presented> presented = new ConcurrentHashMap<>();
+
+  /** The names of the presented targets of each volume and its snapshots. */
+  private final Map<VolumeId, Set<String>> targetNames = new ConcurrentHashMap<>();
+
   private final Map<VolumeId, Unit> openUnits = new ConcurrentHashMap<>();
   private final Executor work;
 
@@ -147,6 +154,11 @@ public final class VolumeTargets implements LunPresenter {
   public void present(PublishedLun online, Function<PublishedLun, CompletableFuture<?>> opener) {
     Presented target = new Presented(online, opener);
     presented.put(online.disk().targetName(), target);
+    targetNames.merge(
+        online.disk().volume().id(),
+        Set.of(online.disk().targetName()),
+        (known, added) ->
+            Stream.concat(known.stream(), added.stream()).collect(Collectors.toSet()));
     publish(
         online.disk(),
         (nexus, host, trace, loop, onFenced) ->
@@ -302,6 +314,13 @@ public final class VolumeTargets implements LunPresenter {
     String target = disk.targetName();
     targets.withdraw(target);
     presented.remove(target);
+    targetNames.computeIfPresent(
+        disk.volume().id(),
+        (volume, known) -> {
+          Set<String> left = new HashSet<>(known);
+          left.remove(target);
+          return left.isEmpty() ? null : left;
+        });
     closed(disk);
     return server.dropSessions(
         target,
@@ -327,8 +346,9 @@ public final class VolumeTargets implements LunPresenter {
 
   /** The disks of a volume and of its published snapshots. */
   List<LunSpec> disksOf(VolumeId volume) {
-    return presented.values().stream()
-        .map(target -> target.online().disk())
+    return targetNames.getOrDefault(volume, Set.of()).stream()
+        .flatMap(target -> online(target).stream())
+        .map(PublishedLun::disk)
         .filter(disk -> disk.volume().id().equals(volume))
         .toList();
   }

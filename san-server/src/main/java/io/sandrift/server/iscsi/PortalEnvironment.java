@@ -93,7 +93,10 @@ final class PortalEnvironment implements LoginEnvironment {
       return TargetLookup.notFound();
     }
     if (!guard.admits(target, query.initiatorName().value(), client())) {
-      return TargetLookup.forbidden();
+      // An attached host takes "forbidden" for its fence, and drops the writes that it has cached.
+      return guard.isAttached(target, query.initiatorName().value())
+          ? TargetLookup.unavailable("the host is attached, but a rule or an import keeps it out")
+          : TargetLookup.forbidden();
     }
     String refusal = directory.refusal(target);
     if (refusal != null) {

@@ -36,6 +36,11 @@ public interface TargetGuard {
    */
   boolean admits(Target target, String initiator, InetAddress from);
 
+  /** Whether the initiator's name is that of an attachment which hasn't ended. */
+  default boolean isAttached(Target target, String initiator) {
+    return false;
+  }
+
   /**
    * The authentication required of this initiator; null if that is unknown now, which refuses the
    * login.

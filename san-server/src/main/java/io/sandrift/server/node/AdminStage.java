@@ -309,10 +309,10 @@ record AdminStage(
             new AttachmentsResource(
                 catalog,
                 volumes.access(),
-                new AttachedHosts(
-                    storage.self(), volumes.targets(), cluster.peers().calls(), cluster::servers),
+                new AttachedHosts(volumes.targets(), cluster.peers().calls(), cluster::servers),
                 ending,
                 detachments,
+                older,
                 status,
                 settings.get(ServerSettings.PORTALS_GROUP).stream().map(Object::toString).toList(),
                 link,

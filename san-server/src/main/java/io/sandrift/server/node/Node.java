@@ -4,7 +4,6 @@ import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.MembershipException;
 import io.sandrift.server.distribution.Distribution;
-import io.sandrift.server.hosting.AttachedHosts;
 import io.sandrift.server.hosting.backup.Backups;
 import io.sandrift.server.hosting.disks.DiskService;
 import io.sandrift.server.monitoring.notify.Notifications;
@@ -151,8 +150,7 @@ public final class Node implements AutoCloseable {
             History.ABILITY,
             Backups.ABILITY,
             DiskService.ABILITY,
-            Notifications.ABILITY,
-            AttachedHosts.ABILITY),
+            Notifications.ABILITY),
         zone(cluster));
   }
 

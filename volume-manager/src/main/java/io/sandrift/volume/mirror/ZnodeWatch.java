@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -96,10 +97,21 @@ public final class ZnodeWatch implements AutoCloseable {
    * @throws CatalogException if ZooKeeper doesn't answer within the limit
    */
   public void catchUp(Duration limit) {
+    await(() -> sync().thenRunAsync(() -> read(take(Integer.MAX_VALUE)), thread), limit);
+  }
+
+  /**
+   * Reads one znode that this session has just written or read, which needs no sync.
+   *
+   * @throws CatalogException if ZooKeeper doesn't answer within the limit
+   */
+  public void reread(String path, Duration limit) {
+    await(() -> CompletableFuture.runAsync(() -> read(List.of(path)), thread), limit);
+  }
+
+  private void await(Callable<CompletableFuture<Void>> reading, Duration limit) {
     try {
-      sync()
-          .thenRunAsync(() -> read(take(Integer.MAX_VALUE)), thread)
-          .get(limit.toMillis(), TimeUnit.MILLISECONDS);
+      reading.call().get(limit.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException e) {
       throw e.getCause() instanceof CatalogException explained ? explained : unavailable(e);
     } catch (Exception e) {

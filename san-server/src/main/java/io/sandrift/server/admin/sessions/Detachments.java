@@ -7,6 +7,7 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.text.Words;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 
 /**
  * Ends attachments, and guards the changes that an attached host must not live through. Its
@@ -26,23 +27,22 @@ public final class Detachments {
   }
 
   /**
-   * The attachment stays until its fence is confirmed, so a repeated call finishes the work.
+   * Ends the chosen attachments. Each stays until its fence is confirmed, so a repeated call
+   * finishes the work.
    *
-   * @throws Problem 503 if a write of the host may still land
+   * @throws Problem 503 if a write of their hosts may still land
    */
-  public void detach(Volume volume, String host) {
-    lists
-        .beginDetaching(volume.id(), host)
-        .ifPresent(
-            attachment -> {
-              fence.accept(volume, attachment);
-              lists.change(volume.id(), list -> list.attached(all -> all.without(attachment)));
-            });
+  public void detach(Volume volume, Predicate<Attachment> isChosen) {
+    for (Attachment attachment : attachments(volume).stream().filter(isChosen).toList()) {
+      lists.change(volume.id(), list -> list.attached(all -> all.detaching(attachment)));
+      fence.accept(volume, attachment);
+      lists.change(volume.id(), list -> list.attached(all -> all.without(attachment)));
+    }
   }
 
   /** Detaches every host of the volume. */
   public void detachAll(Volume volume) {
-    hosts(volume).forEach(host -> detach(volume, host));
+    detach(volume, any -> true);
   }
 
   /**
@@ -50,7 +50,7 @@ public final class Detachments {
    * @throws Problem 409 if the volume has attachments
    */
   public void requireNone(Volume volume, String advice) {
-    List<String> hosts = hosts(volume);
+    List<String> hosts = attachments(volume).stream().map(Attachment::host).toList();
     if (!hosts.isEmpty()) {
       throw new Problem(
           409,
@@ -60,8 +60,8 @@ public final class Detachments {
     }
   }
 
-  private List<String> hosts(Volume volume) {
+  private List<Attachment> attachments(Volume volume) {
     lists.catchUp();
-    return lists.of(volume.id()).attachments().all().stream().map(Attachment::host).toList();
+    return lists.of(volume.id()).attachments().all();
   }
 }

@@ -3,8 +3,6 @@ package io.sandrift.server.admin.volumes;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.json.Json;
-import io.sandrift.load.membership.Member;
-import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Exchange;
@@ -29,6 +27,7 @@ import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /** {@code /v1/volumes/{name}/attachments}: the hosts that a platform has given a volume to. */
 public final class AttachmentsResource implements AdminResource {
@@ -38,6 +37,7 @@ public final class AttachmentsResource implements AdminResource {
   private final AttachedHosts hosts;
   private final SessionEnding ending;
   private final Detachments detachments;
+  private final OlderServers older;
   private final ServerStatus status;
   private final List<String> groupPortals;
   private final ZooKeeperStatus coordination;
@@ -49,6 +49,7 @@ public final class AttachmentsResource implements AdminResource {
       AttachedHosts hosts,
       SessionEnding ending,
       Detachments detachments,
+      OlderServers older,
       ServerStatus status,
       List<String> groupPortals,
       ZooKeeperStatus coordination,
@@ -58,6 +59,7 @@ public final class AttachmentsResource implements AdminResource {
     this.hosts = hosts;
     this.ending = ending;
     this.detachments = detachments;
+    this.older = older;
     this.status = status;
     this.groupPortals = List.copyOf(groupPortals);
     this.coordination = coordination;
@@ -90,7 +92,7 @@ public final class AttachmentsResource implements AdminResource {
   private void attach(Exchange exchange) {
     Volume volume = volume(exchange);
     RequestBody body = exchange.body("exclusive", "readOnly", "secret");
-    requireAbility();
+    older.requireNone("hosts can't be attached");
     requireNoOtherHosts(volume);
     try {
       Attachment wanted =
@@ -112,24 +114,12 @@ public final class AttachmentsResource implements AdminResource {
   }
 
   private void detach(Exchange exchange) {
-    detachments.detach(volume(exchange), host(exchange));
+    String host = host(exchange);
+    Optional<String> initiator = exchange.parameter("initiator");
+    detachments.detach(
+        volume(exchange),
+        each -> each.host().equals(host) && initiator.map(each.initiator()::equals).orElse(true));
     exchange.done();
-  }
-
-  private void requireAbility() {
-    List<ServerId> older =
-        status.members().stream()
-            .filter(member -> !member.abilities().contains(AttachedHosts.ABILITY))
-            .map(Member::id)
-            .toList();
-    if (!older.isEmpty()) {
-      throw new Problem(
-          409,
-          "older-servers",
-          "attachments need a newer version on "
-              + Words.listed(older)
-              + "; finish the upgrade first");
-    }
   }
 
   /** Hosts that a rule has let in would go on writing beside the attached one. */

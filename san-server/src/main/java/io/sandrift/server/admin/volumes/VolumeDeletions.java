@@ -41,8 +41,13 @@ public final class VolumeDeletions implements VolumesResource.Deletions {
     if (keepsSnapshots) {
       older.requireNone("snapshots can't outlive their volume");
     }
+    boolean skipsTrash = isFinal || !older.find().isEmpty();
+    if (!skipsTrash) {
+      // A late write of an attached host could land after the volume is restored.
+      detachments.detachAll(volume);
+    }
     trash
-        .delete(volume, isFinal || !older.find().isEmpty(), keepsSnapshots)
+        .delete(volume, skipsTrash, keepsSnapshots)
         .ifPresentOrElse(
             left -> {
               dropAttachments(access, left);
@@ -51,7 +56,7 @@ public final class VolumeDeletions implements VolumesResource.Deletions {
             () -> served.awaitGone(volume.id(), SETTLE_LIMIT));
   }
 
-  /** A deleted volume's hosts must not return with their old caches when it is restored. */
+  /** Removes the attachments that were made while a volume was being deleted. */
   static void dropAttachments(AccessLists access, Volume deleted) {
     access.catchUp();
     for (Attachment attachment : access.of(deleted.id()).attachments().all()) {

@@ -249,14 +249,12 @@ public final class VolumesResource implements AdminResource {
       Volume after = before.changed(body.object());
       admission.admitChange(before, after);
       requireOldestToLower(before, after.live());
+      Supplier<Volume> change =
+          () -> catalog.change(name, body.object()).orElseThrow(() -> missing(name));
       volume =
-          quotas
-              .within(
-                  exchange.caller(),
-                  name,
-                  after.sizeBytes(),
-                  () -> catalog.change(name, body.object()))
-              .orElseThrow(() -> missing(name));
+          after.sizeBytes() > before.sizeBytes()
+              ? quotas.within(exchange.caller(), name, after.sizeBytes(), change)
+              : change.get();
       exchange.changed(
           VolumeProperties.write(before.spec()), VolumeProperties.write(volume.spec()));
     } catch (IllegalArgumentException e) {

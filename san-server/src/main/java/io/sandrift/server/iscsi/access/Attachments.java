@@ -34,7 +34,7 @@ public record Attachments(List<Attachment> all) {
   }
 
   /** Returns the attachment under whose name an initiator may log in. */
-  Optional<Attachment> admitting(String initiator) {
+  public Optional<Attachment> admitting(String initiator) {
     return all.stream()
         .filter(each -> !each.detaching() && each.initiator().equals(initiator))
         .findAny();
@@ -63,12 +63,12 @@ public record Attachments(List<Attachment> all) {
     }
     return wanted.sealedSecret() == null
         ? this
-        : changed(own.host(), same -> same.withSecret(wanted.sealedSecret()));
+        : changed(own, same -> same.withSecret(wanted.sealedSecret()));
   }
 
-  /** Refuses the host's logins. Its attachment stays in the way of others until it is removed. */
-  public Attachments detaching(String host) {
-    return changed(host, Attachment::beingDetached);
+  /** Refuses this very attachment's logins. It stays in the way of others until it is removed. */
+  public Attachments detaching(Attachment ending) {
+    return changed(ending, Attachment::beingDetached);
   }
 
   /** Removes this very attachment, and not a later one of the same host. */
@@ -77,8 +77,10 @@ public record Attachments(List<Attachment> all) {
         all.stream().filter(each -> !each.initiator().equals(fenced.initiator())).toList());
   }
 
-  private Attachments changed(String host, UnaryOperator<Attachment> change) {
+  private Attachments changed(Attachment one, UnaryOperator<Attachment> change) {
     return new Attachments(
-        all.stream().map(each -> each.host().equals(host) ? change.apply(each) : each).toList());
+        all.stream()
+            .map(each -> each.initiator().equals(one.initiator()) ? change.apply(each) : each)
+            .toList());
   }
 }

@@ -70,7 +70,7 @@ class AttachmentsTest {
 
   @Test
   void aDetachingHostIsOutAndStillInTheWay() {
-    AccessList detaching = attached.attached(all -> all.detaching("host1"));
+    AccessList detaching = attached.attached(all -> all.detaching(first));
     assertThat(detaching.admits(first.initiator(), FROM)).isFalse();
     assertRefused(
         detaching.attachments(), attachment("host1", true), AttachmentConflict.Reason.DETACHING);
@@ -81,6 +81,7 @@ class AttachmentsTest {
   @Test
   void aLateRemovalSparesTheHostsNextAttachment() {
     Attachments next = Attachments.NONE.with(attachment("host1", true));
+    assertThat(next.detaching(first)).isEqualTo(next);
     assertThat(next.without(first)).isEqualTo(next);
   }
 
