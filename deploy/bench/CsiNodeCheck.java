@@ -1,6 +1,7 @@
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
+import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -14,10 +15,15 @@ import io.sandrift.deploy.csi.wire.Identity;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
-/** Makes kubelet's and the sidecars' calls for {@code csi-node}, each of them twice. */
+/**
+ * Makes kubelet's and the sidecars' calls for {@code csi-node}, each of them twice. Its arguments
+ * are the controller's socket, the guest's address, and kinds of volumes such as xfs-multipath.
+ */
 final class CsiNodeCheck {
 
   private static final long MIB = 1 << 20;
@@ -46,9 +52,9 @@ final class CsiNodeCheck {
 
   public static void main(String[] arguments) throws IOException {
     CsiNodeCheck check = new CsiNodeCheck(arguments[0], arguments[1]);
-    check.run("ext4", false);
-    check.run("xfs", true);
-    check.run("block", false);
+    for (String kind : List.of(arguments).subList(2, arguments.length)) {
+      check.run(kind.split("-")[0], kind.endsWith("-multipath"));
+    }
   }
 
   private void run(String type, boolean isMultipath) throws IOException {
@@ -66,7 +72,7 @@ final class CsiNodeCheck {
                 controller,
                 Calls.CREATE_VOLUME,
                 Csi.CreateVolumeRequest.newBuilder()
-                    .setName(type)
+                    .setName(type + "-" + System.nanoTime())
                     .setCapacityRange(size(320))
                     .addVolumeCapabilities(use)
                     .putParameters("multipath", "" + isMultipath)
@@ -177,10 +183,24 @@ final class CsiNodeCheck {
   }
 
   private static <Q, A> A twice(ManagedChannel channel, MethodDescriptor<Q, A> method, Q request) {
+    call(channel, method, request);
+    return call(channel, method, request);
+  }
+
+  /** Repeats a call that {@link DyingNode} has died in, or that meets the search for fences. */
+  private static <Q, A> A call(ManagedChannel channel, MethodDescriptor<Q, A> method, Q request) {
     CallOptions options =
-        CallOptions.DEFAULT.withWaitForReady().withDeadlineAfter(5, TimeUnit.MINUTES);
-    ClientCalls.blockingUnaryCall(channel, method, options, request);
-    return ClientCalls.blockingUnaryCall(channel, method, options, request);
+        CallOptions.DEFAULT.withWaitForReady().withDeadlineAfter(10, TimeUnit.MINUTES);
+    while (true) {
+      try {
+        return ClientCalls.blockingUnaryCall(channel, method, options, request);
+      } catch (StatusRuntimeException e) {
+        if (!e.getMessage().matches("ABORTED.*|.*the driver dies.*")) {
+          throw e;
+        }
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(200));
+      }
+    }
   }
 
   private void shell(String commands) throws IOException {

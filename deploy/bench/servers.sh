@@ -50,7 +50,8 @@ start() {
   [[ $1 == one ]] || ensemble=(--zookeeper-connect "$zookeeper" --zookeeper-scheme digest --zookeeper-user sandrift
     --zookeeper-password-file "$work/one/zookeeper-password")
   [[ " $* " == *' --portals '* ]] || set -- "$@" --portals 127.0.0.1:0
-  "$sandrift" server --server-id "$1" --data-dir "$work/$1" --admin-address 127.0.0.1:0 \
+  [[ " $* " == *' --admin-address '* ]] || set -- "$@" --admin-address 127.0.0.1:0
+  "$sandrift" server --server-id "$1" --data-dir "$work/$1" \
     --access-open true "${ensemble[@]}" "${@:2}" >"$work/$1.log" 2>&1 &
   pids+=($!)
   await 90 grep -q '^  data ' "$work/$1.log"

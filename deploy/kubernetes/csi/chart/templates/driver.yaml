@@ -27,4 +27,13 @@ metadata:
   name: {{ .Values.storageClass.name }}
 driver: csi.sandrift.io
 deletionPolicy: Delete
+{{- if .Values.groupSnapshots }}
+---
+apiVersion: groupsnapshot.storage.k8s.io/v1
+kind: VolumeGroupSnapshotClass
+metadata:
+  name: {{ .Values.storageClass.name }}
+driver: csi.sandrift.io
+deletionPolicy: Delete
+{{- end }}
 {{- end }}

@@ -1,0 +1,112 @@
+# Sourced by kubernetes, as the first process of new mount, network, PID, UTS, IPC and cgroup namespaces. Defines
+#   isolate             keeps kubelet from changing this machine, and makes the network
+#   start_kubernetes    starts etcd, the API server, the controllers and the scheduler
+#   add_node NAME N IMAGE...    starts containerd and kubelet in namespaces of their own, at 10.0.N.1, with a link called NAME
+#   on NODE COMMAND...  runs a command on a node
+
+address=10.0.0.1 # also the address of the service "kubernetes", so no kube-proxy is needed
+
+# Kubelet insists on three kernel settings, and would change them. It gets files with these values instead.
+protect_kernel() {
+  local setting
+  mount --bind /proc/sys /proc/sys
+  mount --bind /proc/sys/net /proc/sys/net
+  mount -o remount,bind,ro /proc/sys
+  for setting in vm/overcommit_memory=1 kernel/panic=10 kernel/panic_on_oops=1; do
+    echo "${setting#*=}" >"/run/${setting//\//.}"
+    mount --bind "/run/${setting//\//.}" "/proc/sys/${setting%=*}"
+  done
+}
+
+# Loop devices outlive the namespaces, and a mount can't end while its disk waits.
+release_disks() {
+  local file
+  for file in $(grep -ls '^/var/lib/kubelet/plugins/kubernetes.io/csi/' /sys/block/loop*/loop/backing_file); do
+    losetup --detach "/dev/$(cut -d/ -f4 <<<"$file")" || true
+  done
+  for file in "$work"/*/pid; do
+    on "$(basename "${file%/pid}")" bash -c 'kill -9 $(cat /run/iscsi/class/iscsi_session/*/pid); kill -9 -1' || true
+  done
+}
+
+isolate() {
+  endings+=(release_disks)
+  mount --bind "$cache" "$cache"
+  mount -t tmpfs run /run
+  mount -t sysfs -o ro sysfs /sys
+  mount -t cgroup2 cgroups /sys/fs/cgroup
+  mount -o remount,bind,ro /
+  ip link set lo up
+  ip link add network up type bridge
+  ip address add "$address/16" dev network
+  unset http_proxy https_proxy HTTP_PROXY HTTPS_PROXY
+  export HOME=$work TMPDIR=$work KUBECONFIG=$work/kubeconfig KUBE_FEATURE_WatchListClient=false
+  export SANDRIFT_JAVA_OPTS="${SANDRIFT_JAVA_OPTS:-} -XX:-UseContainerSupport -XX:-UsePerfData -Djava.io.tmpdir=$work"
+}
+
+start_kubernetes() {
+  local token
+  token=$(openssl rand -hex 16)
+  openssl genrsa -out "$work/accounts.key" 2048 2>/dev/null
+  echo "$token,admin,1,system:masters" >"$work/tokens"
+  jq -n --arg authority "$work/tls/apiserver.crt" --arg server "https://$address" --arg token "$token" \
+    '{"current-context": "c", contexts: [{name: "c", context: {cluster: "c", user: "c"}}], users: [{name: "c", user: {$token}}],
+      clusters: [{name: "c", cluster: {$server, "certificate-authority": $authority}}]}' | install -m 600 /dev/stdin "$KUBECONFIG"
+  run etcd etcd --data-dir /run/etcd
+  run apiserver kube-apiserver --etcd-servers http://127.0.0.1:2379 --cert-dir "$work/tls" --advertise-address $address --secure-port 443 \
+    --service-cluster-ip-range 10.0.0.0/24 --token-auth-file "$work/tokens" --authorization-mode RBAC --allow-privileged \
+    --service-account-issuer bench --service-account-key-file "$work/accounts.key" \
+    --service-account-signing-key-file "$work/accounts.key" --kubelet-preferred-address-types InternalIP
+  await 180 curl -fsk -H "Authorization: Bearer $token" "https://$address/readyz"
+  run controllers kube-controller-manager --kubeconfig "$KUBECONFIG" --leader-elect=false --secure-port 0 --root-ca-file "$work/tls/apiserver.crt"
+  run scheduler kube-scheduler --kubeconfig "$KUBECONFIG" --leader-elect=false --secure-port 0
+}
+
+on() { nsenter --target "$(<"$work/$1/pid")" --mount --net --uts --pid "${@:2}"; }
+
+add_node() {
+  local home=$work/$1 image
+  mkdir -p "$home"/{lib/kubelet,log,cni,sbin}
+  cp "$root/deploy/bench/k8s/iscsiadm" "$home/sbin"
+  ln -s iscsiadm "$home/sbin/iscsid"
+  cat >"$home/containerd.toml" <<END
+version = 2
+[plugins."io.containerd.internal.v1.opt"]
+path = "/run/opt"
+[plugins."io.containerd.grpc.v1.cri"]
+sandbox_image = "docker.io/library/busybox:latest"
+disable_cgroup = true
+disable_apparmor = true
+restrict_oom_score_adj = true
+cni = {bin_dir = "/usr/lib/cni", conf_dir = "$home/cni"}
+END
+  jq -n --arg net "10.0.$2" '{cniVersion: "0.4.0", name: "pods", type: "bridge", bridge: "pods",
+    ipam: {type: "host-local", subnet: "10.0.0.0/16", rangeStart: "\($net).2", rangeEnd: "\($net).250"}}' >"$home/cni/pods.conf"
+  jq -n '{apiVersion: "kubelet.config.k8s.io/v1beta1", kind: "KubeletConfiguration", protectKernelDefaults: true,
+    cgroupsPerQOS: false, enforceNodeAllocatable: [], localStorageCapacityIsolation: false, makeIPTablesUtilChains: false,
+    oomScoreAdj: 0, failSwapOn: false, featureGates: {KubeletInUserNamespace: true}, imageGCHighThresholdPercent: 100,
+    evictionHard: {"memory.available": "1Mi"}, resolvConf: "", volumePluginDir: "/run/volume-plugins",
+    authentication: {anonymous: {enabled: true}, webhook: {enabled: false}}, authorization: {mode: "AlwaysAllow"}}' >"$home/kubelet.json"
+  ip netns add "$1"
+  ip link add "$1" up master network type veth peer name eth0 netns "$1"
+  ip -n "$1" -batch - <<END
+link set lo up
+link add pods up type bridge
+link set eth0 up master pods
+address add 10.0.$2.1/16 dev pods
+route add default via $address
+END
+  run "$1-containerd" nsenter --net="/run/netns/$1" unshare --uts --pid --kill-child --mount-proc bash -ec "hostname $1
+    mount -t tmpfs run /run; mount --bind $home/lib /var/lib; mount --bind $home/log /var/log; mount --bind $home/sbin /usr/local/sbin
+    $(declare -f protect_kernel); protect_kernel
+    mount --make-rshared /; mkdir -p /run/iscsi/class/{iscsi_session,iscsi_connection,block}
+    containerd --config $home/containerd.toml & wait"
+  await 60 pgrep -P "${pids[-1]}" -x bash
+  pgrep -P "${pids[-1]}" -x bash >"$home/pid"
+  await 60 on "$1" ctr version
+  for image in busybox driver "${@:3}"; do
+    on "$1" ctr -n k8s.io images import "$cache/$image.tar" >/dev/null
+  done
+  run "$1-iscsid" on "$1" /usr/local/sbin/iscsid
+  run "$1-kubelet" on "$1" kubelet --config "$home/kubelet.json" --kubeconfig "$KUBECONFIG" --node-ip "10.0.$2.1"
+}
