@@ -205,7 +205,7 @@ public final class AccessLists implements AutoCloseable {
         table
             .update(volume.toString(), before -> Optional.of(change.apply(before.orElse(unlisted))))
             .orElseThrow();
-    catchUp();
+    watch.reread(ROOT + "/" + volume, CATCH_UP_LIMIT);
     return changed;
   }
 
@@ -263,19 +263,6 @@ public final class AccessLists implements AutoCloseable {
               return list.attached(all -> all.with(complete));
             });
     return changed.attachments().ofHost(wanted.host()).orElseThrow();
-  }
-
-  /** Refuses a host's further logins, and returns its attachment; empty if it has none. */
-  public Optional<Attachment> beginDetaching(VolumeId volume, String host) {
-    catchUp();
-    return of(volume)
-        .attachments()
-        .ofHost(host)
-        .flatMap(
-            known ->
-                change(volume, list -> list.attached(all -> all.detaching(host)))
-                    .attachments()
-                    .ofHost(host));
   }
 
   /**
