@@ -14,6 +14,15 @@ import io.sandrift.volume.repartition.Move;
  */
 public record MoveStatus(boolean isBegun, long copiedBytes, String obstacle) {
 
+  private static final String SUPERSEDED = " has a replica of it by now, and no other can take one";
+
+  /**
+   * Whether the replicas have changed since the plan was made, so that waiting is unlikely to help.
+   */
+  public boolean isSuperseded() {
+    return obstacle.endsWith(SUPERSEDED);
+  }
+
   /**
    * @param hasNoRoom whether the partition needs a new replica that no candidate takes
    */
@@ -45,9 +54,7 @@ public record MoveStatus(boolean isBegun, long copiedBytes, String obstacle) {
       boolean hasOther =
           servers.present().keySet().stream()
               .anyMatch(id -> servers.isAvailable(id) && !entry.replicas().contains(id));
-      return hasOther && !hasNoRoom
-          ? ""
-          : "server " + move.to() + " has a replica of it by now, and no other can take one";
+      return hasOther && !hasNoRoom ? "" : "server " + move.to() + SUPERSEDED;
     }
     if (!servers.isPresent(move.to())) {
       return "server " + move.to() + " is not alive";

@@ -4,6 +4,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.replication.JoinPace;
 import io.sandrift.server.replication.reconcile.MoveOrders;
+import io.sandrift.server.replication.reconcile.MoveStatus;
 import io.sandrift.server.replication.repartition.MoveFailures.Trouble;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.VolumeId;
@@ -44,6 +45,9 @@ public final class RepartitionAgent implements AutoCloseable {
   private static final long IDLE_MILLIS = 500;
 
   private static final int MAX_ATTEMPTS = 40;
+
+  /** About a minute, in which another server may restart and take the replica. */
+  private static final int SUPERSEDED_ATTEMPTS = 10;
 
   private final ServerId self;
   private final HostedLineages volumes;
@@ -203,7 +207,7 @@ public final class RepartitionAgent implements AutoCloseable {
       }
       isAllDone = false;
       if (troubles.holdingUp(move) == null) {
-        replicaMoves.obstacle(move).ifPresent(words -> failed(plan, move, words));
+        replicaMoves.blocked(move).ifPresent(status -> failed(plan, move, status));
       }
       Trouble trouble = troubles.holdingUp(move);
       reason = trouble == null ? reason : trouble.what();
@@ -242,11 +246,11 @@ public final class RepartitionAgent implements AutoCloseable {
             });
   }
 
-  private void failed(PlanRecord plan, Move move, String reason) {
-
-    Trouble trouble = troubles.failed(move, reason);
+  private void failed(PlanRecord plan, Move move, MoveStatus status) {
+    Trouble trouble = troubles.failed(move, status.obstacle());
     LOG.warn("{} (attempt {})", trouble.what(), trouble.attempts());
-    if (trouble.attempts() >= mostAttempts) {
+    if (trouble.attempts()
+        >= (status.isSuperseded() ? Math.min(SUPERSEDED_ATTEMPTS, mostAttempts) : mostAttempts)) {
       troubles.forget(move);
       records.update(
           plan.id(),

@@ -86,9 +86,9 @@ final class ReplicaMoves {
         .anyMatch(move -> move.from().equals(self) || orders.status(move).isPresent());
   }
 
-  /** The reason why a move waits; empty if it doesn't. */
-  Optional<String> obstacle(Move move) {
-    return orders.status(move).map(MoveStatus::obstacle).filter(words -> !words.isEmpty());
+  /** The status of a move that waits; empty if it doesn't. */
+  Optional<MoveStatus> blocked(Move move) {
+    return orders.status(move).filter(status -> !status.obstacle().isEmpty());
   }
 
   /**

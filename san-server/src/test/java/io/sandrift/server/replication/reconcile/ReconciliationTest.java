@@ -178,5 +178,16 @@ class ReconciliationTest {
 
     primary.after(2);
     assertThat(primary.orders.status(move).orElseThrow().obstacle()).contains("c has no room");
+    assertThat(primary.orders.status(move).orElseThrow().isSuperseded()).isFalse();
+  }
+
+  @Test
+  void aMoveIsSupersededOnceEveryServerHasAReplica() {
+    ModelPrimary primary = new ModelPrimary(3, 0, "abc/abc");
+    primary.present.retainAll(List.of(id('a'), id('b'), id('c')));
+    Move move = primary.plan('b', 'c', 0);
+
+    primary.after(2);
+    assertThat(primary.orders.status(move).orElseThrow().isSuperseded()).isTrue();
   }
 }
