@@ -14,6 +14,7 @@ import { errorOf, read } from "../data/queries.js";
 import { capacityFigures, usedCell } from "../parts/capacity.js";
 import { disksPanel } from "../parts/disks.js";
 import { partsChart, PRESSURE_PARTS } from "../parts/live-charts.js";
+import { membersPanel } from "../parts/members.js";
 import { scrubPanel } from "../parts/scrub.js";
 import { box, make } from "../ui/dom.js";
 import { ago, count, many, micros, rate, ratio, time } from "../ui/format.js";
@@ -108,7 +109,8 @@ const card = (server) =>
 
 export function serversPage() {
   const servers = readServers();
-  return [pageHead("Servers"), servers ? box("cards", servers.map(card)) : loading(), disksPanel(), scrubPanel()];
+  const cards = servers ? box("cards", servers.map(card)) : loading();
+  return [pageHead("Servers"), cards, disksPanel(), membersPanel(), scrubPanel()];
 }
 
 function stopPanel(id) {

@@ -1,0 +1,32 @@
+// The members of the ZooKeeper that Sandrift runs. An embedded or external ZooKeeper has no panel.
+import { read } from "../data/queries.js";
+import { time } from "../ui/format.js";
+import { column, table } from "../ui/table.js";
+import { badge, notice, panel, serverLink, soft } from "../ui/widgets.js";
+
+function state({ leaving, running }) {
+  if (leaving) return badge("leaving", "info");
+  return running ? badge("up", "good") : badge("down", "bad");
+}
+
+const COLUMNS = [
+  column("Machine", ({ name, hasServer, witness }) => (hasServer ? serverLink(name) : witness ? `${name} (witness)` : name)),
+  column("Address", ({ address }) => address, { kind: "text wide" }),
+  column("Zone", ({ zone }) => zone || "–", { kind: "text wide" }),
+  column("Role", ({ role }) => role, { kind: "text" }),
+  column("Certificate until", ({ certificateEnd }) => (certificateEnd ? time(certificateEnd) : "–"), { kind: "text wide" }),
+  column("State", state),
+];
+
+export function membersPanel() {
+  const ensemble = read("/v1/ensemble", ["servers", "alerts"]);
+  return (
+    ensemble?.managed &&
+    panel(
+      "ZooKeeper",
+      null,
+      table(COLUMNS, ensemble.machines, { key: ({ name }) => name }),
+      ensemble.problem ? notice("warn", ensemble.problem) : soft(ensemble.summary),
+    )
+  );
+}
