@@ -20,6 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Backups to a directory, as an administrator uses them. */
@@ -168,6 +169,48 @@ class OffsiteBackupIT {
       second.assertHolds("db", expected);
       assertThat(second.json("snapshot list db").path("snapshots")).isEmpty();
       second.run(4, "backup promote db");
+    }
+  }
+
+  @Test
+  @Tag("long")
+  @Timeout(120)
+  void aPromotionDoesNotWaitForAnUpdateWhoseTargetIsLost() throws Exception {
+    String complete = backUp("db");
+    byte[] expected = site.content("db");
+    Path remote = Files.createDirectory(files.resolve("remote"));
+    copyNewObjects(remote, true);
+    try (BackupSite second = new BackupSite(files.resolve("second"))) {
+      second.run(addTarget.replace(nas + " ", remote + " ") + " --read-only");
+      second.run("backup follow nas db");
+      site.write("db", 5 * MIB, 4096, 2);
+      backUp("db");
+      copyNewObjects(remote, false);
+      second.eventually("backup status -o json", "\"jobs\" ?: ?\\[\\s*\\{");
+      Files.delete(remote.resolve("sandrift.json"));
+      Files.createDirectory(remote.resolve("sandrift.json"));
+
+      assertThat(second.run("backup promote db")).contains(complete);
+
+      second.assertHolds("db", expected);
+    }
+  }
+
+  /** A directory in an object's place can't be read, and a job keeps trying. Roots come last. */
+  private void copyNewObjects(Path to, boolean areDataReadable) throws IOException {
+    try (Stream<Path> all = Files.walk(nas)) {
+      for (Path file :
+          all.filter(Files::isRegularFile).sorted(Comparator.reverseOrder()).toList()) {
+        Path copy = to.resolve(nas.relativize(file));
+        if (!Files.exists(copy)) {
+          Files.createDirectories(copy.getParent());
+          if (areDataReadable || !file.startsWith(nas.resolve("data"))) {
+            Files.copy(file, copy);
+          } else {
+            Files.createDirectory(copy);
+          }
+        }
+      }
     }
   }
 

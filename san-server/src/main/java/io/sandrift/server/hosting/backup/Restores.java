@@ -275,11 +275,17 @@ public final class Restores {
   }
 
   /**
-   * The job that applies a newer backup to a standby volume; empty if the target shows none soon.
+   * The job that applies a newer backup to a standby volume; empty if the target shows none soon. A
+   * running job counts only if the target answers, since it would wait an hour for one that was
+   * lost with the first site.
    */
   public Optional<BackupJob> catchUp(Volume volume) {
     return looking
-        .submit(() -> update(volume.id().toString()))
+        .submit(
+            () -> {
+              targets.open(targets.get(standby(volume).target()), Targets.BRIEFLY);
+              return update(volume.id().toString());
+            })
         .exceptionally(failure -> Optional.empty())
         .completeOnTimeout(Optional.empty(), LOOK_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
         .join();
