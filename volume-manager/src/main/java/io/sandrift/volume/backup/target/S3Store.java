@@ -127,7 +127,7 @@ final class S3Store implements ObjectStore {
 
   private Answer send(Request request) {
     try (ResponseInputStream answer = request.responseInputStream()) {
-      return new Answer(answer.statusCode(), answer.readAllBytes());
+      return new Answer(answer.statusCode(), S3Transport.content(answer));
     } catch (IOException | RuntimeException e) {
       throw unreachable(e);
     }

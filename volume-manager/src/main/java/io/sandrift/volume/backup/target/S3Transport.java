@@ -10,11 +10,14 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodySubscriber;
+import java.net.http.HttpResponse.BodySubscribers;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -37,8 +40,10 @@ final class S3Transport implements com.github.davidmoten.aws.lw.client.HttpClien
   /** For a request with its answer: several pieces at once then need about 1 Mbit/s. */
   private static final Duration REQUEST_LIMIT = Duration.ofSeconds(60);
 
+  private static final String LENGTH = "content-length";
+
   /** Java sets these itself, to the values that were signed. */
-  private static final Set<String> SET_BY_JAVA = Set.of("host", "content-length");
+  private static final Set<String> SET_BY_JAVA = Set.of("host", LENGTH);
 
   private final HttpClient http;
 
@@ -73,18 +78,32 @@ final class S3Transport implements com.github.davidmoten.aws.lw.client.HttpClien
             request.header(name, value);
           }
         });
-    ByteArrayOutputStream content = new ByteArrayOutputStream();
-    HttpResponse<Void> answer =
-        finish(
-            http.sendAsync(
-                request.build(),
-                HttpResponse.BodyHandlers.ofByteArrayConsumer(
-                    part -> part.ifPresent(bytes -> append(content, bytes)))));
+    HttpResponse<byte[]> answer = finish(http.sendAsync(request.build(), S3Transport::bounded));
     return new ResponseInputStream(
         () -> {},
         answer.statusCode(),
-        answer.headers().map(),
-        new ByteArrayInputStream(content.toByteArray()));
+        Map.of(LENGTH, List.of(Integer.toString(answer.body().length))),
+        new ByteArrayInputStream(answer.body()));
+  }
+
+  /** The body of an answer that this transport has made. */
+  static byte[] content(ResponseInputStream answer) throws IOException {
+    byte[] content = new byte[Integer.parseInt(answer.header(LENGTH).orElseThrow())];
+    answer.readNBytes(content, 0, content.length);
+    return content;
+  }
+
+  /** A body of known length is copied only once, which matters for the speed of restores. */
+  private static BodySubscriber<byte[]> bounded(HttpResponse.ResponseInfo answer) {
+    long length = answer.headers().firstValueAsLong(LENGTH).orElse(-1);
+    if (length >= 0 && length <= ObjectStore.MOST_BYTES) {
+      return BodySubscribers.ofByteArray();
+    }
+    ByteArrayOutputStream content = new ByteArrayOutputStream();
+    return BodySubscribers.mapping(
+        BodySubscribers.ofByteArrayConsumer(
+            part -> part.ifPresent(bytes -> append(content, bytes))),
+        ended -> content.toByteArray());
   }
 
   private static void append(ByteArrayOutputStream content, byte[] bytes) {
