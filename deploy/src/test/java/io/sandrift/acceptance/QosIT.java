@@ -145,7 +145,7 @@ class QosIT {
     sandrift(0, "volume limit --class bronze --max-iops 20 --max-bandwidth 10MB/S --burst 1.1X:1M");
 
     awaitSaid("volume limit bronze", "20 (from class bronze)", "1.1x:60s", "waiting for the limit");
-    assertThat(sandrift(0, "volume limit")).contains("bronze", "9.53MiB/s");
+    assertThat(sandrift(0, "volume limit")).contains("bronze", "10MB/s");
     sandrift(0, "volume limit --class bronze --clear");
     assertThat(sandrift(0, "volume limit")).doesNotContain("bronze");
   }

@@ -94,6 +94,12 @@ public record ByteSize(long bytes) implements Comparable<ByteSize> {
         + NAMES[unit];
   }
 
+  /** As a rate that a user has set. Whole megabytes stay decimal: {@code 200MB/s}. */
+  public String perSecond() {
+    boolean isDecimal = bytes % 1_000_000 == 0 && bytes % (1 << 20) != 0;
+    return (isDecimal ? bytes / 1_000_000 + "MB" : toString()) + "/s";
+  }
+
   /** The size exactly, in the largest binary unit that it is a whole number of: {@code 1536MiB}. */
   public String exact() {
     int unit = bytes == 0 ? 0 : Math.min(Long.numberOfTrailingZeros(bytes) / 10, NAMES.length - 1);

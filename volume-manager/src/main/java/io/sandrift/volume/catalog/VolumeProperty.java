@@ -99,7 +99,7 @@ public final class VolumeProperty {
       return Limits.UNSET;
     }
     if (isRate()) {
-      return new ByteSize(value.asLong()) + "/s";
+      return new ByteSize(value.asLong()).perSecond();
     }
     return isSize() ? new ByteSize(value.asLong()).toString() : value.asText();
   }

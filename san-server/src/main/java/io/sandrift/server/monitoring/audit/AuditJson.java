@@ -15,6 +15,8 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The JSON of the audit log's entries. Entries of all kinds have the fields of a change, which may
@@ -120,7 +122,11 @@ public final class AuditJson {
   }
 
   private static String options(String query) {
-    String words = query.replace("&", ", ").replace('=', ' ');
+    String words =
+        Stream.of(query.split("&"))
+            .filter(option -> !option.endsWith("=false"))
+            .map(option -> option.replaceFirst("=true$", "").replace('=', ' '))
+            .collect(Collectors.joining(", "));
     try {
       return URLDecoder.decode(words, StandardCharsets.UTF_8);
     } catch (IllegalArgumentException malformed) {

@@ -61,7 +61,11 @@ public final class Differences {
         field.toLowerCase(Locale.ROOT).contains("bytes")
             && value.canConvertToLong()
             && value.asLong() >= 0;
-    return isSize ? new ByteSize(value.asLong()).toString() : value.asText();
+    if (!isSize) {
+      return value.asText();
+    }
+    ByteSize size = new ByteSize(value.asLong());
+    return field.endsWith("PerSecond") ? size.perSecond() : size.toString();
   }
 
   private void compare(String field, JsonNode before, JsonNode after) {

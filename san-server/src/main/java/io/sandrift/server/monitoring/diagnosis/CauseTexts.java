@@ -18,11 +18,11 @@ record CauseTexts(String volume, Limits limits, Traffic traffic) {
                 && traffic.commands() / limits.maxIops()
                     > traffic.bytes() / limits.maxBytesPerSecond());
     String limit =
-        isIops ? limits.maxIops() + " IOPS" : new ByteSize(limits.maxBytesPerSecond()) + "/s";
+        isIops ? limits.maxIops() + " IOPS" : new ByteSize(limits.maxBytesPerSecond()).perSecond();
     String raised =
         isIops
             ? "--max-iops " + 2 * limits.maxIops()
-            : "--max-bandwidth " + new ByteSize(2 * limits.maxBytesPerSecond()) + "/s";
+            : "--max-bandwidth " + new ByteSize(2 * limits.maxBytesPerSecond()).perSecond();
     return new CauseShare(
         Cause.LIMIT,
         1,

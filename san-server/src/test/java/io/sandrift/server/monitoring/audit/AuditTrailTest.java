@@ -13,6 +13,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,6 +70,25 @@ class AuditTrailTest {
     assertThat(summaries(ALL))
         .containsExactly(
             "PUT /x: size 1KiB -> 2KiB, users a removed, secret.b (hidden) -> (hidden)");
+  }
+
+  @Test
+  void aDecimalRateIsWordedAsItWasTyped() {
+    JsonNode changes =
+        Differences.between(
+            AuditJson.parse("{\"maxBytesPerSecond\":1048576}"),
+            AuditJson.parse("{\"maxBytesPerSecond\":200000000}"));
+
+    assertThat(Differences.inWords(changes)).endsWith("1MiB/s -> 200MB/s");
+  }
+
+  @Test
+  void aDescriptionNamesOnlyTheFlagsThatAreSet() {
+    JsonNode entry =
+        AuditJson.parse("{\"target\":\"db\",\"request\":\"DELETE /x?force=false&now=true\"}");
+
+    assertThat(AuditJson.described(entry, action -> Optional.of("Delete")).path("description"))
+        .hasToString("\"Delete (db, now)\"");
   }
 
   @Test
