@@ -57,6 +57,7 @@ class DashboardTroubleIT {
 
     dashboard.awaitText("#health", "4 volumes lack copies");
     assertThat(dashboard.count("#health li")).isEqualTo(2);
+    assertThat(dashboard.text("#health li")).containsOnlyOnce("db-0");
   }
 
   @Test
@@ -87,8 +88,7 @@ class DashboardTroubleIT {
     cluster.launchAll();
     cluster.awaitOutput("cluster status", "cluster recover", Duration.ofMinutes(1));
 
-    browser.go("about:blank");
-    dashboard.open("/volumes");
+    dashboard.open("/trash");
 
     dashboard.awaitText("h1", "waits for recovery");
     assertThat(dashboard.text("#troubles")).isEmpty();

@@ -105,11 +105,12 @@ public final class ClusterResource implements AdminResource {
     }
     versions(members, problems);
     List<Redundancy> volumes = survey.all();
-    gone(members, volumes, servers, problems);
+    List<String> causes = new ArrayList<>(problems);
+    gone(members, volumes, servers, problems, causes);
     unreadable(problems);
-    ArrayNode causes = answer.putArray("causes");
-    problems.forEach(causes::add);
-    VolumeProblems.byCause(volumes, redundancies::advice).forEach(causes::add);
+    unreadable(causes);
+    causes.addAll(VolumeProblems.byCause(volumes, redundancies::advice));
+    causes.forEach(answer.putArray("causes")::add);
     problems.addAll(VolumeProblems.byVolume(volumes, redundancies::advice));
     answer.set("notes", Views.names(notes(volumes)));
     byState(volumes, doubt.isEmpty(), mostNames, answer);
@@ -123,7 +124,8 @@ public final class ClusterResource implements AdminResource {
   private static void byState(
       List<Redundancy> volumes, boolean isCurrent, int mostNames, ObjectNode answer) {
     ObjectNode names = answer.putObject("volumes");
-    ObjectNode counts = answer.put("volumeTotal", volumes.size()).putObject("volumeCounts");
+    long total = volumes.stream().filter(each -> !each.volume().isDeleted()).count();
+    ObjectNode counts = answer.put("volumeTotal", total).putObject("volumeCounts");
     Map<String, List<VolumeName>> byState = new LinkedHashMap<>();
     for (Redundancy.State state : Redundancy.State.values()) {
       byState.put(state.toString(), Redundancy.names(volumes, each -> each.state() == state));
@@ -224,7 +226,11 @@ public final class ClusterResource implements AdminResource {
 
   /** Adds the servers that hold partitions and aren't registered. */
   private void gone(
-      List<Member> members, List<Redundancy> volumes, ArrayNode servers, List<String> problems) {
+      List<Member> members,
+      List<Redundancy> volumes,
+      ArrayNode servers,
+      List<String> problems,
+      List<String> causes) {
     Map<ServerId, List<VolumeName>> gone = new TreeMap<>();
     for (Redundancy volume : volumes) {
       for (ServerId server : volume.away()) {
@@ -242,6 +248,7 @@ public final class ClusterResource implements AdminResource {
                   .put("health", "gone")
                   .put("missing", "it isn't registered")
                   .put("removed", redundancies.isRemoved(server)));
+          causes.add("server %s isn't registered; %s".formatted(server, aboutAbsence(server)));
           problems.add(
               "server %s isn't registered, and holds %s of %s; %s"
                   .formatted(

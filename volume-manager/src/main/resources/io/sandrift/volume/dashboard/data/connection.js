@@ -1,7 +1,7 @@
 // Who is signed in, and the event stream: the load each second, and news of changes.
 import { get, listen } from "./api.js";
 import { takeLoad } from "./load.js";
-import { redraw, refreshAll, refreshDue } from "./queries.js";
+import { onAnswer, redraw, refreshAll, refreshDue } from "./queries.js";
 
 const MOST_PAUSE_SECONDS = 15;
 const POLL_SECONDS = 3;
@@ -13,6 +13,7 @@ export const connection = { me: null, needsToken: false, isLive: false, silentSi
 export const hasRole = (role = "viewer") => ROLES.indexOf(connection.me?.role) >= ROLES.indexOf(role);
 
 let stream = null;
+let isUnreachable = false;
 let retry = 0;
 let pauseSeconds = 1;
 let stamps = {};
@@ -40,6 +41,7 @@ export async function connect() {
   if (document.hidden) return;
   try {
     Object.assign(connection, { me: await get("/v1/whoami"), needsToken: false });
+    noteContact();
     if (connection.me.prefix) return redraw();
     stamps = {};
     refreshAll();
@@ -48,10 +50,23 @@ export async function connect() {
   } catch (error) {
     // A server that waits for a recovery answers, but has no events.
     if (stream === mine && error.type?.endsWith("catalog-outdated")) return pollSoon();
+    if (stream === mine && error.status === 0) isUnreachable = true;
     if (stream === mine && error.status === 401) Object.assign(connection, { me: null, needsToken: true });
   }
   if (stream === mine) onLoss();
 }
+
+function noteContact() {
+  if (isUnreachable) connection.silentSince = null;
+  isUnreachable = false;
+}
+
+// A page may reach the server long before the next attempt to connect is due.
+onAnswer(() => {
+  if (!isUnreachable) return;
+  noteContact();
+  connect();
+});
 
 function pollSoon() {
   Object.assign(connection, { isLive: false, silentSince: null });

@@ -11,10 +11,16 @@ const MOST_REST_MILLIS = 10000;
 
 const queries = new Map();
 let drawAll = () => {};
+let onContact = () => {};
 let isDrawPending = false;
 
 export function onRedraw(draw) {
   drawAll = draw;
+}
+
+/** The listener hears of each answer to a query, also of one that is an error. */
+export function onAnswer(listener) {
+  onContact = listener;
 }
 
 /** Draws soon, once for any number of calls. */
@@ -58,6 +64,7 @@ async function ask(query) {
   const answeredAt = performance.now();
   const restMillis = Math.min(MOST_REST_MILLIS, REST_FACTOR * (answeredAt - began));
   Object.assign(query, result, { turn: null, answeredAt, restMillis });
+  if (result.error?.status !== 0) onContact();
   redraw();
 }
 

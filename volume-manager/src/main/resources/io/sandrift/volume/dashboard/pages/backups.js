@@ -16,6 +16,9 @@ const failure = (error) => [badge("failing", "bad"), small(` ${error}`)];
 const matches = ({ volume }) => volume.includes(route().query.search?.toLowerCase() ?? "");
 const isFine = (each) => Boolean(each.newest) && !each.lastError && !each.damaged && !each.overdue;
 
+const onPhone = (...content) => box("narrow", small(...content));
+const ages = (each) => [onPhone(age(each.taken)), onPhone(each.verified ? `verified ${age(each.verified)}` : "not verified")];
+
 function state(each) {
   if (each.damaged) return badge(`${each.damaged} damaged`, "bad");
   if (each.lastError) return failure(each.lastError);
@@ -29,10 +32,10 @@ function volumes(status) {
   const without = status.withoutBackup.filter((volume) => !listed.has(volume)).map((volume) => ({ volume }));
   const rows = [...status.volumes, ...without].filter(matches).sort((one, other) => isFine(one) - isFine(other));
   const columns = [
-    column("Volume", (each) => volumeLink(each.volume), { kind: "name" }),
-    column("State", state, TEXT),
-    column("Newest", (each) => age(each.taken)),
-    column("Verified", (each) => age(each.verified)),
+    column("Volume", (each) => [volumeLink(each.volume), each.target && onPhone("to ", targetLink(each.target))], { kind: "name" }),
+    column("State", (each) => [state(each), each.taken && ages(each)], TEXT),
+    column("Newest", (each) => age(each.taken), WIDE),
+    column("Verified", (each) => age(each.verified), WIDE),
     column("Target", (each) => targetLink(each.target), WIDE),
     column("Every", (each) => each.every ?? "–", WIDE),
     buttonColumn((each) => [
@@ -97,14 +100,16 @@ export function backupsPage() {
   ];
 }
 
+const taken = (backup) => (backup.taken ? moment(backup.taken) : backup.id);
+
 export function backupTargetPage(target) {
   const path = `${targetPath(target)}/backups`;
   const rows = read(path, [], { seconds: 300 })?.backups.filter(matches).reverse();
   const columns = [
-    column("Volume", (each) => each.volume, { kind: "name" }),
-    column("Taken", (each) => (each.taken ? moment(each.taken) : each.id)),
+    column("Volume", (each) => [each.volume, onPhone(taken(each))], { kind: "name" }),
+    column("Taken", taken, WIDE),
     column("Size", (each) => (each.taken ? size(each.sizeBytes) : "–"), WIDE),
-    column("Verified", (each) => (each.damage ? [badge("damaged", "bad"), small(` ${each.damage}`)] : age(each.verified))),
+    column("Verified", (each) => (each.damage ? [badge("damaged", "bad"), small(` ${each.damage}`)] : age(each.verified)), TEXT),
     buttonColumn((each) => [
       each.taken && actionButton(restore, { ...each, target }, "quiet"),
       actionButton(deleteBackup, { ...each, target }, "quiet"),

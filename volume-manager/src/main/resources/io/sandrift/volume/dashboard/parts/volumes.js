@@ -5,13 +5,15 @@ import { badge, link, meter, row, stateBadge } from "../ui/widgets.js";
 /** A volume is at its limit if its commands spend this share of their time waiting for it. */
 const LIMITED_SHARE = 0.2;
 
+export const isStandby = (mark) => mark?.id === "standby";
+
 export function volumeBadges({ name, redundancy, use, import: importing, copy, protected: isProtected }) {
   const unfinished = importing ?? copy;
   // Without ZooKeeper the volume's own record may be old; the cluster's status is not.
   const unserved = ["unreachable", "failing-over"].find((state) => readCluster()?.volumes?.[state]?.includes(name));
   const state = unserved ?? redundancy?.state ?? "opening";
   return [
-    unfinished && badge("incomplete", "warn"),
+    unfinished && (isStandby(importing) ? badge("standby", "info") : badge("incomplete", "warn")),
     !(unfinished && state === "whole") && stateBadge(state),
     use?.limitedShare > LIMITED_SHARE && stateBadge("at-limit"),
     isProtected && badge("protected", "info"),

@@ -1,4 +1,5 @@
 // One volume: its head, and the tab that the address names.
+import { promote } from "../../actions/backups.js";
 import { actionButton } from "../../actions/dialog.js";
 import { giveUpImport } from "../../actions/imports.js";
 import { deleteVolume, protectVolume, renameVolume, unprotectVolume } from "../../actions/life.js";
@@ -7,7 +8,7 @@ import { cloneVolume, growVolume } from "../../actions/volumes.js";
 import { hasRole } from "../../data/connection.js";
 import { isNotFound, read } from "../../data/queries.js";
 import { eventLog } from "../../parts/events.js";
-import { volumeBadges } from "../../parts/volumes.js";
+import { isStandby, volumeBadges } from "../../parts/volumes.js";
 import { link, loading, moment, notFound, notice, pageHead, soft, tabs, volumeLink } from "../../ui/widgets.js";
 import { accessTab } from "./access.js";
 import { replicasTab } from "./replicas.js";
@@ -23,7 +24,23 @@ const TABS = new Map([
   ["history", ["History", (volume) => eventLog(volume.name), "admin"]],
 ]);
 
-function importNotice({ name, import: { source, began } }) {
+function importNotice({ name, import: mark }) {
+  const { id, source, began } = mark;
+  if (isStandby(mark)) {
+    return notice(
+      "info",
+      "This is a standby: it takes each new backup, and is closed to hosts until it is promoted.",
+      soft(link("#/backups", "Backups"), " shows how old its data are."),
+      actionButton(promote, name),
+    );
+  }
+  if (id.startsWith("restore-")) {
+    return notice(
+      "warn",
+      "This volume is closed to hosts until its restore ends.",
+      soft("The restore of ", source, " began at ", moment(began), ". If it has failed, repeat it, or delete the volume."),
+    );
+  }
   return notice(
     "warn",
     "This volume is incomplete, and closed to hosts until its import ends.",
