@@ -52,6 +52,7 @@ class DashboardTroubleIT {
   @Test
   @Order(1)
   void aStoppedServerIsOneLineForAllItsVolumes() throws Exception {
+    cluster.awaitOutput("cluster status", "4 whole", Duration.ofMinutes(1));
     cluster.server(2).stop();
     dashboard.open("/");
 
