@@ -10,6 +10,7 @@ import io.sandrift.deploy.copy.Ranges;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.VolumeSnapshots.Snapshot;
+import io.sandrift.volume.files.DurableFiles;
 import io.sandrift.volume.lineage.SnapshotName;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -85,9 +86,7 @@ final class BackupExport {
     }
     Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
     job.onFailureSay("the backup is written");
-    try (FileChannel directory = FileChannel.open(file.resolveSibling("."))) {
-      directory.force(true);
-    }
+    DurableFiles.syncName(file);
   }
 
   private Path destination() throws IOException {

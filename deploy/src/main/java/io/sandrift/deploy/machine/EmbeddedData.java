@@ -1,9 +1,9 @@
 package io.sandrift.deploy.machine;
 
 import io.sandrift.server.node.setup.ClusterDirectory;
-import io.sandrift.server.store.file.DurableFiles;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
+import io.sandrift.volume.files.DurableFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

@@ -1,8 +1,8 @@
 /**
  * Reads the files that users supply: text as editors and other systems save it, and secrets. Also
- * words the errors for files that can't be used.
+ * words the errors for files that can't be used, and replaces small files durably.
  *
- * <p>Called by commands and by starting servers, on the thread that reads.
+ * <p>Called by commands, servers and backup targets, on any thread that may block.
  */
 @NullMarked
 package io.sandrift.volume.files;

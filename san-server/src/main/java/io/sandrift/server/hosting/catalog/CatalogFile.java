@@ -1,7 +1,7 @@
 package io.sandrift.server.hosting.catalog;
 
-import io.sandrift.server.store.file.DurableFiles;
 import io.sandrift.server.store.file.SpareFile;
+import io.sandrift.volume.files.DurableFiles;
 import java.io.ByteArrayInputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;

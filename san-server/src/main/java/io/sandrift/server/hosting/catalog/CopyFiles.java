@@ -1,7 +1,7 @@
 package io.sandrift.server.hosting.catalog;
 
-import io.sandrift.server.store.file.DurableFiles;
 import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.files.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.sandrift.server.hosting.catalog;
 
-import io.sandrift.server.store.file.DurableFiles;
+import io.sandrift.volume.files.DurableFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;

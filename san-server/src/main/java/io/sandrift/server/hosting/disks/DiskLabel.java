@@ -2,7 +2,7 @@ package io.sandrift.server.hosting.disks;
 
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.store.file.DurableFiles;
+import io.sandrift.volume.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

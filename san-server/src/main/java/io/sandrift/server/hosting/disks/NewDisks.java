@@ -1,8 +1,8 @@
 package io.sandrift.server.hosting.disks;
 
 import io.sandrift.server.store.ExtentStore;
-import io.sandrift.server.store.file.DurableFiles;
 import io.sandrift.server.store.file.StoreException;
+import io.sandrift.volume.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

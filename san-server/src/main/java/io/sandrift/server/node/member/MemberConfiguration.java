@@ -4,7 +4,7 @@ import io.sandrift.load.ensemble.roster.Machine;
 import io.sandrift.load.ensemble.roster.Seat;
 import io.sandrift.server.node.setup.ClusterDirectory;
 import io.sandrift.server.node.setup.MachineState;
-import io.sandrift.server.store.file.DurableFiles;
+import io.sandrift.volume.files.DurableFiles;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

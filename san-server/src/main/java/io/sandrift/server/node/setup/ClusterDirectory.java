@@ -5,7 +5,7 @@ import io.sandrift.load.ensemble.roster.Seat;
 import io.sandrift.load.json.Json;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
-import io.sandrift.server.store.file.DurableFiles;
+import io.sandrift.volume.files.DurableFiles;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
 package io.sandrift.server.node.setup;
 
-import io.sandrift.server.store.file.DurableFiles;
+import io.sandrift.volume.files.DurableFiles;
 import io.sandrift.volume.files.SecretFile;
 import io.sandrift.volume.files.TextFile;
 import java.io.IOException;

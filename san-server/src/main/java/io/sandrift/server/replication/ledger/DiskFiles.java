@@ -1,7 +1,7 @@
 package io.sandrift.server.replication.ledger;
 
 import io.sandrift.server.store.file.CopyOnWrite;
-import io.sandrift.server.store.file.DurableFiles;
+import io.sandrift.volume.files.DurableFiles;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -2,6 +2,7 @@ package io.sandrift.server.store.file;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.sandrift.load.json.Json;
+import io.sandrift.volume.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

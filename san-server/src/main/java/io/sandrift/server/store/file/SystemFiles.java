@@ -1,5 +1,6 @@
 package io.sandrift.server.store.file;
 
+import io.sandrift.volume.files.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -1,17 +1,14 @@
 package io.sandrift.volume.backup.target;
 
+import io.sandrift.volume.files.DurableFiles;
 import io.sandrift.volume.files.FileFailure;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -51,26 +48,13 @@ final class DirectoryStore implements ObjectStore {
     try {
       makeDirectory(parent(file));
       try {
-        write(partial, content);
-        Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.replace(file, partial, content);
       } catch (IOException e) {
         Files.deleteIfExists(partial);
         throw e;
       }
-      sync(parent(file));
     } catch (IOException e) {
       throw failure(e);
-    }
-  }
-
-  private static void write(Path file, byte[] content) throws IOException {
-    try (FileChannel channel =
-        FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-      ByteBuffer rest = ByteBuffer.wrap(content);
-      while (rest.hasRemaining()) {
-        channel.write(rest);
-      }
-      channel.force(true);
     }
   }
 
@@ -80,7 +64,7 @@ final class DirectoryStore implements ObjectStore {
     } else if (!Files.isDirectory(directory)) {
       makeDirectory(parent(directory));
       Files.createDirectories(directory);
-      sync(parent(directory));
+      DurableFiles.syncName(directory);
     }
   }
 
@@ -90,7 +74,7 @@ final class DirectoryStore implements ObjectStore {
     Path file = root.resolve(name);
     try {
       if (Files.deleteIfExists(file)) {
-        sync(parent(file));
+        DurableFiles.syncName(file);
       } else {
         requireRoot();
       }
@@ -149,12 +133,6 @@ final class DirectoryStore implements ObjectStore {
     }
   }
 
-  private static void sync(Path directory) throws IOException {
-    try (FileChannel channel = FileChannel.open(directory)) {
-      channel.force(true);
-    }
-  }
-
   private static Path parent(Path file) {
     return Objects.requireNonNull(file.getParent());
   }
@@ -164,7 +142,9 @@ final class DirectoryStore implements ObjectStore {
     if (text.contains("No space left") || text.contains("quota exceeded")) {
       return TargetException.refused(root + " is full; delete backups, or give it more space");
     }
-    if (e instanceof AccessDeniedException || text.contains("Read-only file system")) {
+    if (e instanceof AccessDeniedException
+        || text.contains("Permission denied")
+        || text.contains("Read-only file system")) {
       return TargetException.refused(
           FileFailure.told(e)
               + "; the server's user needs access, and under systemd its unit needs ReadWritePaths="

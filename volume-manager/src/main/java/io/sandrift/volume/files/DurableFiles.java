@@ -1,4 +1,4 @@
-package io.sandrift.server.store.file;
+package io.sandrift.volume.files;
 
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -29,7 +29,8 @@ public final class DurableFiles {
   public static void replace(Path file, Path temporary, byte[] contents) throws IOException {
     try (FileOutputStream out = new FileOutputStream(temporary.toFile())) {
       out.write(contents);
-      out.getFD().sync();
+      // Unlike FileDescriptor.sync, this names the cause, such as a full disk behind NFS.
+      out.getChannel().force(true);
     }
     rename(temporary, file);
   }
