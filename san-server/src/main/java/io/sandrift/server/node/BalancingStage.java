@@ -11,6 +11,7 @@ import io.sandrift.server.net.peer.Topic;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.replication.ReplicaControl;
 import io.sandrift.server.replication.reconcile.Reconciler;
+import io.sandrift.server.replication.reconcile.Room;
 import io.sandrift.server.replication.repartition.Repartitioner;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
@@ -84,7 +85,7 @@ record BalancingStage(
                 volumes.replication(),
                 cluster.peers().calls(),
                 repartitioner.orders(),
-                () -> storage.store().health().isWorking() ? store.roomForReplicas() : 0,
+                () -> storage.store().health().isWorking() ? store.forReplicas() : Room.NONE,
                 volumes.idle()::follow,
                 settings.get(ServerSettings.REPLICATION_REBUILD_AFTER)));
     reconciler.listen();

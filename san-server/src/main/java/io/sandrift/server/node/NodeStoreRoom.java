@@ -1,6 +1,7 @@
 package io.sandrift.server.node;
 
 import io.sandrift.server.replication.disks.Disks;
+import io.sandrift.server.replication.reconcile.Room;
 import io.sandrift.server.replication.repartition.StoreRoom;
 import java.io.IOException;
 import java.util.function.LongSupplier;
@@ -18,12 +19,13 @@ record NodeStoreRoom(Disks disks, LongSupplier trashBytes) implements StoreRoom 
     return disks.usage().less(trashBytes.getAsLong()).free();
   }
 
-  /** The bytes that new replicas may take. */
-  long roomForReplicas() {
+  Room forReplicas() {
+    long oneDisk =
+        disks.takingCopies().stream().mapToLong(disk -> disk.usage().free()).max().orElse(0);
     try {
-      return unreservedBytes();
+      return new Room(freeBytes(), unreservedBytes(), oneDisk + trashBytes.getAsLong());
     } catch (IOException e) {
-      return 0;
+      return Room.NONE;
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.sandrift.server.replication;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.replication.protocol.PartitionId;
 import io.sandrift.volume.catalog.VolumeId;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +49,12 @@ public interface ReplicaControl {
   default Set<ServerId> withoutRoom(VolumeId volume) {
     return Set.of();
   }
+
+  /**
+   * Has these replicas refuse data as if their disk were full, while they are out of their sets.
+   * Replaces the previous call's.
+   */
+  default void holdBack(Set<PartitionId> partitions) {}
 
   /** How many bytes this server has sent to joining replicas since its start. */
   long copiedBytes();

@@ -234,7 +234,8 @@ final class ReplicaLifecycle {
       return;
     }
     StoredCopy copy =
-        new StoredCopy(at.storage(), volume.owned().lineageGate(), number, context.loop());
+        new StoredCopy(
+            at.storage(), volume.owned().lineageGate(), number, context.loop(), this::isHeldBack);
     Replica replica =
         context.replicas().add(new PartitionId(volume.id(), number), copy, entry, at.idleSync());
     partition =
@@ -243,6 +244,14 @@ final class ReplicaLifecycle {
     volume.replicasChanged();
     context.replicas().meet(entry);
     replica.tick();
+  }
+
+  /** A member of the set is never held back, whatever an earlier decision says. */
+  private boolean isHeldBack() {
+    ReplicatedPartition kept = partition;
+    return kept != null
+        && !kept.replica().entry().inSync().contains(context.self())
+        && context.isHeldBack().test(new PartitionId(volume.id(), number));
   }
 
   private void retired() {
@@ -348,21 +357,22 @@ final class ReplicaLifecycle {
 
   ReplicaStatus standing() {
     PrimaryRole leading = leading();
-    Map<ServerId, Long> bytes = new HashMap<>();
-    if (leading != null) {
-      leading
-          .piecesToCopy()
-          .forEach(
-              (server, pieces) -> bytes.put(server, (long) pieces * PartitionLedger.PIECE_BYTES));
-    }
+
     ReplicaRecord record = Objects.requireNonNull(partition).copy().record();
     return new ReplicaStatus(
         number,
         leading != null,
         record.member(),
         record.isUnsure(),
-        Map.copyOf(bytes),
-        leading == null ? Set.of() : leading.withoutSpace());
+        leading == null ? Map.of() : bytesOf(leading.piecesToCopy()),
+        leading == null ? Map.of() : bytesOf(leading.piecesWithoutSpace()));
+  }
+
+  private static Map<ServerId, Long> bytesOf(Map<ServerId, Integer> pieces) {
+    Map<ServerId, Long> bytes = new HashMap<>();
+    pieces.forEach(
+        (server, count) -> bytes.put(server, (long) count * PartitionLedger.PIECE_BYTES));
+    return Map.copyOf(bytes);
   }
 
   /**

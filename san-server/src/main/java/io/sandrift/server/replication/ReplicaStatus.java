@@ -12,7 +12,7 @@ import java.util.Set;
  *     disk
  * @param isUnsure whether it may have lost writes that weren't flushed
  * @param bytesToCopy on a primary, the bytes that each joining replica still lacks
- * @param withoutSpace on a primary, the replicas whose joins have stalled for lack of space
+ * @param stalledBytes on a primary, the bytes that each replica lacks whose join has found no space
  */
 public record ReplicaStatus(
     int partition,
@@ -20,7 +20,7 @@ public record ReplicaStatus(
     long lastInSync,
     boolean isUnsure,
     Map<ServerId, Long> bytesToCopy,
-    Set<ServerId> withoutSpace) {
+    Map<ServerId, Long> stalledBytes) {
 
   public ReplicaStatus(
       int partition,
@@ -28,6 +28,11 @@ public record ReplicaStatus(
       long lastInSync,
       boolean isUnsure,
       Map<ServerId, Long> bytesToCopy) {
-    this(partition, isLeading, lastInSync, isUnsure, bytesToCopy, Set.of());
+    this(partition, isLeading, lastInSync, isUnsure, bytesToCopy, Map.of());
+  }
+
+  /** On a primary, the replicas whose joins have stalled for lack of space. */
+  public Set<ServerId> withoutSpace() {
+    return stalledBytes.keySet();
   }
 }

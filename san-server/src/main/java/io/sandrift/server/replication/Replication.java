@@ -14,6 +14,7 @@ import io.sandrift.server.replication.disks.Home;
 import io.sandrift.server.replication.disks.SpreadLineage;
 import io.sandrift.server.replication.protocol.Answer;
 import io.sandrift.server.replication.protocol.Message;
+import io.sandrift.server.replication.protocol.PartitionId;
 import io.sandrift.server.replication.protocol.Range;
 import io.sandrift.server.replication.protocol.Replica;
 import io.sandrift.server.replication.protocol.Replicas;
@@ -77,6 +78,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
   private volatile Map<VolumeId, Set<ServerId>> withoutRoom = Map.of();
   private volatile Function<VolumeId, CompletableFuture<?>> opener =
       id -> CompletableFuture.completedFuture(null);
+  private volatile Set<PartitionId> heldBack = Set.of();
   private boolean wasWell = true;
   private boolean isTicking;
   private boolean isPublishing;
@@ -124,7 +126,8 @@ public final class Replication implements ReplicaControl, AutoCloseable {
             checks,
             new PeerRpc(calls),
             suspect,
-            this::changed);
+            this::changed,
+            partition -> heldBack.contains(partition));
   }
 
   /** Answers other servers from now on. */
@@ -276,6 +279,13 @@ public final class Replication implements ReplicaControl, AutoCloseable {
       reply.accept(Answer.Plain.FAILED);
       return;
     }
+    if (message instanceof Message.AskStanding ask
+        && ask.entry().isBlank()
+        && isLost(ask.partition())) {
+      // The first primary would otherwise wait for this member, as for one that opens the volume.
+      reply.accept(Answer.Plain.FAILED);
+      return;
+    }
     if (message instanceof Message.Open open) {
       if (!wasWell || !store.isHealthy() || !disks.first().ledger().isHealthy()) {
         reply.accept(Answer.Plain.FAILED);
@@ -294,6 +304,11 @@ public final class Replication implements ReplicaControl, AutoCloseable {
       }
     }
     context.replicas().handle(from, message, reply);
+  }
+
+  private boolean isLost(PartitionId partition) {
+    LineageReplicas volume = volumes.get(partition.volume());
+    return volume != null && volume.extents().isLost(partition.number());
   }
 
   /**
@@ -315,6 +330,11 @@ public final class Replication implements ReplicaControl, AutoCloseable {
             work.accept(volume);
           }
         });
+  }
+
+  @Override
+  public void holdBack(Set<PartitionId> partitions) {
+    heldBack = Set.copyOf(partitions);
   }
 
   @Override

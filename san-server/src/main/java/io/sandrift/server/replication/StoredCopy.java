@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -43,15 +44,25 @@ final class StoredCopy implements LocalCopy {
   private final int partition;
   private final PartitionLedger ledger;
   private final ReplicaLoop loop;
+  private final BooleanSupplier isHeldBack;
   private volatile boolean isClosed;
 
-  StoredCopy(LineageStorage store, SnapshotGate views, int partition, ReplicaLoop loop) {
+  /**
+   * @param isHeldBack whether writes with data are refused, as on a full disk
+   */
+  StoredCopy(
+      LineageStorage store,
+      SnapshotGate views,
+      int partition,
+      ReplicaLoop loop,
+      BooleanSupplier isHeldBack) {
     this.store = store;
     this.views = views;
     this.layout = store.layout();
     this.partition = partition;
     this.ledger = store.ledger().partition(partition);
     this.loop = loop;
+    this.isHeldBack = isHeldBack;
   }
 
   /** The range of this partition that a request covers. */
@@ -229,6 +240,8 @@ final class StoredCopy implements LocalCopy {
   public void write(Range range, Content content, Consumer<Written> then) {
     if (isClosed || !isPossible(range)) {
       then.accept(Written.FAILED);
+    } else if (isHeldBack.getAsBoolean() && !content.isEmpty()) {
+      loop.soon(() -> then.accept(Written.FULL));
     } else if (content instanceof Payload payload) {
       Operation operation = payload.isZeros() ? Operation.ZERO : Operation.WRITE;
       ByteBuf data = payload.retainedSlice();

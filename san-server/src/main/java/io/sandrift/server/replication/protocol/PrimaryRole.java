@@ -553,6 +553,13 @@ public final class PrimaryRole {
     return pieces;
   }
 
+  /** How many pieces each replica lacks whose join has stalled. */
+  public Map<ServerId, Integer> piecesWithoutSpace() {
+    return membership.members().stream()
+        .filter(member -> member.backlog.isStanding())
+        .collect(Collectors.toMap(member -> member.server, member -> member.backlog.size()));
+  }
+
   /** The servers whose joins have stalled for lack of space. */
   public Set<ServerId> withoutSpace() {
     return membership.members().stream()

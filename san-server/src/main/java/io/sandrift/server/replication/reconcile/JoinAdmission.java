@@ -24,11 +24,11 @@ final class JoinAdmission {
   private final Map<ServerId, Held> held = new HashMap<>();
 
   /**
-   * Answers a primary.
-   *
-   * @param roomBytes what the store has free beyond its reserve
+   * Answers a primary. If a partition fits on no disk, the answer gives only one disk's room, so
+   * that the primary turns to another server.
    */
-  Answer admit(ServerId primary, Request request, long roomBytes, long now) {
+  Answer admit(ServerId primary, Request request, Room room, long now) {
+    long roomBytes = Math.min(room.unreservedBytes(), room.oneDiskBytes());
     held.values().removeIf(old -> now - old.since() >= LAPSE_NANOS);
     List<Transfer> own = new ArrayList<>(request.underWay());
     held.put(primary, new Held(own, now));
@@ -43,7 +43,8 @@ final class JoinAdmission {
         admitted.set(i);
       }
     }
-    return new Answer(roomBytes, admitted);
+    boolean isTooLarge = request.wished().stream().anyMatch(wish -> wish.bytes() > roomBytes);
+    return new Answer(isTooLarge ? roomBytes : room.unreservedBytes(), admitted);
   }
 
   /** Without any room not even an empty partition is taken. */

@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,7 +38,8 @@ public final class Reconciler implements AutoCloseable {
   private final ClusterView cluster;
   private final LeftoverSweeper sweeper;
   private final PeerRpc calls;
-  private final LongSupplier roomBytes;
+  private final Supplier<Room> room;
+  private final ResyncAdmission resyncs;
   private final Reconciliation reconciliation;
   private final JoinAdmission admission = new JoinAdmission();
   private final Thread polling = daemon(this::run, "reconcile");
@@ -55,7 +56,7 @@ public final class Reconciler implements AutoCloseable {
   private final Consumer<ReconcileInputs> onInputs;
 
   /**
-   * @param roomBytes what new replicas may take of this server's store; may block
+   * @param room may block
    * @param rebuildAfter for how long a replica is waited for
    */
   public Reconciler(
@@ -65,24 +66,30 @@ public final class Reconciler implements AutoCloseable {
       ReplicaControl control,
       PeerCalls calls,
       MoveOrders orders,
-      LongSupplier roomBytes,
+      Supplier<Room> room,
       Consumer<ReconcileInputs> onInputs,
       Duration rebuildAfter) {
     this.onInputs = onInputs;
     this.calls = new PeerRpc(calls);
-    this.roomBytes = roomBytes;
+    this.room = room;
+    this.resyncs = new ResyncAdmission(self, volumes, control, this.calls, room);
     ReplicaBuilder builds = new ReplicaBuilder(control, calls, System::nanoTime);
     this.reconciliation =
         new Reconciliation(self, volumes, cluster, control, orders, builds, rebuildAfter);
     this.cluster = cluster;
     this.sweeper = new LeftoverSweeper(volumes);
-    control.onChange(this::call);
+    control.onChange(
+        () -> {
+          call();
+          resyncs.wake();
+        });
     orders.onPosted(this::call);
     volumes.known().watch(id -> call());
   }
 
   /** Takes new replicas from now on. Others ask as soon as this server is a member. */
   public void listen() {
+    resyncs.listen();
     calls.serve(
         AdmissionMessages.TOPIC,
         (from, request) -> CompletableFuture.supplyAsync(() -> admit(from, request), answering));
@@ -90,6 +97,7 @@ public final class Reconciler implements AutoCloseable {
 
   /** Looks after the partitions that this server leads from now on. */
   public void start() {
+    resyncs.wake();
     polling.start();
     sweeping.start();
   }
@@ -100,6 +108,7 @@ public final class Reconciler implements AutoCloseable {
     LockSupport.unpark(polling);
     LockSupport.unpark(sweeping);
     answering.finish();
+    resyncs.close();
     try {
       // The threads aren't interrupted, since they may be using the store.
       polling.join(TimeUnit.SECONDS.toMillis(3));
@@ -111,7 +120,7 @@ public final class Reconciler implements AutoCloseable {
 
   private byte[] admit(ServerId from, byte[] bytes) {
     AdmissionMessages.Request request = AdmissionMessages.Request.decode(bytes);
-    return admission.admit(from, request, roomBytes.getAsLong(), System.nanoTime()).encode();
+    return admission.admit(from, request, room.get(), System.nanoTime()).encode();
   }
 
   private void run() {

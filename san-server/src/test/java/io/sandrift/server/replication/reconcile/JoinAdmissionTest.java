@@ -43,8 +43,30 @@ class JoinAdmissionTest {
     assertThat(admitted("b", REPAIR, REPAIR)).isEqualTo(2);
   }
 
+  @Test
+  void aPartitionMustFitOnOneDiskAndThePrimaryLearnsThatItDoesNot() {
+    var request = new AdmissionMessages.Request(List.of(), List.of(REPAIR));
+
+    var answer = admission.admit(new ServerId("a"), request, new Room(room, room, GIB / 2), now);
+
+    assertThat(answer.admitted().cardinality()).isZero();
+    assertThat(JoinAdmission.fits(GIB, answer.roomBytes())).isFalse();
+  }
+
+  @Test
+  void aServerOffersTheRoomOfAllItsDisksWhilePartitionsFit() {
+    var request = new AdmissionMessages.Request(List.of(), List.of(REPAIR));
+
+    var answer = admission.admit(new ServerId("a"), request, new Room(room, room, GIB), now);
+
+    assertThat(answer.roomBytes()).isEqualTo(room);
+  }
+
   private int admitted(String primary, Transfer... wished) {
     var request = new AdmissionMessages.Request(List.of(), List.of(wished));
-    return admission.admit(new ServerId(primary), request, room, now).admitted().cardinality();
+    return admission
+        .admit(new ServerId(primary), request, Room.of(room), now)
+        .admitted()
+        .cardinality();
   }
 }

@@ -217,7 +217,7 @@ final class ModelPrimary implements ReplicaControl, ClusterView, PeerCalls {
     return CompletableFuture.completedFuture(
         admissions
             .computeIfAbsent(to, id -> new JoinAdmission())
-            .admit(id('a'), AdmissionMessages.Request.decode(request), room, now)
+            .admit(id('a'), AdmissionMessages.Request.decode(request), Room.of(room), now)
             .encode());
   }
 

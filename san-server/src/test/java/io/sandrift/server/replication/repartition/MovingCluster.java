@@ -21,6 +21,7 @@ import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerVersions;
 import io.sandrift.server.replication.reconcile.ClusterView;
 import io.sandrift.server.replication.reconcile.Reconciler;
+import io.sandrift.server.replication.reconcile.Room;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
@@ -188,7 +189,7 @@ final class MovingCluster implements ClusterView, AutoCloseable {
               storage.replication,
               calls,
               repartitioner.orders(),
-              () -> freeBytes() - capacityBytes / 50,
+              () -> new Room(freeBytes(), freeBytes() - capacityBytes / 50, freeBytes()),
               inputs -> {},
               Duration.ofHours(1));
     }

@@ -1,0 +1,184 @@
+package io.sandrift.server.replication.reconcile;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.Rounds;
+import io.sandrift.load.task.Worker;
+import io.sandrift.server.block.HostedLineage;
+import io.sandrift.server.block.HostedLineages;
+import io.sandrift.server.net.peer.PeerRpc;
+import io.sandrift.server.net.peer.Topic;
+import io.sandrift.server.replication.ReplicaControl;
+import io.sandrift.server.replication.ReplicaStatus;
+import io.sandrift.server.replication.protocol.PartitionId;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionMap;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * Holds back the resync of a volume whose missed writes don't fit on this server. It would fill the
+ * server, stay incomplete, and cost other volumes their copies here.
+ *
+ * <p>A resync begins at once, so that a short absence costs nothing. This class then asks the
+ * primaries for their sizes every second, on its own thread, while any replica here is behind.
+ */
+final class ResyncAdmission implements AutoCloseable {
+  private record Question(String volume) {}
+
+  /**
+   * A partition that the asking server is joining.
+   *
+   * @param bytes what the primary stores of it
+   * @param bytesToCopy what the resync still has to send
+   */
+  record Join(int partition, long bytes, long bytesToCopy) {
+
+    /** How much a replica of that size will grow; negative if it will shrink. */
+    long growth(long ownBytes) {
+      return Math.min(bytesToCopy, bytes - ownBytes);
+    }
+  }
+
+  private record Answer(List<Join> joins) {}
+
+  /** The stale replicas of one volume, and the space that they need together. */
+  record Need(Set<PartitionId> partitions, long bytes) {}
+
+  private static final Topic<Question, Answer> TOPIC =
+      Topic.json("replicas.joins", Question.class, Answer.class).since(3);
+  private static final Duration PAUSE = Duration.ofSeconds(1);
+  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
+
+  private final ServerId self;
+  private final HostedLineages volumes;
+  private final ReplicaControl control;
+  private final PeerRpc calls;
+  private final Supplier<Room> room;
+  private final Worker thread = new Worker("reconcile-resyncs");
+  private final Worker answering = new Worker("reconcile-sizes");
+  private final Rounds rounds = thread.whileNeeded(PAUSE, this::round);
+
+  ResyncAdmission(
+      ServerId self,
+      HostedLineages volumes,
+      ReplicaControl control,
+      PeerRpc calls,
+      Supplier<Room> room) {
+    this.self = self;
+    this.volumes = volumes;
+    this.control = control;
+    this.calls = calls;
+    this.room = room;
+  }
+
+  void listen() {
+    calls.serve(TOPIC, (from, question) -> answering.submit(() -> answer(from, question)));
+  }
+
+  /** Announces that a replica may have fallen behind. Doesn't block. */
+  void wake() {
+    rounds.wake();
+  }
+
+  private Answer answer(ServerId from, Question question) {
+    VolumeId id = VolumeId.parse(question.volume());
+    HostedLineage volume = volumes.hosted(id).orElse(null);
+    if (volume == null) {
+      return new Answer(List.of());
+    }
+    long[] bytes = volume.extents().bytesByPartition(volume.layout());
+    List<Join> joins = new ArrayList<>();
+    for (ReplicaStatus status : control.standings(id)) {
+      Long toCopy = status.bytesToCopy().getOrDefault(from, status.stalledBytes().get(from));
+      if (toCopy != null) {
+        joins.add(new Join(status.partition(), bytes[status.partition()], toCopy));
+      }
+    }
+    return new Answer(joins);
+  }
+
+  /** Returns whether a replica is behind. */
+  private boolean round() {
+    List<Supplier<Need>> asked = new ArrayList<>();
+    boolean isBehind = false;
+    for (HostedLineage volume : volumes.allHosted()) {
+      PartitionMap map = volume.map();
+      if (map.entries().stream().anyMatch(this::isBehind)) {
+        isBehind = true;
+        asked.add(ask(volume, map));
+      }
+    }
+    List<Need> needs = asked.stream().map(Supplier::get).filter(need -> need.bytes() > 0).toList();
+    control.holdBack(needs.isEmpty() ? Set.of() : withoutRoom(needs, room.get().freeBytes()));
+    return isBehind;
+  }
+
+  private boolean isBehind(PartitionEntry entry) {
+    return entry.replicas().contains(self) && !entry.inSync().contains(self);
+  }
+
+  /**
+   * Sends the questions; the result waits for the answers. Replicas that were never in sync are
+   * left to {@link JoinAdmission}.
+   */
+  private Supplier<Need> ask(HostedLineage volume, PartitionMap map) {
+    Map<Integer, ServerId> primaries =
+        control.standings(map.volume()).stream()
+            .filter(status -> status.lastInSync() > 0)
+            .map(ReplicaStatus::partition)
+            .filter(partition -> isBehind(map.entry(partition)))
+            .collect(
+                Collectors.toMap(
+                    partition -> partition, partition -> map.entry(partition).primary()));
+    if (primaries.isEmpty()) {
+      return () -> new Need(Set.of(), 0);
+    }
+    CompletableFuture<Map<ServerId, Answer>> answers =
+        calls.askAll(
+            Set.copyOf(primaries.values()),
+            TOPIC,
+            new Question(map.volume().toString()),
+            ANSWER_LIMIT);
+    return () -> {
+      long[] own = volume.extents().bytesByPartition(volume.layout());
+      List<Join> joins =
+          answers.join().values().stream()
+              .flatMap(answer -> answer.joins().stream())
+              .filter(join -> primaries.containsKey(join.partition()))
+              .toList();
+      return new Need(
+          joins.stream()
+              .map(join -> new PartitionId(map.volume(), join.partition()))
+              .collect(Collectors.toSet()),
+          joins.stream().mapToLong(join -> join.growth(own[join.partition()])).sum());
+    };
+  }
+
+  /** The volumes that need least get the room first. Returns the others' partitions. */
+  static Set<PartitionId> withoutRoom(List<Need> needs, long freeBytes) {
+    Set<PartitionId> held = new HashSet<>();
+    long left = freeBytes;
+    for (Need need : needs.stream().sorted(Comparator.comparingLong(Need::bytes)).toList()) {
+      left -= need.bytes();
+      if (left < 0) {
+        held.addAll(need.partitions());
+      }
+    }
+    return held;
+  }
+
+  @Override
+  public void close() {
+    thread.close();
+    answering.close();
+  }
+}
