@@ -183,10 +183,11 @@ final class ClusterDemo implements VolumeListener {
     lines.add("  kill -9 " + cluster.servers().get(0).process().pid());
     lines.add("  sandrift cluster status" + at);
     String disk = DemoDirectory.disksOf(directory.path(), 1).resolve("d2").toString();
-    lines.add("Or take a disk away, and move it back later:");
-    lines.add(
-        "  mv " + ShellCommand.of(List.of(disk, directory.path().resolve("unplugged").toString())));
+    String away = directory.path().resolve("unplugged").toString();
+    lines.add("Or take a disk away, look, and bring it back:");
+    lines.add("  mv " + ShellCommand.of(List.of(disk, away)));
     lines.add("  sandrift disk list" + at);
+    lines.add("  mv " + ShellCommand.of(List.of(away, disk)));
     lines.addAll(howToAddAServer(at));
     return lines;
   }
