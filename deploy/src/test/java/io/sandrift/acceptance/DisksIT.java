@@ -157,6 +157,27 @@ class DisksIT {
     a.awaitData("db", 1);
   }
 
+  @Test
+  @Tag("long")
+  void theDisksBringTheCatalogBackAfterTheSystemDiskIsLost() throws Exception {
+    a.run("snapshot create db:first");
+    TestDisks.add(a, "a", "d1", "d2");
+    write("db", 2);
+    a.run("disk drain a:d1");
+    a.close();
+    Files.move(a.data, directory.resolve("lost"));
+    a.launch();
+
+    a.eventually("cluster status", "ZooKeeper is empty");
+    System.out.println(a.run("cluster recover --accept-loss --yes"));
+    a.awaitStarted();
+    a.eventually("volume recover db --from a --accept-loss --yes", "stale");
+
+    a.awaitData("db", 2);
+    a.run("volume create clone --from db:first --open");
+    a.awaitData("clone", 1);
+  }
+
   private void write(String volume, int pattern) throws Exception {
     assertThat(a.qemu(volume, "write -P " + pattern + " 0 4M")).isTrue();
   }

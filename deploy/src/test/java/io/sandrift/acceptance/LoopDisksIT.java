@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -96,22 +97,70 @@ class LoopDisksIT {
   }
 
   @Test
+  @EnabledIfSystemProperty(named = "sandrift.proofs", matches = "true")
+  void aFailedDiskIsMountedAgainWhileItsServerRuns() throws Exception {
+    RestartableNode a = start("a", 64);
+    Path mount = a.disks().resolve("d1");
+    a.run("volume create db --size 4MiB --partitions 4");
+    assertThat(a.qemu("db", "write -P 5 0 4M")).isTrue();
+    a.run("snapshot create db:before");
+
+    run("mount", "-o", "remount,abort", mount);
+    a.eventually("disk list", "d1 .*failed");
+    run("umount", "-l", mount);
+    a.eventually("disk list", "d1 .*missing: is .* mounted");
+    assertThat(mount).isEmptyDirectory();
+    await()
+        .atMost(LIMIT)
+        .until(
+            () ->
+                Tool.run(LIMIT, "losetup", "-j", directory.resolve("a0.img").toString())
+                    .output()
+                    .isBlank());
+    run("mount", "-o", "loop", directory.resolve("a0.img"), mount);
+
+    a.awaitData("db", 5);
+    assertThat(a.qemu("db", "write -P 6 0 4M")).isTrue();
+    a.run("volume create clone --from db:before --open");
+    a.awaitData("clone", 5);
+  }
+
+  @Test
   void unequalDisksAreFilledBeforeTheFirstWriteFails() throws Exception {
     RestartableNode a = start("a", 64, 128, 256);
-    long capacity =
-        Json.MAPPER
-            .readTree(a.run("disk list -o json"))
-            .path("disks")
-            .findValues("capacityBytes")
-            .stream()
-            .skip(1)
-            .mapToLong(JsonNode::asLong)
-            .sum();
+    long capacity = capacity(a);
     long written = TestDisks.fill(a, "--partitions 16");
 
     System.out.printf("%d of %d bytes were written%n%s", written, capacity, a.run("disk list"));
     assertThat(written).isGreaterThan(capacity * 9 / 10);
     a.awaitData("v0", 5);
+  }
+
+  @Test
+  @EnabledIfSystemProperty(named = "sandrift.proofs", matches = "true")
+  void unequalServersAreFilledAsFarAsTwoCopiesAllow() throws Exception {
+    RestartableNode a = start("a", 64, 128, 256);
+    start("b", 64, 128);
+    start("c", 128, 128);
+    a.eventually("server list", "(?sm)^a .*^b .*^c ");
+    // No server has more than the others together.
+    long allowed = capacity(a) / 2;
+
+    long written = TestDisks.fill(a, "--partitions 16 --replicas 2 --min-in-sync 2");
+
+    System.out.printf("%d of %d bytes were written%n%s", written, allowed, a.run("disk list"));
+    assertThat(written).isGreaterThan(allowed * 9 / 10);
+    a.awaitData("v0", 5);
+  }
+
+  /** The size of all added disks. */
+  private static long capacity(RestartableNode server) throws IOException {
+    long bytes = 0;
+    for (JsonNode disk : Json.MAPPER.readTree(server.run("disk list -o json")).path("disks")) {
+      bytes +=
+          disk.path("name").asText().equals("data-dir") ? 0 : disk.path("capacityBytes").asLong();
+    }
+    return bytes;
   }
 
   private static Set<String> sessionIds(String json) throws IOException {

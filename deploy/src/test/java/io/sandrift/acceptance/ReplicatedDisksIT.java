@@ -11,6 +11,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two servers with two disks each, and a volume with two copies. */
@@ -60,6 +61,25 @@ class ReplicatedDisksIT {
     }
 
     assertThat(b.disks().resolve("d2")).isEmptyDirectory();
+    assertCopiesAreEqual();
+  }
+
+  @Test
+  @EnabledIfSystemProperty(named = "sandrift.proofs", matches = "true")
+  void aDiskThatVanishesUnderLoadReturnsWithoutARestart() throws Exception {
+    a.run("volume create unused --size 8MiB --partitions 8 --replicas 2");
+    try (CheckedLoad load = TestDisks.load(a, "db", 8 << 20)) {
+      load.awaitRounds(1);
+      TestDisks.unmount(b, "d2");
+      a.eventually("disk list", "b +d2 .*missing: is .* mounted");
+      load.awaitRounds(20);
+      assertThat(a.qemu("unused", "write -P 3 0 8M")).isTrue();
+      TestDisks.mount(b, "d2");
+      a.eventually("disk list", "b +d2 .* ok");
+      awaitTwoCopies();
+      load.verify();
+    }
+
     assertCopiesAreEqual();
   }
 

@@ -4,20 +4,28 @@ import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.MembershipException;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.hosting.catalog.CatalogCheck;
+import io.sandrift.server.hosting.catalog.CatalogFile;
 import io.sandrift.server.hosting.catalog.OldCopies;
+import io.sandrift.server.hosting.catalog.SavedCatalog;
 import io.sandrift.server.hosting.disks.DiskCounters;
 import io.sandrift.server.hosting.disks.DiskRegistry;
+import io.sandrift.server.hosting.disks.SpareCatalogs;
 import io.sandrift.server.node.setup.DataDirectory;
 import io.sandrift.server.node.setup.DataIdentity;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.replication.ledger.Ledger;
 import io.sandrift.server.settings.NodeSettings;
+import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.DeletionMarks;
 import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.catalog.Znodes;
+import io.sandrift.volume.files.DurableFiles;
 import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.PartitionMaps;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -54,6 +62,7 @@ record CatalogStart(
       throws SetupException {
     ServerId self = directory.serverId();
     try {
+      takeSpareIfAllIsLost(settings, directory, zookeeper);
       CatalogCheck check =
           parts.add(
               new CatalogCheck(
@@ -94,6 +103,34 @@ record CatalogStart(
     } catch (CatalogException | MembershipException e) {
       throw new SetupException(String.valueOf(e.getMessage()), e);
     }
+  }
+
+  /**
+   * Gives a new data directory the catalog from the added disks, if ZooKeeper has lost it too. The
+   * comparison then has the server wait for a recovery.
+   */
+  private static void takeSpareIfAllIsLost(
+      NodeSettings settings, DataDirectory directory, CuratorFramework zookeeper)
+      throws IOException {
+    Path file = catalogFile(directory);
+    if (Files.exists(file)
+        || Znodes.find(zookeeper, DeletionMarks.SERVERS + "/" + directory.serverId()).isPresent()) {
+      return;
+    }
+    Optional<SavedCatalog> spare =
+        SpareCatalogs.newest(Path.of(settings.get(ServerSettings.STORE_DISKS)), directory.dataId())
+            .filter(SavedCatalog::hasVolumes);
+    if (spare.isPresent()) {
+      LOG.warn(
+          "The data directory is new, and ZooKeeper doesn't know this server; it uses the catalog from its disks");
+      Files.createDirectories(files(directory));
+      DurableFiles.syncName(files(directory));
+      new CatalogFile(file).write(spare.get());
+    }
+  }
+
+  static Path catalogFile(DataDirectory directory) {
+    return files(directory).resolve("catalog.v1");
   }
 
   /**

@@ -53,6 +53,7 @@ final class NodeDisks {
             storage.self(),
             storage.directory().dataId(),
             storage.directory().path(),
+            CatalogStart.catalogFile(storage.directory()),
             Path.of(settings.get(ServerSettings.STORE_DISKS)).toAbsolutePath().normalize(),
             StorageStage.storeOptions(settings),
             settings.get(ServerSettings.REPLICATION_REBUILD_AFTER));

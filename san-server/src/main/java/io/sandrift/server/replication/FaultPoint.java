@@ -12,7 +12,7 @@ import java.nio.file.Path;
  * {@code sandrift.fault.file} names a file, which holds a server's id, a space and a step: when
  * that server reaches it, it deletes the file and halts.
  */
-final class FaultPoint {
+public final class FaultPoint {
 
   private static final String FILE = System.getProperty("sandrift.fault.file", "");
 
@@ -25,7 +25,7 @@ final class FaultPoint {
     }
   }
 
-  static void reach(ServerId self, String step) {
+  public static void reach(ServerId self, String step) {
     if (FILE.isEmpty()) {
       return;
     }

@@ -7,8 +7,10 @@ import io.sandrift.server.store.DiskHealth;
 import io.sandrift.server.store.DiskWatch;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.StoreOptions;
+import io.sandrift.server.store.file.RunRecord;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.server.store.file.Superblock;
+import io.sandrift.server.store.file.SystemFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -69,6 +71,11 @@ final class AddedDisk {
       store.close();
       throw e;
     }
+  }
+
+  /** Has the next opening assume that unflushed writes were lost. */
+  static void noteFailedSync(Path mount) throws IOException {
+    new RunRecord(new SystemFiles(false), storeOf(mount).resolve("run")).noteFailedSync();
   }
 
   static Path storeOf(Path mount) {

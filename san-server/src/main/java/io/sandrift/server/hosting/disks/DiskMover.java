@@ -6,6 +6,7 @@ import io.sandrift.server.block.KnownLineage;
 import io.sandrift.server.hosting.ClosableLineage;
 import io.sandrift.server.hosting.Hosting;
 import io.sandrift.server.hosting.OnlineVolumes;
+import io.sandrift.server.replication.FaultPoint;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.replication.disks.Homes;
@@ -65,6 +66,7 @@ final class DiskMover {
   private final DiskRegistry registry;
   private final Hosting hosting;
   private final OnlineVolumes volumes;
+  private final Runnable saveSpares;
   private final BooleanSupplier isStopping;
   private final RandomGenerator random = new SplittableRandom();
   private final Map<Integer, String> problems = new ConcurrentHashMap<>();
@@ -77,18 +79,23 @@ final class DiskMover {
   /** The disks that are known to have no leftovers. */
   private final Set<Disk> swept = new HashSet<>();
 
+  /**
+   * @param saveSpares saves the catalog on the added disks
+   */
   DiskMover(
       DiskSetup setup,
       Disks disks,
       DiskRegistry registry,
       Hosting hosting,
       OnlineVolumes volumes,
+      Runnable saveSpares,
       BooleanSupplier isStopping) {
     this.setup = setup;
     this.disks = disks;
     this.registry = registry;
     this.hosting = hosting;
     this.volumes = volumes;
+    this.saveSpares = saveSpares;
     this.isStopping = isStopping;
   }
 
@@ -361,6 +368,7 @@ final class DiskMover {
       throw e;
     }
     awaitRejoined(id, before, targets.keySet());
+    FaultPoint.reach(setup.server(), "home-rejoined");
     if (!sweep(from, id)) {
       swept.remove(from);
     }
@@ -406,6 +414,7 @@ final class DiskMover {
     volumes.open(id).join();
     ClosableLineage volume = hosting.open(id, KEEP_OPEN).join();
     return new HomeMove(
+        setup.server(),
         disks,
         volume,
         disks.opened(id).orElseThrow(() -> new StoreException("it was deleted")),
@@ -440,6 +449,8 @@ final class DiskMover {
     if (strays.isEmpty()) {
       return true;
     }
+    // A spare catalog must not name a home whose data are gone.
+    saveSpares.run();
     try {
       HostedLineage volume = volumes.open(id).join();
       volume.refreshBeforeFreeing().orTimeout(REST.toMillis(), TimeUnit.MILLISECONDS).join();
@@ -448,6 +459,7 @@ final class DiskMover {
         PartitionEntry entry = volume.map().entry(partition);
         if (isElsewhere(entry) || (!isOutOfSet(entry) && !disks.isLost(id, partition))) {
           disks.eraseStray(spec, disk, partition);
+          FaultPoint.reach(setup.server(), "home-freed");
         } else {
           isDone = false;
         }

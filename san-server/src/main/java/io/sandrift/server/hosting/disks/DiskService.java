@@ -5,6 +5,7 @@ import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.KnownLineage;
 import io.sandrift.server.hosting.Hosting;
 import io.sandrift.server.hosting.OnlineVolumes;
+import io.sandrift.server.replication.FaultPoint;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.store.StoreUsage;
@@ -62,6 +63,7 @@ public final class DiskService implements AutoCloseable {
   private final Runnable beforeFirstDisk;
   private final NewDisks newDisks;
   private final DiskWatcher watcher;
+  private final SpareCatalogs spares;
   private final DiskMover mover;
   private final Worker moves = new Worker("disk-moves");
   private final Worker placing = new Worker("disk-homes");
@@ -101,7 +103,9 @@ public final class DiskService implements AutoCloseable {
     this.watcher =
         new DiskWatcher(
             setup.root(), setup.options(), disks, registry, counters, arrivals::prepare);
-    this.mover = new DiskMover(setup, disks, registry, hosting, volumes, moves::isClosed);
+    this.spares = new SpareCatalogs(setup.server(), setup.catalogFile(), disks, watcher::mountOf);
+    this.mover =
+        new DiskMover(setup, disks, registry, hosting, volumes, spares::save, moves::isClosed);
   }
 
   /** Opens the disks that are there. Called before any volume is opened. */
@@ -123,12 +127,16 @@ public final class DiskService implements AutoCloseable {
     if (disks.hasAdded() && !isMoving.getAndSet(true)) {
       volumes.known().watch(this::placeSoon);
       disks.onChange(() -> volumes.allHosted().forEach(volume -> placeSoon(volume.spec().id())));
+      spares.start();
       moves.every(PAUSE, () -> round(survey));
     }
   }
 
   /** Closes the added disks, after all that writes them has stopped. */
   public void closeDisks() {
+    if (isMoving.get()) {
+      spares.close();
+    }
     counters.close();
     watcher.close();
   }
@@ -341,6 +349,7 @@ public final class DiskService implements AutoCloseable {
     Optional<Path> mount =
         watcher.mountOf(entry.number()).filter(path -> disks.isWorking(entry.number()));
     registry.change(list -> list.with(entry.number(), DiskList.Use.ABANDONED));
+    FaultPoint.reach(setup.server(), "disk-given-up");
     CompletableFuture<?> closed = watcher.close(entry.number());
     mount.ifPresent(
         path ->
@@ -353,6 +362,7 @@ public final class DiskService implements AutoCloseable {
                           return true;
                         })),
                 CLOSE_LIMIT));
+    FaultPoint.reach(setup.server(), "disk-erased");
     registry.change(list -> list.without(entry.number()));
     LOG.info("Disk {} is removed", entry.name());
   }
@@ -409,9 +419,9 @@ public final class DiskService implements AutoCloseable {
     String advice = mover.problem(number).orElse("");
     if (entry.use() == DiskList.Use.ABANDONED) {
       state = "removing";
-    } else if (disk != null && disk.state() == Disk.State.GONE) {
+    } else if (watcher.isClosing(number) || (disk != null && disk.state() == Disk.State.GONE)) {
       state = "missing";
-      advice = "is " + path + " mounted? If so, restart the server";
+      advice = "its files are being closed; if that doesn't end, restart the server";
     } else if (disk == null) {
       state = "missing";
       advice = watcher.refusal(number).orElse("is " + path + " mounted?");
@@ -421,7 +431,10 @@ public final class DiskService implements AutoCloseable {
       advice = "it doesn't answer; check it";
     } else if (disk.store().health().hasFailed()) {
       state = "failed";
-      advice = "see dmesg; mend it and restart the server, or remove it";
+      advice =
+          disk.isFirst()
+              ? "see dmesg; mend it, and restart the server"
+              : "see dmesg; remove it, or run 'umount -l " + path + "', mend it, and mount it";
     } else {
       state =
           switch (entry.use()) {

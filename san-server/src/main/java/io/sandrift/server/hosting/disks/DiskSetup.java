@@ -9,6 +9,7 @@ import java.util.UUID;
 /**
  * Who this server is, and how it uses disks.
  *
+ * @param catalogFile the copy of the catalog in the data directory
  * @param root absolute; disks are mounted directly below it
  * @param rebuildAfter how long a disk that doesn't work is waited for
  */
@@ -17,6 +18,7 @@ public record DiskSetup(
     ServerId server,
     UUID dataId,
     Path dataDirectory,
+    Path catalogFile,
     Path root,
     StoreOptions options,
     Duration rebuildAfter) {}

@@ -17,6 +17,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -57,6 +58,11 @@ final class DiskWatcher implements AutoCloseable {
   private final Map<Integer, Refusal> refusals = new ConcurrentHashMap<>();
   private final Map<Integer, CompletableFuture<?>> openings = new ConcurrentHashMap<>();
   private final Map<Path, CompletableFuture<Optional<DiskLabel>>> readings = new HashMap<>();
+  private final Map<Integer, CompletableFuture<?>> closings = new ConcurrentHashMap<>();
+
+  /** The disks that vanished before they could record a failed sync. */
+  private final Set<Integer> withFailedSync = ConcurrentHashMap.newKeySet();
+
   private final AtomicBoolean isStarted = new AtomicBoolean();
 
   /** Guarded by this. */
@@ -107,7 +113,10 @@ final class DiskWatcher implements AutoCloseable {
         }
         disks.setState(added.disk(), state);
       }
-      if (state == Disk.State.WORKING) {
+      if (state == Disk.State.GONE) {
+        LOG.warn("The disk at {} is gone; other copies take over", added.mount());
+        release(added);
+      } else if (state == Disk.State.WORKING) {
         LOG.info("The disk at {} works again", added.mount());
         search.execute(disks::reopenHomes);
       } else {
@@ -117,6 +126,30 @@ final class DiskWatcher implements AutoCloseable {
             state.name().toLowerCase(Locale.ROOT));
       }
     }
+  }
+
+  /**
+   * Closes a disk that has vanished, so that its file system can be checked and mounted again. It
+   * is then looked for like one that was missing at the start, but only once it is closed.
+   */
+  private synchronized void release(AddedDisk added) {
+    int number = added.disk().number();
+    CompletableFuture<Boolean> released = new CompletableFuture<>();
+    closings.put(number, released);
+    close(number)
+        .thenRun(
+            () -> {
+              if (!added.disk().store().isHealthy()) {
+                withFailedSync.add(number);
+              }
+              released.complete(true);
+            });
+  }
+
+  /** Whether a disk that has vanished still has open files. */
+  boolean isClosing(int disk) {
+    CompletableFuture<?> closing = closings.get(disk);
+    return closing != null && !closing.isDone();
   }
 
   private void look() {
@@ -146,6 +179,7 @@ final class DiskWatcher implements AutoCloseable {
     return entry.use() != DiskList.Use.ABANDONED
         && !openings.containsKey(entry.number())
         && disks.find(entry.number()).isEmpty()
+        && !isClosing(entry.number())
         && (refusal == null || System.nanoTime() - refusal.atNanos() > RETRY.toNanos());
   }
 
@@ -175,6 +209,10 @@ final class DiskWatcher implements AutoCloseable {
   private boolean open(DiskList.Entry entry, Path mount) {
     AddedDisk added = null;
     try {
+      if (withFailedSync.contains(entry.number())) {
+        AddedDisk.noteFailedSync(mount);
+        withFailedSync.remove(entry.number());
+      }
       added = AddedDisk.open(entry.number(), mount, options);
       arrival.prepare(entry, added);
       if (admit(entry, added)) {
@@ -232,6 +270,7 @@ final class DiskWatcher implements AutoCloseable {
     judge.close();
     search.close();
     List<CompletableFuture<?>> awaited = new ArrayList<>(openings.values());
+    awaited.addAll(closings.values());
     synchronized (this) {
       isClosed = true;
       for (AddedDisk added : List.copyOf(open.values())) {

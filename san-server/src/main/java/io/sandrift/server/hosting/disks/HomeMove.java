@@ -1,6 +1,8 @@
 package io.sandrift.server.hosting.disks;
 
+import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.hosting.ClosableLineage;
+import io.sandrift.server.replication.FaultPoint;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.replication.disks.Home;
@@ -47,12 +49,19 @@ final class HomeMove {
   private static final Duration LOOK = Duration.ofMillis(5);
   private static final Duration RETRY = Duration.ofMillis(600);
 
+  private final ServerId self;
   private final Disks disks;
   private final ClosableLineage volume;
   private final SpreadLineage extents;
   private final BooleanSupplier isStopping;
 
-  HomeMove(Disks disks, ClosableLineage volume, SpreadLineage extents, BooleanSupplier isStopping) {
+  HomeMove(
+      ServerId self,
+      Disks disks,
+      ClosableLineage volume,
+      SpreadLineage extents,
+      BooleanSupplier isStopping) {
+    this.self = self;
     this.disks = disks;
     this.volume = volume;
     this.extents = extents;
@@ -74,8 +83,10 @@ final class HomeMove {
     for (Map.Entry<Integer, Disk> each : destinations.entrySet()) {
       targets.put(each.getKey(), disks.prepare(extents, each.getValue(), List.of(each.getKey())));
     }
+    FaultPoint.reach(self, "home-prepared");
     try (PartitionCopier copier = new PartitionCopier(extents.stripes(), source, targets)) {
       copier.copyAll(goOn);
+      FaultPoint.reach(self, "home-copied");
       for (Duration limit = FIRST_SUSPENSION;
           limit.compareTo(LONGEST_SUSPENSION) <= 0;
           limit = limit.multipliedBy(2)) {
@@ -102,11 +113,14 @@ final class HomeMove {
     try {
       suspend(partitions);
       awaitQuiet(partitions);
+      FaultPoint.reach(self, "home-suspended");
       if (!copier.copyWritten(limit) || copier.backlog() > 0) {
         return false;
       }
       copier.flush();
+      FaultPoint.reach(self, "home-flushed");
       copier.copyLedgers();
+      FaultPoint.reach(self, "home-ledgers-copied");
       // A failed sync is recorded only on the source disk, so the move would lose that record.
       if (!Stream.concat(Stream.of(source), targets.values().stream())
           .allMatch(home -> home.disk().isWorking() && home.disk().store().isHealthy())) {
@@ -115,6 +129,7 @@ final class HomeMove {
       Map<Integer, Integer> homes = new HashMap<>();
       targets.forEach((partition, home) -> homes.put(partition, home.disk().number()));
       record(homes);
+      FaultPoint.reach(self, "home-recorded");
       return true;
     } finally {
       resume(partitions);

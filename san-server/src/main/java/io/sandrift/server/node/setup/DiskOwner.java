@@ -38,7 +38,6 @@ public record DiskOwner(ServerId server, UUID dataId, UUID cluster) {
     boolean mayBeLost =
         !id.isEmpty()
             && settings.get(ServerSettings.STORE_REPLACES).isEmpty()
-            && !settings.get(ServerSettings.ZOOKEEPER_CONNECT).isEmpty()
             && DataDirectory.isNew(Path.of(settings.get(ServerSettings.DATA_DIR)));
     return mayBeLost
         ? all(settings).stream().filter(owner -> owner.server.value().equals(id)).findFirst()

@@ -32,7 +32,14 @@ class NewDisksTest {
   private NewDisks of(UUID cluster, ServerId server) {
     return new NewDisks(
         new DiskSetup(
-            cluster, server, new UUID(2, 2), root, root, StoreOptions.DEFAULT, Duration.ZERO));
+            cluster,
+            server,
+            new UUID(2, 2),
+            root,
+            root,
+            root,
+            StoreOptions.DEFAULT,
+            Duration.ZERO));
   }
 
   private boolean check(Path path) throws IOException {
