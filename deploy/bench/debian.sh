@@ -1,6 +1,7 @@
 # Sourced by debian-package and csi-node: a whole Debian 12 with systemd, emulated by QEMU. Defines
 #   make_image          makes the guest's disk in $cache, unless it is there
-#   boot                starts the guest from a new copy of that disk, with the files of $work/media in its /media
+#   boot [OPTION...]    starts the guest from a new copy of that disk, with the files of $work/media in its /media,
+#                       and two blank disks, /dev/vdc and /dev/vdd; the options are for QEMU
 #   guest COMMANDS      runs shell commands there, as root, and fails if one of them does
 # Wants $cache, and for boot servers.sh and a network namespace of its own: the guest's shell asks for no password.
 
@@ -19,7 +20,7 @@ export DEBIAN_FRONTEND=noninteractive
 printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d # no service starts on this machine
 chmod +x /usr/sbin/policy-rc.d
 apt-get -qq -y --no-install-recommends -o Dpkg::Options::=--force-unsafe-io install tiny-initramfs linux-image-cloud-amd64 \
-  systemd-sysv dbus udev iproute2 procps curl adduser openjdk-17-jre-headless open-iscsi multipath-tools e2fsprogs xfsprogs cryptsetup-bin </dev/null
+  systemd-sysv dbus udev iproute2 procps curl adduser openjdk-17-jre-headless open-iscsi multipath-tools e2fsprogs xfsprogs cryptsetup </dev/null
 apt-get clean
 rm -r /usr/sbin/policy-rc.d /var/lib/apt/lists/*
 mktirfs -o /boot/initrd -m no -M no --include-modules=virtio_pci,virtio_blk \$(ls /lib/modules)
@@ -49,8 +50,10 @@ boot() {
   ip link set tap0 up
   cp --sparse=always "$cache/disk" "$work/disk"
   mke2fs -q -t ext4 -d "$work/media" "$work/media.disk" 512M >/dev/null
-  qemu-system-x86_64 -accel tcg -smp 1 -m 2G -nodefaults -display none -serial "file:$work/console.log" \
+  truncate -s 1G "$work"/blank{1,2}.disk
+  qemu-system-x86_64 -accel tcg "$@" -smp 1 -m 2G -nodefaults -display none -serial "file:$work/console.log" \
     -drive "file=$work/disk,format=raw,if=virtio" -drive "file=$work/media.disk,format=raw,if=virtio" \
+    -drive "file=$work/blank1.disk,format=raw,if=virtio" -drive "file=$work/blank2.disk,format=raw,if=virtio" \
     -netdev tap,id=net,ifname=tap0,script=no,downscript=no -device virtio-net-pci,netdev=net,romfile= -device virtio-rng-pci \
     -kernel "$debian/vmlinuz" -initrd "$debian/boot/initrd" \
     -append 'root=/dev/vda rw console=ttyS0 quiet no_timer_check tsc=reliable clocksource=tsc mitigations=off systemd.default_timeout_start_sec=900 systemd.default_device_timeout_sec=900' \
