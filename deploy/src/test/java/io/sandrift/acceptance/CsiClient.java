@@ -30,6 +30,7 @@ final class CsiClient implements AutoCloseable {
   static final int WRITER = 1;
   static final int READERS = 3;
   static final int WRITERS = 5;
+  static final int ONE_POD = 6;
 
   private final EventLoopGroup loop =
       new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());

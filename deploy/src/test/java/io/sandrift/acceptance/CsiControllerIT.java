@@ -29,9 +29,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
+import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -121,6 +122,20 @@ class CsiControllerIT {
     csi.detach(id, "a");
     csi.delete(id);
     csi.refuses(Calls.GET_VOLUME, request, Code.NOT_FOUND, id);
+  }
+
+  @Test
+  void aVolumeOutsideThePrefixIsNotFoundAndNeverCountsAsFenced() {
+    csi.refuses(
+        Calls.GET_VOLUME,
+        Csi.VolumeRequest.newBuilder().setVolumeId("other").build(),
+        Code.NOT_FOUND,
+        "k8s-");
+    csi.refuses(
+        Calls.DETACH,
+        Csi.UnpublishVolumeRequest.newBuilder().setVolumeId("other").build(),
+        Code.FAILED_PRECONDITION,
+        "can't be fenced");
   }
 
   @Test
@@ -237,29 +252,50 @@ class CsiControllerIT {
   @Test
   @Tag("long")
   void claimsThatAKillInterruptsAreMadeOnce() throws Exception {
-    List<Csi.CreateVolumeRequest> claims =
-        IntStream.range(0, 40)
-            .mapToObj(i -> claim("burst-" + i, MIB, block(WRITER)).build())
+    killDuring(40, i -> csi.create(claim("burst-" + i, MIB, block(WRITER))));
+    assertThat(cluster.get("/v1/volumes?search=k8s-burst-").path("volumes")).hasSize(40);
+  }
+
+  @Test
+  @Tag("long")
+  void aKillAtEachLaterStepLeavesNothingBehind() throws Exception {
+    int count = 12;
+    List<String> ids =
+        IntStream.range(0, count)
+            .mapToObj(i -> csi.create(claim("killed-" + i, MIB, block(WRITER))))
             .toList();
-    try (Worker callers = new Worker("callers", 10)) {
-      List<CompletableFuture<Csi.CreateVolumeResponse>> made =
-          claims.stream()
-              .map(
-                  each ->
-                      callers.submit(
-                          () ->
-                              await()
-                                  .pollInSameThread()
-                                  .atMost(Duration.ofMinutes(3))
-                                  .ignoreExceptions()
-                                  .until(
-                                      () -> csi.call(Calls.CREATE_VOLUME, each), Objects::nonNull)))
+    killDuring(count, i -> csi.attach(ids.get(i), "a", block(WRITER)));
+    killDuring(count, i -> csi.snapshot(ids.get(i), "killed-" + i));
+    killDuring(count, i -> csi.detach(ids.get(i), "a"));
+    killDuring(
+        count,
+        i -> {
+          csi.delete(ids.get(i));
+          csi.twice(
+              Calls.DELETE_SNAPSHOT,
+              Csi.SnapshotRequest.newBuilder().setSnapshotId(ids.get(i) + ":killed-" + i).build());
+        });
+
+    assertThat(cluster.get("/v1/volumes?search=k8s-killed-").path("volumes")).isEmpty();
+    assertThat(cluster.get("/v1/snapshots?sizes=false").toString()).doesNotContain("killed-");
+  }
+
+  /** Kills the controller when the first call is done, and repeats the others until they are. */
+  private static void killDuring(int count, IntConsumer call) throws Exception {
+    try (Worker callers = new Worker("callers", 6)) {
+      List<CompletableFuture<Boolean>> done =
+          IntStream.range(0, count)
+              .mapToObj(i -> callers.submit(() -> repeat(() -> call.accept(i))))
               .toList();
-      made.get(0).join();
+      done.get(0).join();
       cluster.killAndRestart();
-      made.forEach(CompletableFuture::join);
+      done.forEach(CompletableFuture::join);
     }
-    assertThat(cluster.get("/v1/volumes?search=k8s-burst-").path("volumes")).hasSize(claims.size());
+  }
+
+  private static boolean repeat(ThrowingRunnable call) {
+    await().pollInSameThread().atMost(Duration.ofMinutes(3)).ignoreExceptions().untilAsserted(call);
+    return true;
   }
 
   private static List<Long> allocated(String snapshot) {

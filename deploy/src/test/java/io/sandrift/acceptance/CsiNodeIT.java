@@ -1,5 +1,6 @@
 package io.sandrift.acceptance;
 
+import static io.sandrift.acceptance.CsiClient.ONE_POD;
 import static io.sandrift.acceptance.CsiClient.READERS;
 import static io.sandrift.acceptance.CsiClient.WRITER;
 import static io.sandrift.acceptance.CsiClient.block;
@@ -161,6 +162,19 @@ class CsiNodeIT {
   }
 
   @Test
+  void anInterruptedFormatLeavesTheVolumeBlankForTheNextAttachment() {
+    Csi.VolumeCapability use = mount("ext4", WRITER);
+    String id = controller.create(claim("left", 64 * MIB, use));
+    interrupted = "mkfs";
+    node.refuses(Calls.STAGE, staging(id, use), Code.UNAVAILABLE, "format");
+    HOST.run("wipefs", "--all", disks.find(Disks.keyOf(id)).orElseThrow().path());
+    remove(id);
+
+    assertThat(publish(id, use).resolve("lost+found")).exists();
+    remove(id);
+  }
+
+  @Test
   void aPodNeverGetsTheDirectoryBeneathALostMount() {
     Csi.VolumeCapability use = mount("ext4", WRITER);
     String id = controller.create(claim("beneath", 64 * MIB, use));
@@ -168,6 +182,20 @@ class CsiNodeIT {
     HOST.run("umount", stage(id).toString());
 
     node.refuses(Calls.PUBLISH, publishing(id, use), Code.FAILED_PRECONDITION, "not mounted");
+    remove(id);
+  }
+
+  @Test
+  void aVolumeForOnePodIsPublishedOnce() {
+    Csi.VolumeCapability use = mount("ext4", ONE_POD);
+    String id = controller.create(claim("once", 64 * MIB, use));
+    publish(id, use);
+
+    node.refuses(
+        Calls.PUBLISH,
+        publishing(id, use).toBuilder().setTargetPath(pod(id) + "2").build(),
+        Code.FAILED_PRECONDITION,
+        "another pod");
     remove(id);
   }
 

@@ -85,7 +85,7 @@ final class LoopDisks implements Disks, AutoCloseable {
   private Export export(Path file, Login login, String secret) {
     host.run("touch", file.toString());
     String source =
-        "driver=iscsi,node-name=disk,transport=tcp,lun=0,portal=%s,target=%s,initiator-name=%s,user=%s,password-secret=chap,read-only=%s"
+        "driver=iscsi,node-name=disk,discard=unmap,transport=tcp,lun=0,portal=%s,target=%s,initiator-name=%s,user=%s,password-secret=chap,read-only=%s"
             .formatted(
                 login.portals().get(0),
                 login.target(),

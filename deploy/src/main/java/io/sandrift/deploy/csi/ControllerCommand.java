@@ -15,6 +15,7 @@ import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
 import java.net.URI;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -60,9 +61,8 @@ final class ControllerCommand implements Runnable {
   @Option(
       names = "--kubernetes",
       paramLabel = "URL",
-      defaultValue = "https://kubernetes.default.svc",
-      description = "Kubernetes' API, for --failover (default: ${DEFAULT-VALUE}).")
-  private URI kubernetes = URI.create("");
+      description = "Kubernetes' API, for --failover (default: the address that a pod is given).")
+  private @Nullable URI kubernetes;
 
   @Option(
       names = "--service-account",
@@ -82,7 +82,7 @@ final class ControllerCommand implements Runnable {
           ExitCode.USAGE,
           "--prefix is at most 24 lower-case letters, digits and hyphens, such as k8s-");
     }
-    Cluster cluster = new Cluster(admin.connectAll(), clusterId);
+    Cluster cluster = new Cluster(admin.connectAll(), clusterId, prefix);
     AttachmentCalls attachments = new AttachmentCalls(cluster, driver.chapKey());
     Endpoint endpoint = new Endpoint();
     Identity.serve(endpoint, version);
@@ -91,7 +91,7 @@ final class ControllerCommand implements Runnable {
       if (hasFailover) {
         Kubernetes api =
             new Kubernetes(
-                kubernetes,
+                kubernetes == null ? Kubernetes.address(System.getenv()) : kubernetes,
                 serviceAccount.resolve("token"),
                 AdminTls.context(serviceAccount.resolve("ca.crt").toString()));
         worker.every(Failover.ROUND, new Failover(api, attachments, System::nanoTime)::round);

@@ -1,6 +1,7 @@
 package io.sandrift.deploy.csi.controller;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.deploy.csi.proto.Csi;
 import io.sandrift.deploy.csi.wire.ChapKey;
@@ -14,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Attaches volumes to nodes, and fences them. */
 public final class AttachmentCalls {
@@ -57,13 +59,11 @@ public final class AttachmentCalls {
 
   Csi.Empty detach(Csi.UnpublishVolumeRequest request) {
     String volume = Refusal.require(request.getVolumeId(), "volume id");
-    List<String> hosts =
-        request.getNodeId().isEmpty()
-            ? Cluster.ifFound(() -> all(volume))
-                .map(all -> all.findValuesAsText("host"))
-                .orElse(List.of())
-            : Identity.hostOf(request.getNodeId()).stream().toList();
-    hosts.forEach(host -> fence(volume, host));
+    if (request.getNodeId().isEmpty()) {
+      fence(volume, host -> true);
+    } else {
+      Identity.hostOf(request.getNodeId()).ifPresent(host -> fence(volume, host));
+    }
     return Identity.EMPTY;
   }
 
@@ -73,7 +73,20 @@ public final class AttachmentCalls {
    * @throws Refusal if that isn't certain
    */
   public void fence(String volume, String host) {
-    Cluster.ifFound(() -> cluster.delete(path(volume, host)));
+    fence(volume, host::equalsIgnoreCase);
+  }
+
+  private void fence(String volume, Predicate<String> isChosen) {
+    Optional<JsonNode> all = Cluster.ifFound(() -> all(volume));
+    cluster.requireVisible(volume);
+    for (JsonNode each : all.orElse(MissingNode.getInstance()).path("attachments")) {
+      String host = each.path("host").asText();
+      if (isChosen.test(host)) {
+        // A server that hangs may act on the request much later, when the host is attached anew.
+        String path = path(volume, host) + "?initiator=" + each.path("initiator").asText();
+        Cluster.ifFound(() -> cluster.delete(path));
+      }
+    }
   }
 
   /** Whether the host may have sent anything to the volume within that time. */

@@ -30,12 +30,16 @@ public final class Cluster {
   private final List<AdminClient> servers;
   private final Set<AdminClient> verified = ConcurrentHashMap.newKeySet();
   private final AtomicReference<String> id;
+  private final String prefix;
   private volatile int preferred;
+  private volatile String tokenPrefix = "";
 
   /**
    * @param id the cluster's; empty to take that of the first server that answers
+   * @param prefix begins the names of the volumes that the driver makes
    */
-  public Cluster(List<AdminClient> servers, String id) {
+  public Cluster(List<AdminClient> servers, String id, String prefix) {
+    this.prefix = prefix;
     this.servers = servers.stream().map(server -> server.waiting(ANSWER_LIMIT)).toList();
     this.id = new AtomicReference<>(id);
   }
@@ -66,6 +70,15 @@ public final class Cluster {
       throw Refusal.notFound("there is no snapshot '" + id + "'");
     }
     return "/v1/snapshots/" + id;
+  }
+
+  /** A volume that the token can't see counts as not found, which proves no fence. */
+  void requireVisible(String volume) {
+    if (!volume.startsWith(tokenPrefix)) {
+      throw Refusal.precondition(
+          "the driver's token is bound to '%s', so volume '%s' can't be fenced; give the driver its former token"
+              .formatted(tokenPrefix, volume));
+    }
   }
 
   public JsonNode get(String path) {
@@ -107,9 +120,9 @@ public final class Cluster {
   /** Another cluster would answer a deletion or a fence with 404, which counts as done. */
   private AdminClient verified(AdminClient server) {
     if (!verified.contains(server)) {
-      String theirs;
+      JsonNode quota;
       try {
-        theirs = server.get("/v1/quota").path("clusterId").asText();
+        quota = server.get("/v1/quota");
       } catch (CommandFailure failure) {
         throw failure.exitCode() == ExitCode.NOT_FOUND
             ? new CommandFailure(
@@ -118,6 +131,7 @@ public final class Cluster {
                     + " is no Sandrift server with attachments; check the address, or upgrade it")
             : failure;
       }
+      String theirs = quota.path("clusterId").asText();
       id.compareAndSet("", theirs);
       if (!theirs.equals(id.get())) {
         throw new CommandFailure(
@@ -128,6 +142,12 @@ public final class Cluster {
                 + ", and not to "
                 + id.get()
                 + "; correct the driver's addresses");
+      }
+      tokenPrefix = quota.path("prefix").asText("");
+      if (!prefix.startsWith(tokenPrefix)) {
+        throw Refusal.precondition(
+            "the driver's token is bound to '%s', and its prefix is '%s'; make them the same"
+                .formatted(tokenPrefix, prefix));
       }
       verified.add(server);
     }
@@ -147,6 +167,8 @@ public final class Cluster {
     return switch (refused.type()) {
       case "volume-differs", "volume-exists", "snapshot-exists", "attachment-differs" ->
           Status.Code.ALREADY_EXISTS;
+      // The token covers all volumes that the driver makes, so this id is none of them.
+      case "out-of-scope" -> Status.Code.NOT_FOUND;
       case "quota-exceeded" -> Status.Code.RESOURCE_EXHAUSTED;
       default ->
           switch (refused.status()) {

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import javax.net.ssl.SSLContext;
 
 /**
@@ -40,6 +41,18 @@ public final class Kubernetes {
             .connectTimeout(LIMIT)
             .version(HttpClient.Version.HTTP_1_1)
             .build();
+  }
+
+  /**
+   * The API's address in a pod's environment. Its name would need DNS, which a lost node may run.
+   */
+  public static URI address(Map<String, String> environment) {
+    String host = environment.getOrDefault("KUBERNETES_SERVICE_HOST", "kubernetes.default.svc");
+    return URI.create(
+        "https://%s:%s"
+            .formatted(
+                host.contains(":") ? "[" + host + "]" : host,
+                environment.getOrDefault("KUBERNETES_SERVICE_PORT", "443")));
   }
 
   JsonNode get(String path) {

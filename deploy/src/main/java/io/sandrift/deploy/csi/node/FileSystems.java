@@ -54,6 +54,7 @@ final class FileSystems {
       // A clone has its origin's UUID.
       options.add("nouuid");
     }
+    forget(disk.key());
     host.run("mkdir", "-p", "--", point);
     host.run(
             LONG,
@@ -73,9 +74,22 @@ final class FileSystems {
     }
   }
 
-  /** Removes the mark of an interrupted mkfs, since the next attachment has another name. */
+  /**
+   * Makes a disk blank again if its mkfs was interrupted. The next attachment couldn't tell that
+   * from a workload's data.
+   */
+  void undoInterruptedFormat(Disks.Disk disk) {
+    if (isBeingFormatted(disk)) {
+      host.run(LONG, List.of("blkdiscard", disk.path()))
+          .require("remove the unfinished file system of " + disk.target());
+    }
+  }
+
+  /** Durably removes the mark of an interrupted mkfs. */
   void forget(String key) {
+    host.run("mkdir", "-p", "--", marks);
     host.run("rm", "-rf", "--", marks + "/" + key);
+    host.run("sync", "--", marks);
   }
 
   /**
@@ -126,8 +140,6 @@ final class FileSystems {
                 ? List.of("mkfs.xfs", "-q", "-f", "-K", "-m", XFS_FEATURES, disk.path())
                 : List.of("mkfs.ext4", "-q", "-F", "-m", "0", "-E", "nodiscard", disk.path()))
         .require("format " + disk.target());
-    forget(disk.key());
-    host.run("sync", "--", marks);
   }
 
   private boolean isBeingFormatted(Disks.Disk disk) {

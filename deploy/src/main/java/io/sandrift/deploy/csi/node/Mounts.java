@@ -53,7 +53,12 @@ final class Mounts {
   }
 
   boolean isMounted(Disks.Disk disk) {
-    return all().anyMatch(mount -> shows(mount, disk));
+    return count(disk) > 0;
+  }
+
+  /** The number of places at which a disk is mounted. */
+  long count(Disks.Disk disk) {
+    return all().filter(mount -> shows(mount, disk)).map(Mount::point).distinct().count();
   }
 
   void bind(String source, String target, boolean isReadOnly) {

@@ -116,7 +116,10 @@ public final class NodeService {
       mounts.unmount(point);
     }
     Disks.Disk disk = disks.connect(diskKey, login, secret);
-    if (!use.isBlock()) {
+    if (use.isBlock()) {
+      // From now on the disk holds a workload's data, whatever an earlier call began.
+      fileSystems.forget(diskKey);
+    } else {
       if (mounts.at(point).filter(mount -> mounts.shows(mount, disk)).isEmpty()) {
         mounts.unmount(point);
         fileSystems.mount(disk, login, secret, use, point);
@@ -137,6 +140,7 @@ public final class NodeService {
       throw Refusal.precondition(
           "volume '" + request.getVolumeId() + "' is still mounted elsewhere on this node");
     }
+    disks.find(diskKey).ifPresent(fileSystems::undoInterruptedFormat);
     disks.disconnect(diskKey);
     fileSystems.forget(diskKey);
     return Identity.EMPTY;
@@ -162,6 +166,10 @@ public final class NodeService {
     String source = use.isBlock() ? disk.path() : staged(disk, point).point();
     Optional<Mounts.Mount> present = mounts.at(target).filter(mount -> mounts.shows(mount, disk));
     if (present.isEmpty()) {
+      if (use.isForOnePod() && mounts.count(disk) > (use.isBlock() ? 0 : 1)) {
+        throw Refusal.precondition(
+            "volume '" + request.getVolumeId() + "' is ReadWriteOncePod, and another pod has it");
+      }
       mounts.unmount(target);
       host.run(
           "mkdir",

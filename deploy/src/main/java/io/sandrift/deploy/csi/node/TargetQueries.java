@@ -54,8 +54,8 @@ final class TargetQueries {
   }
 
   /**
-   * Whether the target refuses the disk's initiator name. That is final; a target that doesn't
-   * answer may return.
+   * Whether the target says that the disk's initiator name is not allowed. That is final: while an
+   * attachment lasts, a refusal has another status.
    */
   static boolean isFenced(Disks.Disk disk) {
     try (Initiator initiator = initiator(disk.initiator())) {

@@ -10,12 +10,14 @@ import java.util.Set;
  *
  * @param fileSystem empty for a raw block device, or to accept the one that exists
  * @param isShared whether several nodes use it at once
+ * @param isForOnePod whether only one workload may use it
  */
 public record VolumeUse(
     boolean isBlock,
     String fileSystem,
     List<String> mountFlags,
     boolean isShared,
+    boolean isForOnePod,
     boolean isReadOnly) {
 
   public static final Set<String> FILE_SYSTEMS = Set.of("ext4", "xfs");
@@ -23,6 +25,7 @@ public record VolumeUse(
   private static final int SINGLE_NODE_READER = 2;
   private static final int MULTI_NODE_READER = 3;
   private static final int MULTI_NODE_MULTI_WRITER = 5;
+  private static final int SINGLE_NODE_SINGLE_WRITER = 6;
   private static final int LAST_MODE = 7;
 
   /**
@@ -39,6 +42,7 @@ public record VolumeUse(
             capability.getMount().getFsType().toLowerCase(Locale.ROOT),
             capability.getMount().getMountFlagsList(),
             mode >= MULTI_NODE_READER && mode <= MULTI_NODE_MULTI_WRITER,
+            mode == SINGLE_NODE_SINGLE_WRITER,
             mode == SINGLE_NODE_READER || mode == MULTI_NODE_READER);
     if (!use.isBlock && use.isShared && !use.isReadOnly) {
       throw Refusal.invalid(
