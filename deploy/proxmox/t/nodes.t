@@ -60,6 +60,9 @@ subtest 'an active disk is kept while it is open, and grows' => sub {
         for qw(a b);
     refused sub { on('b')->volume_snapshot_rollback($scfg, 'san', $disk, 'one') }, qr/active\ on/x,
         "it isn't rolled back";
+    refused sub { on('b')->volume_rollback_is_possible($scfg, 'san', $disk, 'one') }, qr/active\ on/x,
+        'another node knows that beforehand';
+    ok on('a')->volume_rollback_is_possible($scfg, 'san', $disk, 'one'), 'its own node stops the guest later';
     close $session;
     activate('a', $disk, 'one');
     on('a')->deactivate_volume('san', $scfg, $disk, 'one');
@@ -113,16 +116,30 @@ subtest 'a migration fences nobody, and a recovery does' => sub {
 subtest "a container's new node fences too" => sub {
     my $disk = allocate(220);
     activate('a', $disk);
-    give_guest('b', "rootfs: san:$disk,size=1M", 'lxc/220.conf');
+    give_guest('b', "rootfs: san:$disk,size=1M\n\n[old]\nrootfs: san:$disk,shared=1", 'lxc/220.conf');
     activate('b', $disk);
     is attached_to($disk), 'b', 'the former node is out';
     deactivate($_, $disk) for qw(a b);
+};
+
+subtest 'an open disk without a session is cut off only if it is fenced' => sub {
+    my $disk = allocate(222);
+    my $login = activate('a', $disk);
+    my $guest = opened('a', $disk);
+    node('a')->save("/sys/class/iscsi_session/session$login->{number}/state", 'FAILED');
+    refused sub { deactivate('a', $disk) }, qr/is\ open/x, 'an unreachable one keeps its writes';
+    give_guest('b', "scsi0: san:$disk", 'qemu-server/222.conf');
+    activate('b', $disk);
+    deactivate($_, $disk) for qw(a b);
+    is_deeply node('a')->leftovers, [], 'a fenced one is logged out';
 };
 
 subtest "a dead node doesn't keep a disk" => sub {
     my $disk = allocate(225);
     activate('b', $disk);
     await_silence($disk);
+    refused sub { on('a')->free_image('san', $scfg, $disk) }, qr/active\ on/x, 'a live one between sessions does';
+    local node('a')->{offline}{b} = 1;
     on('a')->free_image('san', $scfg, $disk);
     is_deeply on('a')->list_images('san', $scfg, 225), [], 'the disk is freed';
     deactivate('b', $disk);
@@ -149,12 +166,19 @@ subtest 'a multipath disk is used through its map' => sub {
     my $disk = allocate(250, 'sandrift-multipath' => 1);
     refused sub { activate('a', $disk) }, qr/multipath-tools/x, 'it needs multipathd';
     local node('a')->{multipathd} = 1;
+    {
+        local node('a')->{recovery_seconds} = 5;
+        refused sub { activate('a', $disk) }, qr/late\ write/x, "it needs Sandrift's timeout";
+    }
     activate('a', $disk);
     like abs_path(path_of('a', $disk)), qr{/dm-\d+\z}x, 'the link leads to the map';
     on('a')->volume_resize($scfg, 'san', $disk, 2 * $MIB);
     is -s path_of('a', $disk), 2 * $MIB, 'the map grows';
     deactivate('a', $disk);
 };
+
+refused sub { on('a')->on_add_hook('san', { %$scfg, 'sandrift-adopt' => 0 }, 'sandrift-token' => $ENV{SANDRIFT_TOKEN}) },
+    qr/already\ has\ disks/x, "a second Proxmox cluster doesn't take over these disks";
 
 is_deeply node($_)->leftovers, [], "nothing is left on node $_" for qw(a b);
 

@@ -23,6 +23,7 @@ sub new ($class, $name) {
 
 sub name ($self) { return $self->{name} }
 sub has_quorum ($self) { return $self->{quorum} }
+sub is_online ($self, $node) { return !$self->{offline}{$node} }
 
 # Nothing happens in the background here, so waiting wouldn't help.
 sub await ($self, $seconds, $condition) { return $condition->() }
@@ -113,6 +114,7 @@ sub _log_in ($self, $entry, $iface, $target, $portal) {
         "$session/ifacename" => $iface,
         "$session/initiatorname" => $login->{initiator},
         "$session/targetname" => $target,
+        "$session/recovery_tmo" => $self->{recovery_seconds} // 15,
         "$session/state" => 'LOGGED_IN',
         "$session/device/target$number:0:0/$number:0:0:0/block/$login->{device}/dev" => '8:0',
         "/sys/class/iscsi_connection/connection$number:0/persistent_address" => $address,

@@ -16,7 +16,7 @@ use parent qw(PVE::Storage::Custom::SandriftPlugin);
 our @EXPORT_OK = qw(api_of attached_to await_silence config content_of node on refused tainted write_to);
 
 my (%nodes, $current);
-my $scfg = { type => 'sandrift', 'sandrift-addresses' => $ENV{SANDRIFT_ADMIN} };
+my $scfg = { type => 'sandrift', 'sandrift-addresses' => $ENV{SANDRIFT_ADMIN}, 'sandrift-adopt' => 1 };
 
 sub host ($class) { return $current }
 sub config () { return $scfg }

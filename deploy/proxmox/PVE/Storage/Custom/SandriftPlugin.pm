@@ -70,6 +70,10 @@ sub properties (@) {
             type => 'string',
             description => "The cluster's id. It is filled in when the storage is added.",
         },
+        'sandrift-adopt' => {
+            type => 'boolean',
+            description => 'Whether a storage that is added may take over the disks of an earlier one.',
+        },
         'sandrift-replicas' => {
             type => 'integer',
             minimum => 1,
@@ -91,6 +95,9 @@ sub options (@) {
 sub on_add_hook ($class, $storeid, $scfg, %sensitive) {
     my $token = $sensitive{$TOKEN} // die "$TOKEN is missing\n";
     $scfg->{'sandrift-cluster'} = $class->_check($storeid, $scfg, $token);
+    die "the token's prefix already has disks of a storage '$storeid'. If they are another Proxmox cluster's,"
+        . " use another prefix; if they are this one's, add --sandrift-adopt 1\n"
+        if !$scfg->{'sandrift-adopt'} && $class->_catalog($storeid, $scfg, $class->_api($storeid, $scfg, $token))->disks;
     $class->host->save(_token_file($storeid), $token);
     return;
 }
@@ -306,10 +313,13 @@ sub volume_snapshot_info ($class, $scfg, $storeid, $volname, @) {
     return \%info;
 }
 
-# Proxmox asks this for all disks of a guest before it changes the first.
+# Proxmox asks this for all disks of a guest before it stops the guest and changes the first.
 sub volume_rollback_is_possible ($class, $scfg, $storeid, $volname, $snapname, @) {
-    my ($catalog, undef, $name) = $class->_open($storeid, $scfg, $volname);
-    $catalog->snapshot($catalog->disk($name), $snapname);
+    my ($catalog, $activation, $name) = $class->_open($storeid, $scfg, $volname);
+    my $disk = $catalog->disk($name);
+    $catalog->snapshot($disk, $snapname);
+    die "disk '$name' is protected; see 'sandrift volume unprotect $disk->{id}'\n" if $disk->{is_protected};
+    $activation->require_unused_elsewhere($disk);
     return 1;
 }
 

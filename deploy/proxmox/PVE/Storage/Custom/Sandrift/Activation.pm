@@ -9,7 +9,7 @@ use v5.36;
 
 use Digest::SHA qw(sha256_hex);
 use JSON;
-use List::Util qw(all first uniq);
+use List::Util qw(all any first uniq);
 
 use PVE::Storage::Custom::Sandrift::Api;
 use PVE::Storage::Custom::Sandrift::Guests;
@@ -55,6 +55,7 @@ sub activate ($self, $snapname = undef) {
 
 sub deactivate ($self, $snapname = undef) {
     return $self->_locked(sub {
+        $self->_cut_off_if_fenced;
 
         # Proxmox leaves a snapshot active after a full clone.
         my @idle = grep { !$self->{initiator}->is_open($self->_iface($_)) }
@@ -63,20 +64,23 @@ sub deactivate ($self, $snapname = undef) {
     });
 }
 
+# Returns the disk's attachments, or dies if another node may be using it.
+sub require_unused_elsewhere ($self, $disk) {
+    my $list = $self->_attachments($disk);
+    my $unsure = ($list->{missing} // [])->@*;
+    if (my $user = first { $unsure || $self->_may_be_in_use($_) } $self->_others($list->{attachments}->@*)) {
+        die "disk '$self->{name}' is active on node '$user->{host}'; stop its guest there."
+            . " If none uses it, run 'sandrift attachment delete $disk->{id} $user->{host}'\n";
+    }
+    return $list->{attachments}->@*;
+}
+
 # Does some work, such as a rollback, after making sure that no node can use the disk.
 sub while_detached ($self, $disk, $work) {
     return $self->_locked(sub {
-        my $list = $self->_attachments($disk);
-        my @others = $self->_others($list->{attachments}->@*);
-        my $unsure = ($list->{missing} // [])->@*;
-        if (my $user =
-            first { $unsure || ($_->{silentMillis} // $SILENT_MILLIS) < $SILENT_MILLIS } @others)
-        {
-            die "disk '$self->{name}' is active on node '$user->{host}'; stop its guest there."
-                . " If none uses it, run 'sandrift attachment delete $disk->{id} $user->{host}'\n";
-        }
+        my @attachments = $self->require_unused_elsewhere($disk);
         $self->_close_all;
-        $self->_detach($disk, $_) for $self->{node}, map { $_->{host} } @others;
+        $self->_detach($disk, $_) for @attachments;
         $work->();
     });
 }
@@ -92,16 +96,34 @@ sub await_size ($self, $bytes) {
     });
 }
 
+# A running guest has no session for a moment when its server changes.
+sub _may_be_in_use ($self, $attachment) {
+    return defined $attachment->{silentMillis}
+        ? $attachment->{silentMillis} < $SILENT_MILLIS
+        : $self->{host}->is_online($attachment->{host});
+}
+
+# A fenced guest's I/O would wait for a day, and its process can't end before that.
+sub _cut_off_if_fenced ($self) {
+    my @sessions = $self->{initiator}->sessions($self->{key});
+    return if !@sessions || any { $_->{is_up} } @sessions;
+    my $disk = $self->{catalog}->find($self->{name}) or return;
+    return if $self->_are_admitted($self->_own_attachment($disk), @sessions);
+    $self->{host}->remove($self->_link($_)) for undef, $self->_linked_snapshots;
+    $self->{initiator}->cut_off($_) for $self->_ifaces;
+    return;
+}
+
+sub _are_admitted ($self, $own, @sessions) {
+    return $own && $own->{state} eq 'attached' && all { $_->{initiator} eq $own->{initiator} } @sessions;
+}
+
 # A node that has restarted or was fenced gets a new initiator name, so that no old write can land.
 sub _drop_outdated ($self, $disk, $own) {
     my @sessions = $self->{initiator}->sessions($self->{key});
-    return
-           if $own
-        && $own->{state} eq 'attached'
-        && @sessions
-        && all { $_->{initiator} eq $own->{initiator} } @sessions;
+    return if @sessions && $self->_are_admitted($own, @sessions);
     $self->_close_all('was shut out of this node, and is still open here');
-    $self->_detach($disk, $self->{node}) if $own;
+    $self->_detach($disk, $own) if $own;
     return;
 }
 
@@ -110,10 +132,13 @@ sub _fence_former_nodes ($self, $disk, @others) {
     return if !@others || $self->_is_template;
     die "disk '$self->{name}' is attached to node '$others[0]{host}', and this node has no quorum\n"
         if !$self->{host}->has_quorum;
-    return if !PVE::Storage::Custom::Sandrift::Guests::is_sole_user($self->@{qw(host storeid name)});
-    for my $node (map { $_->{host} } @others) {
-        warn "shutting node '$node' out of disk '$self->{name}'\n";
-        $self->_detach($disk, $node);
+    if (!PVE::Storage::Custom::Sandrift::Guests::is_sole_user($self->@{qw(host storeid name)})) {
+        warn "disk '$self->{name}' stays attached to node '$_->{host}' too\n" for @others;
+        return;
+    }
+    for my $other (@others) {
+        warn "shutting node '$other->{host}' out of disk '$self->{name}'\n";
+        $self->_detach($disk, $other);
     }
     return;
 }
@@ -166,7 +191,8 @@ sub _deactivate ($self, @snapnames) {
     my $is_unused = !$self->{initiator}->sessions($self->{key});
     $self->{host}->remove($self->_secret_file) if $is_unused;
     my $disk = $self->{catalog}->find($self->{name}) or return;
-    $self->_detach($disk, $self->{node}) if $is_unused;
+    my $own = $is_unused && $self->_own_attachment($disk);
+    $self->_detach($disk, $own) if $own;
     for my $snapshot (map { $self->{catalog}->find_snapshot($disk, $_) // () } grep { $_ } @snapnames) {
         $self->{api}->request(
             DELETE => "$snapshot->{path}/target",
@@ -177,7 +203,7 @@ sub _deactivate ($self, @snapnames) {
 }
 
 sub _close_all ($self, @why) {
-    my @ifaces = uniq map { $_->{iface} } $self->{initiator}->sessions($self->{key});
+    my @ifaces = $self->_ifaces;
     $self->_require_closed($_, @why) for @ifaces;
     $self->{host}->remove($self->_link($_)) for undef, $self->_linked_snapshots;
     $self->{initiator}->log_out($_) for @ifaces;
@@ -191,10 +217,20 @@ sub _require_closed ($self, $iface, $why = 'is open on this node') {
     return;
 }
 
-# Returns when no write of that node can land any more.
-sub _detach ($self, $disk, $node) {
-    $self->{api}->request(DELETE => "$disk->{path}/attachments/" . _word('host', $node));
+sub _ifaces ($self) {
+    return uniq map { $_->{iface} } $self->{initiator}->sessions($self->{key});
+}
+
+# Returns when no write of that attachment can land any more. The request names it, because a server
+# that hangs may act much later, when the node is attached anew.
+sub _detach ($self, $disk, $attachment) {
+    my ($node, $initiator) = map { _word($_, $attachment->{$_}) } qw(host initiator);
+    $self->{api}->request(DELETE => "$disk->{path}/attachments/$node?initiator=$initiator");
     return;
+}
+
+sub _own_attachment ($self, $disk) {
+    return scalar first { $_->{host} eq $self->{node} } $self->_attachments($disk)->{attachments}->@*;
 }
 
 sub _attachments ($self, $disk) {

@@ -11,7 +11,9 @@ sub is_sole_user ($host, $storeid, $name) {
     my $is_used = 0;
     for my $directory (map { '/etc/pve/nodes/' . $host->name . "/$_" } qw(qemu-server lxc)) {
         for my $file ($host->names($directory, qr/\d+[.]conf/x)) {
-            my @lines = split /\n/x, $host->text("$directory/$file");
+
+            # The later sections are snapshots and pending changes.
+            my @lines = split /\n/x, $host->certain_text("$directory/$file") =~ s/^\[.*//msxr;
             my @uses = grep { /\A(?!unused)\w+:(?:.*[\s,=])?$volume(?:,|\z)/x } @lines;
             next if !@uses;
             return 0 if grep { /\Alock:\s*migrate\b/x } @lines;

@@ -29,6 +29,12 @@ sub has_quorum ($self) {
     return PVE::Cluster::check_cfs_quorum(1);
 }
 
+# Whether Proxmox counts another node as running. Without quorum, that can't be ruled out.
+sub is_online ($self, $node) {
+    my $members = PVE::Cluster::get_members() // {};
+    return !$self->has_quorum || grep { lc eq $node && $members->{$_}{online} } keys %$members;
+}
+
 sub path ($self, $path) {
     return $self->{root} . $path;
 }
@@ -40,6 +46,15 @@ sub text ($self, $path) {
         // q{};
     close $file;
     return $text =~ s/\s+\z//xr;
+}
+
+# The same, but only a missing file counts as empty.
+sub certain_text ($self, $path) {
+    open my $file, '<', $self->path($path) or return $! == ENOENT ? q{} : die "can't open $path: $!\n";
+    my $text = do { local $/ = undef; <$file> }
+        // die "can't read $path: $!\n";
+    close $file;
+    return $text;
 }
 
 # Returns those names in a directory that have a form, untainted.

@@ -41,6 +41,7 @@ sub log_in ($self, $iface, $login) {
     my $host = $self->{host};
     die "the disk is multipath, and multipathd doesn't run on this node; install multipath-tools\n"
         if $login->{multipath} && ($host->run(qw(multipathd show daemon)))[0];
+    $self->_require_no_former_map($login) if !$self->sessions($iface);
     $self->_add_sessions($iface, $login);
     my $are_scanned = sub {
         my @up = grep { $_->{is_up} } $self->sessions($iface);
@@ -58,6 +59,9 @@ sub log_in ($self, $iface, $login) {
         $host->run(qw(multipathd add path), $_->{device}) for grep { !$_->{map} } @paths;
         $self->_await("a multipath map of $login->{target}", sub { $self->_map($iface) });
     }
+    die "multipathd gives up a path after less than $SWITCH_SECONDS s, so a late write could land;"
+        . " add Sandrift's device section from docs/mounting.md to this node's /etc/multipath.conf\n"
+        if any { $_->{recovery_seconds} < $SWITCH_SECONDS } $self->sessions($iface);
     $self->await_size($iface, $login->{bytes});
     return $self->_await("udev's link to $login->{target}", sub { $self->_stable_path($iface) });
 }
@@ -93,7 +97,34 @@ sub log_out ($self, $iface) {
         $host->run(qw(multipathd disablequeueing map), $name);
         $self->_must("remove the multipath map $name", qw(multipathd del map), $name);
     }
-    for my $path (@paths) {
+    return $self->_end_sessions($iface);
+}
+
+# Ends the sessions of a fenced disk, even if it is open. Its waiting I/O fails.
+sub cut_off ($self, $iface) {
+    if (my $map = $self->_map($iface)) {
+        $self->{host}->run(qw(multipathd disablequeueing map), $self->_name_of($map));
+        $self->{host}->run(qw(dmsetup remove --deferred), $self->_name_of($map));
+    }
+    return $self->_end_sessions($iface);
+}
+
+# New paths would join a map that a fenced guest holds open, and let that guest write again.
+sub _require_no_former_map ($self, $login) {
+    my $host = $self->{host};
+    my $uuid = ($login->{wwid} // return) =~ s/\Anaa[.]/mpath-3/xr;
+    my $find = sub {
+        first { $host->text("/sys/class/block/$_/dm/uuid") eq $uuid } $host->names('/sys/class/block', qr/dm-\d+/x);
+    };
+    my $map = $find->() or return;
+    $host->run(qw(multipathd del map), $self->_name_of($map));
+    die "a former guest still holds the multipath map of $login->{target}; end its process\n" if $find->();
+    return;
+}
+
+sub _end_sessions ($self, $iface) {
+    my $host = $self->{host};
+    for my $path ($self->sessions($iface)) {
         my ($code, $output) = $host->run(qw(iscsiadm -m session -r), $path->{number}, '--logout');
         die "can't log out of $path->{target}: $output\n" if $code && $code != $NO_SUCH_RECORD;
     }
@@ -159,6 +190,7 @@ sub _session ($self, $name) {
         initiator => $host->text("$SESSIONS/$name/initiatorname"),
         target => $host->text("$SESSIONS/$name/targetname"),
         is_up => $host->text("$SESSIONS/$name/state") eq 'LOGGED_IN',
+        recovery_seconds => $host->text("$SESSIONS/$name/recovery_tmo") || 0,
         portal => ($address =~ /:/x ? "[$address]:" : "$address:")
             . $host->text("$connection/persistent_port"),
         device => $device // q{},
