@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Makes kubelet's and the sidecars' calls for {@code csi-node}, each of them twice. Its arguments
+ * Makes kubelet's and the sidecars' calls for {@code kernel-initiator}, each of them twice. Its arguments
  * are the controller's socket, the guest's address, and kinds of volumes such as xfs-multipath.
  */
 final class CsiNodeCheck {

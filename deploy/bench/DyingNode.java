@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The CSI node for {@code csi-node}, with a fault: a call ends after each command that runs for the
+ * The CSI node for {@code kernel-initiator}, with a fault: a call ends after each command that runs for the
  * first time. The node keeps nothing in memory, so that is what a kill at each step leaves behind.
  */
 final class DyingNode implements Host {

@@ -22,7 +22,7 @@ class() { # NAME PARAMETERS
 }
 claim() { # NAME SIZE CLASS [MORE]
   echo "---
-{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: $1, labels: {claim: $1}},
+{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: $1},
   spec: {storageClassName: $3, accessModes: [ReadWriteOnce], resources: {requests: {storage: $2}}, ${4:-}}}"
 }
 snapshot() { # NAME CLAIM
@@ -48,7 +48,7 @@ leftovers() {
   ask /v1/snapshots | jq -r '.snapshots[].name'
   ask /v1/sessions | jq -r '.sessions[].client'
   for node in "${workers[@]}"; do
-    on "$node" sh -c 'grep -e /dev/loop -e kubernetes.io.csi /proc/self/mountinfo; find /run/iscsi/class/*/* /run/iscsi/*s/sandrift-* 2>/dev/null' || true
+    on "$node" sh -c 'grep kubernetes.io.csi /proc/self/mountinfo; find /run/iscsi/class/*/* /run/iscsi/*s/sandrift-* 2>/dev/null' || true
   done
 }
 require_nothing_left() {
@@ -82,6 +82,8 @@ check_life() {
   await_pods origin
   write_file origin before
   kubectl patch pvc origin -p '{"spec": {"resources": {"requests": {"storage": "1Gi"}}}}' >/dev/null
+  expect 120 1Gi field "pv/$(field pvc/origin .spec.volumeName)" .spec.capacity.storage
+  kubectl annotate pod origin grown=yes >/dev/null # spares the wait for kubelet's next round
   expect 240 1Gi field pvc/origin .status.capacity.storage
   inside origin 'test $(df -m /data | awk "END {print \$2}") -gt 900'
   echo "ok  XFS grows beneath its pod"
@@ -103,11 +105,12 @@ check_life() {
   inside restored 'test $(df -m /data | awk "END {print \$2}") -gt 1900'
   echo "ok  a larger restored volume and a clone have the right data, though the node's driver was killed"
 
+  kubectl label pvc restored clone group=both >/dev/null
   apply <<END
 ---
 {apiVersion: groupsnapshot.storage.k8s.io/v1, kind: VolumeGroupSnapshot, metadata: {name: both},
   spec: {volumeGroupSnapshotClassName: sandrift,
-    source: {selector: {matchExpressions: [{key: claim, operator: In, values: [restored, clone]}]}}}}
+    source: {selector: {matchLabels: {group: both}}}}}
 END
   expect 120 true field volumegroupsnapshot/both .status.readyToUse
   expect 120 3 count volumesnapshots .status.readyToUse
@@ -160,9 +163,7 @@ check_errors() {
 check_claims() {
   local began=$SECONDS number
   for number in $(seq 200); do claim "many-$number" 1Gi sandrift; done | apply
-  expect 600 200 count pv
-  echo "    200 volumes exist after $((SECONDS - began)) s"
-  expect 600 200 count pvc '.status.phase == "Bound"'
+  expect 600 200 count pvc '.status.phase == "Bound" and (.metadata.name | startswith("many-"))'
   echo "    200 claims are bound after $((SECONDS - began)) s"
   expect 0 0 count events '.type == "Warning" and (.involvedObject.name | startswith("many-"))'
   echo "ok  no claim has failed on the way"

@@ -1,7 +1,7 @@
 # Sourced by kubernetes, as the first process of new mount, network, PID, UTS, IPC and cgroup namespaces. Defines
 #   isolate             keeps kubelet from changing this machine, and makes the network
 #   start_kubernetes    starts etcd, the API server, the controllers and the scheduler
-#   add_node NAME N IMAGE...    starts containerd and kubelet in namespaces of their own, at 10.0.N.1, with a link called NAME
+#   add_node NAME N     starts containerd and kubelet in namespaces of their own, at 10.0.N.1, with a link called NAME
 #   on NODE COMMAND...  runs a command on a node
 
 address=10.0.0.1 # also the address of the service "kubernetes", so no kube-proxy is needed
@@ -57,18 +57,24 @@ start_kubernetes() {
     --service-cluster-ip-range 10.0.0.0/24 --token-auth-file "$work/tokens" --authorization-mode RBAC --allow-privileged \
     --service-account-issuer bench --service-account-key-file "$work/accounts.key" \
     --service-account-signing-key-file "$work/accounts.key" --kubelet-preferred-address-types InternalIP
-  await 180 curl -fsk -H "Authorization: Bearer $token" "https://$address/readyz"
+  curl -fsk -o /dev/null --retry 180 --retry-delay 1 --retry-all-errors -H "Authorization: Bearer $token" "https://$address/readyz"
   run controllers kube-controller-manager --kubeconfig "$KUBECONFIG" --leader-elect=false --secure-port 0 --root-ca-file "$work/tls/apiserver.crt"
   run scheduler kube-scheduler --kubeconfig "$KUBECONFIG" --leader-elect=false --secure-port 0
 }
 
 on() { nsenter --target "$(<"$work/$1/pid")" --mount --net --uts --pid "${@:2}"; }
 
+copy_images() { # FROM TO; of containerd's files, only the databases change
+  cp -al "$1" "$2"
+  (cd "$1" && cp --remove-destination --parents ./*/*.db "$2")
+}
+
 add_node() {
   local home=$work/$1 image
   mkdir -p "$home"/{lib/kubelet,log,cni,sbin}
   cp "$root/deploy/bench/k8s/iscsiadm" "$home/sbin"
   ln -s iscsiadm "$home/sbin/iscsid"
+  [[ ! -e $work/images ]] || copy_images "$work/images" "$home/lib/containerd"
   cat >"$home/containerd.toml" <<END
 version = 2
 [plugins."io.containerd.internal.v1.opt"]
@@ -104,9 +110,10 @@ END
   await 60 pgrep -P "${pids[-1]}" -x bash
   pgrep -P "${pids[-1]}" -x bash >"$home/pid"
   await 60 on "$1" ctr version
-  for image in busybox driver "${@:3}"; do
-    on "$1" ctr -n k8s.io images import "$cache/$image.tar" >/dev/null
-  done
+  if [[ ! -e $work/images ]]; then
+    for image in "$cache"/*.tar; do on "$1" ctr -n k8s.io images import "$image" >/dev/null; done
+    copy_images "$home/lib/containerd" "$work/images"
+  fi
   run "$1-iscsid" on "$1" /usr/local/sbin/iscsid
   run "$1-kubelet" on "$1" kubelet --config "$home/kubelet.json" --kubeconfig "$KUBECONFIG" --node-ip "10.0.$2.1"
 }
