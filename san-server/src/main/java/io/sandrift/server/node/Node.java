@@ -181,7 +181,8 @@ public final class Node implements AutoCloseable {
     cluster.agreeOnUnits(volumes, parts);
     load.start(distribution, distribution::announcedIntakes);
     balancing.startDistribution();
-    volumes.forgetDeleted(ground, cluster, distribution::isDraining, clock, parts);
+    volumes.forgetDeleted(
+        ground, cluster, distribution::isDraining, distribution::isRemoved, clock, parts);
     parts.add(new MapUpgrade(ground, cluster, volumes, balancing.view().versions())).start();
     cluster.portals().server().distributeBy(distribution);
     balancing.startRepartition(settings);

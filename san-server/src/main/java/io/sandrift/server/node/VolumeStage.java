@@ -356,16 +356,23 @@ record VolumeStage(
    * Forgets deleted volumes and branches from now on, together with the other servers.
    *
    * @param isDraining whether a server is being emptied
+   * @param isRemoved whether it is emptied for good. One that is only drained may return, with the
+   *     data of copies that were rebuilt elsewhere
    */
   void forgetDeleted(
       StorageStage storage,
       ClusterStage cluster,
       Predicate<ServerId> isDraining,
+      Predicate<ServerId> isRemoved,
       Clock clock,
       OpenParts parts) {
     DeletionMarks marks = new DeletionMarks(storage.zookeeper(), clock);
     Predicate<ServerId> hasLeft = id -> isDraining.test(id) && online.areAllAwayFrom(id);
-    parts.add(new DeletionSweep(storage.self(), hosting, marks, cluster::servers, hasLeft)).start();
+    parts
+        .add(
+            new DeletionSweep(
+                storage.self(), hosting, marks, cluster::servers, isRemoved.and(hasLeft)))
+        .start();
     snapshots.startFolding(
         storage.self(),
         () ->
