@@ -160,6 +160,11 @@ final class S3Store implements ObjectStore {
       throw TargetException.refused(
           "bucket '" + bucket + "' is full (" + told + "); delete backups, or give it more space");
     }
+    if (status == 500) {
+      // SeaweedFS has no other answer for a bucket that is over its quota.
+      throw TargetException.away(
+          told + "; is bucket '" + bucket + "' full? The S3 server's log tells");
+    }
     if (status >= 500 || status == 408 || status == 429 || isCutShort(code)) {
       throw TargetException.away(told);
     }
