@@ -142,17 +142,15 @@ final class MoveHistory {
         stay == null
             || (from.isImpaired() && !now.isBefore(stay.ifImpaired()))
             || (stay.onward() != null && stay.onward().allows(to, now));
-    boolean isEscape = harmsItsOwnSessions(from) && !to.isImpaired();
+    boolean isEscape = failsCommands(from) && !to.isImpaired();
     return mayLeave
         && (isEscape || !hasHurt(session, from.load().server(), to.load().server(), now));
   }
 
-  /** Then even a move that once hurt is better than staying. A slow disk or peer link harms all. */
-  private static boolean harmsItsOwnSessions(ServerTrack server) {
+  /** Then even a move that once hurt is better than staying. */
+  private static boolean failsCommands(ServerTrack server) {
     Impairment impairment = server.load().impairment();
-    return impairment != null
-        && impairment.cause() != Bottleneck.DISK
-        && impairment.cause() != Bottleneck.PEERS;
+    return impairment != null && impairment.cause() == Bottleneck.ERRORS;
   }
 
   private @Nullable Stay stay(String session, Instant now) {
