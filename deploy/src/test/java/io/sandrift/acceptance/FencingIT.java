@@ -327,13 +327,13 @@ class FencingIT {
   @Test
   @Tag("long")
   void onlyAnEndedAttachmentIsToldThatItIsNotAllowed() throws Exception {
-    create("denied", 1, true);
-    String initiator = attach("denied", "host1");
-    cluster.sandrift("access", "deny", "denied", "--initiator", initiator);
-    assertThat(firstAnswer("denied", initiator)).isEqualTo(LoginStatus.SERVICE_UNAVAILABLE);
+    create("ended", 1, true);
+    String initiator = attach("ended", "host1");
+    cluster.sandrift("access", "deny", "ended", "--initiator", initiator);
+    assertThat(firstAnswer("ended", initiator)).isEqualTo(LoginStatus.SERVICE_UNAVAILABLE);
 
-    assertThat(detach("denied", "host1").statusCode()).isEqualTo(204);
-    assertThat(firstAnswer("denied", initiator)).isEqualTo(LoginStatus.AUTHORIZATION_FAILURE);
+    assertThat(detach("ended", "host1").statusCode()).isEqualTo(204);
+    assertThat(firstAnswer("ended", initiator)).isEqualTo(LoginStatus.AUTHORIZATION_FAILURE);
   }
 
   @Test
