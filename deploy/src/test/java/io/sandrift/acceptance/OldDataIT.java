@@ -65,6 +65,8 @@ class OldDataIT {
     awaitTwoCopies();
     write("db", 2);
     a.close();
+    // A write makes sure that b has gone on without a.
+    await().atMost(Duration.ofMinutes(1)).until(() -> b.qemu("db", "write -P 2 0 4M"));
     b.close();
     restore(b.data);
 
