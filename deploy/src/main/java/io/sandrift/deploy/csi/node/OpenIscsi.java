@@ -122,14 +122,11 @@ public final class OpenIscsi implements Disks {
   @Override
   public void cutOff(Disk disk) {
     List<IscsiSessions.Session> paths = of(disk.key());
-    // Once the sessions are gone, nothing leads to the map. It goes when its last user closes it.
-    map(paths)
-        .ifPresent(
-            map -> {
-              multipathd("disablequeueing", "map", map);
-              besideMultipathd("dmsetup", "remove", "--deferred", map);
-            });
+    Optional<String> map = map(paths);
+    map.ifPresent(name -> multipathd("disablequeueing", "map", name));
     paths.forEach(this::logOut);
+    // Once the sessions are gone, nothing leads to the map. It goes when its last user closes it.
+    map.ifPresent(name -> besideMultipathd("dmsetup", "remove", "--deferred", name));
   }
 
   @Override
