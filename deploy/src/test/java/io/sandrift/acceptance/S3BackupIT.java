@@ -95,7 +95,16 @@ class S3BackupIT {
     Repository repository = Repository.create(store, "", Repository.Retry.NEVER);
     List<String> names =
         IntStream.range(0, 1100).mapToObj(i -> "data/%02x/%d".formatted(i % 20, i)).toList();
-    names.parallelStream().forEach(name -> store.put(name, new byte[1]));
+    // A busy SeaweedFS answers 500 now and then. Backups repeat such a request, too.
+    names.parallelStream()
+        .forEach(
+            name ->
+                await()
+                    .pollInSameThread()
+                    .pollDelay(Duration.ZERO)
+                    .atMost(Duration.ofMinutes(2))
+                    .ignoreExceptions()
+                    .untilAsserted(() -> store.put(name, new byte[1])));
 
     List<String> listed = new ArrayList<>();
     repository.list("data/", listed::add);
