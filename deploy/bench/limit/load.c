@@ -2,7 +2,8 @@
  *
  *   load URL SPAN_BYTES SECONDS PATTERN BLOCK_BYTES DEPTH
  *
- * PATTERN is randread, randwrite, randwrite-durable, seqread, seqwrite, or fill or scan, which write or read the span once.
+ * PATTERN is randread, randwrite, seqread or seqwrite; or fill or scan, which write or read the span once.
+ * With "-durable" at its end, writes have FUA.
  * Prints the accesses, accesses a second, and the 99th percentile of their latency in microseconds. */
 #include <poll.h>
 #include <stdbool.h>

@@ -102,6 +102,7 @@ public class BlockRequest {
   private final int length;
   private boolean mayWait;
   private boolean isReplicated;
+  private boolean mayUseSecondary;
   private long epoch;
   private long viewNumber;
   private long deadlineNanos = NO_DEADLINE;
@@ -317,6 +318,15 @@ public class BlockRequest {
 
   public void setMayWait(boolean mayWait) {
     this.mayWait = mayWait;
+  }
+
+  /** Whether this server may answer the READ from its secondary replica. Not sent to peers. */
+  public final boolean mayUseSecondary() {
+    return mayUseSecondary;
+  }
+
+  final void setMayUseSecondary(boolean mayUse) {
+    mayUseSecondary = mayUse;
   }
 
   /** Whether the partition is replicated, so that its primary may fail over. Not sent to peers. */

@@ -2,6 +2,7 @@ package io.sandrift.server.block;
 
 import io.sandrift.server.block.BlockRequest.Operation;
 import io.sandrift.volume.stripe.StripeLayout;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -17,6 +18,7 @@ import java.util.stream.IntStream;
  *   <li>It hasn't come here yet, and is refused when it does.
  *   <li>It has ended.
  *   <li>It is still under way, and all reads and writes of its partition are refused until it ends.
+ *       Secondaries may answer reads for {@link #READ_LEASE_NANOS} longer.
  * </ul>
  *
  * <p>A refused request ends with UNAVAILABLE, and is sent again if its host is still there. Safe
@@ -26,6 +28,9 @@ final class DeadlineGate implements Stage {
 
   /** Deadlines are rounded down to a multiple of this (0.27 s), so that writes share counters. */
   static final long STEP_NANOS = 1L << 28;
+
+  /** No read lease lasts longer, even by a slow clock. */
+  static final long READ_LEASE_NANOS = Duration.ofMillis(1500).toNanos();
 
   private final StripeLayout layout;
   private final LongSupplier nanoClock;
@@ -72,6 +77,11 @@ final class DeadlineGate implements Stage {
     } else {
       next.submit(request);
     }
+  }
+
+  boolean hasOverdue(int partition) {
+    long now = nanoClock.getAsLong();
+    return hasOverdue(partition, now) || hasOverdue(layout.partitions(), now);
   }
 
   private boolean hasOverdueAnywhere(long now) {

@@ -33,6 +33,7 @@ public final class LineageGates {
   private final StripeLayout layout;
   private final PartitionGates partitions;
   private final NexusGates nexuses;
+  private final DeadlineGate deadlines;
   private final SnapshotGate lineage;
   private volatile Stage behindNexuses;
 
@@ -55,7 +56,8 @@ public final class LineageGates {
     this.behindNexuses = partitions;
     this.newest = map;
     this.lineage = new SnapshotGate(map.volume(), request -> behindNexuses.submit(request));
-    this.nexuses = new NexusGates(new DeadlineGate(layout, DeadlineClock.SYSTEM, lineage));
+    this.deadlines = new DeadlineGate(layout, DeadlineClock.SYSTEM, lineage);
+    this.nexuses = new NexusGates(deadlines);
     follow(map);
   }
 
@@ -139,6 +141,11 @@ public final class LineageGates {
   private synchronized void takeBackLeftovers(int partition) {
     takeBack(partition);
     lentLeftovers--;
+  }
+
+  /** Whether a write whose login or deadline has ended is under way, so that reads are refused. */
+  public boolean hasAbandonedWrites(int partition) {
+    return nexuses.hasAbandonedChanges() || deadlines.hasOverdue(partition);
   }
 
   /** Whether a nexus is open, of this server or another, or still has I/O under way. */

@@ -124,7 +124,7 @@ final class NexusGates {
     }
   }
 
-  private boolean hasAbandonedChanges() {
+  boolean hasAbandonedChanges() {
     if (abandoned.isEmpty()) {
       return false;
     }

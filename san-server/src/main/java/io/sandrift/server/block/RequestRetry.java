@@ -1,8 +1,11 @@
 package io.sandrift.server.block;
 
+import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.DeadlineClock;
+import io.sandrift.server.block.BlockRequest.Operation;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends one request of a nexus to its primary, and retries until it has a final result.
@@ -12,6 +15,8 @@ import io.sandrift.volume.partition.PartitionMap;
  *   UNAVAILABLE, CUT_OFF (no connection)   ask again, after a pause
  *   FENCED                                 the login has ended; its listener is told
  * </pre>
+ *
+ * <p>A read first tries this server's own replica, if that is an in-sync secondary.
  *
  * <p>Retries continue until the route's timeout. Each attempt at a change needs the host's {@link
  * WriteLease}, and waits for its renewal if necessary.
@@ -34,13 +39,18 @@ class RequestRetry implements EndListener {
   private PartitionMap map;
   private boolean isHere;
 
+  /** The primary of the last attempt at a read, if it is another server. */
+  private @Nullable ServerId readFrom;
+
+  private boolean hasTriedSecondary;
+
   /** When the retry timeout began to run; 0 until the request waits or leaves this server. */
   private long begunNanos;
 
   private int failures;
   private long pauseForLeaseMillis = 1;
 
-  /** The deadline of the last attempt that was cut off: until then, it may still land. */
+  /** Until then, the last attempt that was cut off may still land behind a read. */
   private long mayLandUntilNanos = BlockRequest.NO_DEADLINE;
 
   RequestRetry(Route route, BlockRequest request) {
@@ -97,8 +107,15 @@ class RequestRetry implements EndListener {
     if (!isHere) {
       startClock();
     }
+    readFrom = request.operation() == Operation.READ && !isHere ? entry.primary() : null;
+    request.setMayUseSecondary(readFrom != null && !hasTriedSecondary && route.mayReadHere(entry));
     request.onEnd(this);
-    route.submitTo(entry.primary(), request);
+    if (request.mayUseSecondary()) {
+      hasTriedSecondary = true;
+      route.readHere(request);
+    } else {
+      route.submitTo(entry.primary(), request);
+    }
   }
 
   /** Starts the retry timeout, unless it is running already. */
@@ -110,6 +127,17 @@ class RequestRetry implements EndListener {
 
   @Override
   public final void ended(BlockRequest same, IoStatus status) {
+    if (request.mayUseSecondary() && status != IoStatus.OK && status != IoStatus.FENCED) {
+      begin();
+      return;
+    }
+    if (readFrom != null && status == IoStatus.OK) {
+      if (request.mayUseSecondary()) {
+        route.countSecondaryRead(readFrom);
+      } else {
+        route.admitted(readFrom, begunNanos);
+      }
+    }
     ended(status, isHere);
   }
 
@@ -123,8 +151,9 @@ class RequestRetry implements EndListener {
       route.fenced();
     }
     if (status == IoStatus.CUT_OFF && request.deadlineNanos() != BlockRequest.NO_DEADLINE) {
-      mayLandUntilNanos = request.deadlineNanos();
-      route.cutOff(mayLandUntilNanos);
+      mayLandUntilNanos =
+          request.deadlineNanos() + (request.isReplicated() ? DeadlineGate.READ_LEASE_NANOS : 0);
+      route.cutOff(request.deadlineNanos());
     }
     RetryToken ticket = request.ticket();
     if (status == IoStatus.CUT_OFF && ticket != null && !ticket.isInDoubt()) {

@@ -3,6 +3,7 @@ package io.sandrift.server.block;
 import io.netty.util.concurrent.EventExecutor;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.DeadlineClock;
+import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.stripe.StripeLayout;
 import java.time.Duration;
@@ -33,6 +34,15 @@ public final class Route implements Stage, AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(Route.class);
 
+  /** For how long a primary's answer allows reads of this server's secondary replicas. */
+  private static final long ADMISSION_NANOS = Duration.ofSeconds(1).toNanos();
+
+  /** What is known of another server, as a primary. */
+  private static final class Contact {
+    private final LongAdder operations = new LongAdder();
+    private volatile long admittedUntil = System.nanoTime();
+  }
+
   private final StripeLayout layout;
   private final MapSource maps;
   private final long viewNumber;
@@ -45,7 +55,8 @@ public final class Route implements Stage, AutoCloseable {
   private final Runnable onFenced;
   private final AtomicLong tickets = new AtomicLong();
   private final LongAdder localOperations = new LongAdder();
-  private final Map<ServerId, LongAdder> remoteOperations = new ConcurrentHashMap<>();
+  private final LongAdder secondaryReads = new LongAdder();
+  private final Map<ServerId, Contact> contacts = new ConcurrentHashMap<>();
 
   /** Touched on the loop only. */
   private final Map<ServerId, RemotePrimary> remotes = new HashMap<>();
@@ -86,16 +97,21 @@ public final class Route implements Stage, AutoCloseable {
     this.onFenced = onFenced;
   }
 
-  /** How many requests were served by this server. */
+  /** How many requests had their primary at this server. */
   public long localOperations() {
     return localOperations.sum();
   }
 
-  /** How many requests went to each other server. */
+  /** How many requests had their primary at each other server. */
   public Map<ServerId, Long> remoteOperations() {
     Map<ServerId, Long> counts = new HashMap<>();
-    remoteOperations.forEach((server, count) -> counts.put(server, count.sum()));
+    contacts.forEach((server, contact) -> counts.put(server, contact.operations.sum()));
     return counts;
+  }
+
+  /** How many of the {@link #remoteOperations} were answered by a secondary replica here. */
+  public long secondaryReads() {
+    return secondaryReads.sum();
   }
 
   @Override
@@ -231,6 +247,35 @@ public final class Route implements Stage, AutoCloseable {
     return System.nanoTime() - begunNanos >= patience.toNanos();
   }
 
+  /**
+   * Whether a read may go to this server's secondary replica. The primary must have answered one
+   * lately: that shows that it has fenced the host's earlier logins, and hasn't fenced this one.
+   */
+  boolean mayReadHere(PartitionEntry entry) {
+    return entry.inSync().contains(self)
+        && contact(entry.primary()).admittedUntil - System.nanoTime() > 0;
+  }
+
+  /** A primary has answered a read that was sent at that time. */
+  void admitted(ServerId primary, long sentNanos) {
+    contact(primary).admittedUntil = sentNanos + ADMISSION_NANOS;
+  }
+
+  void readHere(BlockRequest request) {
+    request.setViewNumber(viewNumber);
+    local.submit(request);
+  }
+
+  void countSecondaryRead(ServerId primary) {
+    contact(primary).operations.increment();
+    secondaryReads.increment();
+  }
+
+  private Contact contact(ServerId server) {
+    Contact known = contacts.get(server);
+    return known != null ? known : contacts.computeIfAbsent(server, first -> new Contact());
+  }
+
   /** Submits a request to a primary, local or remote. */
   void submitTo(ServerId owner, BlockRequest request) {
     request.setViewNumber(viewNumber);
@@ -239,7 +284,7 @@ public final class Route implements Stage, AutoCloseable {
       local.submit(request);
       return;
     }
-    remoteOperations.computeIfAbsent(owner, id -> new LongAdder()).increment();
+    contact(owner).operations.increment();
     boolean begun =
         onLoop(
             () -> {

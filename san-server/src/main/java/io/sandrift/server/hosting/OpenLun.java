@@ -247,13 +247,13 @@ final class OpenLun implements AutoCloseable {
    */
   double localShare() {
     long local = 0;
-    long remote = 0;
+    long all = 0;
     for (Login login : logins.values()) {
       Route route = login.way().route();
-      local += route.localOperations();
-      remote += remoteOperations(route);
+      local += route.localOperations() + route.secondaryReads();
+      all += route.localOperations() + remoteOperations(route);
     }
-    return remote == 0 ? 1 : (double) local / (local + remote);
+    return all == 0 ? 1 : Math.min(1, (double) local / all);
   }
 
   @Override

@@ -33,6 +33,7 @@ final class AnswerCodec {
   private static final int SALVAGED = 19;
   private static final int DIGESTED = 24;
   private static final int COMPARED = 25;
+  private static final int READ_LEASE = 26;
 
   /** FULL is encoded as FAILED plus one byte, which version 0.2 ignores. */
   private static final byte[] FULL = {1, 1};
@@ -50,6 +51,8 @@ final class AnswerCodec {
     if (answer instanceof Answer.Granted granted) {
       out.writeByte(GRANTED).writeLong(granted.process());
       WireFields.putLinks(out, granted.left());
+    } else if (answer instanceof Answer.ReadLease lease) {
+      out.writeByte(READ_LEASE).writeLong(lease.nanos()).writeLong(lease.finished());
     } else if (answer instanceof Answer.Opened opened) {
       ReplicaRecord record = opened.record();
       out.writeByte(OPENED).writeLong(opened.process());
@@ -82,6 +85,7 @@ final class AnswerCodec {
     int kind = in.readByte();
     return switch (kind) {
       case GRANTED -> new Answer.Granted(in.readLong(), WireFields.links(in));
+      case READ_LEASE -> new Answer.ReadLease(in.readLong(), in.readLong());
       case OPENED ->
           new Answer.Opened(
               in.readLong(),

@@ -43,6 +43,12 @@ final class MessageCodec {
   private static final int ASK_CHECKSUM_DIGEST = 25;
   private static final int ASK_COMPARISON = 26;
 
+  /** The version of the peer protocol that brought the two kinds below. */
+  static final int READ_LEASES_SINCE = 3;
+
+  private static final int ASK_READ_LEASE = 27;
+  private static final int RETURN_READ_LEASE = 28;
+
   /** By their number on the wire. */
   private static final List<Message.Clear.Step> STEPS =
       List.of(Message.Clear.Step.TURN, Message.Clear.Step.SYNC, Message.Clear.Step.DROP);
@@ -62,6 +68,10 @@ final class MessageCodec {
     ByteBuf out = ByteBufAllocator.DEFAULT.directBuffer(USUAL_BYTES);
     if (message instanceof Message.Confirm confirm) {
       begin(out, CONFIRM, confirm, confirm.link());
+    } else if (message instanceof Message.AskReadLease ask) {
+      begin(out, ASK_READ_LEASE, ask, ask.link()).writeBoolean(ask.wantsLease());
+    } else if (message instanceof Message.ReturnReadLease returned) {
+      begin(out, RETURN_READ_LEASE, returned, returned.link());
     } else if (message instanceof Message.AskLease ask) {
       out.writeByte(ASK_LEASE).writeLong(ask.process());
       WireFields.putLinks(out, ask.heard());
@@ -150,6 +160,9 @@ final class MessageCodec {
     return switch (kind) {
       case WRITE, COPY, MEND -> decodeWrite(kind, partition, in);
       case CONFIRM -> new Message.Confirm(partition, WireFields.link(in));
+      case ASK_READ_LEASE ->
+          new Message.AskReadLease(partition, WireFields.link(in), in.readBoolean());
+      case RETURN_READ_LEASE -> new Message.ReturnReadLease(partition, WireFields.link(in));
       case OPEN ->
           new Message.Open(
               partition,

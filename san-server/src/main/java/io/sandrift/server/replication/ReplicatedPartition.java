@@ -7,6 +7,7 @@ import io.sandrift.server.block.LentPartition;
 import io.sandrift.server.block.NexusGate;
 import io.sandrift.server.block.RetryToken;
 import io.sandrift.server.block.Stage;
+import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.protocol.Answer;
 import io.sandrift.server.replication.protocol.PrimaryRole;
 import io.sandrift.server.replication.protocol.Range;
@@ -14,6 +15,7 @@ import io.sandrift.server.replication.protocol.Replica;
 import io.sandrift.server.replication.protocol.Reply;
 import io.sandrift.server.replication.protocol.RequestId;
 import io.sandrift.server.replication.protocol.RequestOutcome;
+import io.sandrift.server.replication.protocol.SecondaryReads;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
@@ -85,7 +87,9 @@ final class ReplicatedPartition implements Stage {
   @Override
   public void submit(BlockRequest request) {
     PrimaryRole primaryRole = replica.leading();
-    if (primaryRole == null || !primaryRole.covers(request.epoch())) {
+    if (primaryRole == null && request.mayUseSecondary()) {
+      readAsSecondary(request);
+    } else if (primaryRole == null || !primaryRole.covers(request.epoch())) {
       request.end(IoStatus.MOVED);
     } else if (request.operation() == Operation.READ) {
       read(primaryRole, request, false);
@@ -98,6 +102,39 @@ final class ReplicatedPartition implements Stage {
     } else {
       onLoop(request, () -> change(primaryRole, request));
     }
+  }
+
+  /**
+   * Any failure sends the read to the primary. Snapshots are read only there, since this server may
+   * not know yet that one was deleted, and is being overwritten. A disk for which reads wait gets
+   * no more of them, or it would do most of its sessions' work.
+   */
+  private void readAsSecondary(BlockRequest request) {
+    Disk disk = store.home().disk();
+    SecondaryReads.Read read =
+        request.view().isWritable() && !disk.store().hasWaitingReads()
+            ? replica.beginRead(request.epoch(), copy.rangeOf(request))
+            : null;
+    if (read == null) {
+      request.end(IoStatus.MOVED);
+      return;
+    }
+    request.onEnd(
+        (same, status) -> {
+          read.close();
+          same.end(status);
+        });
+    request.onEnd(
+        (same, status) -> {
+          if (status != IoStatus.OK || read.mayAnswer()) {
+            same.end(status);
+          } else {
+            onLoop(
+                same,
+                () -> read.confirm(outcome -> loop.afterTurn(() -> same.end(status(outcome)))));
+          }
+        });
+    disk.read(store.extents(), request);
   }
 
   private void read(PrimaryRole primaryRole, BlockRequest request, boolean isMended) {

@@ -78,6 +78,17 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
   }
 
   @Override
+  public boolean knowsReadLeases(ServerId server) {
+    return messages.versionOf(server) >= MessageCodec.READ_LEASES_SINCE;
+  }
+
+  @Override
+  public boolean hasAbandonedWrites(PartitionId partition) {
+    LineageReplicas volume = volumes.get(partition.volume());
+    return volume == null || volume.owned().hasAbandonedWrites(partition.number());
+  }
+
+  @Override
   public void afterBatch(Runnable then) {
     loop.here().execute(then);
   }

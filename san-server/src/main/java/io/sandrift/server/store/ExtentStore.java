@@ -375,6 +375,11 @@ public final class ExtentStore implements AutoCloseable {
     return times;
   }
 
+  /** Whether reads miss the page cache, and some wait for the disk now. */
+  public boolean hasWaitingReads() {
+    return gate.expectsMisses() && health.watch().reads.isBusy();
+  }
+
   IoDispatcher gate() {
     return gate;
   }

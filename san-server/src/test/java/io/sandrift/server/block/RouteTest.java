@@ -428,6 +428,55 @@ class RouteTest {
     assertThat(write(routed(PATIENT), 0)).isEqualTo(IoStatus.OK);
   }
 
+  @Test
+  void theFirstReadGoesToThePrimaryAndLaterOnesToTheSecondaryHere() throws Exception {
+    Route routed = routedWithSecondaryHere();
+
+    readUntilTriedHere(routed);
+
+    assertThat(owner(B).requests).isNotEmpty().noneMatch(BlockRequest::mayUseSecondary);
+    assertThat(routed.secondaryReads()).isOne();
+    assertThat(routed.remoteOperations()).containsEntry(B, owner(B).requests.size() + 1L);
+  }
+
+  @Test
+  void aReadThatTheSecondaryFailsGoesToThePrimary() throws Exception {
+    Route routed = routedWithSecondaryHere();
+    owner(HERE).always = IoStatus.MEDIUM_ERROR;
+
+    readUntilTriedHere(routed);
+
+    assertThat(owner(B).requests).contains(owner(HERE).requests.get(0));
+    assertThat(routed.secondaryReads()).isZero();
+  }
+
+  @Test
+  void thePrimaryStillFencesASessionThatReadsHere() throws Exception {
+    Route routed = routedWithSecondaryHere();
+    readUntilTriedHere(routed);
+
+    owner(B).always = IoStatus.FENCED;
+
+    await().until(() -> read(routed) == IoStatus.FENCED);
+  }
+
+  private Route routedWithSecondaryHere() {
+    maps.current = maps.current.moved(1, List.of(B, HERE), List.of(B, HERE));
+    return routed(PATIENT);
+  }
+
+  private void readUntilTriedHere(Route routed) throws Exception {
+    while (owner(HERE).requests.isEmpty()) {
+      assertThat(read(routed)).isEqualTo(IoStatus.OK);
+    }
+  }
+
+  private static IoStatus read(Route routed) throws Exception {
+    CompletableFuture<IoStatus> ended = new CompletableFuture<>();
+    routed.submit(Requests.read(1, 0, Unpooled.buffer(1), 0, 1, ended::complete));
+    return get(ended);
+  }
+
   private CompletableFuture<IoStatus> beginWrite(WriteLease host, Duration patience) {
     lease = host;
     CompletableFuture<IoStatus> ended = new CompletableFuture<>();

@@ -38,6 +38,14 @@ public sealed interface Answer {
    */
   record Opened(long process, ReplicaRecord record, BitSet marks) implements Answer {}
 
+  /**
+   * Answers {@link Message.AskReadLease}: the asker has every write that was acknowledged so far.
+   *
+   * @param nanos for how long that stays so, counted from the question; may be 0
+   * @param finished all writes with smaller numbers have ended on all replicas
+   */
+  record ReadLease(long nanos, long finished) implements Answer {}
+
   /** To {@link Message.AskSalvage}. */
   record Salvaged(SalvagedRange salvage) implements Answer {}
 

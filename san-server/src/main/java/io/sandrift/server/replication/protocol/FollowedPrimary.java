@@ -1,9 +1,5 @@
 package io.sandrift.server.replication.protocol;
 
-import java.util.ArrayDeque;
-import java.util.List;
-import java.util.Queue;
-
 /** A secondary's state about the primary that it follows. */
 final class FollowedPrimary {
 
@@ -16,32 +12,23 @@ final class FollowedPrimary {
   /**
    * Whether the primary has said that this replica equals its own, except for unfinished writes.
    */
-  boolean isWhole;
+  volatile boolean isWhole;
 
-  private record Sent(long number, Range range) {}
+  final UnfinishedWrites unfinished = new UnfinishedWrites();
+  final SecondaryReads reads;
 
-  /** The writes that the primary has sent and not yet reported as finished, in order of arrival. */
-  private final Queue<Sent> unfinished = new ArrayDeque<>(2);
-
-  FollowedPrimary(ServerRun primary, LinkId link, long cleared) {
+  FollowedPrimary(Replica replica, ServerRun primary, LinkId link, long cleared) {
     this.cleared = cleared;
     this.primary = primary;
     this.link = link;
+    this.reads = new SecondaryReads(replica, primary.server(), link, unfinished);
   }
 
-  void received(Message.Write write) {
-    // A write that finished out of order stays listed a little longer. At worst, a
-    // takeover copies it needlessly.
-    while (!unfinished.isEmpty() && unfinished.element().number() < write.finished()) {
-      unfinished.remove();
+  /** The primary takes a replica out of the set if a write fails there, and shouldn't wait. */
+  void stored(UnfinishedWrites.Received write, LocalCopy.Written result) {
+    unfinished.stored(write);
+    if (result != LocalCopy.Written.DONE) {
+      reads.returnLease();
     }
-    if (write.number() >= write.finished()) {
-      unfinished.add(new Sent(write.number(), write.range()));
-    }
-  }
-
-  /** The ranges in which this replica may differ from another. */
-  List<Range> unfinished() {
-    return unfinished.stream().map(Sent::range).toList();
   }
 }

@@ -83,6 +83,17 @@ public sealed interface Message {
   /** The sender scrubs its copy, and asks the primary to compare a range in all copies. */
   record AskComparison(PartitionId partition, Range range) implements OfPartition {}
 
+  /**
+   * A secondary asks its primary whether it is still in the set; see {@link SecondaryReads}.
+   *
+   * @param wantsLease whether the sender can rely on its clock
+   */
+  record AskReadLease(PartitionId partition, LinkId link, boolean wantsLease)
+      implements OfPartition {}
+
+  /** A secondary uses no read lease of this link any more. */
+  record ReturnReadLease(PartitionId partition, LinkId link) implements OfPartition {}
+
   /** Asks for one step of {@link MarkClearing}. */
   record Clear(PartitionId partition, LinkId link, Step step, long epoch) implements OfPartition {
 

@@ -171,6 +171,43 @@ public final class PrimaryRole {
     }
   }
 
+  /**
+   * Tells a secondary that it has every acknowledged write. It knows itself that it hasn't taken
+   * over, so only the other members need to confirm that.
+   */
+  void vouchFor(ServerId reader, Message.AskReadLease ask, Consumer<Answer> reply) {
+    Reply answer =
+        outcome ->
+            reply.accept(
+                outcome == RequestOutcome.DONE ? readLease(reader, ask) : Answer.Plain.REFUSED);
+    if (membership.members().size() == 1
+        || !replica.rules().has(SafetyRule.READ_LEASES_NEED_THE_OTHER_MEMBERS)) {
+      answer.end(RequestOutcome.DONE);
+    } else {
+      confirm(answer);
+    }
+  }
+
+  private Answer readLease(ServerId reader, Message.AskReadLease ask) {
+    SecondaryLink member = membership.member(reader);
+    if (member == null
+        || !member.link.equals(ask.link())
+        || !mayLead(reader)
+        || replica.around().hasAbandonedWrites(replica.partition())) {
+      return Answer.Plain.REFUSED;
+    }
+    long now = replica.now();
+    long nanos = 0;
+    if (ask.wantsLease() && replica.hasLeases() && membership.mayGiveReadLeases()) {
+      nanos =
+          replica.rules().has(SafetyRule.READ_LEASES_END_WITH_THE_PRIMARYS)
+              ? leaseCheck.sureUntil(now) - now
+              : Leases.SERVE;
+      replica.readLeases().promise(replica.partition(), reader, member.link, now);
+    }
+    return new Answer.ReadLease(nanos, writes.finished());
+  }
+
   /** See {@link RangeRepair}. */
   public void mend(Range range, long view, Reply reply) {
     Request request = admit(since, reply);
@@ -371,10 +408,12 @@ public final class PrimaryRole {
           } else if (written == LocalCopy.Written.DONE) {
             onWritten.run();
           } else {
+            // This comes first: the next write would tell the members that this one has finished.
+            stepDown();
             ranges.release(hold);
             boolean canTakeBack = written == LocalCopy.Written.FULL && id == null;
             membership.closeJoining(member -> canTakeBack && joining.takeBack(member, hold.range));
-            fail(request, outcome(written));
+            request.end(outcome(written));
           }
         });
   }

@@ -52,7 +52,7 @@ public final class Replica {
   private final @Nullable BlankCopy blankCopy;
 
   private final RequestIds ids = new RequestIds();
-  private PartitionEntry entry;
+  private volatile PartitionEntry entry;
 
   /** The epoch of the newest entry that is saved, or being saved. */
   private long savingEpoch;
@@ -144,7 +144,7 @@ public final class Replica {
     return Math.max(0, entry.inSync().indexOf(self()) - 1) * Takeover.SETTLING;
   }
 
-  private boolean hasPromised(long now) {
+  boolean hasPromised(long now) {
     FollowedPrimary following = secondary.following();
     return promisedUntil - now > 0
         || (following != null && host.leases().promisedTo(following.primary, now) - now > 0);
@@ -401,17 +401,37 @@ public final class Replica {
 
   /** Handles a message from another server. */
   void handle(ServerId from, Message.OfPartition message, Consumer<Answer> reply) {
-    if (message instanceof Message.AskComparison comparison && primaryRole != null) {
-      primaryRole.compare(comparison.range(), reply);
-    } else if (message instanceof Message.AskComparison) {
-      reply.accept(Answer.Plain.REFUSED);
-    } else if (!(message instanceof Message.AskMending ask)) {
-      secondary.handle(from, message, reply);
-    } else if (primaryRole != null) {
+    if (primaryRole != null && message instanceof Message.AskReadLease ask) {
+      primaryRole.vouchFor(from, ask, reply);
+    } else if (primaryRole != null && message instanceof Message.AskComparison ask) {
+      primaryRole.compare(ask.range(), reply);
+    } else if (primaryRole != null && message instanceof Message.AskMending ask) {
       primaryRole.mend(ask.range(), ask.view(), outcome -> reply.accept(Answer.Plain.DONE));
     } else {
-      reply.accept(Answer.Plain.REFUSED);
+      secondary.handle(from, message, reply);
     }
+  }
+
+  /**
+   * Begins a read of this replica as a secondary. On any thread.
+   *
+   * @param epoch of the entry by which the request was routed
+   * @return null if only the primary can answer
+   */
+  public SecondaryReads.@Nullable Read beginRead(long epoch, Range range) {
+    FollowedPrimary following = secondary.following();
+    return following != null
+            && following.isWhole
+            && epoch == entry.epoch()
+            && store.isCacheTrusted()
+        ? following.reads.begin(range)
+        : null;
+  }
+
+  /** Whether this replica may answer reads as a secondary, without asking. */
+  boolean hasReadLease() {
+    FollowedPrimary following = secondary.following();
+    return following != null && following.reads.hasLease();
   }
 
   /**
@@ -516,6 +536,18 @@ public final class Replica {
 
   Leases leases() {
     return host.leases();
+  }
+
+  ReadLeases readLeases() {
+    return host.readLeases();
+  }
+
+  /** Whether a secondary may still hold a read lease that this server has given. */
+  boolean hasPromisedReads(ServerId server) {
+    long now = now();
+    return host.readLeases().isPromised(partition, server, now)
+        || (now - host.startedAt() < Leases.PROMISE
+            && rules().has(SafetyRule.A_NEW_PROCESS_KEEPS_ITS_READERS));
   }
 
   LeaseRenewals renewals() {

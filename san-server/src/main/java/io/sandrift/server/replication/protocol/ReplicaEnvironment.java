@@ -28,6 +28,19 @@ public interface ReplicaEnvironment {
     return true;
   }
 
+  /** Whether a server's version understands read leases. On any thread. */
+  default boolean knowsReadLeases(ServerId server) {
+    return true;
+  }
+
+  /**
+   * Whether a write that its host may have given up is still under way here. Until it ends, nobody
+   * may read the partition.
+   */
+  default boolean hasAbandonedWrites(PartitionId partition) {
+    return false;
+  }
+
   /** Runs a task after all requests of the current batch have been submitted. */
   default void afterBatch(Runnable then) {
     then.run();

@@ -19,6 +19,7 @@ record ReplicaHost(
     ReplicaEnvironment around,
     Leases leases,
     LeaseRenewals renewals,
+    ReadLeases readLeases,
     boolean hasLeases,
     long clearEvery,
     long startedAt,

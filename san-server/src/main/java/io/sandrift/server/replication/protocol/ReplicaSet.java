@@ -47,6 +47,9 @@ final class ReplicaSet {
   private boolean isChanging;
   private long changeFrom;
 
+  /** The epoch of the last entry that was to be changed. ZooKeeper may do that at any time. */
+  private long outdatedEpoch = -1;
+
   /** The requested entry with a new placement. It is ignored once another change has come first. */
   private @Nullable PartitionEntry placed;
 
@@ -89,6 +92,14 @@ final class ReplicaSet {
     return replica.entry().inSync().size() == replica.entry().replicas().size()
         && members.values().stream()
             .allMatch(member -> !member.isLost && member.step == SecondaryLink.Step.COMPLETE);
+  }
+
+  /** Read leases are given only while the set is complete, and is to stay as it is. */
+  boolean mayGiveReadLeases() {
+    return isComplete()
+        && (outdatedEpoch != replica.entry().epoch()
+            || !replica.rules().has(SafetyRule.READ_LEASES_STOP_BEFORE_A_CHANGE))
+        && members.keySet().stream().allMatch(replica.around()::knowsReadLeases);
   }
 
   /** Creates a link to an in-sync member, or to a replica that is to join. */
@@ -175,6 +186,10 @@ final class ReplicaSet {
     if (to == null) {
       return;
     }
+    outdatedEpoch = replica.entry().epoch();
+    if (removesAReader(to)) {
+      return;
+    }
     isChanging = true;
     primaryRole.publishLease();
     replica
@@ -188,6 +203,12 @@ final class ReplicaSet {
               changeFrom = replica.now() + PAUSE;
               now.ifPresent(replica::learn);
             });
+  }
+
+  private boolean removesAReader(PartitionEntry to) {
+    return replica.rules().has(SafetyRule.READERS_STAY_IN_THE_SET)
+        && replica.entry().inSync().stream()
+            .anyMatch(server -> !to.inSync().contains(server) && replica.hasPromisedReads(server));
   }
 
   private @Nullable PartitionEntry wanted(PartitionEntry entry) {

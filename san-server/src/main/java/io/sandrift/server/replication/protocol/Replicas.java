@@ -62,6 +62,7 @@ public final class Replicas {
             environment,
             leases,
             renewals,
+            new ReadLeases(),
             hasLeases,
             clearEvery.toNanos(),
             environment.now(),
@@ -126,6 +127,7 @@ public final class Replicas {
       replicas.values().forEach(Replica::tick);
       long now = host.around().now();
       syncs.forEach(sync -> sync.tick(now, host.rules()));
+      host.readLeases().dropExpired(now);
     }
   }
 
@@ -151,6 +153,9 @@ public final class Replicas {
           host.renewals().isWell()
               ? host.leases().answer(from, ask, host.around().now())
               : Answer.Plain.FAILED);
+    } else if (message instanceof Message.ReturnReadLease returned) {
+      host.readLeases().returned(returned.partition(), from, returned.link());
+      reply.accept(Answer.Plain.DONE);
     } else if (message instanceof Message.OfPartition of) {
       Replica replica = replicas.get(of.partition());
       if (replica == null) {

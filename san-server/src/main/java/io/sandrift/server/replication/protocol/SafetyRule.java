@@ -31,6 +31,36 @@ enum SafetyRule {
   A_NEW_PROCESS_PROMISES,
   /** An answer that renews the lease for all partitions names those that its sender has left. */
   LEASES_NAME_WHAT_WAS_LEFT,
+  /** A secondary answers reads only while it can't have been taken out of the set. */
+  SECONDARY_READS_NEED_A_LEASE,
+
+  /** Otherwise a secondary shows a write that the primary doesn't have yet, and may never get. */
+  SECONDARIES_READ_ONLY_FINISHED_WRITES,
+
+  /** The same holds for a write that arrives during the read. */
+  WRITES_CANCEL_SECONDARY_READS,
+
+  /** A primary takes a secondary out of the set only once its read lease has ended. */
+  READERS_STAY_IN_THE_SET,
+
+  /** A restarted primary can't know which read leases its last process gave. */
+  A_NEW_PROCESS_KEEPS_ITS_READERS,
+
+  /** A primary that another member has replaced can't vouch for a secondary. */
+  READ_LEASES_NEED_THE_OTHER_MEMBERS,
+
+  /** Otherwise a read lease outlasts the promise of the member that takes over. */
+  READ_LEASES_END_WITH_THE_PRIMARYS,
+
+  /** ZooKeeper may make a change that drops a secondary long after it was asked to. */
+  READ_LEASES_STOP_BEFORE_A_CHANGE,
+
+  /** The primary doesn't wait for a read lease that was returned. */
+  RETURNED_READ_LEASES_END,
+
+  /** A member that takes over early keeps a silent secondary until its read lease has ended. */
+  TAKEOVERS_WAIT_FOR_READERS,
+
   /** Otherwise two writes land in different orders on different copies. */
   OVERLAPPING_WRITES_WAIT,
   /** Otherwise a copied piece lands on top of a newer write. */

@@ -12,7 +12,7 @@ final class SecondaryRole {
 
   private final Replica replica;
   private final TrackedCopy copy;
-  private @Nullable FollowedPrimary following;
+  private volatile @Nullable FollowedPrimary following;
 
   /**
    * The newest link that was accepted, or is about to be; or this server's own later term as
@@ -33,7 +33,7 @@ final class SecondaryRole {
   @Nullable List<Range> unfinished() {
     return following != null
             && (following.isWhole || !replica.rules().has(SafetyRule.ONLY_WHOLE_COPIES_SETTLE))
-        ? following.unfinished()
+        ? following.unfinished.ranges()
         : null;
   }
 
@@ -62,6 +62,8 @@ final class SecondaryRole {
     } else if (message instanceof Message.AskStanding ask) {
       replica.learn(ask.entry());
       replica.tellStanding(ask.entry().epoch(), reply);
+    } else {
+      reply.accept(Answer.Plain.REFUSED);
     }
   }
 
@@ -86,7 +88,8 @@ final class SecondaryRole {
             return;
           }
           following =
-              new FollowedPrimary(new ServerRun(from, open.process()), open.link(), open.cleared());
+              new FollowedPrimary(
+                  replica, new ServerRun(from, open.process()), open.link(), open.cleared());
           replica.ids().beginAt(0);
           replica.ids().add(open.ids());
           replica.follow(from);
@@ -103,13 +106,15 @@ final class SecondaryRole {
       reply.accept(Answer.Plain.REFUSED);
       return;
     }
-    if (following != null) {
-      following.received(write);
-    }
+    FollowedPrimary from = following;
+    UnfinishedWrites.Received received = from == null ? null : from.unfinished.add(write);
     copy.write(
         write.range(),
         write.content(),
         written -> {
+          if (from != null && received != null) {
+            from.stored(received, written);
+          }
           if (written == LocalCopy.Written.DONE) {
             if (write.id() != null) {
               replica.ids().add(write.id());
@@ -281,6 +286,7 @@ final class SecondaryRole {
     FollowedPrimary old = following;
     if (old != null) {
       following = null;
+      old.reads.end();
       replica.left(old, reason);
     }
   }

@@ -156,6 +156,9 @@ final class Takeover {
     PartitionEntry entry = replica.entry();
     List<ServerId> set = new ArrayList<>(List.of(replica.self()));
     entry.inSync().stream().filter(settled::containsKey).forEach(set::add);
+    if (mayLeaveOutAReader(entry, set, now)) {
+      return;
+    }
     boolean isLoss =
         replica.copy().record().isUnsure() && replica.rules().has(SafetyRule.LOSSES_ARE_COUNTED);
     wanted = isLoss ? entry.afterLoss(set) : entry.next(set);
@@ -175,6 +178,17 @@ final class Takeover {
               changeFrom = replica.now() + PAUSE;
               found.ifPresent(replica::learn);
             });
+  }
+
+  /**
+   * A takeover after a release doesn't wait for the old primary's lease. But a secondary that
+   * hasn't answered may have a read lease for just as long.
+   */
+  private boolean mayLeaveOutAReader(PartitionEntry entry, List<ServerId> set, long now) {
+    return !entry.isBlank()
+        && replica.hasPromised(now)
+        && !set.containsAll(entry.inSync().subList(1, entry.inSync().size()))
+        && replica.rules().has(SafetyRule.TAKEOVERS_WAIT_FOR_READERS);
   }
 
   /** Whether this takeover wrote the entry, and not another server. */

@@ -128,6 +128,7 @@ final class Check {
   void lookAtLeases() {
     for (PartitionId partition : partitions) {
       onlyThePrimaryAnswers(partition);
+      onlyMembersHaveReadLeases(partition);
     }
   }
 
@@ -169,6 +170,17 @@ final class Check {
       PrimaryRole primaryRole = server.leading(partition);
       if (primaryRole != null && !server.id.equals(primary) && primaryRole.mayAnswer()) {
         fail("%s may answer reads of %d, which %s leads", server.id, partition.number(), primary);
+      }
+    }
+  }
+
+  private void onlyMembersHaveReadLeases(PartitionId partition) {
+    for (SimulatedServer server : world.servers()) {
+      if (server.isUp() && !world.entry(partition).inSync().contains(server.id)) {
+        Replica replica = server.replicas().replica(partition);
+        if (replica != null && replica.hasReadLease()) {
+          fail("%s has a read lease of %d, and isn't in its set", server.id, partition.number());
+        }
       }
     }
   }

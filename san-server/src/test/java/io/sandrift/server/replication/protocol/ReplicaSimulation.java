@@ -136,6 +136,23 @@ final class ReplicaSimulation {
                 "seed " + seed + ": " + end + "\n" + String.join("\n", simulation.world.lines()));
   }
 
+  /** A schedule in which clients read secondaries. One in five has closings, one power cuts. */
+  static Optional<String> violationWithSecondaryReads(long seed, boolean isRecorded) {
+    ReplicaSimulation simulation = new ReplicaSimulation(seed, SafetyRule.Book.ALL, isRecorded);
+    simulation.world.readsSecondaries = true;
+    if (seed % 5 == 0) {
+      simulation.nextClosing(true);
+    } else if (seed % 5 == 1) {
+      simulation.world.syncsIdleCopies = true;
+      simulation.faults.addAll(List.of(Fault.POWER_CUT, Fault.POWER_CUT_OF_ALL));
+    }
+    return simulation
+        .run()
+        .map(
+            end ->
+                "seed " + seed + ": " + end + "\n" + String.join("\n", simulation.world.lines()));
+  }
+
   /** A schedule in which disks and ZooKeeper are also put back from backups. */
   static Optional<String> violationWithRestores(
       long seed, SafetyRule.Book rules, boolean isRecorded) {

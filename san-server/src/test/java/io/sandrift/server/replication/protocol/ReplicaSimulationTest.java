@@ -65,6 +65,17 @@ class ReplicaSimulationTest {
   }
 
   @Test
+  void readsOfSecondariesShowNoWrongData() {
+    for (long seed = FIRST; seed < FIRST + SCHEDULES; seed++) {
+      long tried = seed;
+      assertThat(ReplicaSimulation.violationWithSecondaryReads(seed, false))
+          .withFailMessage(
+              () -> ReplicaSimulation.violationWithSecondaryReads(tried, true).orElseThrow())
+          .isEmpty();
+    }
+  }
+
+  @Test
   void closingDoesNotForgetAFailedSync() {
     assertThat(ReplicaSimulation.violationWithClosings(627, false)).isEmpty();
   }

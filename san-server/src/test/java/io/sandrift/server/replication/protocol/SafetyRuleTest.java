@@ -42,6 +42,23 @@ class SafetyRuleTest {
       case READS_NEED_THE_LEASE -> seed(rule, 269);
       case CONFIRMATIONS_ARE_YOUNGER_THAN_REQUESTS ->
           scene(Scene::withoutLeases, SafetyRuleTest::aReplacedPrimaryWakesUp);
+      case SECONDARY_READS_NEED_A_LEASE, READERS_STAY_IN_THE_SET ->
+          scene(2, SecondaryReadsTest::aReaderIsCutOff);
+      case SECONDARIES_READ_ONLY_FINISHED_WRITES ->
+          scene(2, SecondaryReadsTest::aReadFollowsAWriteThatThePrimaryLacks);
+      case WRITES_CANCEL_SECONDARY_READS -> scene(2, SecondaryReadsTest::aWriteOvertakesARead);
+      case A_NEW_PROCESS_KEEPS_ITS_READERS ->
+          scene(2, SecondaryReadsTest::aPrimaryRestartsAndResumesWithoutItsReader);
+      case READ_LEASES_NEED_THE_OTHER_MEMBERS ->
+          scene(
+              rules -> Scene.withoutLeases(3, rules), SecondaryReadsTest::aReplacedPrimaryIsAsked);
+      case READ_LEASES_END_WITH_THE_PRIMARYS ->
+          scene(
+              rules -> new Scene(3, rules, 0.2), SecondaryReadsTest::aReaderIsCutOffWithItsPrimary);
+      case READ_LEASES_STOP_BEFORE_A_CHANGE -> scene(3, SecondaryReadsTest::aReaderIsDroppedLate);
+      case RETURNED_READ_LEASES_END -> scene(2, SecondaryReadsTest::aReaderHasNoSpaceForAWrite);
+      case TAKEOVERS_WAIT_FOR_READERS ->
+          scene(3, SecondaryReadsTest::aReaderIsCutOffDuringAHandover);
       case OVERLAPPING_WRITES_WAIT -> seed(rule, 13);
       case COPIES_HOLD_THEIR_RANGE -> seed(rule, 6);
       case OLDER_LINKS_ARE_REFUSED -> seed(rule, 477);
@@ -63,7 +80,7 @@ class SafetyRuleTest {
       case CLEARINGS_RAISE_THE_COUNTER -> seedWithRestores(rule, 465);
       case OLD_CATALOGS_ARE_REFUSED -> seedWithRestores(rule, 0);
       case MEMBERS_ARE_CHECKED_FIRST -> seedWithRestores(rule, 121);
-      case ENTRIES_ARE_SAVED_FIRST -> seedWithRestores(rule, 34);
+      case ENTRIES_ARE_SAVED_FIRST -> seedWithRestores(rule, 35);
       case RECOVERY_HEARS_ALL_REPLICAS -> seedWithRestores(rule, 0);
       case FAILED_SYNCS_ARE_RECORDED -> seed(rule, 7);
       case EMPTY_DISKS_DONT_LEAD -> seed(rule, 62);
@@ -197,6 +214,7 @@ class SafetyRuleTest {
   }
 
   private static void aPrimaryRestartsInTheMiddleOfAWrite(Scene scene) {
+    scene.awaitAllInSync();
     scene.disk(scene.a).isStuck = true;
     scene.write(scene.a);
     scene.a.kill();

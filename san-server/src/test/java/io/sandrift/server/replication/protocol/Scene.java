@@ -8,6 +8,7 @@ import io.sandrift.volume.partition.PartitionEntry;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 
@@ -36,7 +37,11 @@ final class Scene {
   }
 
   static Scene withoutLeases(SafetyRule.Book rules) {
-    return new Scene(2, rules, 0.1, false);
+    return withoutLeases(2, rules);
+  }
+
+  static Scene withoutLeases(int servers, SafetyRule.Book rules) {
+    return new Scene(servers, rules, 0.1, false);
   }
 
   /** Two servers with a blank entry. Neither has started. */
@@ -212,19 +217,29 @@ final class Scene {
 
   /** Sends a read by the map that this server leads by, and lets a moment pass. */
   void read(SimulatedServer at) {
-    Register.Read read = register.read();
-    at.read(
-        PARTITION,
-        leading(at).since(),
-        PIECE,
-        (outcome, content) -> {
-          if (outcome == RequestOutcome.DONE
-              && !read.end(((SimulatedCopy.Values) content).values()[0])) {
-            check.fail("%s was read at %s, it may be %s", content, at.id, read);
-          }
-          world.touch(PARTITION);
-        });
+    at.read(PARTITION, leading(at).since(), PIECE, checkedRead(at, new CompletableFuture<>()));
     pass(20);
+  }
+
+  /** Sends a read by the map that this secondary has, and lets a moment pass. */
+  CompletableFuture<RequestOutcome> readAsSecondary(SimulatedServer at) {
+    CompletableFuture<RequestOutcome> outcome = new CompletableFuture<>();
+    at.readAsSecondary(PARTITION, replica(at).entry().epoch(), PIECE, checkedRead(at, outcome));
+    pass(20);
+    return outcome;
+  }
+
+  private BiConsumer<RequestOutcome, Content> checkedRead(
+      SimulatedServer at, CompletableFuture<RequestOutcome> result) {
+    Register.Read read = register.read();
+    return (outcome, content) -> {
+      if (outcome == RequestOutcome.DONE
+          && !read.end(((SimulatedCopy.Values) content).values()[0])) {
+        check.fail("%s was read at %s, it may be %s", content, at.id, read);
+      }
+      world.touch(PARTITION);
+      result.complete(outcome);
+    };
   }
 
   /** Sends a flush to one member, and lets a moment pass. */

@@ -181,9 +181,11 @@ final class SimulatedClient {
         .send();
   }
 
+  /** Each client is logged in at one server, and first tries a secondary replica there. */
   private void read(PartitionId partition, int piece) {
     Register.Read read = check.register(partition, piece).read();
-    new Attempts(
+    Attempts attempts =
+        new Attempts(
             partition,
             "reads " + piece,
             (server, epoch, then) -> server.read(partition, epoch, range(piece, 1), then),
@@ -194,8 +196,15 @@ final class SimulatedClient {
                     "client %d has read %d at %d of %d, it may be %s",
                     number, value, piece, partition.number(), read);
               }
-            })
-        .send();
+            });
+    SimulatedServer home = world.servers().get((number + 2) % world.servers().size());
+    if (world.readsSecondaries
+        && map.get(partition).inSync().indexOf(home.id) > 0
+        && requests % 8 != 0) {
+      attempts.sendToSecondary(home, range(piece, 1));
+    } else {
+      attempts.send();
+    }
   }
 
   /** COMPARE AND WRITE: only this client writes there, so it knows what there is. */
@@ -316,6 +325,31 @@ final class SimulatedClient {
           () ->
               server.run(
                   run, () -> server.request(number, attempt, () -> begin(server, entry, attempt))));
+      world.after(world.random(200 * World.MILLI, patience), () -> again(attempt));
+    }
+
+    void sendToSecondary(SimulatedServer server, Range range) {
+      long attempt = ++attempts;
+      current = attempt;
+      long epoch = map.get(partition).epoch();
+      world.say(
+          () ->
+              "client "
+                  + number
+                  + "  "
+                  + what
+                  + " of "
+                  + partition.number()
+                  + " at secondary "
+                  + server.id);
+      Runnable read =
+          () ->
+              server.readAsSecondary(
+                  partition,
+                  epoch,
+                  range,
+                  (outcome, content) -> answered(server, attempt, outcome, content));
+      server.run(server.run(), () -> server.request(number, attempt, read));
       world.after(world.random(200 * World.MILLI, patience), () -> again(attempt));
     }
 

@@ -82,6 +82,10 @@ final class SimulatedCopy implements LocalCopy {
   int capacity = Integer.MAX_VALUE;
 
   boolean isStuck;
+
+  /** Whether the next access waits for {@link #unstick}, while later ones go on. */
+  boolean holdsNextAccess;
+
   boolean failsNextSync;
   boolean failsReads;
 
@@ -164,7 +168,8 @@ final class SimulatedCopy implements LocalCopy {
 
   private void later(Runnable action) {
     long run = server.run();
-    if (isStuck) {
+    if (isStuck || holdsNextAccess) {
+      holdsNextAccess = false;
       stuck.add(() -> server.run(run, action));
     } else if (world.happens(0.5)) {
       action.run();

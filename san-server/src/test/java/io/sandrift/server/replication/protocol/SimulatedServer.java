@@ -20,6 +20,7 @@ final class SimulatedServer implements ReplicaEnvironment {
   final ServerId id;
   final Set<ServerId> isCutFrom = new HashSet<>();
   boolean isCutFromZooKeeper;
+  boolean hasAbandonedWrites;
 
   /** Changes of entries that it has sent, and that ZooKeeper will still get. */
   int changesUnderWay;
@@ -361,5 +362,44 @@ final class SimulatedServer implements ReplicaEnvironment {
                 leading.confirm(reply);
               }
             });
+  }
+
+  /** Reads as a secondary does. */
+  void readAsSecondary(
+      PartitionId partition, long epoch, Range range, BiConsumer<RequestOutcome, Content> then) {
+    Replica replica = replicas.replica(partition);
+    SecondaryReads.Read read = replica == null ? null : replica.beginRead(epoch, range);
+    if (read == null) {
+      then.accept(RequestOutcome.MOVED, null);
+      return;
+    }
+    copy(partition)
+        .read(
+            range,
+            View.PLAIN,
+            content -> {
+              Reply reply =
+                  outcome -> {
+                    read.close();
+                    then.accept(outcome, content);
+                  };
+              if (content == null) {
+                reply.end(RequestOutcome.MOVED);
+              } else if (read.mayAnswer()) {
+                reply.end(RequestOutcome.DONE);
+              } else {
+                read.confirm(reply);
+              }
+            });
+  }
+
+  @Override
+  public boolean hasAbandonedWrites(PartitionId partition) {
+    return hasAbandonedWrites;
+  }
+
+  @Override
+  public boolean knowsReadLeases(ServerId server) {
+    return !server.equals(world.olderVersion);
   }
 }

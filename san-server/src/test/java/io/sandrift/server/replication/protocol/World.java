@@ -65,6 +65,12 @@ final class World {
   /** From 0 to 1: how often a disk is slow. */
   double slowness;
 
+  /** Whether clients first try the secondary replica at their own server. */
+  boolean readsSecondaries;
+
+  /** A server that doesn't know read leases. */
+  ServerId olderVersion;
+
   /** Whether idle copies become clean. */
   boolean syncsIdleCopies;
 
