@@ -102,7 +102,7 @@ public class BlockRequest {
   private final int length;
   private boolean mayWait;
   private boolean isReplicated;
-  private boolean mayUseSecondary;
+  private boolean isAtSecondary;
   private long epoch;
   private long viewNumber;
   private long deadlineNanos = NO_DEADLINE;
@@ -320,13 +320,13 @@ public class BlockRequest {
     this.mayWait = mayWait;
   }
 
-  /** Whether this server may answer the READ from its secondary replica. Not sent to peers. */
-  public final boolean mayUseSecondary() {
-    return mayUseSecondary;
+  /** Whether this attempt at a READ goes to this server's secondary replica. Not sent to peers. */
+  public final boolean isAtSecondary() {
+    return isAtSecondary;
   }
 
-  final void setMayUseSecondary(boolean mayUse) {
-    mayUseSecondary = mayUse;
+  final void setAtSecondary(boolean atSecondary) {
+    isAtSecondary = atSecondary;
   }
 
   /** Whether the partition is replicated, so that its primary may fail over. Not sent to peers. */

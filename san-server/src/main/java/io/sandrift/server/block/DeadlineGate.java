@@ -29,7 +29,7 @@ final class DeadlineGate implements Stage {
   /** Deadlines are rounded down to a multiple of this (0.27 s), so that writes share counters. */
   static final long STEP_NANOS = 1L << 28;
 
-  /** No read lease lasts longer, even by a slow clock. */
+  /** A primary promises no read lease for longer, which allows for a slow clock. */
   static final long READ_LEASE_NANOS = Duration.ofMillis(1500).toNanos();
 
   private final StripeLayout layout;

@@ -108,9 +108,9 @@ class RequestRetry implements EndListener {
       startClock();
     }
     readFrom = request.operation() == Operation.READ && !isHere ? entry.primary() : null;
-    request.setMayUseSecondary(readFrom != null && !hasTriedSecondary && route.mayReadHere(entry));
+    request.setAtSecondary(readFrom != null && !hasTriedSecondary && route.mayReadHere(entry));
     request.onEnd(this);
-    if (request.mayUseSecondary()) {
+    if (request.isAtSecondary()) {
       hasTriedSecondary = true;
       route.readHere(request);
     } else {
@@ -127,15 +127,15 @@ class RequestRetry implements EndListener {
 
   @Override
   public final void ended(BlockRequest same, IoStatus status) {
-    if (request.mayUseSecondary() && status != IoStatus.OK && status != IoStatus.FENCED) {
+    if (request.isAtSecondary() && status != IoStatus.OK && status != IoStatus.FENCED) {
       begin();
       return;
     }
     if (readFrom != null && status == IoStatus.OK) {
-      if (request.mayUseSecondary()) {
+      if (request.isAtSecondary()) {
         route.countSecondaryRead(readFrom);
       } else {
-        route.admitted(readFrom, begunNanos);
+        route.readAnswered(readFrom, begunNanos);
       }
     }
     ended(status, isHere);
@@ -153,7 +153,7 @@ class RequestRetry implements EndListener {
     if (status == IoStatus.CUT_OFF && request.deadlineNanos() != BlockRequest.NO_DEADLINE) {
       mayLandUntilNanos =
           request.deadlineNanos() + (request.isReplicated() ? DeadlineGate.READ_LEASE_NANOS : 0);
-      route.cutOff(request.deadlineNanos());
+      route.cutOff(mayLandUntilNanos);
     }
     RetryToken ticket = request.ticket();
     if (status == IoStatus.CUT_OFF && ticket != null && !ticket.isInDoubt()) {

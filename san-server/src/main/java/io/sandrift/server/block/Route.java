@@ -35,12 +35,12 @@ public final class Route implements Stage, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Route.class);
 
   /** For how long a primary's answer allows reads of this server's secondary replicas. */
-  private static final long ADMISSION_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final long READS_HERE_NANOS = Duration.ofSeconds(1).toNanos();
 
   /** What is known of another server, as a primary. */
   private static final class Contact {
     private final LongAdder operations = new LongAdder();
-    private volatile long admittedUntil = System.nanoTime();
+    private volatile long readsHereUntil = System.nanoTime();
   }
 
   private final StripeLayout layout;
@@ -202,7 +202,9 @@ public final class Route implements Stage, AutoCloseable {
     return lease;
   }
 
-  /** A change with this deadline was under way when its connection to the primary was lost. */
+  /**
+   * A change that may land until then was under way when its connection to the primary was lost.
+   */
   synchronized void cutOff(long deadlineNanos) {
     if (lastCutOffDeadline == BlockRequest.NO_DEADLINE || deadlineNanos - lastCutOffDeadline > 0) {
       lastCutOffDeadline = deadlineNanos;
@@ -253,12 +255,12 @@ public final class Route implements Stage, AutoCloseable {
    */
   boolean mayReadHere(PartitionEntry entry) {
     return entry.inSync().contains(self)
-        && contact(entry.primary()).admittedUntil - System.nanoTime() > 0;
+        && contact(entry.primary()).readsHereUntil - System.nanoTime() > 0;
   }
 
   /** A primary has answered a read that was sent at that time. */
-  void admitted(ServerId primary, long sentNanos) {
-    contact(primary).admittedUntil = sentNanos + ADMISSION_NANOS;
+  void readAnswered(ServerId primary, long sentNanos) {
+    contact(primary).readsHereUntil = sentNanos + READS_HERE_NANOS;
   }
 
   void readHere(BlockRequest request) {

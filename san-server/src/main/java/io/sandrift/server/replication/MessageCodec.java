@@ -90,6 +90,9 @@ final class MessageCodec {
     } else if (message instanceof Message.Release release) {
       WireFields.putEntry(begin(out, RELEASE, release, release.link()), release.entry());
       out.writeBoolean(release.isWhole());
+      if (release.hasReaders()) {
+        out.writeBoolean(true); // older versions neither send nor read this byte
+      }
     } else if (message instanceof Message.AskStanding ask) {
       WireFields.putEntry(begin(out, ASK_STANDING, ask), ask.entry());
     } else if (message instanceof Message.AskSalvage ask) {
@@ -179,7 +182,11 @@ final class MessageCodec {
               partition, WireFields.link(in), STEPS.get(in.readByte()), in.readLong());
       case RELEASE ->
           new Message.Release(
-              partition, WireFields.link(in), WireFields.entry(in), in.readBoolean());
+              partition,
+              WireFields.link(in),
+              WireFields.entry(in),
+              in.readBoolean(),
+              in.isReadable() && in.readBoolean());
       case ASK_STANDING -> new Message.AskStanding(partition, WireFields.entry(in));
       case ASK_SALVAGE ->
           new Message.AskSalvage(

@@ -87,7 +87,7 @@ final class ReplicatedPartition implements Stage {
   @Override
   public void submit(BlockRequest request) {
     PrimaryRole primaryRole = replica.leading();
-    if (primaryRole == null && request.mayUseSecondary()) {
+    if (primaryRole == null && request.isAtSecondary()) {
       readAsSecondary(request);
     } else if (primaryRole == null || !primaryRole.covers(request.epoch())) {
       request.end(IoStatus.MOVED);

@@ -434,7 +434,7 @@ class RouteTest {
 
     readUntilTriedHere(routed);
 
-    assertThat(owner(B).requests).isNotEmpty().noneMatch(BlockRequest::mayUseSecondary);
+    assertThat(owner(B).requests).isNotEmpty().noneMatch(BlockRequest::isAtSecondary);
     assertThat(routed.secondaryReads()).isOne();
     assertThat(routed.remoteOperations()).containsEntry(B, owner(B).requests.size() + 1L);
   }

@@ -72,7 +72,7 @@ class CodecTest {
         new Message.AskMending(PARTITION, new Range(512, 1024), 17),
         new Message.Write(PARTITION, LINK, 14, 13, new Range(512, 1024), SALVAGE, null),
         new Message.Clear(PARTITION, LINK, Message.Clear.Step.DROP, 15),
-        new Message.Release(PARTITION, LINK, ENTRY, true),
+        new Message.Release(PARTITION, LINK, ENTRY, true, false),
         new Message.AskStanding(PARTITION, ENTRY),
         new Message.Settle(PARTITION, ENTRY));
   }
@@ -116,6 +116,13 @@ class CodecTest {
   @MethodSource("answers")
   void anAnswerArrivesAsItWasSent(Answer answer) {
     assertThat(AnswerCodec.decode(AnswerCodec.encode(answer))).isEqualTo(answer);
+  }
+
+  @Test
+  void aReleaseTellsOfReaders() {
+    Message release = new Message.Release(PARTITION, LINK, ENTRY, false, true);
+
+    assertThat(MessageCodec.decode(sent(release))).isEqualTo(release);
   }
 
   @Test

@@ -35,7 +35,7 @@ final class LeaseRenewals {
 
   private long next = 1;
   private long renewAt;
-  private boolean isWell = true;
+  private volatile boolean isWell = true;
 
   /**
    * @param replicas all replicas of this server; maintained by the caller

@@ -110,8 +110,11 @@ public sealed interface Message {
    *
    * @param isWhole whether the sender's replica equals the receiver's, and so stays in the in-sync
    *     set
+   * @param hasReaders whether a third member may hold a read lease; the receiver then leaves it out
+   *     only after its own promise
    */
-  record Release(PartitionId partition, LinkId link, PartitionEntry entry, boolean isWhole)
+  record Release(
+      PartitionId partition, LinkId link, PartitionEntry entry, boolean isWhole, boolean hasReaders)
       implements OfPartition {}
 
   /**

@@ -173,7 +173,7 @@ public final class PrimaryRole {
 
   /**
    * Tells a secondary that it has every acknowledged write. It knows itself that it hasn't taken
-   * over, so only the other members need to confirm that.
+   * over, so a confirmation is needed only if there are other members.
    */
   void vouchFor(ServerId reader, Message.AskReadLease ask, Consumer<Answer> reply) {
     Reply answer =
@@ -203,7 +203,7 @@ public final class PrimaryRole {
           replica.rules().has(SafetyRule.READ_LEASES_END_WITH_THE_PRIMARYS)
               ? leaseCheck.sureUntil(now) - now
               : Leases.SERVE;
-      replica.readLeases().promise(replica.partition(), reader, member.link, now);
+      replica.host().readPromises().promise(replica.partition(), reader, member.link, now, nanos);
     }
     return new Answer.ReadLease(nanos, writes.finished());
   }
@@ -653,10 +653,18 @@ public final class PrimaryRole {
     SecondaryLink member = membership.member(next);
     PartitionEntry entry = replica.entry();
     replica.leadNoMore("gives the lead to " + next);
+    boolean hasReaders = replica.host().hasReadersBesides(next, replica.partition(), entry);
+    if (hasReaders) {
+      replica.awaitSuccessor();
+    }
     if (member != null) {
       Message release =
           new Message.Release(
-              replica.partition(), member.link, entry, isWhole && entry.inSync().contains(next));
+              replica.partition(),
+              member.link,
+              entry,
+              isWhole && entry.inSync().contains(next),
+              hasReaders);
       replica.around().send(next, release, answer -> {});
     }
   }

@@ -115,7 +115,7 @@ public final class Replica {
     } else if (blankCopy != null && entry.isBlank()) {
       leadFirst(blankCopy, now);
     } else if (!hasPromised(now - headStartOfOthers()) && candidacy.mayLead(now)) {
-      takeOver(null, "the primary is silent");
+      takeOver(null, false, "the primary is silent");
     }
   }
 
@@ -202,13 +202,14 @@ public final class Replica {
    * Begins to take over.
    *
    * @param released the old primary, if it has handed over cleanly
+   * @param hasReaders see {@link Message.Release}
    */
-  void takeOver(@Nullable ServerId released, String reason) {
+  void takeOver(@Nullable ServerId released, boolean hasReaders, String reason) {
     List<Range> unfinished = secondary.unfinished();
     knowsIds = unfinished != null;
     secondary.leave(reason);
     become(Role.TAKING_OVER, reason);
-    takeover = new Takeover(this, unfinished, released);
+    takeover = new Takeover(this, unfinished, released, hasReaders);
     takeover.tick(now());
   }
 
@@ -395,6 +396,11 @@ public final class Replica {
     promisedUntil = now() + Leases.PROMISE;
   }
 
+  /** Leaves time to a successor that may have to wait for read leases before it takes over. */
+  void awaitSuccessor() {
+    promisedUntil = now() + 2 * Leases.PROMISE;
+  }
+
   private void become(Role role, String reason) {
     around().changed(partition, role, entry.epoch(), reason);
   }
@@ -423,6 +429,7 @@ public final class Replica {
     return following != null
             && following.isWhole
             && epoch == entry.epoch()
+            && renewals().isWell()
             && store.isCacheTrusted()
         ? following.reads.begin(range)
         : null;
@@ -538,16 +545,8 @@ public final class Replica {
     return host.leases();
   }
 
-  ReadLeases readLeases() {
-    return host.readLeases();
-  }
-
-  /** Whether a secondary may still hold a read lease that this server has given. */
-  boolean hasPromisedReads(ServerId server) {
-    long now = now();
-    return host.readLeases().isPromised(partition, server, now)
-        || (now - host.startedAt() < Leases.PROMISE
-            && rules().has(SafetyRule.A_NEW_PROCESS_KEEPS_ITS_READERS));
+  ReplicaHost host() {
+    return host;
   }
 
   LeaseRenewals renewals() {

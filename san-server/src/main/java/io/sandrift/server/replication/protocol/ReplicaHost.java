@@ -1,6 +1,7 @@
 package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.partition.PartitionEntry;
 
 /**
  * The state that all replicas in one server process share.
@@ -19,9 +20,28 @@ record ReplicaHost(
     ReplicaEnvironment around,
     Leases leases,
     LeaseRenewals renewals,
-    ReadLeases readLeases,
+    ReadPromises readPromises,
     boolean hasLeases,
     long clearEvery,
     long startedAt,
     long unsureWait,
-    SafetyRule.Book rules) {}
+    SafetyRule.Book rules) {
+
+  /** Whether a secondary may still hold a read lease that this server has given. */
+  boolean hasPromisedReads(PartitionId partition, ServerId server) {
+    long now = around.now();
+    return readPromises.isPromised(partition, server, now)
+        || (now - startedAt < Leases.PROMISE
+            && rules.has(SafetyRule.A_NEW_PROCESS_KEEPS_ITS_READERS));
+  }
+
+  /** Whether a secondary other than the next primary may hold one. */
+  boolean hasReadersBesides(ServerId next, PartitionId partition, PartitionEntry entry) {
+    return entry.inSync().stream()
+        .anyMatch(
+            server ->
+                !server.equals(self)
+                    && !server.equals(next)
+                    && hasPromisedReads(partition, server));
+  }
+}

@@ -48,7 +48,7 @@ final class ReplicaSet {
   private long changeFrom;
 
   /** The epoch of the last entry that was to be changed. ZooKeeper may do that at any time. */
-  private long outdatedEpoch = -1;
+  private long changeWantedAt = -1;
 
   /** The requested entry with a new placement. It is ignored once another change has come first. */
   private @Nullable PartitionEntry placed;
@@ -97,7 +97,7 @@ final class ReplicaSet {
   /** Read leases are given only while the set is complete, and is to stay as it is. */
   boolean mayGiveReadLeases() {
     return isComplete()
-        && (outdatedEpoch != replica.entry().epoch()
+        && (changeWantedAt != replica.entry().epoch()
             || !replica.rules().has(SafetyRule.READ_LEASES_STOP_BEFORE_A_CHANGE))
         && members.keySet().stream().allMatch(replica.around()::knowsReadLeases);
   }
@@ -186,7 +186,7 @@ final class ReplicaSet {
     if (to == null) {
       return;
     }
-    outdatedEpoch = replica.entry().epoch();
+    changeWantedAt = replica.entry().epoch();
     if (removesAReader(to)) {
       return;
     }
@@ -208,7 +208,10 @@ final class ReplicaSet {
   private boolean removesAReader(PartitionEntry to) {
     return replica.rules().has(SafetyRule.READERS_STAY_IN_THE_SET)
         && replica.entry().inSync().stream()
-            .anyMatch(server -> !to.inSync().contains(server) && replica.hasPromisedReads(server));
+            .anyMatch(
+                server ->
+                    !to.inSync().contains(server)
+                        && replica.host().hasPromisedReads(replica.partition(), server));
   }
 
   private @Nullable PartitionEntry wanted(PartitionEntry entry) {

@@ -62,7 +62,7 @@ public final class Replicas {
             environment,
             leases,
             renewals,
-            new ReadLeases(),
+            new ReadPromises(),
             hasLeases,
             clearEvery.toNanos(),
             environment.now(),
@@ -127,7 +127,7 @@ public final class Replicas {
       replicas.values().forEach(Replica::tick);
       long now = host.around().now();
       syncs.forEach(sync -> sync.tick(now, host.rules()));
-      host.readLeases().dropExpired(now);
+      host.readPromises().dropExpired(now);
     }
   }
 
@@ -138,7 +138,15 @@ public final class Replicas {
    */
   public void release(PartitionId partition, PartitionEntry entry, ServerId member) {
     host.around()
-        .send(member, new Message.Release(partition, LinkId.NONE, entry, false), answer -> {});
+        .send(
+            member,
+            new Message.Release(
+                partition,
+                LinkId.NONE,
+                entry,
+                false,
+                host.hasReadersBesides(member, partition, entry)),
+            answer -> {});
   }
 
   /** See {@link LeaseRenewals#meet}. */
@@ -154,7 +162,7 @@ public final class Replicas {
               ? host.leases().answer(from, ask, host.around().now())
               : Answer.Plain.FAILED);
     } else if (message instanceof Message.ReturnReadLease returned) {
-      host.readLeases().returned(returned.partition(), from, returned.link());
+      host.readPromises().returned(returned.partition(), from, returned.link());
       reply.accept(Answer.Plain.DONE);
     } else if (message instanceof Message.OfPartition of) {
       Replica replica = replicas.get(of.partition());

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads of a secondary's own replica, for as long as it follows one link. A read is answered if no
  * write touched its range, and the primary vouches that the replica is still in the set: by a read
- * lease, or else by its answer to a question that was asked after the read. See {@link ReadLeases}
- * for the primary's side.
+ * lease, or else by its answer to a question that was asked after the read. See {@link
+ * ReadPromises} for the primary's side.
  */
 public final class SecondaryReads {
 
@@ -100,7 +100,7 @@ public final class SecondaryReads {
       return null;
     }
     Read read = new Read(unfinished.watch(range));
-    if (unfinished.overlap(range) && has(SafetyRule.SECONDARIES_READ_ONLY_FINISHED_WRITES)) {
+    if (unfinished.overlaps(range) && has(SafetyRule.SECONDARIES_READ_ONLY_FINISHED_WRITES)) {
       read.close();
       return null;
     }

@@ -197,6 +197,9 @@ final class SecondaryRole {
         clear.step(),
         clear.epoch(),
         isDone -> {
+          if (!isDone && following != null) {
+            following.reads.returnLease();
+          }
           if (isDone
               && clear.step() == Message.Clear.Step.SYNC
               && replica.rules().has(SafetyRule.CLEARINGS_RAISE_THE_COUNTER)) {
@@ -218,7 +221,7 @@ final class SecondaryRole {
    * epoch shows whether the release is outdated: if this replica follows a later term of the same
    * server, it has a newer entry.
    */
-  private void releaseAnyLink(ServerId from, PartitionEntry entry) {
+  private void releaseAnyLink(ServerId from, PartitionEntry entry, boolean hasReaders) {
     replica.learn(entry);
     if (following == null
         || !following.primary.server().equals(from)
@@ -228,20 +231,23 @@ final class SecondaryRole {
     if (copy.record().isUnsure() || copy.record().isNone()) {
       leave(from + " has lost its disk");
     } else {
-      replica.takeOver(null, from + " has lost its disk");
+      replica.takeOver(null, hasReaders, from + " has lost its disk");
     }
   }
 
   private void release(ServerId from, Message.Release release) {
     if (release.link().equals(LinkId.NONE)) {
-      releaseAnyLink(from, release.entry());
+      releaseAnyLink(from, release.entry(), release.hasReaders());
     } else if (follows(release.link())) {
       replica.learn(release.entry());
       boolean isLate =
           release.entry().epoch() < replica.entry().epoch()
               && replica.rules().has(SafetyRule.LATE_RELEASES_ARE_VOID);
       if (follows(release.link()) && !isLate && !copy.record().isUnsure()) {
-        replica.takeOver(release.isWhole() ? from : null, from + " has given the lead away");
+        replica.takeOver(
+            release.isWhole() ? from : null,
+            release.hasReaders(),
+            from + " has given the lead away");
       }
     }
   }

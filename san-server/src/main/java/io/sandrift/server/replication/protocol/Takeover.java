@@ -43,6 +43,7 @@ final class Takeover {
   private final List<ServerId> unready = new ArrayList<>(0);
 
   private final long began;
+  private final boolean hasReaders;
   private long settleUntil;
   private boolean isResumed;
   private boolean isChanging;
@@ -53,8 +54,14 @@ final class Takeover {
    * @param unfinished the ranges of writes that the old primary sent here, and perhaps not to the
    *     others; null if they are unknown, in which case no other member is asked
    * @param released the old primary, if it has handed over cleanly
+   * @param hasReaders see {@link Message.Release}
    */
-  Takeover(Replica replica, @Nullable List<Range> unfinished, @Nullable ServerId released) {
+  Takeover(
+      Replica replica,
+      @Nullable List<Range> unfinished,
+      @Nullable ServerId released,
+      boolean hasReaders) {
+    this.hasReaders = hasReaders;
     this.replica = replica;
     this.began = replica.now();
     this.settleUntil = began + SETTLING;
@@ -70,7 +77,7 @@ final class Takeover {
 
   /** The takeover of a primary that keeps its set; see {@link Replica#resume}. */
   static Takeover resuming(Replica replica) {
-    Takeover takeover = new Takeover(replica, null, null);
+    Takeover takeover = new Takeover(replica, null, null, false);
     takeover.isResumed = true;
     replica.entry().inSync().stream()
         .skip(1)
@@ -80,7 +87,7 @@ final class Takeover {
 
   /** The takeover of a blank entry. It keeps the members that have recorded their empty copies. */
   static Takeover first(Replica replica) {
-    Takeover takeover = new Takeover(replica, null, null);
+    Takeover takeover = new Takeover(replica, null, null, false);
     takeover.isResumed = true;
     takeover.settleUntil = takeover.began + FIRST_SETTLING;
     if (replica.rules().has(SafetyRule.THE_FIRST_PRIMARY_WAITS_FOR_ALL_MEMBERS)) {
@@ -139,6 +146,9 @@ final class Takeover {
   }
 
   void tick(long now) {
+    if (awaitsAReader(now)) {
+      return;
+    }
     if (asked.isEmpty() || now - settleUntil >= 0) {
       asked.clear();
       change(now);
@@ -156,9 +166,7 @@ final class Takeover {
     PartitionEntry entry = replica.entry();
     List<ServerId> set = new ArrayList<>(List.of(replica.self()));
     entry.inSync().stream().filter(settled::containsKey).forEach(set::add);
-    if (mayLeaveOutAReader(entry, set, now)) {
-      return;
-    }
+
     boolean isLoss =
         replica.copy().record().isUnsure() && replica.rules().has(SafetyRule.LOSSES_ARE_COUNTED);
     wanted = isLoss ? entry.afterLoss(set) : entry.next(set);
@@ -184,10 +192,12 @@ final class Takeover {
    * A takeover after a release doesn't wait for the old primary's lease. But a secondary that
    * hasn't answered may have a read lease for just as long.
    */
-  private boolean mayLeaveOutAReader(PartitionEntry entry, List<ServerId> set, long now) {
-    return !entry.isBlank()
+  private boolean awaitsAReader(long now) {
+    return hasReaders
         && replica.hasPromised(now)
-        && !set.containsAll(entry.inSync().subList(1, entry.inSync().size()))
+        && replica.entry().inSync().stream()
+            .skip(1)
+            .anyMatch(server -> !server.equals(replica.self()) && !settled.containsKey(server))
         && replica.rules().has(SafetyRule.TAKEOVERS_WAIT_FOR_READERS);
   }
 

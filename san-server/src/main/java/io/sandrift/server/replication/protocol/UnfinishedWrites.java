@@ -77,7 +77,7 @@ final class UnfinishedWrites {
     return writes.stream().map(write -> write.range).toList();
   }
 
-  synchronized boolean overlap(Range range) {
+  synchronized boolean overlaps(Range range) {
     for (Received write : writes) {
       if (write.range.overlaps(range)) {
         return true;

@@ -94,6 +94,30 @@ class SecondaryReadsTest {
     assertThat(scene.entry().inSync()).containsExactly(scene.a.id);
   }
 
+  @Test
+  void aReaderThatGivesNoLeasesIsSoonTakenOut() {
+    scene.readAsSecondary(scene.b);
+    scene.world.swallows = (to, message) -> to == scene.b && message instanceof Message.AskLease;
+
+    while (scene.leading(scene.a).mayAnswer()) {
+      askPrimary(scene, scene.b);
+    }
+    scene.pass(600);
+
+    assertThat(scene.entry().inSync()).containsExactly(scene.a.id);
+  }
+
+  @Test
+  void aHandoverWithoutReadersDoesNotWaitForASilentMember() {
+    Scene three = new Scene(3, SafetyRule.Book.ALL);
+    three.isolate(third(three));
+
+    three.leading(three.a).handOver(three.b.id);
+    three.pass(500);
+
+    assertThat(three.entry().primary()).isEqualTo(three.b.id);
+  }
+
   static void aReaderIsCutOff(Scene scene) {
     scene.readAsSecondary(scene.b);
     scene.isolate(scene.b);

@@ -10,13 +10,13 @@ import java.util.Map;
  *
  * <pre>
  *   secondary   asks ├──────── may read ────────┤  at most 1.0 s
- *   primary       answers ├──────── keeps it in the set ────────┤  1.5 s
+ *   primary       answers ├──────── keeps it in the set ────────┤  1.5 times as long
  * </pre>
  *
  * <p>A read lease also ends before the primary's own {@link Leases}, so a member that has waited
  * for those may leave the reader out. The promises outlive the primary's term and its replica.
  */
-final class ReadLeases {
+final class ReadPromises {
 
   private record Reader(PartitionId partition, ServerId server) {}
 
@@ -24,8 +24,12 @@ final class ReadLeases {
 
   private final Map<Reader, Promise> promises = new HashMap<>();
 
-  void promise(PartitionId partition, ServerId server, LinkId link, long now) {
-    promises.put(new Reader(partition, server), new Promise(link, now + Leases.PROMISE));
+  /** A lease of so many nanoseconds is given now. */
+  void promise(PartitionId partition, ServerId server, LinkId link, long now, long nanos) {
+    promises.merge(
+        new Reader(partition, server),
+        new Promise(link, now + nanos * Leases.PROMISE / Leases.SERVE),
+        (old, given) -> old.link.equals(link) && old.until - given.until > 0 ? old : given);
   }
 
   /** A secondary has given up its leases of a link. It may have a newer link by now. */
