@@ -16,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -92,6 +93,45 @@ class ServerLossIT {
         two.saveLogs(LOGS.resolve("pair"));
       }
     }
+  }
+
+  @Test
+  @Order(0)
+  void aServerAnswersReadsFromItsSecondariesWhileAnotherWrites() throws Exception {
+    RunningCluster running = cluster.running();
+    running.createVolume("local", Map.of("sizeBytes", 6 << 20, "partitions", 6, "replicas", 3));
+    DeviceUrl url = DeviceUrl.parse(running.server(1).url("local"));
+    try (Initiator initiator = new Initiator(InitiatorOptions.DEFAULT);
+        BlockDevice reader = initiator.open(url);
+        BlockDevice writer = initiator.open(url)) {
+      for (int round = 1; round <= 3; round++) {
+        byte[] written = new byte[4096];
+        Arrays.fill(written, (byte) round);
+        for (long unit = 0; unit < 6; unit++) {
+          writer.write(unit << 20, ByteBuffer.wrap(written));
+          writer.write((unit << 20) + PIECE_BYTES, ByteBuffer.wrap(written));
+        }
+        for (int i = 0; i < 120; i++) {
+          ByteBuffer read = ByteBuffer.allocate(4096);
+          reader.read((long) (i % 6) << 20, read);
+          assertThat(read.array()).isEqualTo(written);
+        }
+        running.sandrift("snapshot", "create", "local:round-" + round);
+      }
+
+      assertThat(largestLocalShare("local")).as("a third are its primaries").isGreaterThan(0.6);
+    }
+  }
+
+  private static double largestLocalShare(String volume) throws Exception {
+    double largest = 0;
+    for (Server server : cluster.servers()) {
+      JsonNode shown =
+          new ObjectMapper().readTree(cluster.running().get(server, "/v1/volumes/" + volume));
+      double share = shown.required("localShare").asDouble();
+      largest = share < 1 ? Math.max(largest, share) : largest; // a server without sessions says 1
+    }
+    return largest;
   }
 
   @Test

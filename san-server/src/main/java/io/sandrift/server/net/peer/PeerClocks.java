@@ -53,13 +53,13 @@ final class PeerClocks {
 
   /** Takes an answer that has just come. Our clock may jump. */
   Reading read(ServerId peer, long clockId, long nanos, long askedNanos) {
-    Reading known = last.get(peer);
-    boolean isKnown = known != null && known.clockId() == clockId;
-    if (known != null && isKnown) {
+    Reading before = last.get(peer);
+    Reading known = before != null && before.clockId() == clockId ? before : null;
+    if (known != null) {
       own.catchUp(known.askedNanos() + atLeast(nanos - known.nanos()), peer.value());
     }
     Reading reading = new Reading(clockId, nanos, askedNanos, now());
-    if (!isKnown || reading.isExact()) {
+    if (known == null || reading.isExact()) {
       last.put(peer, reading);
     }
     return reading;

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
@@ -69,9 +70,10 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
 
   private final HelloFrame hello;
   private final ScheduledFuture<?> handshakeTimer;
+  private final Worker worker;
   private final Rounds ticks;
   private final PeerClock clock;
-  private @Nullable ScheduledFuture<?> idleReadings;
+  private @Nullable Future<?> idleReadings;
   private State state = State.CONNECTING;
   private int version;
   private long lastHeardNanos = System.nanoTime();
@@ -107,7 +109,8 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     this.underWay = new PendingRequests(limits);
     this.decoder = new PeerFrameDecoder(underWay, Handshake.MAX_BYTES);
     this.sender = new FrameSender(channel);
-    this.ticks = new Worker(channel.eventLoop()).whileNeeded(TICK, this::tick);
+    this.worker = new Worker(channel.eventLoop());
+    this.ticks = worker.whileNeeded(TICK, this::tick);
     this.handshakeTimer =
         channel
             .eventLoop()
@@ -209,11 +212,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
    */
   void open(VolumeId volume, NexusLogin login, int opening, PendingOpen.Listener listener) {
     if (idleReadings == null && version >= PeerClock.SINCE) {
-      long interval = PeerClock.IDLE_INTERVAL.toMillis();
-      idleReadings =
-          channel
-              .eventLoop()
-              .scheduleWithFixedDelay(this::wake, interval, interval, TimeUnit.MILLISECONDS);
+      idleReadings = worker.every(PeerClock.IDLE_INTERVAL, this::wake);
     }
     int id = enter(new PendingOpen(listener));
     sender.send(new OpenFrame(id, volume, login, opening));

@@ -208,6 +208,9 @@ final class ReplicatedWrites {
         write.sendTo(member);
       }
     }
+    if (!write.awaited.isEmpty()) {
+      replica.store().expectWrite(range);
+    }
     write.goOn();
   }
 
