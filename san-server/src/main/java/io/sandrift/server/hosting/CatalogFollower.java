@@ -157,12 +157,15 @@ final class CatalogFollower implements VolumeListener, AutoCloseable {
   CompletableFuture<Void> catchUp(VolumeName target) {
     return CompletableFuture.runAsync(
         () -> {
-          Volume volume = read(target, catalog::findByTarget);
+          Volume volume = catalog.findByTarget(target).orElse(null);
           if (volume != null) {
             online
                 .lineage(volume.lineage())
                 .ifPresentOrElse(OpenLineage::catchUp, online.known()::catchUp);
             update(volume);
+            if (failed.contains(volume.key())) {
+              throw new CatalogException("volume '" + volume.name() + "' isn't online yet");
+            }
           }
         },
         thread);

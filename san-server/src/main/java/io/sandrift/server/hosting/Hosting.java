@@ -241,6 +241,7 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
 
   /**
    * Reads the volume of a target and its lineage, and presents any of their disks that are missing.
+   * Fails if the volume can't be read or presented.
    */
   CompletableFuture<Void> catchUp(VolumeName target) {
     return follower.catchUp(target);

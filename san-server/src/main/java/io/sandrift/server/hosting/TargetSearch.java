@@ -23,7 +23,7 @@ public final class TargetSearch {
 
   /**
    * Maximum concurrent searches, as unauthenticated clients can request any name. Further logins
-   * skip the search.
+   * are told to try again.
    */
   static final int MAX_UNDER_WAY = 32;
 
@@ -41,18 +41,21 @@ public final class TargetSearch {
     this.catchUp = catchUp;
   }
 
-  /** Completes when the target is presented, doesn't exist, or the time is over; never fails. */
-  public CompletableFuture<Void> search(String target) {
+  /**
+   * Completes with true when the target is presented or doesn't exist, and with false if that stays
+   * unknown. Never fails.
+   */
+  public CompletableFuture<Boolean> search(String target) {
     int snapshot = target.indexOf(':', VolumeName.TARGET_PREFIX.length());
     Optional<VolumeName> volume =
         VolumeName.ofTarget(snapshot < 0 ? target : target.substring(0, snapshot));
     if (volume.isEmpty() || !places.tryAcquire()) {
-      return CompletableFuture.completedFuture(null);
+      return CompletableFuture.completedFuture(volume.isEmpty());
     }
     return catchUp
         .apply(volume.get())
         .whenComplete((done, failure) -> places.release())
-        .exceptionally(failure -> null)
-        .completeOnTimeout(null, LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+        .handle((done, failure) -> failure == null)
+        .completeOnTimeout(false, LIMIT.toMillis(), TimeUnit.MILLISECONDS);
   }
 }

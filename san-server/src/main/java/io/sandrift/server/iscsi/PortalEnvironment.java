@@ -78,7 +78,14 @@ final class PortalEnvironment implements LoginEnvironment {
     return new TargetLookup.Undecided(
         directory
             .search(name)
-            .thenComposeAsync(searched -> decision(lookup(query, name)), channel.eventLoop()));
+            .thenComposeAsync(
+                isKnown ->
+                    decision(
+                        isKnown || directory.find(name) != null
+                            ? lookup(query, name)
+                            : TargetLookup.unavailable(
+                                "this server can't tell now whether the target exists")),
+                channel.eventLoop()));
   }
 
   private static CompletableFuture<TargetLookup> decision(TargetLookup lookup) {

@@ -14,8 +14,8 @@ public final class PresentedTargets {
 
   private final ConcurrentSkipListMap<String, Target> targets = new ConcurrentSkipListMap<>();
   private volatile Map<String, String> refusals = Map.of();
-  private volatile Function<String, CompletableFuture<Void>> search =
-      name -> CompletableFuture.completedFuture(null);
+  private volatile Function<String, CompletableFuture<Boolean>> search =
+      name -> CompletableFuture.completedFuture(true);
 
   /**
    * Makes logins to unknown targets wait for a search: this server may not know a new target yet,
@@ -23,12 +23,15 @@ public final class PresentedTargets {
    *
    * @param byName doesn't block; completes soon, and never fails
    */
-  public void searchBy(Function<String, CompletableFuture<Void>> byName) {
+  public void searchBy(Function<String, CompletableFuture<Boolean>> byName) {
     search = byName;
   }
 
-  /** Completes when the target is presented, or isn't going to be soon. */
-  CompletableFuture<Void> search(String name) {
+  /**
+   * Completes with true when the target is presented or doesn't exist, and false if that is
+   * unknown.
+   */
+  CompletableFuture<Boolean> search(String name) {
     return search.apply(name);
   }
 

@@ -34,7 +34,7 @@ class TargetSearchTest {
 
   @Test
   void aNameThatIsNoneOfOursIsNotLookedFor() {
-    assertThat(search.search("iqn.2026-11.com.example:db")).isCompleted();
+    assertThat(search.search("iqn.2026-11.com.example:db")).isCompletedWithValue(true);
     assertThat(asked).isEmpty();
   }
 
@@ -54,7 +54,7 @@ class TargetSearchTest {
 
     answer.completeExceptionally(new CatalogException("ZooKeeper is away"));
 
-    assertThat(search.search(DB.targetName())).isCompleted();
+    assertThat(search.search(DB.targetName())).isCompletedWithValue(false);
     assertThat(asked).hasSize(TargetSearch.MAX_UNDER_WAY + 1);
   }
 }

@@ -125,11 +125,26 @@ class LoginRoutingIT {
       PresentedTargets targets = target.target().directory();
       Target coming = targets.find(TestTarget.NAME);
       targets.withdraw(TestTarget.NAME);
-      targets.searchBy(name -> CompletableFuture.runAsync(() -> targets.publish(coming)));
+      targets.searchBy(
+          name ->
+              CompletableFuture.runAsync(() -> targets.publish(coming))
+                  .thenApply(published -> true));
 
       try (BlockDevice disk = initiator.open(url(target))) {
         assertThat(disk.sizeBytes()).isEqualTo(64L << 20);
       }
+    }
+  }
+
+  @Test
+  void aTargetThatMayExistIsNotSaidToBeMissing() throws Exception {
+    try (TestTarget target = TestTarget.start(first);
+        Initiator initiator = new Initiator(HASTY)) {
+      PresentedTargets targets = target.target().directory();
+      targets.withdraw(TestTarget.NAME);
+      targets.searchBy(name -> CompletableFuture.completedFuture(false));
+
+      assertThatThrownBy(() -> initiator.open(url(target))).hasStackTraceContaining("0x0301");
     }
   }
 
