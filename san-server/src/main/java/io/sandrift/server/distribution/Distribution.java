@@ -38,6 +38,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFramework;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -312,11 +313,17 @@ public final class Distribution
 
   @Override
   public CompletableFuture<Boolean> isAnotherUsers(SessionIdentity identity) {
-    return rpc.askAll(
-            others(),
-            DistributionMessages.SESSIONS,
-            new DistributionMessages.Which(identity.id(), 1),
-            NEWS_LIMIT)
+    return environment
+        .serverOfLogin(identity)
+        .orTimeout(NEWS_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+        .handle((server, unknown) -> unknown == null ? othersAmong(server.stream()) : others())
+        .thenCompose(
+            servers ->
+                rpc.askAll(
+                    servers,
+                    DistributionMessages.SESSIONS,
+                    new DistributionMessages.Which(identity.id(), 1),
+                    NEWS_LIMIT))
         .thenApply(
             answers ->
                 answers.values().stream()
@@ -580,9 +587,22 @@ public final class Distribution
                       target.name(),
                       why == null ? "" : why.trace()),
                   environment.self().value());
+          List<ServerId> waiting = awaitingArrival(identity.id(), why);
           arrived(news);
-          rpc.askAll(others(), DistributionMessages.ARRIVED, news, NEWS_LIMIT);
+          rpc.askAll(waiting, DistributionMessages.ARRIVED, news, NEWS_LIMIT);
         });
+  }
+
+  /**
+   * The other servers that wait to hear of a session's start. All have heard of a move; of any
+   * other login only the server that the client contacted knows.
+   *
+   * @param why null if the reservation has expired, so that this server is unknown
+   */
+  private List<ServerId> awaitingArrival(String session, @Nullable Assignment why) {
+    return why == null || why.kind() == Assignment.Kind.MOVE || locator.wasAnnounced(session)
+        ? others()
+        : othersAmong(Stream.of(new ServerId(why.from())));
   }
 
   @Override
@@ -778,9 +798,11 @@ public final class Distribution
   // ---- Odds and ends.
 
   private List<ServerId> others() {
-    return environment.members().stream()
-        .filter(server -> !server.equals(environment.self()))
-        .toList();
+    return othersAmong(environment.members().stream());
+  }
+
+  private List<ServerId> othersAmong(Stream<ServerId> servers) {
+    return servers.filter(server -> !server.equals(environment.self())).toList();
   }
 
   private <T> CompletableFuture<T> now(Supplier<T> answer) {

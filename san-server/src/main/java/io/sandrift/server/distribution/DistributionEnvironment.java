@@ -10,6 +10,7 @@ import io.sandrift.load.view.Liveness;
 import io.sandrift.load.view.ServerLoad;
 import io.sandrift.load.view.SystemLoad;
 import io.sandrift.server.distribution.policy.Nodes;
+import io.sandrift.server.iscsi.session.SessionIdentity;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,6 +46,13 @@ public interface DistributionEnvironment extends Nodes {
   default CompletableFuture<Boolean> hasEnded(ServerId server) {
     return CompletableFuture.completedFuture(false);
   }
+
+  /**
+   * The server at which a login's nexus has logged in last; empty if it has logged out since.
+   *
+   * @return completes on any thread; fails if ZooKeeper can't tell
+   */
+  CompletableFuture<Optional<ServerId>> serverOfLogin(SessionIdentity login);
 
   /** Where initiators and relays reach a server; none when it isn't registered. */
   List<TargetAddress> portals(ServerId server);

@@ -23,7 +23,7 @@ final class DistributionMessages {
   static final Topic<Moving, Done> MOVING =
       Topic.json("distribution.moving", Moving.class, Done.class);
 
-  /** Tells all servers where a session is now ({@link Arrived}). */
+  /** Tells the contacted server, or all after a move, where a session is now ({@link Arrived}). */
   static final Topic<Arrived, Done> ARRIVED =
       Topic.json("distribution.arrived", Arrived.class, Done.class);
 

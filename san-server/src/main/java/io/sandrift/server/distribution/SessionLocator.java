@@ -41,6 +41,11 @@ final class SessionLocator {
   private final Clock clock;
   private final ExpiringMap<Place> reservations;
   private final ExpiringMap<DistributionMessages.Moving> onTheWay;
+
+  /** The moves that this server no longer follows, whereas other servers still do. */
+  private final ExpiringMap<DistributionMessages.Moving> abandoned;
+
+  /** The sessions that have contacted this server, or have moved. */
   private final Map<String, Location> locations = BoundedMaps.map();
 
   SessionLocator(PeerRpc rpc, Executor thread, Clock clock) {
@@ -49,6 +54,7 @@ final class SessionLocator {
     this.clock = clock;
     this.reservations = new ExpiringMap<>(clock);
     this.onTheWay = new ExpiringMap<>(clock);
+    this.abandoned = new ExpiringMap<>(clock);
   }
 
   /** Keeps a place here. */
@@ -125,11 +131,20 @@ final class SessionLocator {
 
   /** Abandons a session's pending move. */
   void giveUp(String session) {
-    onTheWay.remove(session);
+    DistributionMessages.Moving move = onTheWay.remove(session);
+    if (move != null) {
+      abandoned.put(session, move, clock.instant().plusMillis(move.validMillis()));
+    }
+  }
+
+  /** Whether all servers were told of a move of this session, and not yet of its end. */
+  boolean wasAnnounced(String session) {
+    return onTheWay.contains(session) || abandoned.contains(session);
   }
 
   /** A session is at a server; gives the move that has ended by it, or null. */
   DistributionMessages.@Nullable Moving arrived(DistributionMessages.Who who, ServerId at) {
+    abandoned.remove(who.session());
     locations.remove(who.session());
     locations.put(who.session(), new Location(at, who.isid()));
     return onTheWay.remove(who.session());

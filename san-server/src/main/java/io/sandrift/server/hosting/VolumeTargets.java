@@ -344,6 +344,14 @@ public final class VolumeTargets implements LunPresenter {
     return online(target).map(disk -> disk.volume().lineage());
   }
 
+  /** See {@link LostLogins#serverOf}. A target that isn't presented has no logins. */
+  public CompletableFuture<Optional<ServerId>> serverOfLogin(String target, String nexus) {
+    return online(target)
+        .map(PublishedLun::disk)
+        .map(disk -> lost.serverOf(disk.volume().lineage(), disk.nexuses().name(nexus)))
+        .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));
+  }
+
   /** The disks of a volume and of its published snapshots. */
   List<LunSpec> disksOf(VolumeId volume) {
     return targetNames.getOrDefault(volume, Set.of()).stream()

@@ -15,6 +15,7 @@ import io.sandrift.server.distribution.DistributionEnvironment;
 import io.sandrift.server.hosting.VolumeTargets;
 import io.sandrift.server.iscsi.portal.PortalGroup;
 import io.sandrift.server.iscsi.qos.Qos;
+import io.sandrift.server.iscsi.session.SessionIdentity;
 import io.sandrift.server.settings.HostPort;
 import io.sandrift.volume.partition.PartitionMap;
 import java.io.IOException;
@@ -70,6 +71,11 @@ final class NodeDistribution implements DistributionEnvironment {
   @Override
   public List<TargetAddress> portals(ServerId server) {
     return membership.find(server).map(NodeDistribution::portals).orElse(List.of());
+  }
+
+  @Override
+  public CompletableFuture<Optional<ServerId>> serverOfLogin(SessionIdentity login) {
+    return targets.serverOfLogin(String.valueOf(login.targetName()), login.nexusId().name());
   }
 
   @Override

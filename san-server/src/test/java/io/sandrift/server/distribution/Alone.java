@@ -9,6 +9,7 @@ import io.sandrift.load.view.Expected;
 import io.sandrift.load.view.Liveness;
 import io.sandrift.load.view.ServerLoad;
 import io.sandrift.load.view.SystemLoad;
+import io.sandrift.server.iscsi.session.SessionIdentity;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,6 +36,10 @@ final class Alone implements DistributionEnvironment {
   /** Whether the other servers' processes are running, even if they don't answer. */
   boolean isRunning;
 
+  /** What ZooKeeper says of every nexus's last login. */
+  CompletableFuture<Optional<ServerId>> lastLogin =
+      CompletableFuture.completedFuture(Optional.empty());
+
   final List<IntakeClaim> claims = new ArrayList<>();
   private final List<ServerId> others;
 
@@ -52,6 +57,11 @@ final class Alone implements DistributionEnvironment {
     List<ServerId> all = new ArrayList<>(others);
     all.add(SELF);
     return all;
+  }
+
+  @Override
+  public CompletableFuture<Optional<ServerId>> serverOfLogin(SessionIdentity login) {
+    return lastLogin;
   }
 
   @Override

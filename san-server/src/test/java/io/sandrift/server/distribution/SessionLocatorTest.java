@@ -88,6 +88,17 @@ class SessionLocatorTest {
     assertThat(idOf("1")).isNotEqualTo("id-1");
   }
 
+  @Test
+  void aMoveThatThisServerGivesUpStaysAnnouncedUntilTheSessionArrives() {
+    move("1");
+    locator.giveUp("id-1");
+    assertThat(locator.wasAnnounced("id-1")).isTrue();
+
+    locator.arrived(login("1"), HERE);
+
+    assertThat(locator.wasAnnounced("id-1")).isFalse();
+  }
+
   private void move(String isid) {
     expect(isid, Assignment.Kind.MOVE);
     locator.moving(

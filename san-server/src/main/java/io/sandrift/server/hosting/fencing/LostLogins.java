@@ -14,6 +14,7 @@ import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -81,6 +82,18 @@ public final class LostLogins {
                     : isLost(LoginRecord.decode(found.getData())))
         .orTimeout(ZOOKEEPER_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
         .exceptionally(unknown -> true);
+  }
+
+  /** The server of a nexus's last login, as of a moment after this call; empty after a logout. */
+  public CompletableFuture<Optional<ServerId>> serverOf(VolumeId volume, String nexus) {
+    String path = NexusEpochZnodes.path(volume, nexus);
+    return LoginZnodes.ask(zookeeper.sync(), path)
+        .thenCompose(synced -> LoginZnodes.ask(zookeeper.getData(), path))
+        .thenApply(
+            found ->
+                found.getStat() == null
+                    ? Optional.empty()
+                    : Optional.of(LoginRecord.decode(found.getData()).server()));
   }
 
   CompletableFuture<Boolean> isLost(LoginRecord last) {

@@ -1,0 +1,148 @@
+package io.sandrift.server.distribution;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sandrift.iscsi.pdu.Isid;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.iscsi.PresentedTargets;
+import io.sandrift.server.iscsi.Target;
+import io.sandrift.server.iscsi.login.Authentication;
+import io.sandrift.server.iscsi.session.SessionIdentity;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.retry.RetryOneTime;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Which of a hundred servers hear of a login. */
+@Timeout(60)
+@Tag("M5")
+class LoginNewsTest {
+
+  private static final ServerId[] OTHERS =
+      IntStream.range(1, 100).mapToObj(i -> new ServerId("server-" + i)).toArray(ServerId[]::new);
+  private static final ServerId CONTACTED = OTHERS[7];
+
+  private final PresentedTargets targets = new PresentedTargets();
+  private final ScriptedPeers peers = new ScriptedPeers();
+  private final Alone environment = new Alone(OTHERS);
+  private final SessionOfTest session = new SessionOfTest(1);
+  private final DistributionMessages.Who who =
+      new DistributionMessages.Who(session.id(), "host", "1", SessionOfTest.TARGET, "");
+  private Distribution distribution;
+
+  @BeforeEach
+  void create() {
+    // Never started: these messages need no ZooKeeper.
+    CuratorFramework zookeeper =
+        CuratorFrameworkFactory.newClient("127.0.0.1:1", new RetryOneTime(1));
+    Duration limit = Duration.ofMinutes(1);
+    distribution =
+        new Distribution(
+            environment,
+            targets,
+            zookeeper,
+            peers,
+            new DistributionLimits(limit, limit, limit, limit, 10),
+            Clock.systemUTC());
+    targets.publish(
+        new Target(
+            SessionOfTest.TARGET,
+            "v",
+            "default",
+            new Authentication.NotRequired(),
+            (nexus, host, trace, loop, onFenced) -> new CompletableFuture<>()));
+  }
+
+  @AfterEach
+  void close() {
+    distribution.close();
+    session.close();
+  }
+
+  @Test
+  void onlyTheContactedServerHearsOfALogin() {
+    reserve(Assignment.Kind.ALLOCATION, CONTACTED);
+    assertThat(callsAtLogin()).containsExactly(DistributionMessages.ARRIVED + " " + CONTACTED);
+  }
+
+  @Test
+  void nobodyHearsOfALoginThatStaysAtTheContactedServer() {
+    reserve(Assignment.Kind.ALLOCATION, Alone.SELF);
+    assertThat(callsAtLogin()).isEmpty();
+  }
+
+  @Test
+  void allServersHearOfTheEndOfAMove() {
+    reserve(Assignment.Kind.MOVE, CONTACTED);
+    assertThat(callsAtLogin()).hasSameSizeAs(OTHERS);
+  }
+
+  @Test
+  void allServersHearOfAMovingSessionThatArrivesAtAnotherServer() {
+    peers
+        .ask(
+            OTHERS[0],
+            DistributionMessages.MOVING,
+            new DistributionMessages.Moving(who, OTHERS[0].value(), OTHERS[1].value(), 60_000))
+        .join();
+    reserve(Assignment.Kind.ALLOCATION, CONTACTED);
+    assertThat(callsAtLogin()).hasSameSizeAs(OTHERS);
+  }
+
+  @Test
+  void allServersHearOfALoginWithoutAReservation() {
+    assertThat(callsAtLogin()).hasSameSizeAs(OTHERS);
+  }
+
+  @Test
+  void aChapLoginAsksOnlyTheServerOfItsLastLogin() {
+    environment.lastLogin = CompletableFuture.completedFuture(Optional.of(CONTACTED));
+    assertThat(callsAtChapLogin()).containsExactly(DistributionMessages.SESSIONS + " " + CONTACTED);
+  }
+
+  @Test
+  void aFirstChapLoginAsksNoServer() {
+    assertThat(callsAtChapLogin()).isEmpty();
+  }
+
+  @Test
+  void aChapLoginAsksAllServersIfZooKeeperDoesNotAnswer() {
+    environment.lastLogin = new CompletableFuture<>();
+    assertThat(callsAtChapLogin()).hasSameSizeAs(OTHERS);
+  }
+
+  private void reserve(Assignment.Kind kind, ServerId from) {
+    Assignment decision =
+        new Assignment(0, kind, "", "", "", "", from.value(), "", "", "", "", Map.of(), "");
+    peers
+        .ask(
+            from,
+            DistributionMessages.RESERVE,
+            new DistributionMessages.Reservation(who, 60_000, 0, 0, decision))
+        .join();
+  }
+
+  private List<String> callsAtLogin() {
+    distribution.began(session.session);
+    assertThat(distribution.sessionsHere().join()).hasSize(1);
+    return peers.calls;
+  }
+
+  private List<String> callsAtChapLogin() {
+    SessionIdentity login =
+        new SessionIdentity("host", new Isid(1), SessionOfTest.TARGET, 1, 1, 0, "id", "alice");
+    assertThat(distribution.isAnotherUsers(login).join()).isFalse();
+    return peers.calls;
+  }
+}
