@@ -164,7 +164,7 @@ record VolumeStage(
         new Replication(
             storage.self(),
             disks.open(),
-            new EntryChanges(storage.zookeeper()),
+            new EntryChanges(storage.zookeeper(), cluster.peers().replicas().loop()),
             disks.counters().addedTo(guard),
             cluster.peers().replicas(),
             cluster.peers().calls(),

@@ -11,6 +11,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.imps.CuratorFrameworkState;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +32,7 @@ public final class EntryChanges {
   private static final Duration LIMIT = Duration.ofSeconds(5);
 
   private final CuratorFramework zookeeper;
+  private final Executor callers;
 
   // Guarded by this. The lock is never held while a follower is notified or a future is
   // completed.
@@ -38,11 +41,19 @@ public final class EntryChanges {
   private final Set<PartitionMapFollower> writing = new HashSet<>();
   private boolean isDispatching;
 
+  /** Creates an instance that begins each write at once. */
+  public EntryChanges(CuratorFramework zookeeper) {
+    this(zookeeper, Runnable::run);
+  }
+
   /**
    * @param zookeeper the client that the followers use
+   * @param callers the thread that asks for changes. A write begins after the work that is queued
+   *     there, so that a volume's partitions share it: every server hears of each write
    */
-  public EntryChanges(CuratorFramework zookeeper) {
+  public EntryChanges(CuratorFramework zookeeper, Executor callers) {
     this.zookeeper = zookeeper;
+    this.callers = callers;
   }
 
   /**
@@ -59,7 +70,11 @@ public final class EntryChanges {
     }
     EntryChange change = new EntryChange(partition, to, new CompletableFuture<>());
     enqueue(follower, change);
-    dispatch();
+    try {
+      callers.execute(this::dispatch);
+    } catch (RejectedExecutionException stopping) {
+      dispatch();
+    }
     return follower.znodes().within(LIMIT, change.outcome());
   }
 

@@ -90,7 +90,7 @@ public final class PartitionMapFollower implements AutoCloseable {
 
   /** Begins to follow. */
   public void start() {
-    pace.shareAmong(current().servers().size());
+    pace.shareWith(current().servers());
     zookeeper.getConnectionStateListenable().addListener(onConnectionState);
     listen();
   }
@@ -215,7 +215,7 @@ public final class PartitionMapFollower implements AutoCloseable {
       return false;
     }
     if (map.version() > current().version()) {
-      pace.shareAmong(map.servers().size());
+      pace.shareWith(map.servers());
       onNewer.accept(map);
       stored = found;
     } else if (map.version() == current().version() && found.isById()) {

@@ -1,6 +1,9 @@
 package io.sandrift.volume.partition;
 
+import io.sandrift.load.membership.ServerId;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
@@ -8,11 +11,11 @@ import java.util.random.RandomGenerator;
 /**
  * Decides when a server reads the maps whose watches have fired. Pure; safe for all threads.
  *
- * <p>The loss of a server changes most maps. If all servers read them at once, the takeovers would
- * wait behind those reads. So a few maps are read at once, and further maps at a steady rate. Maps
- * that would wait too long at that rate are read at a random time after the takeovers. The rate is
- * this server's share of the cluster's rate: one of three servers reads 80 maps at once, and one of
- * a hundred servers reads two.
+ * <p>The loss of a server changes hundreds of maps. If all servers read them at once, the takeovers
+ * would wait behind those reads. So a few maps are read at once, and further maps at a steady rate.
+ * Maps that would wait too long at that rate are read at a random time after the takeovers. The
+ * rate is this server's share of the cluster's rate: one of three servers reads 80 maps at once,
+ * and one of a hundred servers reads two.
  */
 final class WatchPace {
 
@@ -27,6 +30,7 @@ final class WatchPace {
 
   private final LongSupplier nanoTime;
   private final RandomGenerator random;
+  private final Set<ServerId> seen = new HashSet<>();
 
   /** The time given to the last read; unused turns lie between that time and now. */
   private long lastTurn;
@@ -41,6 +45,12 @@ final class WatchPace {
     this.nanoTime = nanoTime;
     this.random = random;
     this.lastTurn = nanoTime.getAsLong() - CREDIT_NANOS;
+  }
+
+  /** Counts the servers of a map. A narrow volume has only a few of the cluster's. */
+  synchronized void shareWith(Set<ServerId> ofMap) {
+    seen.addAll(ofMap);
+    shareAmong(seen.size());
   }
 
   /** Records that the cluster has at least this many servers. */

@@ -53,6 +53,19 @@ class EntryChangesTest extends WithZooKeeper {
   }
 
   @Test
+  void changesThatTheCallersThreadHasQueuedGoInOneWrite() throws Exception {
+    List<Runnable> queued = new ArrayList<>();
+    EntryChanges gathering = new EntryChanges(zookeeper, queued::add);
+    gathering.change(follower, 0, at(2, B));
+    CompletableFuture<PartitionMap> last = gathering.change(follower, 1, at(2, B));
+
+    queued.forEach(Runnable::run);
+
+    assertThat(last.get().entries()).startsWith(at(2, B), at(2, B));
+    assertThat(mapOf(volume).version()).isEqualTo(1);
+  }
+
+  @Test
   void aChangeIsRepeatedWhenAnotherPartitionChangedFirst() throws Exception {
     moveToB(volume, 0);
     changes.change(follower, 1, at(2, A)).get();

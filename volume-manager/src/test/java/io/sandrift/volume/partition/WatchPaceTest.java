@@ -2,7 +2,9 @@ package io.sandrift.volume.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.load.membership.ServerId;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -23,6 +25,14 @@ class WatchPaceTest {
   @Test
   void aLargeClusterReadsThemInTurn() {
     pace.shareAmong(100);
+    assertThat(delays(4)).containsExactly(0L, 0L, 200_000_000L, 600_000_000L);
+  }
+
+  @Test
+  void theServersOfAllMapsCountTogether() {
+    for (int i = 1; i < 100; i++) {
+      pace.shareWith(Set.of(new ServerId("server-" + i), new ServerId("server-0")));
+    }
     assertThat(delays(4)).containsExactly(0L, 0L, 200_000_000L, 600_000_000L);
   }
 
