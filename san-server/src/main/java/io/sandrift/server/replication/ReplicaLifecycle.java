@@ -4,6 +4,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.LentPartition;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Home;
+import io.sandrift.server.replication.ledger.LineageLedger;
 import io.sandrift.server.replication.ledger.PartitionLedger;
 import io.sandrift.server.replication.protocol.CloseReadiness;
 import io.sandrift.server.replication.protocol.PartitionId;
@@ -13,12 +14,11 @@ import io.sandrift.server.replication.protocol.ReplicaRecord;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,7 +51,7 @@ final class ReplicaLifecycle {
   private LineageReplicas.@Nullable OnDisk home;
 
   /** The homes at which a stopped replica still has writes under way. */
-  private final Set<Home> stillWriting = new HashSet<>();
+  private final List<Home> stillWriting = new ArrayList<>();
 
   /** Whether a replica was stopped, so that ended logins must be fenced before the gate opens. */
   private boolean needsFence;
@@ -137,7 +137,7 @@ final class ReplicaLifecycle {
       isBusy = true;
       retired();
     } else if (kept == null) {
-      giveBack(at.storage().ledger().partition(number));
+      giveBack(at.storage().ledger());
     } else if (entry.epoch() >= kept.replica().entry().epoch()) {
       isBusy = true;
       kept.drain(() -> close(this::retired));
@@ -266,8 +266,8 @@ final class ReplicaLifecycle {
     }
   }
 
-  private void giveBack(PartitionLedger ledger) {
-    ReplicaRecord record = ledger.record();
+  private void giveBack(LineageLedger ledger) {
+    ReplicaRecord record = ledger.record(number);
     // A record with a newer epoch than the entry's was saved by grow(), whose change may still
     // succeed.
     boolean isOutdated = !record.isNone() && record.member() <= entry.epoch();
@@ -278,7 +278,7 @@ final class ReplicaLifecycle {
     }
     if (isOutdated) {
       isBusy = true;
-      ledger.save(ReplicaRecord.NONE, this::resume);
+      ledger.partition(number).save(ReplicaRecord.NONE, this::resume);
     }
   }
 

@@ -12,7 +12,7 @@ final class CommitWaiters {
 
   private static final Logger LOG = LoggerFactory.getLogger(CommitWaiters.class);
 
-  private final List<Consumer<Boolean>> waiting = new ArrayList<>();
+  private final ArrayList<Consumer<Boolean>> waiting = new ArrayList<>();
   private int staged;
 
   synchronized void add(Consumer<Boolean> waiter) {
@@ -43,6 +43,7 @@ final class CommitWaiters {
   private synchronized List<Consumer<Boolean>> takeStaged() {
     List<Consumer<Boolean>> taken = List.copyOf(waiting.subList(0, staged));
     waiting.subList(0, staged).clear();
+    waiting.trimToSize();
     staged = 0;
     return taken;
   }

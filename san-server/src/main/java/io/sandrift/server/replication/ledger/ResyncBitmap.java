@@ -30,10 +30,11 @@ final class ResyncBitmap implements TableChange {
   /** By number; null where nothing was ever marked. */
   private volatile @Nullable Span[] spans = NO_SPANS;
 
-  private final Set<Span> changed = new LinkedHashSet<>();
+  /** Like the next field, it takes no memory while it is empty: most partitions are at rest. */
+  private Set<Span> changed = Set.of();
 
   /** The regions of the commit that is under way. */
-  private final Map<Span, Long> staged = new HashMap<>();
+  private Map<Span, Long> staged = Map.of();
 
   private boolean isRetired;
 
@@ -125,7 +126,7 @@ final class ResyncBitmap implements TableChange {
   public void committed() {
     synchronized (this) {
       staged.forEach(Span::setDurable);
-      staged.clear();
+      staged = Map.of();
     }
     waiters.answer(true);
   }
@@ -133,8 +134,8 @@ final class ResyncBitmap implements TableChange {
   @Override
   public void failed() {
     synchronized (this) {
-      changed.addAll(staged.keySet());
-      staged.clear();
+      staged.keySet().forEach(this::addChanged);
+      staged = Map.of();
     }
     waiters.answer(false);
   }
@@ -145,7 +146,7 @@ final class ResyncBitmap implements TableChange {
       all().stream().map(Span::row).filter(row -> row != LedgerTable.NO_ROW).forEach(rows::add);
       isRetired = true;
       spans = NO_SPANS;
-      changed.clear();
+      changed = Set.of();
       waiters.stage();
     }
     waiters.answer(false);
@@ -167,15 +168,24 @@ final class ResyncBitmap implements TableChange {
   }
 
   private void submit(Span span) {
-    changed.add(span);
+    addChanged(span);
     commits.submit(this);
   }
 
+  private void addChanged(Span span) {
+    if (changed.isEmpty()) {
+      changed = new LinkedHashSet<>();
+    }
+    changed.add(span);
+  }
+
   private synchronized Map<Span, Long> takeChanged() {
-    changed.forEach(span -> staged.put(span, span.regions()));
-    changed.clear();
+    Map<Span, Long> regions = new HashMap<>(staged);
+    changed.forEach(span -> regions.put(span, span.regions()));
+    changed = Set.of();
+    staged = Map.copyOf(regions);
     waiters.stage();
-    return Map.copyOf(staged);
+    return staged;
   }
 
   private @Nullable Span find(int number) {

@@ -16,7 +16,7 @@ final class LeaseCheck {
 
   private final Replica replica;
   private final Collection<SecondaryLink> members;
-  private final Queue<Waiting> waiting = new ArrayDeque<>();
+  private final Queue<Waiting> waiting = new ArrayDeque<>(1);
 
   /** The renewal that the latest request needs. */
   private long needed;

@@ -20,14 +20,14 @@ final class RangeLocks {
     }
   }
 
-  private final List<Hold> taken = new ArrayList<>();
+  private final List<Hold> taken = new ArrayList<>(0);
   private final List<Hold> waiting = new ArrayList<>();
 
   /**
    * Locks that are granted, but whose callbacks haven't run. A queue, since each callback may
    * release another lock, thousands deep.
    */
-  private final Queue<Hold> next = new ArrayDeque<>();
+  private final Queue<Hold> next = new ArrayDeque<>(1);
 
   private boolean isTelling;
 
