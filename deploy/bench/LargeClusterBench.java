@@ -12,7 +12,6 @@ import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.PartitionEntry;
-import io.sandrift.volume.partition.PartitionMapFollower;
 import io.sandrift.volume.partition.PartitionMaps;
 import io.sandrift.volume.placement.FirstPlacement;
 import io.sandrift.volume.placement.Topology;
@@ -27,7 +26,6 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
@@ -81,14 +79,14 @@ public final class LargeClusterBench {
     servers.forEach(server -> byId.put(server.id, server));
   }
 
-  /** ZOOKEEPERS_PORT ZOOKEEPERS_PID SERVERS */
+  /** ZOOKEEPERS_PORT ZOOKEEPERS_PID SERVERS all|loss */
   public static void main(String[] arguments) {
     try {
       new LargeClusterBench(
               Integer.parseInt(arguments[0]),
               Long.parseLong(arguments[1]),
               Integer.parseInt(arguments[2]))
-          .run();
+          .run(arguments[3].equals("loss"));
       System.exit(0);
     } catch (Exception e) {
       e.printStackTrace();
@@ -96,7 +94,7 @@ public final class LargeClusterBench {
     }
   }
 
-  private void run() throws Exception {
+  private void run(boolean isOnlyLoss) throws Exception {
     int count = servers.size() * VOLUMES_PER_SERVER;
     System.out.printf(
         "%n%d servers, %d volumes, %d sessions; load %.1f on %d processors%n%n",
@@ -106,9 +104,9 @@ public final class LargeClusterBench {
         ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage(),
         Runtime.getRuntime().availableProcessors());
     System.out.println(
-        "| Event | Time | ZooKeeper's processor time | Requests | MB answered | Slowest answer"
-            + " | Repeated | Suspect servers | Lost connections |");
-    System.out.println("|---|---|---|---|---|---|---|---|---|");
+        "| Event | Time | ZooKeeper's processor time | The servers' | Requests | MB answered"
+            + " | Slowest answer | Repeated | Suspect servers | Lost connections |");
+    System.out.println("|---|---|---|---|---|---|---|---|---|---|");
     zookeeper.start();
     create(0);
     inParallel(IntStream.range(1, count).boxed().toList(), this::create).join();
@@ -116,6 +114,28 @@ public final class LargeClusterBench {
     Executors.newSingleThreadScheduledExecutor()
         .scheduleWithFixedDelay(this::probe, 0, 200, TimeUnit.MILLISECONDS);
 
+    SimulatedServer last = servers.get(servers.size() - 1);
+    List<Placed> held =
+        volumes.stream().filter(placed -> placed.map().servers().contains(last.id)).toList();
+    inParallel(servers, server -> server.followCatalog(servers.size())).join();
+    if (isOnlyLoss) {
+      all(held.stream().map(this::logInAll)).join();
+    } else {
+      runOrdinaryEvents(last, held);
+    }
+    SimulatedLoss loss = new SimulatedLoss(last.id, byId);
+    held.forEach(placed -> loss.add(placed, hostsOf(placed).mapToObj(this::serverOf).toList()));
+    // Answers come in order: after this one, all watches are set.
+    all(servers.stream().map(server -> LoginZnodes.ask(server.zookeeper.sync(), "/"))).join();
+    CompletableFuture.runAsync(System::gc, after(2000)).join();
+    row("a server of " + held.size() + " volumes is lost", loss::begin);
+    loss.report(new PartitionMaps(zookeeper));
+    System.out.printf(
+        "%nZooKeeper has %d znodes with %d MB of data.%n",
+        figure("zk_znode_count"), figure("zk_approximate_data_size") / 1_000_000);
+  }
+
+  private void runOrdinaryEvents(SimulatedServer last, List<Placed> held) throws Exception {
     row(
         "one server loads the catalog",
         () -> CompletableFuture.runAsync(new CatalogMirror(zookeeper)::start));
@@ -123,21 +143,11 @@ public final class LargeClusterBench {
     row(
         "all read the catalog, as after an election in ZooKeeper",
         () -> inParallel(servers, server -> server.readCatalog(volumes)));
-    row("all hosts log in at once", () -> all(servers.stream().map(this::logInAll)));
-    SimulatedServer last = servers.get(servers.size() - 1);
-    List<Placed> held =
-        volumes.stream().filter(placed -> placed.map().servers().contains(last.id)).toList();
+    row("all hosts log in at once", () -> all(volumes.stream().map(this::logInAll)));
     List<Placed> opened = held.stream().limit(OPENED_VOLUMES).toList();
     row(
         "one server opens %d of its %d volumes".formatted(opened.size(), held.size()),
         () -> CompletableFuture.runAsync(() -> opened.forEach(last::open)));
-    List<Supplier<CompletableFuture<?>>> changes = changesWithout(last.id, held);
-    row(
-        "a server is lost: " + changes.size() + " partitions change",
-        () -> all(changes.stream().map(this::untilDone)));
-    System.out.printf(
-        "%nZooKeeper has %d znodes with %d MB of data.%n",
-        figure("zk_znode_count"), figure("zk_approximate_data_size") / 1_000_000);
   }
 
   private void create(int number) {
@@ -152,59 +162,48 @@ public final class LargeClusterBench {
     volumes.add(new Placed(volume, new PartitionMaps(zookeeper).findOrPlace(spec, () -> entries)));
   }
 
-  private CompletableFuture<?> logInAll(SimulatedServer server) {
-    int first = servers.indexOf(server) * SimulatedServer.SESSIONS;
+  private CompletableFuture<?> logInAll(Placed placed) {
     return all(
-        IntStream.range(first, first + SimulatedServer.SESSIONS)
-            .mapToObj(
-                host ->
-                    untilDone(
-                        () -> server.logIn(volumes.get(host % volumes.size()), "host " + host))));
+        hostsOf(placed)
+            .mapToObj(host -> untilDone(() -> serverOf(host).logIn(placed, "host " + host))));
   }
 
-  /** All servers of a volume follow its map, as they do while it is open. */
-  private List<Supplier<CompletableFuture<?>>> changesWithout(ServerId dead, List<Placed> held) {
-    List<Supplier<CompletableFuture<?>>> changes = new ArrayList<>();
-    for (Placed placed : held) {
-      Map<SimulatedServer, PartitionMapFollower> followers = new HashMap<>();
-      placed.map().servers().stream()
-          .filter(id -> !id.equals(dead))
-          .map(byId::get)
-          .forEach(server -> followers.put(server, server.follow(placed)));
-      for (int i = 0; i < placed.map().size(); i++) {
-        int partition = i;
-        PartitionEntry entry = placed.map().entry(partition);
-        if (entry.inSync().contains(dead)) {
-          SimulatedServer heir = byId.get(entry.without(Set.of(dead)).primary());
-          PartitionMapFollower follower = followers.get(heir);
-          changes.add(() -> heir.goOnWithout(dead, placed, follower, partition));
-        }
-      }
-    }
-    // Answers come in order: after this one, all watches are set.
-    all(servers.stream().map(server -> LoginZnodes.ask(server.zookeeper.sync(), "/"))).join();
-    return changes;
+  private IntStream hostsOf(Placed placed) {
+    return IntStream.iterate(
+        Integer.parseInt(placed.volume().name().toString().substring(1)),
+        host -> host < servers.size() * SimulatedServer.SESSIONS,
+        host -> host + volumes.size());
+  }
+
+  private SimulatedServer serverOf(int host) {
+    return servers.get(host / SimulatedServer.SESSIONS);
   }
 
   private void row(String event, Supplier<CompletableFuture<?>> begin) throws Exception {
     long requests = figure("zk_packets_received");
     long bytes = figure("zk_response_bytes");
     Duration used = process.info().totalCpuDuration().orElseThrow();
+    Duration usedHere = ProcessHandle.current().info().totalCpuDuration().orElseThrow();
     slowestNanos.reset();
     suspects.reset();
     long began = System.nanoTime();
     begin.get().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
     System.out.printf(
-        "| %s | %.1f s | %.1f s | %d | %d | %.2f s | %d | %d | %d |%n",
+        "| %s | %.1f s | %.1f s | %.1f s | %d | %d | %.2f s | %d | %d | %d |%n",
         event,
         (System.nanoTime() - began) / 1e9,
-        process.info().totalCpuDuration().orElseThrow().minus(used).toMillis() / 1e3,
+        secondsSince(used, process),
+        secondsSince(usedHere, ProcessHandle.current()),
         figure("zk_packets_received") - requests,
         (figure("zk_response_bytes") - bytes) / 1_000_000,
         slowestNanos.get() / 1e9,
         repeated.getAndSet(0),
         suspects.get(),
         servers.stream().mapToInt(server -> server.lostConnections.getAndSet(0)).sum());
+  }
+
+  private static double secondsSince(Duration used, ProcessHandle process) {
+    return process.info().totalCpuDuration().orElseThrow().minus(used).toMillis() / 1e3;
   }
 
   /** What one server sees meanwhile. Its lease needs two answers within 5 s. */

@@ -25,6 +25,7 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.Znodes;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import io.sandrift.volume.lineage.Lineages;
+import io.sandrift.volume.mirror.ZnodeWatch;
 import io.sandrift.volume.partition.EntryChanges;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
@@ -34,20 +35,23 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.state.ConnectionState;
-import org.apache.zookeeper.AddWatchMode;
 
 /**
  * What a server has towards ZooKeeper, made of the real classes: membership and its lease, gossip,
@@ -58,11 +62,21 @@ final class SimulatedServer {
   static final int SESSIONS = 1000;
   private static final Duration SESSION_TIMEOUT = Duration.ofSeconds(10);
 
+  // The paces of CatalogReader and CatalogCheck.
+  private static final Duration MIRROR_INTERVAL = Duration.ofMillis(20);
+  private static final Duration COPY_INTERVAL = Duration.ofMillis(50);
+
   final ServerId id;
   final CuratorFramework zookeeper;
   final AtomicInteger lostConnections = new AtomicInteger();
+
+  /** The thread of this server's replicas. */
+  final ScheduledExecutorService loop = Executors.newSingleThreadScheduledExecutor();
+
+  private final Map<Long, CompletableFuture<?>> ticks = new HashMap<>();
   private final PartitionMaps maps;
   private final EntryChanges changes;
+  private final Lineages lineages;
   private final NexusEpochZnodes epochs;
   private final LostLogins lost;
   private final AbandonedLogins abandoned;
@@ -75,13 +89,15 @@ final class SimulatedServer {
   /** By volume and map version: the partitions of one change share their reading of the logins. */
   private final Map<List<?>, CompletableFuture<?>> fences = new ConcurrentHashMap<>();
 
+  private ZnodeWatch savedCatalog;
   private long samples;
 
   SimulatedServer(ServerId id, Ensemble ensemble) {
     this.id = id;
     zookeeper = ensemble.client(SESSION_TIMEOUT);
     maps = new PartitionMaps(zookeeper);
-    changes = new EntryChanges(zookeeper);
+    changes = new EntryChanges(zookeeper, loop);
+    lineages = new Lineages(zookeeper, Clock.systemUTC());
     epochs = new NexusEpochZnodes(zookeeper, id.value());
     lost = new LostLogins(id, zookeeper, new LivingPeers(), () -> false);
     abandoned = new AbandonedLogins(zookeeper, new LivingPeers(), lost);
@@ -129,25 +145,48 @@ final class SimulatedServer {
             "simulated",
             Instant.now()));
     monitor.start();
+    loop.execute(() -> {});
     new ClusterUnits(id, new LivingPeers(), zookeeper, SESSION_TIMEOUT, () -> false)
         .start(volume -> CompletableFuture.completedFuture(null));
   }
 
-  /**
-   * The watches and reads of a {@code CatalogMirror}. A hundred real ones would measure this
-   * machine's decoding.
-   */
+  /** Follows all maps, as a server's {@code CatalogMirror} and its copy on the disk do. */
+  void followCatalog(int servers) {
+    watchCatalog(MIRROR_INTERVAL.multipliedBy(servers));
+    savedCatalog = watchCatalog(COPY_INTERVAL.multipliedBy(servers));
+  }
+
+  /** Reads without decoding: a hundred real mirrors would measure this machine's processors. */
+  private ZnodeWatch watchCatalog(Duration pause) {
+    ZnodeWatch watch =
+        new ZnodeWatch(
+            zookeeper,
+            List.of(ZooKeeperVolumeCatalog.VOLUMES, ZooKeeperVolumeCatalog.MAPS),
+            new ZnodeWatch.Reader() {
+              @Override
+              public void readAll() {}
+
+              @Override
+              public void read(Collection<String> paths) {
+                Znodes.forEach(zookeeper, List.copyOf(paths), znode -> {});
+              }
+
+              @Override
+              public boolean isPaced(String path) {
+                return path.startsWith(ZooKeeperVolumeCatalog.MAPS);
+              }
+
+              @Override
+              public Duration pause() {
+                return pause;
+              }
+            });
+    watch.load();
+    return watch;
+  }
+
+  /** The reads with which a {@code CatalogMirror} begins. */
   void readCatalog(List<Placed> volumes) {
-    try {
-      for (String root : List.of(ZooKeeperVolumeCatalog.VOLUMES, ZooKeeperVolumeCatalog.MAPS)) {
-        zookeeper
-            .getZookeeperClient()
-            .getZooKeeper()
-            .addWatch(root, event -> {}, AddWatchMode.PERSISTENT_RECURSIVE);
-      }
-    } catch (Exception e) {
-      throw new CompletionException(e);
-    }
     Znodes.forEach(
         zookeeper,
         Znodes.children(zookeeper, ZooKeeperVolumeCatalog.VOLUMES).stream()
@@ -166,7 +205,7 @@ final class SimulatedServer {
   void open(Placed placed) {
     Volume volume = placed.volume();
     maps.findOrPlace(LineageSpec.of(volume), placed.map()::entries);
-    new Lineages(zookeeper, Clock.systemUTC()).read(volume.id());
+    lineages.read(volume.id());
     epochs.forgetEarlier(volume.id(), Instant.now());
     epochs.logins(LineageSpec.of(volume)).join();
     follow(placed);
@@ -208,18 +247,42 @@ final class SimulatedServer {
         epochs.take(placed.spec(), nexus).orTimeout(5, TimeUnit.SECONDS));
   }
 
-  /** Takes a dead server out of a partition's set. A new primary then reads the logins. */
+  /** The tick in which all replicas here notice that a timeout has passed. */
+  CompletableFuture<?> tickAfter(CompletableFuture<?> loss, long millis) {
+    return ticks.computeIfAbsent(millis, first -> loss.thenRunAsync(() -> {}, after(millis)));
+  }
+
+  Executor after(long millis) {
+    return task -> loop.schedule(task, millis, TimeUnit.MILLISECONDS);
+  }
+
+  /**
+   * Takes a dead server out of a partition's set, and saves the map. A new primary also reads the
+   * logins and the snapshots.
+   */
   CompletableFuture<?> goOnWithout(
       ServerId dead, Placed placed, PartitionMapFollower follower, int partition) {
     PartitionEntry before = placed.map().entry(partition);
-    CompletableFuture<PartitionMap> changed =
-        changes.change(follower, partition, before.without(Set.of(dead)));
-    return before.primary().equals(dead)
-        ? changed.thenCompose(
+    boolean isTakeover = before.primary().equals(dead);
+    return changes
+        .change(follower, partition, before.without(Set.of(dead)))
+        .thenCompose(
             map ->
-                fences.computeIfAbsent(
-                    List.of(map.volume(), map.version()), first -> epochs.logins(placed.spec())))
-        : changed;
+                fences.compute(
+                    List.of(map.volume(), map.version(), isTakeover),
+                    (key, shared) ->
+                        shared != null && !shared.isCompletedExceptionally()
+                            ? shared
+                            : isTakeover ? fence(placed) : save(placed)));
+  }
+
+  private CompletableFuture<?> fence(Placed placed) {
+    return CompletableFuture.allOf(
+        epochs.logins(placed.spec()), lineages.fresh(placed.volume().id()), save(placed));
+  }
+
+  private CompletableFuture<?> save(Placed placed) {
+    return savedCatalog.catchUpWith(ZooKeeperVolumeCatalog.mapPath(placed.volume().id()));
   }
 
   long suspects() {

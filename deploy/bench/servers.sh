@@ -5,7 +5,8 @@
 #   seed COUNT REPLICAS one ID...        stops them, and adds empty volumes vol-00001... until there are COUNT
 #   await SECONDS COMMAND   waits until the command succeeds
 #   admin, api, url SERVER VOLUME        where the first server's admin API is, and a volume through a server's portal
-#   create_volumes COUNT    creates the volumes v1, v2, ... of 1 GiB each; needs curl
+#   create_volumes LAST [FIRST]          creates the volumes v1, v2, ... of 1 GiB each; needs curl
+#   use_volumes FIRST LAST MIB leave|stay|verify writes 4 KiB in each of their first MiBs; see UseVolumes.java
 #   median, column FILE N   of the numbers on standard input; of a file's column
 # and ends all servers, and leaves nothing behind, when the script ends. Wants $sandrift and $directory.
 
@@ -76,10 +77,18 @@ api() { echo "http://$(admin)"; }
 url() { echo "iscsi://$(told "$1" portals)/iqn.2026-11.io.sandrift:$2/0"; }
 
 create_volumes() {
-  local number
-  for number in $(seq "$1"); do
-    curl -fsS -o /dev/null -H 'Content-Type: application/json' -d "{\"name\":\"v$number\",\"sizeBytes\":1073741824}" "$(api)/v1/volumes"
-  done
+  local number volumes
+  volumes=$(api)/v1/volumes
+  for number in $(seq "${2:-1}" "$1"); do
+    printf 'next\nurl = %s\nfail\noutput = /dev/null\nheader = "Content-Type: application/json"\n' "$volumes"
+    printf 'data = {"name":"v%d","sizeBytes":1073741824}\n' "$number"
+  done | tail -n +2 | curl -sS --no-progress-meter --fail-early --parallel --parallel-max 8 --config -
+}
+
+use_volumes() {
+  java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "${BASH_SOURCE[0]%/*}/../target/sandrift/lib/*" \
+    -Dlogback.configurationFile=sandrift-logging.xml -Dsandrift.log=ERROR \
+    "${BASH_SOURCE[0]%/*}/UseVolumes.java" "$(told one portals)" "$@"
 }
 
 median() { sort -n | awk '{v[NR]=$1} END {print NR % 2 ? v[(NR+1)/2] : (v[NR/2]+v[NR/2+1])/2}'; }
