@@ -15,6 +15,10 @@ record Configuration(long version, List<Seat> seats) {
     seats = List.copyOf(seats);
   }
 
+  boolean hasSeveralVoters() {
+    return seats.stream().filter(Seat::voter).count() > 1;
+  }
+
   boolean hasOnlyVoter(Machine machine) {
     return seats.stream()
         .filter(Seat::voter)

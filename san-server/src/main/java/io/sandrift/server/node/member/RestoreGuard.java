@@ -63,7 +63,9 @@ final class RestoreGuard {
   void hear(Configuration leaders, boolean isLeading) {
     try {
       Configuration own = MemberConfiguration.saved(directory);
-      if (leaders.version() > own.version() && (isLeading || own.hasOnlyVoter(self))) {
+      // A lone voter may be the restored one, and can raise its version without any other.
+      boolean isOutvoted = isLeading && leaders.hasSeveralVoters();
+      if (leaders.version() > own.version() && (isOutvoted || own.hasOnlyVoter(self))) {
         newer = leaders;
       }
     } catch (IOException e) {

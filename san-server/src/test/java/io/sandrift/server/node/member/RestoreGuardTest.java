@@ -70,6 +70,15 @@ class RestoreGuardTest {
   }
 
   @Test
+  void aLeaderOfSeveralVotersDoesNotYieldToALoneOne() throws IOException {
+    zooKeeperSaves(THREE);
+
+    guard.hear(new Configuration(SAVED + 1, List.of(new Seat(2, "192.0.2.12", true))), true);
+
+    assertThat(guard.isOutdated()).isFalse();
+  }
+
+  @Test
   void anOnlyVoterListensForTheLeaderBeforeItStarts() throws IOException {
     zooKeeperSaves(List.of(OWN));
     AtomicInteger looks = new AtomicInteger();
