@@ -78,6 +78,7 @@ url() { echo "iscsi://$(told "$1" portals)/iqn.2026-11.io.sandrift:$2/0"; }
 
 create_volumes() {
   local number volumes
+  (($1 >= ${2:-1})) || return 0
   volumes=$(api)/v1/volumes
   for number in $(seq "${2:-1}" "$1"); do
     printf 'next\nurl = %s\nfail\noutput = /dev/null\nheader = "Content-Type: application/json"\n' "$volumes"
