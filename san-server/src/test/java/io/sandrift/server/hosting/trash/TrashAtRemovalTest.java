@@ -2,6 +2,7 @@ package io.sandrift.server.hosting.trash;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.load.ensemble.FreshZooKeeper;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.LineageSpec;
@@ -21,12 +22,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import org.apache.curator.framework.CuratorFramework;
-import org.apache.curator.framework.CuratorFrameworkFactory;
-import org.apache.curator.retry.RetryOneTime;
-import org.apache.curator.test.TestingServer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Server A is removed. Deleted volumes have their two copies at A and B. */
 class TrashAtRemovalTest {
@@ -36,17 +35,14 @@ class TrashAtRemovalTest {
   private static final ServerId B = new ServerId("b");
   private static final ServerId C = new ServerId("c");
 
-  private TestingServer server;
-  private CuratorFramework zookeeper;
-  private CatalogMirror mirror;
+  @RegisterExtension static final FreshZooKeeper ENSEMBLE = new FreshZooKeeper();
+
+  private final CuratorFramework zookeeper = ENSEMBLE.client();
+  private final CatalogMirror mirror = new CatalogMirror(zookeeper);
   private Trash trash;
 
   @BeforeEach
   void start() throws Exception {
-    server = new TestingServer();
-    zookeeper = CuratorFrameworkFactory.newClient(server.getConnectString(), new RetryOneTime(100));
-    zookeeper.start();
-    mirror = new CatalogMirror(zookeeper);
     mirror.start();
     trash =
         new Trash(
@@ -59,10 +55,8 @@ class TrashAtRemovalTest {
   }
 
   @AfterEach
-  void close() throws Exception {
+  void close() {
     mirror.close();
-    zookeeper.close();
-    server.close();
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.sandrift.server.hosting.trash;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sandrift.load.ensemble.FreshZooKeeper;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.store.StoreUsage;
 import io.sandrift.volume.catalog.CatalogException;
@@ -23,21 +24,20 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFramework;
-import org.apache.curator.framework.CuratorFrameworkFactory;
-import org.apache.curator.retry.RetryOneTime;
-import org.apache.curator.test.TestingServer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The trash holds a volume "db", and a clone whose origin is in use. */
 class TrashTest {
   private static final InstantSource CLOCK = InstantSource.system();
   private static final List<ServerId> SERVERS = List.of(new ServerId("a"), new ServerId("b"));
 
-  private TestingServer server;
-  private CuratorFramework zookeeper;
-  private CatalogMirror mirror;
+  @RegisterExtension static final FreshZooKeeper ENSEMBLE = new FreshZooKeeper();
+
+  private final CuratorFramework zookeeper = ENSEMBLE.client();
+  private final CatalogMirror mirror = new CatalogMirror(zookeeper);
   private Trash trash;
   private TrashSpace space;
   private Volume db;
@@ -47,10 +47,6 @@ class TrashTest {
 
   @BeforeEach
   void fillTheTrash() throws Exception {
-    server = new TestingServer();
-    zookeeper = CuratorFrameworkFactory.newClient(server.getConnectString(), new RetryOneTime(100));
-    zookeeper.start();
-    mirror = new CatalogMirror(zookeeper);
     mirror.start();
     Lineages lineages = new Lineages(zookeeper, CLOCK);
     VolumeTransitions transitions = new VolumeTransitions(zookeeper, CLOCK);
@@ -68,10 +64,8 @@ class TrashTest {
   }
 
   @AfterEach
-  void close() throws Exception {
+  void close() {
     mirror.close();
-    zookeeper.close();
-    server.close();
   }
 
   @Test
