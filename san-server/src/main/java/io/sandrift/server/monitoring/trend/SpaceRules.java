@@ -16,7 +16,8 @@ final class SpaceRules {
   private static final int FULL_PERCENT = 97;
   private static final Duration SOON = Duration.ofDays(7);
   private static final String MAKE_ROOM =
-      "; delete snapshots or volumes, run fstrim on the hosts, or add space";
+      "; delete snapshots or volumes, run fstrim on the hosts, or add space. If other servers have"
+          + " room, run 'sandrift repartition run --rebalance capacity'";
 
   private SpaceRules() {}
 

@@ -11,6 +11,15 @@ import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.placement.FirstPlacement;
 import io.sandrift.volume.placement.Topology;
+import io.sandrift.volume.repartition.ClusterStanding;
+import io.sandrift.volume.repartition.Move;
+import io.sandrift.volume.repartition.PartitionStanding;
+import io.sandrift.volume.repartition.PlanRequest;
+import io.sandrift.volume.repartition.Planner;
+import io.sandrift.volume.repartition.Planning;
+import io.sandrift.volume.repartition.Rebalance;
+import io.sandrift.volume.repartition.ServerStanding;
+import io.sandrift.volume.repartition.VolumeStanding;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -20,7 +29,9 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -40,18 +51,25 @@ class FillSimulationTest {
   /** Thin volumes grow to their sizes in so many steps. */
   private static final int STEPS = 50;
 
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
+  private static final String SIXTEEN_SERVERS = "1 1 1 2 2 2 4 4 4 12 12 24 124 124 1244 4444";
+
+  /** The alert StoreFilling is raised when a server is fuller than this. */
+  private static final double FILLING = 0.85;
+
+  static List<String> smallClusters() {
+    return List.of(
         "124 124",
         "124 124 1244",
         "12 124 1244",
         "1 2 124",
         "1 12 124 44 1244",
         "1 2 4 12 24 124 124 1244 4444",
-        "4 4 124",
-        "1 1 1 2 2 2 4 4 4 12 12 24 124 124 1244 4444"
-      })
+        "4 4 124");
+  }
+
+  @ParameterizedTest
+  @MethodSource("smallClusters")
+  @ValueSource(strings = SIXTEEN_SERVERS)
   void volumesThatAreFilledOneAfterTheOtherUseNineTenths(String servers) {
     for (int seed = 0; seed < SEEDS; seed++) {
       Cluster cluster = new Cluster(servers, seed);
@@ -64,16 +82,7 @@ class FillSimulationTest {
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "124 124",
-        "124 124 1244",
-        "12 124 1244",
-        "1 2 124",
-        "1 12 124 44 1244",
-        "1 2 4 12 24 124 124 1244 4444",
-        "4 4 124"
-      })
+  @MethodSource("smallClusters")
   void thinVolumesThatGrowTogetherUseNineTenths(String servers) {
     for (int seed = 0; seed < SEEDS; seed++) {
       Cluster cluster = new Cluster(servers, seed);
@@ -86,7 +95,24 @@ class FillSimulationTest {
     }
   }
 
-  private record Volume(long bytes, List<List<Copy>> partitions) {}
+  /** Here each volume uses only six servers, so some fill early. */
+  @Test
+  void oneRebalancingAtTheAlertLetsThinVolumesUseNineTenthsOfALargeCluster() {
+    for (int seed = 0; seed < SEEDS; seed++) {
+      Cluster cluster = new Cluster(SIXTEEN_SERVERS, seed);
+      List<Volume> volumes = IntStream.range(0, VOLUMES).mapToObj(i -> cluster.create()).toList();
+      boolean isRebalanced = false;
+      while (volumes.stream().allMatch(volume -> cluster.write(volume, STEPS))) {
+        if (!isRebalanced && cluster.hasFillingServer()) {
+          cluster.rebalance(volumes);
+          isRebalanced = true;
+        }
+      }
+      assertThat(cluster.usedShare()).as("seed %d", seed).isGreaterThan(0.9);
+    }
+  }
+
+  private record Volume(VolumeId id, long bytes, List<List<Copy>> partitions) {}
 
   private static final class Copy {
     final Server server;
@@ -114,7 +140,8 @@ class FillSimulationTest {
     Cluster(String words, long seed) {
       random = new Random(seed);
       for (String disks : words.split(" ")) {
-        servers.put(new ServerId("s" + servers.size()), new Server(disks));
+        ServerId id = new ServerId("s" + servers.size());
+        servers.put(id, new Server(id, disks));
       }
       long all = servers.values().stream().mapToLong(Server::free).sum();
       long largest = servers.values().stream().mapToLong(Server::free).max().orElseThrow();
@@ -147,7 +174,50 @@ class FillSimulationTest {
             its.place(here, random)
                 .forEach((partition, copy) -> partitions.get(partition).add(copy));
           });
-      return new Volume(bytes, partitions);
+      return new Volume(id, bytes, partitions);
+    }
+
+    boolean hasFillingServer() {
+      return servers.values().stream().anyMatch(its -> its.free() < (1 - FILLING) * its.capacity());
+    }
+
+    /** Carries out the plan of {@code repartition run --rebalance capacity}. */
+    void rebalance(List<Volume> volumes) {
+      ClusterStanding standing =
+          new ClusterStanding(
+              servers.values().stream()
+                  .map(its -> new ServerStanding(its.id, 1, its.capacity(), its.free(), 0, false))
+                  .toList(),
+              volumes.stream().map(Cluster::standing).toList());
+      Planning planning = Planner.plan(standing, PlanRequest.rebalancing(Rebalance.CAPACITY), 0);
+      for (Move move : ((Planning.Planned) planning).plan().moves()) {
+        Volume volume =
+            volumes.stream()
+                .filter(its -> its.id().equals(move.volumeId()))
+                .findAny()
+                .orElseThrow();
+        volume
+            .partitions()
+            .get(move.partition())
+            .replaceAll(copy -> copy.server.id.equals(move.from()) ? moved(copy, move.to()) : copy);
+      }
+    }
+
+    private static VolumeStanding standing(Volume volume) {
+      List<PartitionStanding> partitions = new ArrayList<>();
+      for (List<Copy> copies : volume.partitions()) {
+        List<ServerId> at = copies.stream().map(copy -> copy.server.id).toList();
+        partitions.add(new PartitionStanding(at.get(0), copies.get(0).bytes, 0, at, List.of()));
+      }
+      return new VolumeStanding(new VolumeName("v"), volume.id(), partitions);
+    }
+
+    private Copy moved(Copy old, ServerId to) {
+      Server server = servers.get(to);
+      Copy copy = server.place(List.of(0), random).get(0);
+      assertThat(server.write(copy, old.bytes)).isTrue();
+      old.server.drop(old);
+      return copy;
     }
 
     /** Writes one of so many parts of a volume. Returns false if a copy finds no space. */
@@ -164,13 +234,24 @@ class FillSimulationTest {
   }
 
   private static final class Server {
+    final ServerId id;
     private final Map<Integer, StoreUsage> disks = new TreeMap<>();
     private final List<Copy> copies = new ArrayList<>();
 
-    Server(String sizes) {
+    Server(ServerId id, String sizes) {
+      this.id = id;
       sizes
           .chars()
           .forEach(digit -> disks.put(disks.size(), new StoreUsage((digit - '0') * TIB, 0, 0)));
+    }
+
+    long capacity() {
+      return disks.values().stream().mapToLong(StoreUsage::capacity).sum();
+    }
+
+    void drop(Copy copy) {
+      copies.remove(copy);
+      count(copy.disk, -copy.bytes);
     }
 
     long free() {
