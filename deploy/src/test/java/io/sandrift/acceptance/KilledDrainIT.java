@@ -112,7 +112,7 @@ class KilledDrainIT {
     dieAt(fault, step, "d3/remove");
 
     cluster.awaitOutput("disk list", "(?s)^(?!.*d3).*server-2 +d1 .* ok", LIMIT);
-
+    assertThat(mount).isEmptyDirectory();
     System.out.println("The removal has finished after a death at " + step);
   }
 

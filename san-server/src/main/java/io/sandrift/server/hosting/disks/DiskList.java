@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -27,12 +28,18 @@ public record DiskList(List<Entry> disks, int nextNumber) {
     DRAINING,
     /** The disk is drained, and then erased and forgotten. */
     REMOVING,
-    /** The disk is never opened again, and its copies are rebuilt. */
-    ABANDONED
+    /** The disk was drained. It is never opened again, and its files are deleted. */
+    ERASING,
+    /** The disk is never opened again, and its copies are rebuilt. Its files are kept. */
+    ABANDONED;
+
+    boolean isGivenUp() {
+      return this == ERASING || this == ABANDONED;
+    }
   }
 
   /**
-   * @param path where it was added; it may be mounted elsewhere since
+   * @param path where it was added, or is being erased; it may be mounted elsewhere since
    */
   public record Entry(int number, UUID id, String name, String path, Use use) {}
 
@@ -54,14 +61,17 @@ public record DiskList(List<Entry> disks, int nextNumber) {
   }
 
   DiskList with(int number, Use use) {
+    return changed(number, old -> new Entry(number, old.id, old.name, old.path, use));
+  }
+
+  DiskList erasing(int number, Path mount) {
+    return changed(
+        number, old -> new Entry(number, old.id, old.name, mount.toString(), Use.ERASING));
+  }
+
+  private DiskList changed(int number, UnaryOperator<Entry> change) {
     return new DiskList(
-        disks.stream()
-            .map(
-                each ->
-                    each.number == number
-                        ? new Entry(number, each.id, each.name, each.path, use)
-                        : each)
-            .toList(),
+        disks.stream().map(each -> each.number == number ? change.apply(each) : each).toList(),
         nextNumber);
   }
 

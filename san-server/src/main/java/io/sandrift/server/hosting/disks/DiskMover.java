@@ -130,7 +130,7 @@ final class DiskMover {
       if (now - restUntil.getOrDefault(number, now) < 0) {
         continue;
       }
-      if (entry.use() == DiskList.Use.ABANDONED) {
+      if (entry.use().isGivenUp()) {
         forEach(number, id -> release(id, number, this::isOutOfSet));
       } else if (disk == null
           && now - outSince.getOrDefault(number, now) >= setup.rebuildAfter().toNanos()) {

@@ -18,11 +18,13 @@ import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.redundancy.PartitionCopies;
 import io.sandrift.volume.text.Words;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +51,6 @@ public final class DiskService implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(DiskService.class);
   private static final Duration OPEN_LIMIT = Duration.ofSeconds(15);
-  private static final Duration CLOSE_LIMIT = Duration.ofSeconds(30);
   private static final Duration PAUSE = Duration.ofMillis(500);
   private static final Duration STOP_LIMIT = Duration.ofSeconds(3);
 
@@ -69,6 +70,9 @@ public final class DiskService implements AutoCloseable {
   private final Worker placing = new Worker("disk-homes");
   private final Set<VolumeId> unplaced = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean isMoving = new AtomicBoolean();
+
+  /** The erasures that have begun, by disk. Guarded by this. */
+  private final Map<Integer, CompletableFuture<?>> erasures = new HashMap<>();
 
   private final AtomicReference<CompletableFuture<Boolean>> makingRoom =
       new AtomicReference<>(CompletableFuture.completedFuture(false));
@@ -202,7 +206,7 @@ public final class DiskService implements AutoCloseable {
   /** Lets a disk take copies again. */
   public synchronized void undrain(String name) {
     DiskList.Entry entry = entry(name);
-    if (entry.use() == DiskList.Use.ABANDONED) {
+    if (entry.use().isGivenUp()) {
       throw new DiskRefusal("disk " + name + " was given up, and can't be used again");
     }
     if (entry.use() != DiskList.Use.ACTIVE) {
@@ -221,7 +225,7 @@ public final class DiskService implements AutoCloseable {
       throw new DiskRefusal(
           "the data directory can't be removed; 'sandrift disk drain' empties it");
     }
-    if (entry.use() == DiskList.Use.ABANDONED) {
+    if (entry.use().isGivenUp()) {
       return List.of();
     }
     if (disks.isWorking(entry.number())) {
@@ -336,35 +340,46 @@ public final class DiskService implements AutoCloseable {
 
   private synchronized void forgetEmptied() {
     for (DiskList.Entry entry : registry.list().disks()) {
-      boolean isLeaving =
-          entry.use() == DiskList.Use.REMOVING || entry.use() == DiskList.Use.ABANDONED;
-      if (isLeaving && disks.isUnused(entry.number())) {
-        forget(entry);
+      int number = entry.number();
+      boolean isLeaving = entry.use() == DiskList.Use.REMOVING || entry.use().isGivenUp();
+      if (!isLeaving || !disks.isUnused(number)) {
+        continue;
+      }
+      if (entry.use() == DiskList.Use.REMOVING) {
+        beginErasing(number);
+      } else if (entry.use() == DiskList.Use.ABANDONED
+          || erasures.computeIfAbsent(number, first -> erase(entry)).isDone()) {
+        FaultPoint.reach(setup.server(), "disk-erased");
+        registry.change(list -> list.without(number));
+        erasures.remove(number);
+        LOG.info("Disk {} is removed", entry.name());
       }
     }
   }
 
-  /** The disk is given up first, so that it is not opened again while it is erased. */
-  private void forget(DiskList.Entry entry) {
-    Optional<Path> mount =
-        watcher.mountOf(entry.number()).filter(path -> disks.isWorking(entry.number()));
-    registry.change(list -> list.with(entry.number(), DiskList.Use.ABANDONED));
-    FaultPoint.reach(setup.server(), "disk-given-up");
+  /** Waits for a disk that doesn't work, which may be about to be opened after a restart. */
+  private void beginErasing(int disk) {
+    Path mount = watcher.mountOf(disk).filter(path -> disks.isWorking(disk)).orElse(null);
+    if (mount != null) {
+      registry.change(list -> list.erasing(disk, mount));
+      FaultPoint.reach(setup.server(), "disk-given-up");
+    }
+  }
+
+  /** The disk stays listed until this ends, so that it can't be added again meanwhile. */
+  private CompletableFuture<?> erase(DiskList.Entry entry) {
     CompletableFuture<?> closed = watcher.close(entry.number());
-    mount.ifPresent(
-        path ->
-            DiskWatcher.awaitAll(
-                List.of(
-                    DiskWatcher.onOwnThread(
-                        () -> {
-                          closed.join();
-                          NewDisks.erase(path);
-                          return true;
-                        })),
-                CLOSE_LIMIT));
-    FaultPoint.reach(setup.server(), "disk-erased");
-    registry.change(list -> list.without(entry.number()));
-    LOG.info("Disk {} is removed", entry.name());
+    return DiskWatcher.onOwnThread(
+        () -> {
+          closed.join();
+          try {
+            NewDisks.erase(Path.of(entry.path()), entry.id());
+          } catch (IOException | UncheckedIOException e) {
+            LOG.warn(
+                "{} can't be erased; make a new file system on it: {}", entry.path(), e.toString());
+          }
+          return true;
+        });
   }
 
   private void placeSoon(VolumeId id) {
@@ -417,7 +432,7 @@ public final class DiskService implements AutoCloseable {
     int lineages = mover.lineagesOn(number).size();
     String state;
     String advice = mover.problem(number).orElse("");
-    if (entry.use() == DiskList.Use.ABANDONED) {
+    if (entry.use().isGivenUp()) {
       state = "removing";
     } else if (watcher.isClosing(number) || (disk != null && disk.state() == Disk.State.GONE)) {
       state = "missing";

@@ -176,7 +176,7 @@ final class DiskWatcher implements AutoCloseable {
 
   private boolean isWanted(DiskList.Entry entry) {
     Refusal refusal = refusals.get(entry.number());
-    return entry.use() != DiskList.Use.ABANDONED
+    return !entry.use().isGivenUp()
         && !openings.containsKey(entry.number())
         && disks.find(entry.number()).isEmpty()
         && !isClosing(entry.number())
@@ -235,7 +235,7 @@ final class DiskWatcher implements AutoCloseable {
     if (isClosed
         || registry
             .list()
-            .find(now -> now.number() == entry.number() && now.use() != DiskList.Use.ABANDONED)
+            .find(now -> now.number() == entry.number() && !now.use().isGivenUp())
             .isEmpty()) {
       return false;
     }

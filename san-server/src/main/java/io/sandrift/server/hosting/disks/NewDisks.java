@@ -49,10 +49,7 @@ final class NewDisks {
     Optional<DiskLabel> label = DiskLabel.read(mount);
     if (label
         .flatMap(
-            found ->
-                list.find(
-                    entry ->
-                        entry.id().equals(found.id()) && entry.use() != DiskList.Use.ABANDONED))
+            found -> list.find(entry -> entry.id().equals(found.id()) && !entry.use().isGivenUp()))
         .isPresent()) {
       return false;
     }
@@ -147,12 +144,22 @@ final class NewDisks {
     return label;
   }
 
-  /** Erases a disk that was emptied and closed. The label goes last. */
-  static void erase(Path mount) throws IOException {
+  /**
+   * Erases a disk that was emptied and closed, unless another disk is mounted there by now. The
+   * label goes last, so that this can be repeated after a crash.
+   */
+  static void erase(Path mount, UUID id) throws IOException {
+    if (DiskLabel.read(mount).filter(label -> label.id().equals(id)).isEmpty()) {
+      return;
+    }
     Files.deleteIfExists(DiskCounters.file(mount));
-    deleteTree(AddedDisk.storeOf(mount));
-    Files.deleteIfExists(DiskLabel.directory(mount).resolve("probe"));
+    for (Path entry : DiskLabel.mountsBelow(DiskLabel.directory(mount))) {
+      if (!entry.equals(DiskLabel.file(mount))) {
+        deleteTree(entry);
+      }
+    }
     deleteTree(DiskLabel.directory(mount));
+    DurableFiles.syncDirectory(mount);
   }
 
   private static void deleteTree(Path top) throws IOException {

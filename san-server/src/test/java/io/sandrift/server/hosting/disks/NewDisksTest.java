@@ -87,6 +87,23 @@ class NewDisksTest {
   }
 
   @Test
+  void anErasedDiskIsEmpty() throws Exception {
+    NewDisks.erase(mount, disks.label(mount).id());
+
+    assertThat(mount).isEmptyDirectory();
+  }
+
+  @Test
+  void anErasureSparesAnotherDiskAtTheSamePath() throws Exception {
+    DiskLabel other = disks.label(mount);
+
+    NewDisks.erase(mount, UUID.randomUUID());
+
+    assertThat(DiskLabel.read(mount)).contains(other);
+    assertThat(AddedDisk.storeOf(mount)).isNotEmptyDirectory();
+  }
+
+  @Test
   void aListedDiskIsSkipped() throws Exception {
     DiskList list = DiskList.ONLY_DATA_DIRECTORY.with(disks.label(mount).id(), "d1", mount);
 
