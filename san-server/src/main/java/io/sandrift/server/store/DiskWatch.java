@@ -8,17 +8,21 @@ import io.sandrift.server.block.Stage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 
 /**
  * Notices a disk that hangs: reads, writes or syncs are under way, and none of them ends. A long
- * queue that moves is no hang.
+ * queue that moves is no hang, even if it is the kernel's: see {@link #noteDeviceWrites}.
  */
 public final class DiskWatch {
 
   private static final Duration LIMIT = Duration.ofSeconds(1);
+
+  /** How long I/O may wait behind the kernel's writeback, while the device completes that. */
+  private static final Duration BUSY_LIMIT = Duration.ofSeconds(10);
 
   /** Counts on any thread. */
   public static final class Progress {
@@ -57,13 +61,13 @@ public final class DiskWatch {
       };
     }
 
-    private boolean moves(long now) {
+    private boolean moves(long now, boolean isDeviceWriting) {
       long endedNow = ended.sum();
       if (endedNow != seenEnded || begun.sum() == endedNow) {
         seenEnded = endedNow;
         movedAt = now;
       }
-      return now - movedAt <= limit;
+      return now - movedAt <= (isDeviceWriting ? Math.max(limit, BUSY_LIMIT.toNanos()) : limit);
     }
   }
 
@@ -77,6 +81,24 @@ public final class DiskWatch {
 
   /** Each thread's calls of the store. One may hang while the others go on. */
   private final Map<Thread, Progress> callers = new ConcurrentHashMap<>();
+
+  // Guarded by this.
+  private long deviceWrites;
+  private long seenDeviceWrites;
+  private OptionalLong deviceWroteAt = OptionalLong.empty();
+
+  /**
+   * Tells how many writes the block device has completed. On a slow disk, even a write to the page
+   * cache may wait for seconds behind a large flush. That is no hang while this number grows.
+   */
+  public synchronized void noteDeviceWrites(long count) {
+    deviceWrites = count;
+  }
+
+  /** Whether reads, writes or syncs are under way. */
+  public boolean isBusy() {
+    return reads.isBusy() || writes.isBusy() || syncs.isBusy();
+  }
 
   /** Submits a request, and watches the call. The caller watches what goes on after it. */
   public void submit(Stage store, BlockRequest request) {
@@ -126,12 +148,18 @@ public final class DiskWatch {
   /** To be asked several times a second. */
   synchronized boolean isWell(long now) {
     callers.keySet().removeIf(thread -> !thread.isAlive());
+    if (deviceWrites != seenDeviceWrites) {
+      seenDeviceWrites = deviceWrites;
+      deviceWroteAt = OptionalLong.of(now);
+    }
+    boolean isDeviceWriting =
+        deviceWroteAt.isPresent() && now - deviceWroteAt.getAsLong() <= LIMIT.toNanos();
     boolean allMove = true;
     for (Progress calls : callers.values()) {
-      allMove &= calls.moves(now);
+      allMove &= calls.moves(now, isDeviceWriting);
     }
     for (Progress kind : List.of(reads, writes, syncs)) {
-      allMove &= kind.moves(now);
+      allMove &= kind.moves(now, isDeviceWriting);
     }
     return allMove;
   }

@@ -85,6 +85,27 @@ class DiskWatchTest {
   }
 
   @Test
+  void aWriteMayWaitForSomeSecondsWhileTheDeviceWrites() {
+    watch.writes.begin();
+    watch.isWell(0);
+
+    watch.noteDeviceWrites(1);
+    assertThat(watch.isWell(5 * SECOND)).isTrue();
+    watch.noteDeviceWrites(2);
+    assertThat(watch.isWell(11 * SECOND)).isFalse();
+  }
+
+  @Test
+  void aDeviceThatStopsWritingHangsAfterASecond() {
+    watch.writes.begin();
+    watch.noteDeviceWrites(1);
+    watch.isWell(0);
+    watch.noteDeviceWrites(1);
+
+    assertThat(watch.isWell(2 * SECOND)).isFalse();
+  }
+
+  @Test
   void aSyncMayBeSlowButNotEndless() {
     watch.syncs.begin();
     watch.isWell(0);

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,14 +33,16 @@ final class AddedDisk {
   private final Path mount;
   private final Disk disk;
   private final Object labelKey;
+  private final Optional<BlockDevice> device;
   private final Worker prober;
   private volatile boolean isUnmounted;
   private int probes;
 
-  private AddedDisk(Path mount, Disk disk, Object labelKey) {
+  private AddedDisk(Path mount, Disk disk, Object labelKey, Optional<BlockDevice> device) {
     this.mount = mount;
     this.disk = disk;
     this.labelKey = labelKey;
+    this.device = device;
     this.prober = new Worker("disk-" + disk.number() + "-probe");
   }
 
@@ -63,7 +66,9 @@ final class AddedDisk {
                   store::isHealthy,
                   store.run().hasUnreportedLoss()),
               store.run().cacheId());
-      AddedDisk opened = new AddedDisk(mount, new Disk(number, store, ledger), labelKey);
+      AddedDisk opened =
+          new AddedDisk(
+              mount, new Disk(number, store, ledger), labelKey, BlockDevice.mountedAt(mount));
       opened.disk.measure();
       opened.prober.every(PROBE_PAUSE, opened::probe);
       return opened;
@@ -93,6 +98,10 @@ final class AddedDisk {
   /** Never waits for the disk. */
   Disk.State judge() {
     DiskHealth health = disk.store().health();
+    DiskWatch watch = health.watch();
+    if (watch.isBusy()) {
+      device.ifPresent(its -> its.completedWrites().ifPresent(watch::noteDeviceWrites));
+    }
     if (health.isHung()) {
       return Disk.State.HUNG;
     }
