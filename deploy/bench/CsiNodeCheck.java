@@ -22,7 +22,8 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * Makes kubelet's and the sidecars' calls for {@code kernel-initiator}, each of them twice. Its arguments
- * are the controller's socket, the guest's address, and kinds of volumes such as xfs-multipath.
+ * are the controller's socket, the guest's address, and checks: full, deleted, or a
+ * kind of volume such as xfs-multipath.
  */
 final class CsiNodeCheck {
 
@@ -53,17 +54,20 @@ final class CsiNodeCheck {
   public static void main(String[] arguments) throws IOException {
     CsiNodeCheck check = new CsiNodeCheck(arguments[0], arguments[1]);
     for (String kind : List.of(arguments).subList(2, arguments.length)) {
-      check.run(kind.split("-")[0], kind.endsWith("-multipath"));
+      switch (kind) {
+        case "full" -> check.fillCluster();
+        case "deleted" -> check.deleteByForce();
+        default -> check.run(kind.split("-")[0], kind.endsWith("-multipath"));
+      }
     }
   }
 
-  private void run(String type, boolean isMultipath) throws IOException {
-    boolean isBlock = type.equals("block");
-    String file = isBlock ? POD : POD + "/file";
+  /** Makes a volume, which the following calls are about. */
+  private void create(String type, boolean isMultipath, long mebibytes) {
     Csi.VolumeCapability.Builder capability =
         Csi.VolumeCapability.newBuilder().setAccessMode(Csi.AccessMode.newBuilder().setMode(1));
     use =
-        (isBlock
+        (type.equals("block")
                 ? capability.setBlock(Identity.EMPTY)
                 : capability.setMount(Csi.MountVolume.newBuilder().setFsType(type)))
             .build();
@@ -73,13 +77,17 @@ final class CsiNodeCheck {
                 Calls.CREATE_VOLUME,
                 Csi.CreateVolumeRequest.newBuilder()
                     .setName(type + "-" + System.nanoTime())
-                    .setCapacityRange(size(320))
+                    .setCapacityRange(size(mebibytes))
                     .addVolumeCapabilities(use)
                     .putParameters("multipath", "" + isMultipath)
                     .build())
             .getVolume()
             .getVolumeId();
+  }
 
+  private void run(String type, boolean isMultipath) throws IOException {
+    String file = type.equals("block") ? POD : POD + "/file";
+    create(type, isMultipath, 320);
     publish();
     shell(
         "test $(iscsiadm -m session | wc -l) = "
@@ -111,7 +119,8 @@ final class CsiNodeCheck {
 
     detach();
     long fenced = System.nanoTime();
-    shell("! printf FENCED | timeout 150 dd of=" + file + " conv=fsync,notrunc");
+    // The write must fail before multipathd would give up by itself; a timeout has the status 124.
+    shell("printf FENCED | timeout 120 dd of=" + file + " conv=fsync,notrunc || s=$?; test $s = 1");
     remove();
     System.out.printf(
         "ok  %s: a fenced write has failed, and the disk is unstaged after %d s%n",
@@ -120,12 +129,64 @@ final class CsiNodeCheck {
     publish();
     shell("test $(head -c 6 " + file + ") = synced");
     remove();
+    delete();
+    System.out.println(
+        "ok  " + type + ": the next attachment has the synced data, and leaves nothing behind");
+  }
+
+  private void fillCluster() throws IOException {
+    create("ext4", false, 320);
+    String unused = volume;
+    create("ext4", false, 1024);
+    String filled = volume;
+    publish();
+    shell("cd " + POD + "; printf before >file; sync; ! dd if=/dev/urandom of=more bs=1M count=900 oflag=direct");
+    shell("cd " + POD + "; printf synced | dd of=file conv=fsync,notrunc; test $(dd if=file iflag=direct status=none) = synced");
+    System.out.println("ok  full: a mounted volume is read and overwritten");
+    shell("sleep 15"); // for the servers' reports
+    refused(() -> create("ext4", false, 320), "the Sandrift cluster is full");
+    remove();
+    volume = unused;
+    refused(this::publish, "sandrift cluster capacity");
+    volume = filled;
+    delete();
+    volume = unused;
+    shell("sleep 15");
+    publish();
+    remove();
+    delete();
+    System.out.println("ok  full: the refused volume is formatted once another is deleted");
+  }
+
+  private void deleteByForce() throws IOException {
+    create("ext4", false, 320);
+    publish();
+    shell("echo cached >" + POD + "/file");
+    shell("curl -fsS -X DELETE --cacert /media/authority.pem -H \"Authorization: Bearer $(cat /media/k8s.token)\" '"
+        + "https://192.0.2.100:8480/v1/volumes/" + volume + "?disconnect=true'");
+    shell("while grep -q LOGGED_IN /sys/class/iscsi_session/*/state; do sleep 1; done");
+    remove();
+    System.out.println("ok  a volume that was deleted by force is unstaged");
+  }
+
+  private static void refused(Runnable call, String words) throws IOException {
+    try {
+      call.run();
+    } catch (StatusRuntimeException e) {
+      if (!e.getMessage().contains(words)) {
+        throw e;
+      }
+      System.out.println("ok  refused: " + e.getMessage());
+      return;
+    }
+    throw new IOException("a call has succeeded, instead of saying: " + words);
+  }
+
+  private void delete() {
     twice(
         controller,
         Calls.DELETE_VOLUME,
         Csi.VolumeRequest.newBuilder().setVolumeId(volume).build());
-    System.out.println(
-        "ok  " + type + ": the next attachment has the synced data, and leaves nothing behind");
   }
 
   private void publish() {

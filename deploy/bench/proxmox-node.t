@@ -39,10 +39,21 @@ sub sessions () {
     return scalar $host->names('/sys/class/iscsi_session', qr/session\d+/x);
 }
 
-sub fence ($disk) {
+sub end_sessions ($disk, $deletion) {
     my ($volume) = $api->list(volumes => { label => "proxmox/name=$disk" });
-    $api->request(DELETE => "/v1/volumes/$volume->{name}/attachments/guest");
+    $api->request(DELETE => "/v1/volumes/$volume->{name}$deletion");
     return shell('while grep -q LOGGED_IN /sys/class/iscsi_session/*/state; do sleep 1; done');
+}
+
+sub fence ($disk) {
+    return end_sessions($disk, '/attachments/guest');
+}
+
+# Makes the call while a write waits, and then waits for that write's end.
+sub write_and ($path, $call) {
+    shell("printf FENCED | dd of=$path bs=4k conv=sync,fsync >/dev/null 2>&1 & sleep 3");
+    my $outcome = error_of($call);
+    return shell('while pgrep -x dd >/dev/null; do sleep 1; done; udevadm settle') || $outcome;
 }
 
 sub leftovers () {
@@ -79,15 +90,19 @@ for my $paths (1, 2) {
 
         $plugin->activate_volume('san', $scfg, $disk);
         fence($disk);
-        shell("printf FENCED | dd of=$path bs=4k conv=sync,fsync >/dev/null 2>&1 & sleep 3");
-        is error_of($deactivate), 'it succeeded', 'so is one whose guest waits for a write';
-        is shell('while pgrep -x dd >/dev/null; do sleep 1; done; udevadm settle'), q{}, 'that write ends';
+        is write_and($path, $deactivate), 'it succeeded', 'so is one whose guest waits for a write, which ends';
         is leftovers(), q{}, 'nothing is left of that';
 
         $plugin->activate_volume('san', $scfg, $disk);
         is shell("head -c 6 $path"), 'synced', 'the next attachment has the synced data';
         $plugin->free_image('san', $scfg, $disk);
         is leftovers(), q{}, 'a freed disk leaves nothing';
+
+        $plugin->alloc_image('san', $scfg, 100, 'raw', $disk, 1024);
+        $plugin->activate_volume('san', $scfg, $disk);
+        end_sessions($disk, '?disconnect=true');
+        is write_and($path, $deactivate), 'it succeeded', 'a disk that was deleted by force is deactivated';
+        is leftovers(), q{}, 'nothing is left of that either';
     };
 }
 

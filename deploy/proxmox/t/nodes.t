@@ -4,7 +4,7 @@ use v5.36;
 use Cwd qw(abs_path);
 use Test::More;
 
-use TestPlugin qw(attached_to await_silence config node on refused tainted);
+use TestPlugin qw(api_of attached_to await_silence config node on refused tainted);
 
 my $scfg = config();
 my $MIB = 1 << 20;
@@ -134,6 +134,20 @@ subtest 'an open disk without a session is cut off only if it is fenced' => sub 
     is_deeply node('a')->leftovers, [], 'a fenced one is logged out';
 };
 
+subtest 'a disk that was deleted by force is cut off, and one without its label is not' => sub {
+    my $disk = allocate(223);
+    my $login = activate('a', $disk);
+    my $guest = opened('a', $disk);
+    node('a')->save("/sys/class/iscsi_session/session$login->{number}/state", 'FAILED');
+    my ($volume) = api_of()->list(volumes => { label => "proxmox/name=$disk" });
+    my $path = "/v1/volumes/$volume->{name}";
+    api_of()->request(PUT => "$path/labels", body => { labels => { 'proxmox/name' => undef } });
+    refused sub { deactivate('a', $disk) }, qr/is\ open/x, 'the unlabelled one keeps its writes';
+    api_of()->request(DELETE => "$path?disconnect=true");
+    deactivate('a', $disk);
+    is_deeply node('a')->leftovers, [], 'the deleted one is logged out';
+};
+
 subtest "a dead node doesn't keep a disk" => sub {
     my $disk = allocate(225);
     activate('b', $disk);
@@ -175,6 +189,18 @@ subtest 'a multipath disk is used through its map' => sub {
     on('a')->volume_resize($scfg, 'san', $disk, 2 * $MIB);
     is -s path_of('a', $disk), 2 * $MIB, 'the map grows';
     deactivate('a', $disk);
+};
+
+subtest "a fenced multipath disk's waiting I/O fails" => sub {
+    my $disk = allocate(255, 'sandrift-multipath' => 1);
+    local node('a')->{multipathd} = 1;
+    my $login = activate('a', $disk);
+    my $guest = opened('a', $disk);
+    node('a')->save("/sys/class/iscsi_session/session$login->{number}/state", 'FAILED');
+    my ($volume) = api_of()->list(volumes => { label => "proxmox/name=$disk" });
+    api_of()->request(DELETE => "/v1/volumes/$volume->{name}/attachments/a");
+    deactivate('a', $disk);
+    ok !node('a')->{is_queueing}, 'its map no longer queues';
 };
 
 refused sub { on('a')->on_add_hook('san', { %$scfg, 'sandrift-adopt' => 0 }, 'sandrift-token' => $ENV{SANDRIFT_TOKEN}) },

@@ -36,6 +36,7 @@ sub logins ($self) {
 sub leftovers ($self) {
     return [
         (map { keys $self->{$_}->%* } qw(ifaces records logins)),
+        $self->names('/sys/class/block', qr/dm-.*/x),
         $self->names('/dev/sandrift/san', qr/\w.*/x),
         $self->names('/run/sandrift-proxmox', qr/.*secret/x),
     ];
@@ -61,6 +62,7 @@ sub run ($self, $program, @words) {
     return $self->_iscsiadm(@words) if $program eq 'iscsiadm';
     return $self->_multipathd(@words) if $program eq 'multipathd';
     return (0, q{}) if $program eq 'udevadm';
+    return $self->_remove_map($words[-1]) if $program eq 'dmsetup';
     my ($device) = $line =~ m{\Ablockdev\ --flushbufs\ /dev/(.+)}x or die "unexpected: $line\n";
     my $login = first { $_->{device} eq $device || $_->{map} eq $device } $self->logins;
     my $file = $self->path("/dev/$device");
@@ -108,6 +110,7 @@ sub _log_in ($self, $entry, $iface, $target, $portal) {
     return (24, $page) if $code;
     my ($serial) = $page =~ /([[:xdigit:]]{32})/x;
     my $wwid = $self->{wrong_wwid} // 'naa.6025344' . substr($serial, 0, 9) . substr $serial, 16;
+    $login->{wwid} = $wwid;
     my ($address, $port) = split /:/x, $portal;
     my $session = "/sys/class/iscsi_session/session$number";
     my %files = (
@@ -149,12 +152,25 @@ sub _multipathd ($self, $verb, $kind, $name = q{}) {
     if ($verb eq 'add') {
         my $map = $login->{map} = "dm-$login->{number}";
         $self->save("/sys/class/block/$name/holders/$map", q{});
-        $self->save("/sys/class/block/$map/dm/uuid", "mpath-$name");
+        $self->save("/sys/class/block/$map/dm/uuid", 'mpath-3' . substr $login->{wwid}, 4);
         $self->save("/sys/class/block/$map/dm/name", "map-$name");
         $self->_announce($map, "dm-uuid-mpath-$name");
     }
-    $login->{map} = q{} if $verb eq 'del';
+    if ($verb eq 'del') {
+        remove_tree($self->path("/sys/class/block/$login->{device}/holders"));
+        $login->{map} = q{};
+        return $self->_remove_map($name) if $kind eq 'map';
+    }
+
+    # Like multipathd 0.9.4, this turns queueing on again whenever it takes a path out of a map.
+    $self->{is_queueing} = $verb ne 'disablequeueing' if $verb =~ /add|del|disablequeueing/x;
     return $verb =~ /add|resize/x ? $self->_scan($login, $login->{map}) : (0, q{});
+}
+
+sub _remove_map ($self, $name) {
+    my $login = first { "map-$_->{device}" eq $name } $self->logins or return (1, 'no map');
+    remove_tree($self->path("/sys/class/block/dm-$login->{number}"));
+    return (0, q{});
 }
 
 sub _announce ($self, $device, $id) {

@@ -103,12 +103,14 @@ sub _may_be_in_use ($self, $attachment) {
         : $self->{host}->is_online($attachment->{host});
 }
 
-# A fenced guest's I/O would wait for a day, and its process can't end before that.
+# A fenced guest's I/O would wait for a day, and its process can't end before that. The same goes for a
+# disk that was deleted by force, but not for one that has only lost its label.
 sub _cut_off_if_fenced ($self) {
     my @sessions = $self->{initiator}->sessions($self->{key});
     return if !@sessions || any { $_->{is_up} } @sessions;
-    my $disk = $self->{catalog}->find($self->{name}) or return;
-    return if $self->_are_admitted($self->_own_attachment($disk), @sessions);
+    my $disk = $self->{catalog}->find($self->{name});
+    return if $disk && $self->_are_admitted($self->_own_attachment($disk), @sessions);
+    return if !$disk && $self->{catalog}->has_target($sessions[0]{target});
     $self->{host}->remove($self->_link($_)) for undef, $self->_linked_snapshots;
     $self->{initiator}->cut_off($_) for $self->_ifaces;
     return;

@@ -42,7 +42,15 @@ sub require_free ($self, $name) {
     return;
 }
 
+# Whether any volume of the token has this target, whatever its labels are.
+sub has_target ($self, $target) {
+    return scalar grep { index("$target:", "$_->{target}:") == 0 } $self->{api}->list(volumes => {});
+}
+
+# In a full cluster, a thin disk could be made, but not written.
 sub create ($self, $name, $bytes, %properties) {
+    die "the Sandrift cluster is full; remove disks or snapshots, or add space (see 'sandrift cluster capacity')\n"
+        if $self->{api}->quota->{full};
     return $self->_create($name, undef, %properties, sizeBytes => _rounded($bytes));
 }
 

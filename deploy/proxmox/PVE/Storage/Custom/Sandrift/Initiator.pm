@@ -23,6 +23,9 @@ my $RECONNECT_SECONDS = 86_400;
 # With multipath, a write on a lost path must be dead before another path repeats it.
 my $SWITCH_SECONDS = 15;
 
+# multipathd can't take a path out of a map before that path's commands have failed.
+my $RELEASE_SECONDS = 2 * $SWITCH_SECONDS;
+
 sub new ($class, $host) {
     return bless { host => $host }, $class;
 }
@@ -101,25 +104,39 @@ sub log_out ($self, $iface) {
 }
 
 # Ends the sessions of a fenced disk, even if it is open. Its waiting I/O fails.
+# Whenever multipathd takes a path out of a map, it turns the map's queueing on again. So the paths
+# leave the map first. The sessions end last, because a repeated call finds the map by them.
 sub cut_off ($self, $iface) {
-    if (my $map = $self->_map($iface)) {
-        $self->{host}->run(qw(multipathd disablequeueing map), $self->_name_of($map));
-        $self->{host}->run(qw(dmsetup remove --deferred), $self->_name_of($map));
-    }
+    my $host = $self->{host};
+    my $is_abandoned = sub {
+        $host->run(qw(multipathd del path), $_->{device}) for grep { $_->{map} } $self->sessions($iface);
+        return 0 if $self->_map($iface);
+        my $name = first { $_ } map { $self->_map_named($_->{wwid}) } $self->sessions($iface);
+        return !$name
+            || !($host->run(qw(multipathd disablequeueing map), $name))[0]
+            && !($host->run(qw(dmsetup remove --deferred), $name))[0];
+    };
+    $host->await($RELEASE_SECONDS, $is_abandoned)
+        or die "multipathd doesn't release a fenced disk; see this node's journal\n";
     return $self->_end_sessions($iface);
 }
 
 # New paths would join a map that a fenced guest holds open, and let that guest write again.
 sub _require_no_former_map ($self, $login) {
-    my $host = $self->{host};
-    my $uuid = ($login->{wwid} // return) =~ s/\Anaa[.]/mpath-3/xr;
-    my $find = sub {
-        first { $host->text("/sys/class/block/$_/dm/uuid") eq $uuid } $host->names('/sys/class/block', qr/dm-\d+/x);
-    };
-    my $map = $find->() or return;
-    $host->run(qw(multipathd del map), $self->_name_of($map));
-    die "a former guest still holds the multipath map of $login->{target}; end its process\n" if $find->();
+    my $name = $self->_map_named($login->{wwid} // return) or return;
+    $self->{host}->run(qw(multipathd del map), $name);
+    die "a former guest still holds the multipath map of $login->{target}; end its process\n"
+        if $self->_map_named($login->{wwid});
     return;
+}
+
+# The name of a disk's multipath map, with or without paths; empty if there is none.
+sub _map_named ($self, $wwid) {
+    my $host = $self->{host};
+    my $uuid = 'mpath-' . $wwid =~ s/\Anaa[.]/3/xr;
+    my $map = first { $host->text("/sys/class/block/$_/dm/uuid") eq $uuid }
+        $host->names('/sys/class/block', qr/dm-\d+/x);
+    return $map ? $self->_name_of($map) : q{};
 }
 
 sub _end_sessions ($self, $iface) {

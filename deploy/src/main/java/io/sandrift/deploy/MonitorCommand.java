@@ -12,6 +12,7 @@ import io.sandrift.server.settings.SettingsException;
 import io.sandrift.server.settings.SettingsReader;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
+import io.sandrift.volume.cli.StopSignal;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetAddress;
@@ -22,8 +23,6 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.apache.curator.framework.CuratorFramework;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -59,6 +58,7 @@ import picocli.CommandLine.Spec;
 final class MonitorCommand implements Runnable {
 
   private static final Duration SESSION = Duration.ofSeconds(10);
+  private static final Duration STOP_LIMIT = Duration.ofSeconds(5);
   private static final int MAX_PORT = 65_535;
 
   @Option(
@@ -92,7 +92,6 @@ final class MonitorCommand implements Runnable {
   @Spec private CommandSpec spec = CommandSpec.create();
 
   private final Map<String, String> environment;
-  private final CountDownLatch stopped = new CountDownLatch(1);
 
   MonitorCommand(Map<String, String> environment) {
     this.environment = environment;
@@ -104,20 +103,19 @@ final class MonitorCommand implements Runnable {
     InetSocketAddress address = address();
     PrintWriter out = spec.commandLine().getOut();
     Ensemble ensemble = ensemble();
-    CuratorFramework client = ensemble.client(SESSION);
-    client.start();
-    try (NodeMonitor monitor = new NodeMonitor(name, address, client, Clock.systemUTC())) {
-      out.println("Sandrift monitor of node '" + name + "' is ready");
-      out.println("  reports    127.0.0.1:" + monitor.port());
-      out.println("  ZooKeeper  " + ensemble.connectString());
-      out.flush();
-      awaitStop();
+    // Ending the ZooKeeper session removes the node's report.
+    try (StopSignal stop = new StopSignal(STOP_LIMIT);
+        CuratorFramework client = ensemble.client(SESSION)) {
+      client.start();
+      try (NodeMonitor monitor = new NodeMonitor(name, address, client, Clock.systemUTC())) {
+        out.println("Sandrift monitor of node '" + name + "' is ready");
+        out.println("  reports    127.0.0.1:" + monitor.port());
+        out.println("  ZooKeeper  " + ensemble.connectString());
+        out.flush();
+        stop.await();
+      }
     } catch (IOException e) {
       throw new CommandFailure(ExitCode.FAILURE, String.valueOf(e.getMessage()), e);
-    } finally {
-      // Ending the ZooKeeper session removes the node's report.
-      client.close();
-      stopped.countDown();
     }
   }
 
@@ -143,30 +141,6 @@ final class MonitorCommand implements Runnable {
       throw new CommandFailure(ExitCode.USAGE, String.valueOf(e.getMessage()), e);
     } catch (SetupException e) {
       throw new CommandFailure(ExitCode.FAILURE, String.valueOf(e.getMessage()), e);
-    }
-  }
-
-  /** Waits for the JVM's shutdown, and makes the shutdown wait for this command's cleanup. */
-  private void awaitStop() {
-    Thread waiting = Thread.currentThread();
-    Runtime.getRuntime()
-        .addShutdownHook(
-            new Thread(
-                () -> {
-                  waiting.interrupt();
-                  try {
-                    if (stopped.await(5, TimeUnit.SECONDS)) {
-                      Runtime.getRuntime().halt(ExitCode.OK);
-                    }
-                  } catch (InterruptedException e) {
-                    Thread.currentThread().interrupt();
-                  }
-                },
-                "stop"));
-    try {
-      new CountDownLatch(1).await();
-    } catch (InterruptedException e) {
-      // The shutdown hook interrupts this thread.
     }
   }
 

@@ -1,8 +1,17 @@
 package io.sandrift.acceptance;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.client.BlockDevice;
+import io.sandrift.client.DeviceUrl;
+import io.sandrift.client.Initiator;
+import io.sandrift.client.InitiatorOptions;
+import io.sandrift.deploy.csi.wire.ChapKey;
+import io.sandrift.deploy.csi.wire.Login;
+import io.sandrift.iscsi.text.IscsiName;
 import io.sandrift.load.json.Json;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -19,9 +28,10 @@ final class CsiCluster implements AutoCloseable {
   private final Path directory;
   private Process process;
 
-  CsiCluster(Path directory) throws Exception {
+  CsiCluster(Path directory, String... settings) throws Exception {
     this.directory = directory;
-    servers = RunningCluster.start(1, Files.createDirectory(directory.resolve("servers")));
+    servers =
+        RunningCluster.start(1, Files.createDirectory(directory.resolve("servers")), settings);
     secret(
         "token",
         Json.MAPPER
@@ -48,6 +58,28 @@ final class CsiCluster implements AutoCloseable {
   void killAndRestart() throws Exception {
     process.destroyForcibly().waitFor();
     process = launch();
+  }
+
+  /** Attaches a volume, writes to it, and detaches it. */
+  void write(String volume, long offset, int bytes) throws IOException {
+    Login login = Login.of(controller.attach(volume, "writer", CsiClient.block(CsiClient.WRITER)));
+    String user = login.chapUser() + "%" + new ChapKey(KEY).secret(volume, "writer");
+    try (Initiator initiator =
+            new Initiator(
+                InitiatorOptions.DEFAULT.withInitiatorName(new IscsiName(login.initiator())));
+        BlockDevice disk =
+            initiator.open(
+                DeviceUrl.parse(
+                    "iscsi://"
+                        + user
+                        + "@"
+                        + login.portals().get(0)
+                        + "/"
+                        + login.target()
+                        + "/0"))) {
+      disk.write(offset, ByteBuffer.wrap("x".repeat(bytes).getBytes(StandardCharsets.US_ASCII)));
+    }
+    controller.detach(volume, "writer");
   }
 
   JsonNode get(String path) throws Exception {

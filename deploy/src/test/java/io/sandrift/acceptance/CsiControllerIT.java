@@ -12,19 +12,10 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.grpc.Status.Code;
-import io.sandrift.client.BlockDevice;
-import io.sandrift.client.DeviceUrl;
-import io.sandrift.client.Initiator;
-import io.sandrift.client.InitiatorOptions;
 import io.sandrift.deploy.csi.proto.Csi;
 import io.sandrift.deploy.csi.wire.Calls;
-import io.sandrift.deploy.csi.wire.ChapKey;
-import io.sandrift.deploy.csi.wire.Login;
-import io.sandrift.iscsi.text.IscsiName;
 import io.sandrift.load.task.Worker;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -313,23 +304,6 @@ class CsiControllerIT {
   }
 
   private static void write(String volume, long offset) throws IOException {
-    Login login = Login.of(csi.attach(volume, "writer", block(WRITER)));
-    String user = login.chapUser() + "%" + new ChapKey(CsiCluster.KEY).secret(volume, "writer");
-    try (Initiator initiator =
-            new Initiator(
-                InitiatorOptions.DEFAULT.withInitiatorName(new IscsiName(login.initiator())));
-        BlockDevice disk =
-            initiator.open(
-                DeviceUrl.parse(
-                    "iscsi://"
-                        + user
-                        + "@"
-                        + login.portals().get(0)
-                        + "/"
-                        + login.target()
-                        + "/0"))) {
-      disk.write(offset, ByteBuffer.wrap("x".repeat(4096).getBytes(StandardCharsets.US_ASCII)));
-    }
-    csi.detach(volume, "writer");
+    cluster.write(volume, offset, 4096);
   }
 }

@@ -166,11 +166,29 @@ class CsiNodeIT {
     Csi.VolumeCapability use = mount("ext4", WRITER);
     String id = controller.create(claim("left", 64 * MIB, use));
     interrupted = "mkfs";
-    node.refuses(Calls.STAGE, staging(id, use), Code.UNAVAILABLE, "format");
+    node.refuses(Calls.STAGE, staging(id, use), Code.UNAVAILABLE, "no free space");
     HOST.run("wipefs", "--all", disks.find(Disks.keyOf(id)).orElseThrow().path());
     remove(id);
 
     assertThat(publish(id, use).resolve("lost+found")).exists();
+    remove(id);
+  }
+
+  @Test
+  void aFormatThatWasLostWithItsNodeIsRefusedWithAdvice() {
+    Csi.VolumeCapability use = mount("ext4", WRITER);
+    String id = controller.create(claim("lost", 64 * MIB, use));
+    interrupted = "mkfs";
+    node.refuses(Calls.STAGE, staging(id, use), Code.UNAVAILABLE, "format");
+    HOST.run("wipefs", "--all", disks.find(Disks.keyOf(id)).orElseThrow().path());
+    disks.disconnect(Disks.keyOf(id));
+    controller.detach(id, NODE);
+
+    node.refuses(
+        Calls.STAGE,
+        staging(id, use),
+        Code.FAILED_PRECONDITION,
+        "delete the claim, and make it anew");
     remove(id);
   }
 

@@ -17,6 +17,7 @@ import io.sandrift.iscsi.pdu.DataOut;
 import io.sandrift.iscsi.pdu.InitiatorPdu;
 import io.sandrift.iscsi.pdu.Isid;
 import io.sandrift.iscsi.pdu.LoginResponse;
+import io.sandrift.iscsi.pdu.LoginStatus;
 import io.sandrift.iscsi.pdu.LogoutRequest;
 import io.sandrift.iscsi.pdu.LogoutResponse;
 import io.sandrift.iscsi.pdu.NopIn;
@@ -104,6 +105,7 @@ final class InitiatorSession implements InitiatorConnection.Listener {
   private long lostAtNanos;
   private int failedAttempts;
   private boolean wasNotAllowed;
+  private boolean wasNotFound;
   private String lastFailure = "";
   private boolean isPingUnderWay;
   private long sessions;
@@ -266,7 +268,8 @@ final class InitiatorSession implements InitiatorConnection.Listener {
         connect(next);
       }
     } else if (step instanceof LoginExchange.Failed failed) {
-      wasNotAllowed |= failed.isNotAllowed();
+      wasNotAllowed |= failed.status() == LoginStatus.AUTHORIZATION_FAILURE;
+      wasNotFound |= failed.status() == LoginStatus.NOT_FOUND;
       attemptFailed(failed.reason(), failed.mayRetry());
     } else if (step instanceof LoginExchange.Done done) {
       loggedIn(done);
@@ -375,7 +378,9 @@ final class InitiatorSession implements InitiatorConnection.Listener {
     cancel(clock);
     dropConnection();
     opened.completeExceptionally(
-        wasNotAllowed ? new NotAllowedException(reason) : new IOException(reason));
+        wasNotAllowed
+            ? new NotAllowedException(reason)
+            : wasNotFound ? new NoSuchTargetException(reason) : new IOException(reason));
     requests.failAll(reason);
     closed.complete(null);
   }

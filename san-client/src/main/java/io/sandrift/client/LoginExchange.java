@@ -50,10 +50,11 @@ final class LoginExchange {
    * The login failed.
    *
    * @param mayRetry whether another attempt could succeed
+   * @param status the target's answer, if callers must tell it from other failures
    */
-  record Failed(String reason, boolean mayRetry, boolean isNotAllowed) implements Step {
+  record Failed(String reason, boolean mayRetry, @Nullable LoginStatus status) implements Step {
     Failed(String reason, boolean mayRetry) {
-      this(reason, mayRetry, false);
+      this(reason, mayRetry, null);
     }
   }
 
@@ -149,8 +150,9 @@ final class LoginExchange {
           new Failed(
               "the target isn't open to " + options.initiatorName() + "; ask its administrator",
               false,
-              true);
-      case NOT_FOUND -> new Failed("there is no target " + targetName + " at this portal", false);
+              status);
+      case NOT_FOUND ->
+          new Failed("there is no target " + targetName + " at this portal", false, status);
       case TARGET_REMOVED -> new Failed("the target " + targetName + " was removed", false);
       case SERVICE_UNAVAILABLE, OUT_OF_RESOURCES, TARGET_ERROR, TOO_MANY_CONNECTIONS ->
           new Failed("the target can't serve the login now (" + name(status) + ")", true);

@@ -13,6 +13,7 @@ import io.sandrift.volume.cli.AdminOption;
 import io.sandrift.volume.cli.AdminTls;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
+import io.sandrift.volume.cli.StopSignal;
 import java.net.URI;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -84,10 +85,11 @@ final class ControllerCommand implements Runnable {
     }
     Cluster cluster = new Cluster(admin.connectAll(), clusterId, prefix);
     AttachmentCalls attachments = new AttachmentCalls(cluster, driver.chapKey());
-    Endpoint endpoint = new Endpoint();
-    Identity.serve(endpoint, version);
-    ControllerService.serve(endpoint, cluster, attachments, prefix);
-    try (Worker worker = new Worker("csi-failover")) {
+    try (StopSignal stop = new StopSignal(DriverOptions.STOP_LIMIT);
+        Endpoint endpoint = new Endpoint();
+        Worker worker = new Worker("csi-failover")) {
+      Identity.serve(endpoint, version);
+      ControllerService.serve(endpoint, cluster, attachments, prefix);
       if (hasFailover) {
         Kubernetes api =
             new Kubernetes(
@@ -97,7 +99,8 @@ final class ControllerCommand implements Runnable {
         worker.every(Failover.ROUND, new Failover(api, attachments, System::nanoTime)::round);
       }
       DriverOptions.listen(endpoint, driver.socket());
-      driver.announceAndWait(spec.commandLine().getOut(), "controller");
+      driver.announce(spec.commandLine().getOut(), "controller");
+      stop.await();
     }
   }
 }

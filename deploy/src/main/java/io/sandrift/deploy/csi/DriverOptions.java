@@ -9,13 +9,16 @@ import io.sandrift.volume.files.SecretFile;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options of both parts of the driver, and the way in which they run. */
+/** The options of both parts of the driver. */
 final class DriverOptions {
+
+  /** Calls that run at SIGTERM may finish; Kubernetes kills a pod after 30 s. */
+  static final Duration STOP_LIMIT = Duration.ofSeconds(25);
 
   @Option(
       names = "--socket",
@@ -45,19 +48,16 @@ final class DriverOptions {
     }
   }
 
-  /** Listens until the process ends. Calls that run at SIGTERM may finish. */
   static void listen(Endpoint endpoint, Path socket) {
     try {
       endpoint.listen(socket);
     } catch (IOException e) {
       throw new CommandFailure(ExitCode.FAILURE, "can't listen at " + socket + ": " + e, e);
     }
-    Runtime.getRuntime().addShutdownHook(new Thread(endpoint::close));
   }
 
-  void announceAndWait(PrintWriter out, String part) {
+  void announce(PrintWriter out, String part) {
     out.println("The CSI " + part + " of " + Identity.DRIVER + " is ready at " + socket());
     out.flush();
-    new CompletableFuture<Void>().join();
   }
 }

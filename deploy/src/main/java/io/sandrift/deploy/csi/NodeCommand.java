@@ -8,6 +8,7 @@ import io.sandrift.deploy.csi.node.Registration;
 import io.sandrift.deploy.csi.wire.Endpoint;
 import io.sandrift.deploy.csi.wire.Identity;
 import io.sandrift.load.task.Worker;
+import io.sandrift.volume.cli.StopSignal;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -63,17 +64,19 @@ final class NodeCommand implements Runnable {
             new OpenIscsi(host),
             String.valueOf(driver.socket().getParent()),
             driver.chapKey());
-    Endpoint endpoint = new Endpoint();
-    Identity.serve(endpoint, version);
-    service.serve(endpoint);
-    DriverOptions.listen(endpoint, driver.socket());
-    if (registry != null) {
-      DriverOptions.listen(
-          Registration.of(driver.socket()), registry.resolve(Identity.DRIVER + "-reg.sock"));
-    }
-    try (Worker worker = new Worker("csi-fences")) {
+    try (StopSignal stop = new StopSignal(DriverOptions.STOP_LIMIT);
+        Endpoint endpoint = new Endpoint();
+        Endpoint registration = Registration.of(driver.socket());
+        Worker worker = new Worker("csi-fences")) {
+      Identity.serve(endpoint, version);
+      service.serve(endpoint);
+      DriverOptions.listen(endpoint, driver.socket());
+      if (registry != null) {
+        DriverOptions.listen(registration, registry.resolve(Identity.DRIVER + "-reg.sock"));
+      }
       worker.every(Duration.ZERO, FENCE_CHECK, () -> service.cutOffFenced(endpoint));
-      driver.announceAndWait(spec.commandLine().getOut(), "node");
+      driver.announce(spec.commandLine().getOut(), "node");
+      stop.await();
     }
   }
 }

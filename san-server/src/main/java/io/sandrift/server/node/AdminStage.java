@@ -86,7 +86,6 @@ import io.sandrift.server.monitoring.metrics.PrometheusPage;
 import io.sandrift.server.monitoring.metrics.QosGauges;
 import io.sandrift.server.monitoring.metrics.RedundancyGauges;
 import io.sandrift.server.monitoring.metrics.ServerMetrics;
-import io.sandrift.server.monitoring.trend.Space;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.replication.repartition.Repartitioner;
 import io.sandrift.server.settings.HostPort;
@@ -355,11 +354,7 @@ record AdminStage(
             new DisconnectResource(distribution, ending),
             new VolumeDefaultsResource(admission),
             new ParseResource(),
-            new QuotaResource(
-                quotas,
-                () -> Space.total(history.capacity().servers().values(), 0).freeBytes(),
-                clusterId,
-                link),
+            new QuotaResource(quotas, history.capacity(), clusterId, link),
             new OperationsResource(
                 repartitioner, distribution, removal, moves, clones, new BackupOperations(backups)),
             new BackupsResource(backups, catalog, older, link, clock),

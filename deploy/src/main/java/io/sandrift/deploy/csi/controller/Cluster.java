@@ -7,7 +7,9 @@ import io.sandrift.deploy.csi.wire.Refusal;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -103,18 +105,35 @@ public final class Cluster {
 
   private JsonNode ask(Function<AdminClient, JsonNode> request) {
     int first = preferred;
-    for (int tried = 0; ; tried++) {
+    List<String> failures = new ArrayList<>();
+    for (int tried = 0; tried < servers.size(); tried++) {
       int index = (first + tried) % servers.size();
       try {
         JsonNode answer = request.apply(verified(servers.get(index)));
         preferred = index;
         return answer;
       } catch (CommandFailure failure) {
-        if (!isOfThisServer(failure) || tried == servers.size() - 1) {
-          throw new Refusal(code(failure), String.valueOf(failure.getMessage()));
+        if (!isOfThisServer(failure)) {
+          throw refusal(failure);
         }
+        // The message of a failed connection has advice for the command line.
+        Throwable told = failure.getCause() instanceof IOException cause ? cause : failure;
+        failures.add(servers.get(index) + ": " + told.getMessage());
       }
     }
+    throw Refusal.unavailable(
+        "no Sandrift server can be used; check the servers, the chart's addresses, and authority.pem in its Secret. Mounted volumes keep working. "
+            + String.join("; ", failures));
+  }
+
+  private static Refusal refusal(CommandFailure failure) {
+    Status.Code code = code(failure);
+    return new Refusal(
+        code,
+        failure.getMessage()
+            + (code == Status.Code.UNAUTHENTICATED
+                ? "; put a valid token into the driver's Secret, and restart its controller"
+                : ""));
   }
 
   /** Another cluster would answer a deletion or a fence with 404, which counts as done. */
@@ -127,8 +146,7 @@ public final class Cluster {
         throw failure.exitCode() == ExitCode.NOT_FOUND
             ? new CommandFailure(
                 ExitCode.UNREACHABLE,
-                server
-                    + " is no Sandrift server with attachments; check the address, or upgrade it")
+                "it is no Sandrift server with attachments; check the address, or upgrade it")
             : failure;
       }
       String theirs = quota.path("clusterId").asText();
@@ -136,8 +154,7 @@ public final class Cluster {
       if (!theirs.equals(id.get())) {
         throw new CommandFailure(
             ExitCode.UNREACHABLE,
-            server
-                + " belongs to cluster "
+            "it belongs to cluster "
                 + theirs
                 + ", and not to "
                 + id.get()

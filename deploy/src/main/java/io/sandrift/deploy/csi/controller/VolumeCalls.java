@@ -2,6 +2,7 @@ package io.sandrift.deploy.csi.controller;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.grpc.Status;
 import io.sandrift.deploy.csi.proto.Csi;
 import io.sandrift.deploy.csi.wire.Identity;
 import io.sandrift.deploy.csi.wire.Names;
@@ -49,6 +50,10 @@ final class VolumeCalls {
     }
     JsonNode existing = Cluster.ifFound(() -> cluster.get(Cluster.volume(id))).orElse(null);
     if (existing == null) {
+      if (!request.hasVolumeContentSource()) {
+        requireRoom();
+      }
+
       long least =
           request.hasVolumeContentSource() ? sizeOf(source) : isXfs ? Sizes.LEAST_FOR_XFS : 0;
       body.put("sizeBytes", Sizes.choose(request.getCapacityRange(), least));
@@ -161,6 +166,15 @@ final class VolumeCalls {
                 ? free
                 : Math.min(free, Math.max(0, quota - room.path("usedBytes").asLong())))
         .build();
+  }
+
+  /** A thin volume could be made, but not written. A clone can still be read. */
+  private void requireRoom() {
+    if (cluster.get("/v1/quota").path("full").asBoolean()) {
+      throw new Refusal(
+          Status.Code.RESOURCE_EXHAUSTED,
+          "the Sandrift cluster is full; delete claims or snapshots, or add space (see 'sandrift cluster capacity'). The claim is then bound by itself");
+    }
   }
 
   private Csi.VolumeEntry entry(JsonNode volume) {

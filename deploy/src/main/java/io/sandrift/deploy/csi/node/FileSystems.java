@@ -20,6 +20,13 @@ final class FileSystems {
   private static final String XFS_FEATURES =
       "crc=1,finobt=1,reflink=1,bigtime=1,inobtcount=1,rmapbt=0";
 
+  /** The mark of an unfinished mkfs is lost with its node, and other nodes see only data. */
+  private static final String IF_NEVER_USED =
+      "if no pod has ever used the claim, its first formatting was interrupted: delete the claim, and make it anew. Otherwise look at it with volumeMode Block, or restore a snapshot";
+
+  private static final String IF_FULL =
+      "if 'sandrift cluster capacity' shows no free space, delete claims or snapshots, or add space";
+
   private final Host host;
   private final String marks;
 
@@ -59,7 +66,12 @@ final class FileSystems {
     host.run(
             LONG,
             List.of("mount", "-t", type, "-o", String.join(",", options), "--", disk.path(), point))
-        .require("mount " + disk.target());
+        .require(
+            "mount " + disk.target(),
+            "check the class's mountOptions and the node's kernel log; "
+                + IF_FULL
+                + "; "
+                + IF_NEVER_USED);
   }
 
   /** Grows a mounted file system to its disk's size. */
@@ -70,7 +82,7 @@ final class FileSystems {
               mount.type().equals("xfs")
                   ? List.of("xfs_growfs", "-d", mount.point())
                   : List.of("resize2fs", disk.path()))
-          .require("grow the file system of " + disk.target());
+          .require("grow the file system of " + disk.target(), IF_FULL);
     }
   }
 
@@ -118,7 +130,8 @@ final class FileSystems {
   private static void requireBlank(Login login, String secret, boolean isReadOnly) {
     if (!TargetQueries.isBlank(login, secret)) {
       throw Refusal.precondition(
-          "the volume has data, but no file system is recognised, so it isn't formatted; look at it with volumeMode Block, or restore a snapshot");
+          "the volume has data, but no file system is recognised, so it isn't formatted; "
+              + IF_NEVER_USED);
     }
     if (isReadOnly) {
       throw Refusal.precondition(
@@ -139,7 +152,7 @@ final class FileSystems {
             type.equals("xfs")
                 ? List.of("mkfs.xfs", "-q", "-f", "-K", "-m", XFS_FEATURES, disk.path())
                 : List.of("mkfs.ext4", "-q", "-F", "-m", "0", "-E", "nodiscard", disk.path()))
-        .require("format " + disk.target());
+        .require("format " + disk.target(), IF_FULL);
   }
 
   private boolean isBeingFormatted(Disks.Disk disk) {

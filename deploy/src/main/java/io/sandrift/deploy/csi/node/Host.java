@@ -17,6 +17,11 @@ public interface Host {
 
     /** Returns the output of a program that has succeeded. */
     public String require(String action) {
+      return require(action, "");
+    }
+
+    /** The same, with advice that follows the error. */
+    public String require(String action, String advice) {
       if (exitCode != 0) {
         throw Refusal.unavailable(
             "could not "
@@ -24,7 +29,8 @@ public interface Host {
                 + " (exit code "
                 + exitCode
                 + "): "
-                + Words.shortened(errors.strip(), 500));
+                + Words.shortened(errors.strip(), 500)
+                + (advice.isEmpty() ? "" : "; " + advice));
       }
       return output;
     }

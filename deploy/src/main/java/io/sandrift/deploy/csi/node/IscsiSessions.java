@@ -54,7 +54,7 @@ final class IscsiSessions {
 
   /** The name of a disk's multipath map, with or without paths. */
   Optional<String> mapNamed(String wwid) {
-    String uuid = "mpath-3" + wwid.substring("naa.".length());
+    String uuid = "mpath-" + wwid.replace("naa.", "3");
     return host.list("/sys/class/block").stream()
         .filter(
             name ->

@@ -1,5 +1,6 @@
 package io.sandrift.deploy.csi.node;
 
+import io.sandrift.deploy.csi.node.TargetQueries.Admission;
 import io.sandrift.deploy.csi.proto.Csi;
 import io.sandrift.deploy.csi.wire.Calls;
 import io.sandrift.deploy.csi.wire.ChapKey;
@@ -9,6 +10,8 @@ import io.sandrift.deploy.csi.wire.Login;
 import io.sandrift.deploy.csi.wire.Refusal;
 import io.sandrift.deploy.csi.wire.VolumeUse;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -18,6 +21,11 @@ import org.slf4j.LoggerFactory;
 public final class NodeService {
 
   private static final Logger LOG = LoggerFactory.getLogger(NodeService.class);
+
+  /**
+   * A running pod's disk counts as deleted when its target is missing in so many rounds in a row.
+   */
+  public static final int ROUNDS_UNTIL_DELETED = 12;
 
   private static final int STAGE = 1;
   private static final int STATS = 2;
@@ -33,6 +41,7 @@ public final class NodeService {
   private final Mounts mounts;
   private final FileSystems fileSystems;
   private final Optional<ChapKey> key;
+  private final Map<String, Integer> roundsWithoutTarget = new HashMap<>();
 
   /**
    * @param name the node's, in Kubernetes
@@ -64,12 +73,22 @@ public final class NodeService {
         .read(Calls.STATS, this::stats);
   }
 
-  /** Ends the sessions of fenced disks. Their I/O would wait for a day, and so would their pods. */
+  /**
+   * Ends the sessions of fenced and deleted disks. Their I/O would wait for a day, and so would
+   * their pods. One thread calls this in rounds.
+   */
   public void cutOffFenced(Endpoint endpoint) {
+    Map<String, Integer> before = Map.copyOf(roundsWithoutTarget);
+    roundsWithoutTarget.clear();
     for (Disks.Disk disk : disks.all()) {
       if (!disk.isUp()) {
+        int rounds = before.getOrDefault(disk.key(), 0) + 1;
         try {
-          endpoint.alone(disk.key(), () -> cutOffIfFenced(disk.key()));
+          if (endpoint.alone(
+                  disk.key(), () -> cutOffIfFenced(disk.key(), rounds >= ROUNDS_UNTIL_DELETED))
+              == Admission.NO_TARGET) {
+            roundsWithoutTarget.put(disk.key(), rounds);
+          }
         } catch (Refusal refusal) {
           LOG.info(
               "The session to {} is looked at again later: {}",
@@ -80,16 +99,25 @@ public final class NodeService {
     }
   }
 
-  /** A disk that is only unreachable keeps its session: its cached writes must still arrive. */
-  private boolean cutOffIfFenced(String diskKey) {
-    Optional<Disks.Disk> fenced =
-        disks.find(diskKey).filter(disk -> !disk.isUp() && TargetQueries.isFenced(disk));
-    fenced.ifPresent(
-        disk -> {
-          LOG.warn("This node was detached from {}; its waiting I/O fails now", disk.target());
-          disks.cutOff(disk);
-        });
-    return fenced.isPresent();
+  /**
+   * A disk that is only unreachable keeps its session: its cached writes must still arrive.
+   *
+   * @param isMissingFinal whether a missing target counts as a fence
+   */
+  private Admission cutOffIfFenced(String diskKey, boolean isMissingFinal) {
+    Disks.Disk disk = disks.find(diskKey).orElse(null);
+    Admission admission =
+        disk == null || disk.isUp() ? Admission.POSSIBLE : TargetQueries.admission(disk);
+    if (disk != null
+        && (admission == Admission.FENCED
+            || (admission == Admission.NO_TARGET && isMissingFinal))) {
+      LOG.warn(
+          "{} was {}; its waiting I/O fails now",
+          disk.target(),
+          admission == Admission.FENCED ? "detached from this node" : "deleted");
+      disks.cutOff(disk);
+    }
+    return admission;
   }
 
   private Csi.Empty stage(Csi.NodeStageRequest request) {
@@ -104,7 +132,7 @@ public final class NodeService {
         .filter(earlier -> !earlier.initiator().equals(login.initiator()))
         .ifPresent(
             earlier -> {
-              if (!TargetQueries.isFenced(earlier)) {
+              if (TargetQueries.admission(earlier) != Admission.FENCED) {
                 throw Refusal.precondition(
                     "this node still uses the volume as "
                         + earlier.initiator()
@@ -133,7 +161,7 @@ public final class NodeService {
   private Csi.Empty unstage(Csi.NodePathRequest request) {
     String diskKey = keyOf(request.getVolumeId());
     String point = path(request.getPath(), "staging path");
-    cutOffIfFenced(diskKey);
+    cutOffIfFenced(diskKey, true);
     disks.find(diskKey).ifPresent(disk -> mounts.flush(point, disk));
     mounts.unmount(point);
     if (disks.find(diskKey).filter(mounts::isMounted).isPresent()) {

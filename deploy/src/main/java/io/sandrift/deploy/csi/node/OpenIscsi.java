@@ -119,14 +119,20 @@ public final class OpenIscsi implements Disks {
             map -> multipathd("resize", "map", map).require("resize the multipath map " + map));
   }
 
+  /**
+   * Whenever multipathd takes a path out of a map, it turns the map's queueing on again. So the
+   * paths leave the map first. The sessions end last, because a repeated call finds the map by
+   * them.
+   */
   @Override
   public void cutOff(Disk disk) {
     List<IscsiSessions.Session> paths = of(disk.key());
-    Optional<String> map = map(paths);
-    map.ifPresent(name -> multipathd("disablequeueing", "map", name));
+    Waiting.until(
+        "multipathd to release the paths of " + disk.target(), () -> removeFromMap(paths));
+    Waiting.until(
+        "multipathd to fail the I/O of " + disk.target(),
+        () -> mapByWwid(paths).map(this::abandon).orElse(true));
     paths.forEach(this::logOut);
-    // Once the sessions are gone, nothing leads to the map. It goes when its last user closes it.
-    map.ifPresent(name -> besideMultipathd("dmsetup", "remove", "--deferred", name));
   }
 
   @Override
@@ -180,6 +186,26 @@ public final class OpenIscsi implements Disks {
       multipathd("add", "path", device);
     }
     return outside.isEmpty() && map(paths).isPresent();
+  }
+
+  /** Returns whether no path is in a map. */
+  private boolean removeFromMap(List<IscsiSessions.Session> paths) {
+    paths.stream()
+        .filter(path -> sessions.mapOf(path.device()).isPresent())
+        .forEach(path -> multipathd("del", "path", path.device()));
+    return map(paths).isEmpty();
+  }
+
+  /** Returns whether the map's I/O fails from now on, and the map goes with its last user. */
+  private boolean abandon(String map) {
+    return multipathd("disablequeueing", "map", map).exitCode() == 0
+        && besideMultipathd("dmsetup", "remove", "--deferred", map).exitCode() == 0;
+  }
+
+  private Optional<String> mapByWwid(List<IscsiSessions.Session> paths) {
+    return paths.stream()
+        .flatMap(path -> sessions.mapNamed(sessions.wwid(path.device())).stream())
+        .findAny();
   }
 
   private void logIn(String key, Login login, String secret, int paths) {

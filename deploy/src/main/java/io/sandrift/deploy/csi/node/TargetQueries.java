@@ -5,6 +5,7 @@ import io.sandrift.client.BlockDevice;
 import io.sandrift.client.DeviceUrl;
 import io.sandrift.client.Initiator;
 import io.sandrift.client.InitiatorOptions;
+import io.sandrift.client.NoSuchTargetException;
 import io.sandrift.client.NotAllowedException;
 import io.sandrift.deploy.csi.wire.Login;
 import io.sandrift.deploy.csi.wire.Refusal;
@@ -16,6 +17,19 @@ import java.util.stream.Stream;
 
 /** Asks the target itself, by a session of the driver's own. */
 final class TargetQueries {
+
+  /** What the target's answers say about a disk's attachment. */
+  enum Admission {
+    /** The attachment lasts, or the target doesn't tell. */
+    POSSIBLE,
+    /** The initiator name is not allowed. That is final: other refusals have another status. */
+    FENCED,
+    /**
+     * Every portal says that there is no such target: the volume was deleted by force. A server
+     * that can't open the volume may say so too.
+     */
+    NO_TARGET
+  }
 
   private TargetQueries() {}
 
@@ -53,18 +67,28 @@ final class TargetQueries {
     }
   }
 
-  /**
-   * Whether the target says that the disk's initiator name is not allowed. That is final: while an
-   * attachment lasts, a refusal has another status.
-   */
-  static boolean isFenced(Disks.Disk disk) {
+  /** Tries a login with the disk's initiator name at each of its portals. */
+  static Admission admission(Disks.Disk disk) {
+    boolean isMissing = true;
     try (Initiator initiator = initiator(disk.initiator())) {
-      initiator.open(url(disk.portals(), disk.target(), "", "")).close();
-      return false;
-    } catch (IOException e) {
-      return Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
-          .anyMatch(NotAllowedException.class::isInstance);
+      for (String portal : disk.portals()) {
+        try {
+          initiator.open(url(List.of(portal), disk.target(), "", "")).close();
+          return Admission.POSSIBLE;
+        } catch (IOException e) {
+          if (isCausedBy(e, NotAllowedException.class)) {
+            return Admission.FENCED;
+          }
+          isMissing &= isCausedBy(e, NoSuchTargetException.class);
+        }
+      }
     }
+    return isMissing ? Admission.NO_TARGET : Admission.POSSIBLE;
+  }
+
+  private static boolean isCausedBy(Throwable failure, Class<? extends IOException> type) {
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+        .anyMatch(type::isInstance);
   }
 
   private static Initiator initiator(String name) {

@@ -8,29 +8,27 @@ import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.Scope;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
+import io.sandrift.server.monitoring.trend.Capacity;
+import io.sandrift.server.monitoring.trend.Space;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /** {@code /v1/quota}: all that a platform's driver needs to know of the cluster as a whole. */
 public final class QuotaResource implements AdminResource {
 
   private final Quotas quotas;
-  private final LongSupplier freeBytes;
+  private final Capacity capacity;
   private final Supplier<Optional<UUID>> clusterId;
   private final ZooKeeperStatus coordination;
 
-  /**
-   * @param freeBytes the free space of all servers
-   */
   public QuotaResource(
       Quotas quotas,
-      LongSupplier freeBytes,
+      Capacity capacity,
       Supplier<Optional<UUID>> clusterId,
       ZooKeeperStatus coordination) {
     this.quotas = quotas;
-    this.freeBytes = freeBytes;
+    this.capacity = capacity;
     this.clusterId = clusterId;
     this.coordination = coordination;
   }
@@ -42,7 +40,11 @@ public final class QuotaResource implements AdminResource {
 
   private void show(Exchange exchange) {
     coordination.require();
-    ObjectNode answer = Json.MAPPER.createObjectNode().put("freeBytes", freeBytes.getAsLong());
+    ObjectNode answer =
+        Json.MAPPER
+            .createObjectNode()
+            .put("freeBytes", Space.total(capacity.servers().values(), 0).freeBytes())
+            .put("full", capacity.isFull());
     clusterId.get().ifPresent(id -> answer.put("clusterId", id.toString()));
     Scope scope = exchange.caller().scope();
     if (scope != null) {

@@ -24,6 +24,9 @@ import java.util.stream.Stream;
  * all threads.
  */
 public final class Capacity {
+  /** Less is too little for a new file system. */
+  private static final long LEAST_USEFUL_BYTES = 16 << 20;
+
   private static final int MOST_WARNINGS = 10;
   private static final Duration FORECAST_LIFE = Duration.ofMinutes(1);
 
@@ -132,6 +135,12 @@ public final class Capacity {
       }
     }
     return spaces;
+  }
+
+  /** Whether no server has room for new data. False while one hasn't reported its space. */
+  public boolean isFull() {
+    return isKnown()
+        && servers().values().stream().allMatch(space -> space.freeBytes() < LEAST_USEFUL_BYTES);
   }
 
   private boolean isKnown() {

@@ -8,7 +8,7 @@ import {
   stopRisks,
   undrainServer,
 } from "../actions/servers.js";
-import { readCapacity, readServers, serverIds } from "../data/cluster.js";
+import { readCapacity, readCluster, readServers, serverIds } from "../data/cluster.js";
 import { loadPoints, throughputOf } from "../data/load.js";
 import { errorOf, read } from "../data/queries.js";
 import { capacityFigures, usedCell } from "../parts/capacity.js";
@@ -137,6 +137,7 @@ function detailsPanel({ id, portals, admin, peer, zone, version, started }) {
       Portals: portals?.join(", "),
       "Admin API": admin,
       "Peer address": peer,
+      "Cluster id": readCluster()?.id,
       Zone: zone,
       Version: version,
       Started: started && `${time(started)}, ${ago(started)}`,
