@@ -256,7 +256,7 @@ final class CsiNodeCheck {
       try {
         return ClientCalls.blockingUnaryCall(channel, method, options, request);
       } catch (StatusRuntimeException e) {
-        if (!e.getMessage().matches("ABORTED.*|.*the driver dies.*")) {
+        if (!e.getMessage().matches("ABORTED.*|.*(the driver dies|counts as deleted).*")) {
           throw e;
         }
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(200));

@@ -4,6 +4,7 @@ import static io.sandrift.acceptance.CsiClient.WRITER;
 import static io.sandrift.acceptance.CsiClient.block;
 import static io.sandrift.acceptance.CsiClient.claim;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.Status.Code;
@@ -88,13 +89,13 @@ class CsiFailuresIT {
   }
 
   @Test
-  void aDeletedVolumeIsCutOffWhenItIsUnstaged() throws Exception {
+  void oneAnswerOfNotFoundDoesNotUnstageAVolume() throws Exception {
     String id = attached("unstaged");
     deleteByForce(id);
 
-    unstage(id);
+    assertThatThrownBy(() -> unstage(id)).hasMessageContaining("counts as deleted");
 
-    assertThat(DISK.isCutOff).isTrue();
+    assertThat(DISK.isCutOff).isFalse();
   }
 
   @Test

@@ -22,7 +22,7 @@ final class FileSystems {
 
   /** The mark of an unfinished mkfs is lost with its node, and other nodes see only data. */
   private static final String IF_NEVER_USED =
-      "if no pod has ever used the claim, its first formatting was interrupted: delete the claim, and make it anew. Otherwise look at it with volumeMode Block, or restore a snapshot";
+      "if the claim was made empty (no dataSource, no existing volume) and no pod has ever used it, its first formatting was interrupted: delete the claim, and make it anew. Otherwise look at it with volumeMode Block, or restore a snapshot";
 
   private static final String IF_FULL =
       "if 'sandrift cluster capacity' shows no free space, delete claims or snapshots, or add space";
@@ -68,10 +68,7 @@ final class FileSystems {
             List.of("mount", "-t", type, "-o", String.join(",", options), "--", disk.path(), point))
         .require(
             "mount " + disk.target(),
-            "check the class's mountOptions and the node's kernel log; "
-                + IF_FULL
-                + "; "
-                + IF_NEVER_USED);
+            "check the class's mountOptions and the node's kernel log; " + IF_FULL);
   }
 
   /** Grows a mounted file system to its disk's size. */

@@ -22,9 +22,7 @@ public final class NodeService {
 
   private static final Logger LOG = LoggerFactory.getLogger(NodeService.class);
 
-  /**
-   * A running pod's disk counts as deleted when its target is missing in so many rounds in a row.
-   */
+  /** A disk counts as deleted when its target is missing in so many rounds in a row. */
   public static final int ROUNDS_UNTIL_DELETED = 12;
 
   private static final int STAGE = 1;
@@ -90,6 +88,7 @@ public final class NodeService {
             roundsWithoutTarget.put(disk.key(), rounds);
           }
         } catch (Refusal refusal) {
+          roundsWithoutTarget.put(disk.key(), rounds - 1);
           LOG.info(
               "The session to {} is looked at again later: {}",
               disk.target(),
@@ -161,7 +160,12 @@ public final class NodeService {
   private Csi.Empty unstage(Csi.NodePathRequest request) {
     String diskKey = keyOf(request.getVolumeId());
     String point = path(request.getPath(), "staging path");
-    cutOffIfFenced(diskKey, true);
+    if (cutOffIfFenced(diskKey, false) == Admission.NO_TARGET) {
+      throw Refusal.unavailable(
+          "the servers have no target for volume '"
+              + request.getVolumeId()
+              + "'; if that lasts for two minutes, it counts as deleted and is unstaged");
+    }
     disks.find(diskKey).ifPresent(disk -> mounts.flush(point, disk));
     mounts.unmount(point);
     if (disks.find(diskKey).filter(mounts::isMounted).isPresent()) {
