@@ -58,6 +58,7 @@ final class Founding {
       if (!self.witness()) {
         embedded.retire(directory);
         embedded.copyTo(directory);
+        local.handOverDisks();
       }
       directory.save(state.at(MachineState.Stage.FOUNDING));
     }

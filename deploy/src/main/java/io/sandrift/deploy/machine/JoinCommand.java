@@ -218,6 +218,7 @@ final class JoinCommand implements Runnable {
       local.directory.saveSeats(welcome.seats());
       if (!state.machine().witness()) {
         embedded.retire(local.directory);
+        local.handOverDisks();
       }
       local.directory.save(state.at(MachineState.Stage.MEMBER));
     }

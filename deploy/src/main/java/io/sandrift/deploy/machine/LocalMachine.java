@@ -11,6 +11,7 @@ import io.sandrift.load.ensemble.roster.VoterPlan;
 import io.sandrift.load.json.Json;
 import io.sandrift.server.node.member.MachineKeys;
 import io.sandrift.server.node.setup.ClusterDirectory;
+import io.sandrift.server.node.setup.DiskOwner;
 import io.sandrift.server.node.setup.MachineState;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.node.setup.ZooKeeperAccess;
@@ -127,7 +128,9 @@ final class LocalMachine {
     if (services instanceof SystemdServices) {
       Files.setOwner(
           path,
-          path.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("sandrift"));
+          path.getFileSystem()
+              .getUserPrincipalLookupService()
+              .lookupPrincipalByName(SystemdServices.USER));
     } else if (Files.exists(dataDir)) {
       PosixFileAttributes data = Files.readAttributes(dataDir, PosixFileAttributes.class);
       Files.setOwner(path, data.owner());
@@ -209,6 +212,18 @@ final class LocalMachine {
   void stop() throws IOException {
     services.stop(Service.SERVER);
     services.stop(Service.ZOOKEEPER);
+  }
+
+  /** After a reinstall, the server's user may have another number than the files on its disks. */
+  void handOverDisks() throws IOException {
+    Path root = Path.of(options.reader().peek(ServerSettings.STORE_DISKS)).toAbsolutePath();
+    for (Path mount : DiskOwner.labelledMounts(root)) {
+      try {
+        services.handOver(mount);
+      } catch (IOException e) {
+        tell("Note: the server may be unable to open " + mount + ": " + e.getMessage());
+      }
+    }
   }
 
   /** Starts the member, and waits until it has caught up and has the role that it is to have. */

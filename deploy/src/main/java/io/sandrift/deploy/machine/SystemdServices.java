@@ -2,12 +2,15 @@ package io.sandrift.deploy.machine;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The processes as systemd units. */
 final class SystemdServices implements Services {
+
+  static final String USER = "sandrift";
 
   @Override
   public void start(Service service) throws IOException {
@@ -17,6 +20,11 @@ final class SystemdServices implements Services {
   @Override
   public void stop(Service service) throws IOException {
     systemctl("stop", unit(service));
+  }
+
+  @Override
+  public void handOver(Path tree) throws IOException {
+    run(List.of("chown", "-R", USER + ":", tree.toString()));
   }
 
   @Override
@@ -40,7 +48,10 @@ final class SystemdServices implements Services {
   }
 
   private static String systemctl(String... arguments) throws IOException {
-    List<String> command = Stream.concat(Stream.of("systemctl"), Stream.of(arguments)).toList();
+    return run(Stream.concat(Stream.of("systemctl"), Stream.of(arguments)).toList());
+  }
+
+  private static String run(List<String> command) throws IOException {
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     String output =
         new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();

@@ -44,15 +44,20 @@ public record DiskOwner(ServerId server, UUID dataId, UUID cluster) {
         : Optional.empty();
   }
 
-  private static List<DiskOwner> all(NodeSettings settings) {
+  /** The mount points below {@code root} that have a label. */
+  public static List<Path> labelledMounts(Path root) {
     try {
-      return DiskLabel.mountsBelow(Path.of(settings.get(ServerSettings.STORE_DISKS))).stream()
-          .flatMap(mount -> of(mount).stream())
-          .distinct()
-          .toList();
+      return DiskLabel.mountsBelow(root).stream().filter(mount -> of(mount).isPresent()).toList();
     } catch (IOException e) {
       return List.of();
     }
+  }
+
+  private static List<DiskOwner> all(NodeSettings settings) {
+    return labelledMounts(Path.of(settings.get(ServerSettings.STORE_DISKS))).stream()
+        .flatMap(mount -> of(mount).stream())
+        .distinct()
+        .toList();
   }
 
   private static Optional<DiskOwner> of(Path mount) {
