@@ -1,15 +1,19 @@
 package io.sandrift.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.client.BlockDevice;
 import io.sandrift.client.DeviceUrl;
 import io.sandrift.client.Initiator;
 import io.sandrift.client.InitiatorOptions;
+import io.sandrift.load.json.Json;
 import io.sandrift.server.node.member.JoinToken;
 import io.sandrift.server.node.setup.ClusterDirectory;
 import io.sandrift.volume.cli.ExitCode;
+import io.sandrift.volume.cli.LocalServer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -124,7 +128,9 @@ class JoinIT {
     assertThat(b.join(0, a.token())).contains("3 voters");
 
     String oldAuthority = Files.readString(a.cluster.resolve("authority.pem"));
+    String oldPass = pass(a, "");
     a.cluster(0, "rotate-keys");
+    eventually(() -> assertThatThrownBy(() -> pass(a, oldPass)).hasMessageContaining("of no pass"));
     assertThat(c.cluster.resolve("authority.pem")).content().doesNotContain(oldAuthority);
     b.kill();
     b.join(0, a.token());
@@ -135,6 +141,21 @@ class JoinIT {
     assertThat(c.cluster.resolve("authority.key")).doesNotExist();
     eventually(
         () -> assertThat(a.admin("cluster members")).contains("Only ").doesNotContain(c.address));
+  }
+
+  /** Asks for a pass to copy the volume, or renews the one of that name. Returns its name. */
+  private static String pass(LoopbackMachine machine, String initiator) {
+    ObjectNode request = Json.MAPPER.createObjectNode();
+    return new LocalServer(
+            "https://" + machine.address + ":8480",
+            machine.cluster.resolve("authority.pem").toString(),
+            machine.cluster.resolve("admin-token").toString())
+        .connect()
+        .post(
+            "/v1/volumes/db/access/pass",
+            initiator.isEmpty() ? request : request.put("initiator", initiator))
+        .path("initiator")
+        .asText();
   }
 
   private static void eventually(ThrowingRunnable check) {
