@@ -118,7 +118,11 @@ sub on_update_hook_full ($class, $storeid, $scfg, $update, $delete, $sensitive, 
     my %next = (%$scfg, %$update);
     delete @next{@deleted};
     $update->{'sandrift-cluster'} = $class->_check($storeid, \%next, $token);
-    $class->host->save(_token_file($storeid), $token) if defined $token;
+    return if !defined $token;
+    my $former = eval { $class->_api($storeid, \%next)->quota->{prefix} };
+    die "the new token must have the prefix '$former', or it can't see this storage's disks\n"
+        if $former && $former ne $class->_api($storeid, \%next, $token)->quota->{prefix};
+    $class->host->save(_token_file($storeid), $token);
     return;
 }
 

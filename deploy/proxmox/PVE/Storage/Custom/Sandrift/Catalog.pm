@@ -44,6 +44,9 @@ sub require_free ($self, $name) {
 
 # Whether any volume of the token has this target, whatever its labels are.
 sub has_target ($self, $target) {
+
+    # The token can't see a volume outside its prefix, so that one may exist.
+    return 1 if index($target, q{:} . $self->{api}->quota->{prefix}) < 0;
     return scalar grep { index("$target:", "$_->{target}:") == 0 } $self->{api}->list(volumes => {});
 }
 

@@ -51,6 +51,9 @@ record StorageStage(
 
   static StorageStage open(NodeSettings settings, OpenParts parts) throws SetupException {
     Optional<DiskOwner> owner = DiskOwner.ofNewDataDirectory(settings);
+    if (owner.isPresent()) {
+      owner.get().requireDataMount(settings);
+    }
     checkBeforeFirstWrite(settings, owner.isPresent());
     DataDirectory directory =
         parts.add(

@@ -6,7 +6,6 @@ import io.sandrift.deploy.csi.controller.AttachmentCalls;
 import io.sandrift.deploy.csi.wire.Identity;
 import io.sandrift.deploy.csi.wire.Refusal;
 import io.sandrift.load.json.Json;
-import io.sandrift.volume.cli.AdminClient;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -26,7 +25,7 @@ public final class Failover {
   public static final Duration ROUND = Duration.ofSeconds(2);
 
   private static final Logger LOG = LoggerFactory.getLogger(Failover.class);
-  private static final String OPT_IN = Identity.DRIVER + "/failover=true";
+
   private static final String TAINT = Identity.DRIVER + "/fenced";
   private static final String IN_USE = "kubernetes.io/csi/" + Identity.DRIVER + "^";
   private static final String NODES = "/api/v1/nodes/";
@@ -63,7 +62,11 @@ public final class Failover {
       complain(overdue.size() + " of " + renewals.size() + " nodes are silent, so no pod is moved");
     } else {
       overdue.forEach(
-          node -> attempt(() -> podsOn(node).forEach(pod -> attempt(() -> moveIfLost(pod, node)))));
+          node ->
+              attempt(
+                  () ->
+                      PodVolumes.movable(podsOn(node))
+                          .forEach(pod -> attempt(() -> moveIfLost(pod, node)))));
     }
     if (++rounds % ROUNDS_BETWEEN_CLEANUPS == 0) {
       attempt(
@@ -75,10 +78,7 @@ public final class Failover {
   }
 
   private List<JsonNode> podsOn(String node) {
-    return kubernetes.list(
-        "/api/v1/pods?fieldSelector=spec.nodeName%3D"
-            + node
-            + AdminClient.parameter("labelSelector", OPT_IN));
+    return kubernetes.list("/api/v1/pods?fieldSelector=spec.nodeName%3D" + node);
   }
 
   private void moveIfLost(JsonNode pod, String node) {

@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Finds out which of a pod's volumes must be fenced before it may run elsewhere. */
 final class PodVolumes {
@@ -24,7 +26,38 @@ final class PodVolumes {
           "hostPath",
           "image");
 
+  private static final String OPT_IN = Identity.DRIVER + "/failover";
+
   private PodVolumes() {}
+
+  /**
+   * Selects a node's pods that have opted in, and share no claim with a running one that hasn't.
+   */
+  static List<JsonNode> movable(List<JsonNode> pods) {
+    Set<String> kept =
+        pods.stream()
+            .filter(
+                pod ->
+                    !hasOptedIn(pod)
+                        && !Set.of("Succeeded", "Failed")
+                            .contains(pod.at("/status/phase").asText()))
+            .flatMap(PodVolumes::claimsOf)
+            .collect(Collectors.toSet());
+    return pods.stream()
+        .filter(pod -> hasOptedIn(pod) && claimsOf(pod).noneMatch(kept::contains))
+        .toList();
+  }
+
+  private static boolean hasOptedIn(JsonNode pod) {
+    return pod.at("/metadata/labels").path(OPT_IN).asText().equals("true");
+  }
+
+  private static Stream<String> claimsOf(JsonNode pod) {
+    return pod.at("/spec/volumes")
+        .valueStream()
+        .flatMap(volume -> claimOf(pod, volume).stream())
+        .map(claim -> pod.at("/metadata/namespace").asText() + "/" + claim);
+  }
 
   /**
    * Returns the ids of the pod's Sandrift volumes; none if it also writes to storage that can't be

@@ -53,7 +53,8 @@ public final class OpenIscsi implements Disks {
       throw Refusal.precondition(
           "the volume is multipath, and multipathd doesn't run on this node; start it, or use a class without multipath");
     }
-    if (of(key).isEmpty()) {
+    boolean isNew = of(key).isEmpty();
+    if (isNew) {
       removeFormerMap(login);
     }
     logIn(key, login, secret, usesMap ? MOST_PATHS : 1);
@@ -81,7 +82,10 @@ public final class OpenIscsi implements Disks {
     }
     if (of(key).stream()
         .anyMatch(session -> sessions.recoverySeconds(session) < LEAST_RECOVERY_SECONDS)) {
-      disconnect(key);
+      // A repeated call may find the disk mounted.
+      if (isNew) {
+        disconnect(key);
+      }
       throw Refusal.precondition(
           "multipathd gives up a path after less than "
               + LEAST_RECOVERY_SECONDS

@@ -3,6 +3,7 @@ package io.sandrift.deploy.csi.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.deploy.csi.wire.Identity;
 import io.sandrift.load.json.Json;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -55,5 +56,23 @@ class PodVolumesTest {
   @Test
   void anEphemeralClaimIsFenced() {
     assertThat(fenced("{'name':'scratch','ephemeral':{}}")).containsExactly("k8s-one");
+  }
+
+  @Test
+  void aPodStaysWhileOneThatHasNotOptedInUsesItsClaim() throws Exception {
+    JsonNode willing = podWithClaim("true", "Running");
+
+    assertThat(PodVolumes.movable(List.of(willing, podWithClaim("false", "Running")))).isEmpty();
+    assertThat(PodVolumes.movable(List.of(willing, podWithClaim("false", "Succeeded"))))
+        .containsExactly(willing);
+  }
+
+  private static JsonNode podWithClaim(String optIn, String phase) throws Exception {
+    return Json.MAPPER.readTree(
+        """
+        {"metadata": {"labels": {"%s/failover": "%s"}}, "status": {"phase": "%s"},
+         "spec": {"volumes": [{"persistentVolumeClaim": {"claimName": "data"}}]}}
+        """
+            .formatted(Identity.DRIVER, optIn, phase));
   }
 }

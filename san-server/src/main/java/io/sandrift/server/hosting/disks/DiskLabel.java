@@ -11,14 +11,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The file {@code sandrift/disk.json} of an added disk, which says whose disk it is. The store and
  * the ledger are in the same directory, so an empty mount point has no place to write them.
  *
  * @param dataId of the server's data directory, for the case that it is lost
+ * @param dataMount the mount point that held the data directory, to tell a lost one from one that
+ *     isn't mounted; null if unknown
  */
-public record DiskLabel(UUID id, UUID cluster, ServerId server, UUID dataId) {
+public record DiskLabel(
+    UUID id, UUID cluster, ServerId server, UUID dataId, @Nullable String dataMount) {
   private static final int FORMAT = 1;
 
   static Path directory(Path mount) {
@@ -45,6 +49,26 @@ public record DiskLabel(UUID id, UUID cluster, ServerId server, UUID dataId) {
     } catch (NoSuchFileException e) {
       return List.of();
     }
+  }
+
+  /** Whether the data directory had a file system of its own, and isn't on it now. */
+  public boolean lacksDataMount(Path dataDirectory) throws IOException {
+    return dataMount != null
+        && !dataMount.equals("/")
+        && !dataMount.equals(mountPointOf(dataDirectory).toString());
+  }
+
+  /** The mount point of the file system that holds a path, or would hold it. */
+  static Path mountPointOf(Path path) throws IOException {
+    Path at = path.toAbsolutePath();
+    while (Files.notExists(at) && at.getParent() != null) {
+      at = at.getParent();
+    }
+    at = at.toRealPath();
+    while (at.getParent() != null && NewDisks.device(at.getParent()).equals(NewDisks.device(at))) {
+      at = at.getParent();
+    }
+    return at;
   }
 
   void write(Path mount) throws IOException {

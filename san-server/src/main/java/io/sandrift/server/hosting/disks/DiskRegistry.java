@@ -43,6 +43,9 @@ public final class DiskRegistry implements HomeRecords, AutoCloseable {
   private final Map<VolumeId, Homes> homes = new ConcurrentHashMap<>();
   private volatile DiskList list;
 
+  /** Whether ZooKeeper may have another list. Guarded by this. */
+  private boolean isInDoubt;
+
   /**
    * Reads the records. The catalog must have been found current before.
    *
@@ -100,9 +103,20 @@ public final class DiskRegistry implements HomeRecords, AutoCloseable {
   synchronized void change(UnaryOperator<DiskList> change) {
     DiskList changed = change.apply(list);
     saveCatalog.run();
+    isInDoubt = true;
     lists.put(self.value(), changed);
     saveCatalog.run();
     list = changed;
+    isInDoubt = false;
+  }
+
+  /**
+   * Takes back a change that has failed, so that it can't take effect at the next start. Blocks.
+   */
+  synchronized void settle() {
+    if (isInDoubt) {
+      change(UnaryOperator.identity());
+    }
   }
 
   /** Whether a partition may have its copy in the data directory. */

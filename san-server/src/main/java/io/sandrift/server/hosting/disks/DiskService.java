@@ -15,6 +15,7 @@ import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.redundancy.CopyState;
 import io.sandrift.volume.redundancy.PartitionCopies;
 import io.sandrift.volume.text.Words;
 import java.io.IOException;
@@ -256,13 +257,26 @@ public final class DiskService implements AutoCloseable {
             known -> {
               PartitionMap map = known.map().unpack();
               return IntStream.range(0, map.size())
-                  .filter(p -> disks.homesOf(known.id()).diskOf(p) == disk)
-                  .mapToObj(map::entry)
-                  .anyMatch(entry -> mayBeLastCopy(setup.server(), entry, others));
+                      .filter(p -> disks.homesOf(known.id()).diskOf(p) == disk)
+                      .mapToObj(map::entry)
+                      .anyMatch(entry -> mayBeLastCopy(setup.server(), entry, others))
+                  || lacksWorkingPrimary(known.id(), disk);
             })
         .map(known -> known.spec().name())
         .sorted()
         .toList();
+  }
+
+  /** A server that runs may have lost the disk of the only replica in sync. */
+  private boolean lacksWorkingPrimary(VolumeId id, int disk) {
+    Function<VolumeId, List<PartitionCopies>> ask = survey;
+    return ask != null
+        && ask.apply(id).stream()
+            .filter(
+                each ->
+                    disks.homesOf(id).diskOf(each.number()) == disk
+                        && each.entry().replicas().contains(setup.server()))
+            .anyMatch(each -> each.at(each.entry().primary()) != CopyState.IN_SYNC);
   }
 
   /**
@@ -307,6 +321,7 @@ public final class DiskService implements AutoCloseable {
 
   private void round(Function<VolumeId, List<PartitionCopies>> survey) {
     try {
+      registry.settle();
       for (DiskList.Entry entry : registry.list().disks()) {
         if (entry.use() == DiskList.Use.ABANDONED && !countedOn(entry.number()).isEmpty()) {
           arrivals.withdraw(entry.number());

@@ -53,7 +53,9 @@ final class NewDisks {
         .isPresent()) {
       return false;
     }
-    label.ifPresent(found -> requireUnused(mount, found));
+    if (label.isPresent()) {
+      requireUnused(mount, label.get());
+    }
     if (!mayShare) {
       requireOwnFileSystem(mount, others);
     }
@@ -78,8 +80,8 @@ final class NewDisks {
     return true;
   }
 
-  /** A label without a counter is left by an addition or a removal that was cut short. */
-  private void requireUnused(Path mount, DiskLabel label) {
+  /** A label without a counter or data is left by an addition or a removal that was cut short. */
+  private void requireUnused(Path mount, DiskLabel label) throws IOException {
     String wipe = "; to reuse it, make a new file system on it";
     if (!label.cluster().equals(setup.cluster())) {
       throw refusal(mount, "is a disk of another cluster" + wipe);
@@ -87,9 +89,17 @@ final class NewDisks {
     if (!label.server().equals(setup.server())) {
       throw refusal(mount, "is a disk of server " + label.server() + wipe);
     }
-    if (Files.exists(DiskCounters.file(mount))) {
-      throw refusal(mount, "was removed, and its data are out of date" + wipe);
+    if (Files.exists(DiskCounters.file(mount)) || hasExtents(mount)) {
+      throw refusal(
+          mount,
+          "is not in this server's list, but has its data. If the server was restored, see 'Restoring a server' in the manual's page on disks. If the disk was removed, its data are out of date"
+              + wipe);
     }
+  }
+
+  private static boolean hasExtents(Path mount) throws IOException {
+    return DiskLabel.mountsBelow(AddedDisk.storeOf(mount)).stream()
+        .anyMatch(file -> nameOf(file).startsWith("extents-"));
   }
 
   private void requireOwnFileSystem(Path mount, Collection<Path> others) throws IOException {
@@ -123,7 +133,7 @@ final class NewDisks {
     return device(setup.dataDirectory()).equals(device(Path.of("/")));
   }
 
-  private static Object device(Path path) throws IOException {
+  static Object device(Path path) throws IOException {
     return Files.getAttribute(path, "unix:dev");
   }
 
@@ -136,7 +146,12 @@ final class NewDisks {
           PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     }
     DiskLabel label =
-        new DiskLabel(UUID.randomUUID(), setup.cluster(), setup.server(), setup.dataId());
+        new DiskLabel(
+            UUID.randomUUID(),
+            setup.cluster(),
+            setup.server(),
+            setup.dataId(),
+            DiskLabel.mountPointOf(setup.dataDirectory()).toString());
     label.write(mount);
     deleteTree(AddedDisk.storeOf(mount));
     ExtentStore.open(AddedDisk.storeOf(mount), setup.options()).close();

@@ -44,6 +44,27 @@ public record DiskOwner(ServerId server, UUID dataId, UUID cluster) {
         : Optional.empty();
   }
 
+  /**
+   * Refuses a new data directory if the old one may only be unmounted.
+   *
+   * @throws SetupException if a label names a file system for it that isn't mounted
+   */
+  public void requireDataMount(NodeSettings settings) throws SetupException {
+    Path directory = Path.of(settings.get(ServerSettings.DATA_DIR));
+    for (Path mount : labelledMounts(Path.of(settings.get(ServerSettings.STORE_DISKS)))) {
+      try {
+        DiskLabel label = DiskLabel.read(mount).orElse(null);
+        if (label != null && label.lacksDataMount(directory)) {
+          throw new SetupException(
+              "%s is empty, and was on a file system at %s; mount that. If it is lost for good, mount a new one there, or set store.replaces=%s"
+                  .formatted(directory, label.dataMount(), dataId));
+        }
+      } catch (IOException e) {
+        throw new SetupException("the label of " + mount + " can't be compared: " + e, e);
+      }
+    }
+  }
+
   /** The mount points below {@code root} that have a label. */
   public static List<Path> labelledMounts(Path root) {
     try {

@@ -87,6 +87,24 @@ class NewDisksTest {
   }
 
   @Test
+  void aDiskWithDataIsNotLabelledAgain() throws Exception {
+    disks.label(mount);
+    Files.createFile(AddedDisk.storeOf(mount).resolve("extents-1024k-0"));
+
+    assertThatThrownBy(() -> check(mount)).hasMessageContaining("has its data");
+  }
+
+  @Test
+  void aDataDirectoryWhoseFileSystemIsNotMountedIsNotTakenForLost() throws Exception {
+    Path unmounted = Files.createDirectory(root.resolve("data"));
+    DiskLabel label =
+        new DiskLabel(UUID.randomUUID(), CLUSTER, SELF, new UUID(2, 2), unmounted.toString());
+
+    assertThat(label.lacksDataMount(unmounted.resolve("sandrift"))).isTrue();
+    assertThat(disks.label(mount).lacksDataMount(root.resolve("new"))).isFalse();
+  }
+
+  @Test
   void anErasedDiskIsEmpty() throws Exception {
     NewDisks.erase(mount, disks.label(mount).id());
 

@@ -53,7 +53,7 @@ class SpareCatalogsTest {
   private Path save(String disk, UUID dataId, long zxid) throws IOException {
     Path mount = root.resolve(disk);
     Files.createDirectories(DiskLabel.directory(mount));
-    new DiskLabel(UUID.randomUUID(), CLUSTER.id(), A, dataId).write(mount);
+    new DiskLabel(UUID.randomUUID(), CLUSTER.id(), A, dataId, null).write(mount);
     NavigableMap<String, SavedZnode> znodes = new TreeMap<>();
     for (String path : List.of("/sandrift/secret", "/sandrift/volumes/db")) {
       znodes.put(path, new SavedZnode(path, new byte[] {1}, zxid, 0));
