@@ -569,6 +569,19 @@
                       <arg>-XX:Tier4MinInvocationThreshold=3000</arg>
                       <arg>-XX:Tier4CompileThreshold=75000</arg>
                       <arg>-XX:Tier4BackEdgeThreshold=200000</arg>
+                      <arg>-XX:MaxInlineLevel=6</arg>
+                      <arg>-XX:InlineSmallCode=1000</arg>
+                      <arg>-XX:CompileCommand=quiet</arg>
+                      <arg>-XX:CompileCommand=CompileThresholdScaling,io.sandrift.server.block.*::*,0.15</arg>
+                      <arg>-XX:CompileCommand=CompileThresholdScaling,io.sandrift.server.iscsi.session.*::*,0.15</arg>
+                      <arg>-XX:CompileCommand=CompileThresholdScaling,io.sandrift.server.scsi.*::*,0.15</arg>
+                      <arg>-XX:CompileCommand=CompileThresholdScaling,io.sandrift.server.net.*::*,0.15</arg>
+                      <arg>-XX:CompileCommand=CompileThresholdScaling,io.sandrift.server.replication.*::*,0.15</arg>
+                      <arg>-XX:CompileCommand=CompileThresholdScaling,io.sandrift.server.store.*::*,0.15</arg>
+                      <arg>-XX:CompileCommand=CompileThresholdScaling,io.sandrift.client.*::*,0.15</arg>
+                      <arg>-XX:CompileCommand=CompileThresholdScaling,io.netty.*::*,0.15</arg>
+                      <arg>-XX:CompileCommand=CompileThresholdScaling,java.nio.*::*,0.15</arg>
+                      <arg>-XX:CompileCommand=CompileThresholdScaling,sun.nio.*::*,0.15</arg>
                       <arg>-cp</arg>
                       <arg>/app/classpath/*:/app/libs/*</arg>
                       <arg>io.sandrift.deploy.Sandrift</arg>
