@@ -82,7 +82,7 @@ class ReplicaTest {
     three.a.kill();
     three.a.start();
     three.reopen(three.a);
-    three.pass(400);
+    three.await(() -> three.entry().inSync().size() < 3);
 
     assertThat(three.entry().inSync()).hasSize(2).doesNotContain(three.b.id);
   }
