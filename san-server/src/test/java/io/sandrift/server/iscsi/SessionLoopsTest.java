@@ -57,7 +57,11 @@ class SessionLoopsTest {
                 WriteBufferWaterMark.DEFAULT,
                 accepted::add)
             .on(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), "portal", "portal");
-    portal.pipeline().addFirst(loops.acceptor());
+    // On another thread, the handler would begin to work only after the first connections.
+    portal
+        .eventLoop()
+        .submit(() -> portal.pipeline().addFirst(loops.acceptor()))
+        .syncUninterruptibly();
   }
 
   @AfterEach
