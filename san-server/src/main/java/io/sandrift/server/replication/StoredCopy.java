@@ -86,13 +86,6 @@ final class StoredCopy implements LocalCopy {
   }
 
   @Override
-  public void expectWrite(Range range) {
-    if (!isClosed && isPossible(range)) {
-      mark(range);
-    }
-  }
-
-  @Override
   public void read(Range range, View view, Consumer<@Nullable Content> then) {
     int length = (int) range.length();
     ByteBuf buffer = ByteBufAllocator.DEFAULT.directBuffer(length, length).writerIndex(length);

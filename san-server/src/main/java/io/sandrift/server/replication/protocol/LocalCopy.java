@@ -70,9 +70,6 @@ public interface LocalCopy {
   /** Marks the pieces that the range touches; returns whether the marks are durable already. */
   boolean mark(Range range);
 
-  /** Says that a write is coming, so that its marks can become durable meanwhile. */
-  default void expectWrite(Range range) {}
-
   /** Marks the pieces that the range touches, and writes it. */
   void write(Range range, Content content, Consumer<Written> then);
 

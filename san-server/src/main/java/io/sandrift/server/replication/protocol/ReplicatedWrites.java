@@ -208,9 +208,6 @@ final class ReplicatedWrites {
         write.sendTo(member);
       }
     }
-    if (!write.awaited.isEmpty()) {
-      replica.store().expectWrite(range);
-    }
     write.goOn();
   }
 
