@@ -139,6 +139,7 @@ class OldDataIT {
   @Test
   void aStaleServerWaitsWithAnOldZooKeeperAndTheRecoveryKeepsTheNewestData() throws Exception {
     a.close();
+    assertThat(b.qemu("db", "write -P 1 0 64k")).as("the write takes a out of the set").isTrue();
     b.close();
     backUpZooKeeper();
     a.start();
