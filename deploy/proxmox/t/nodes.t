@@ -126,7 +126,7 @@ subtest 'an open disk without a session is cut off only if it is fenced' => sub 
     my $disk = allocate(222);
     my $login = activate('a', $disk);
     my $guest = opened('a', $disk);
-    node('a')->save("/sys/class/iscsi_session/session$login->{number}/state", 'FAILED');
+    node('a')->set_state($login, 'FAILED');
     refused sub { deactivate('a', $disk) }, qr/is\ open/x, 'an unreachable one keeps its writes';
     give_guest('b', "scsi0: san:$disk", 'qemu-server/222.conf');
     activate('b', $disk);
@@ -134,11 +134,45 @@ subtest 'an open disk without a session is cut off only if it is fenced' => sub 
     is_deeply node('a')->leftovers, [], 'a fenced one is logged out';
 };
 
+subtest 'a closed disk keeps its session until its cached writes have arrived' => sub {
+    my $disk = allocate(226);
+    my $login = activate('a', $disk);
+    open my $cache, '+<', path_of('a', $disk) or die "$!\n";
+    print {$cache} 'cached' and close $cache or die "$!\n";
+    node('a')->set_state($login, 'FAILED');
+    refused sub { deactivate('a', $disk) }, qr/cached\ writes/x, 'an unreachable one is kept';
+    node('a')->set_state($login, 'LOGGED_IN');
+    {
+        local node('a')->{flush_fails} = 1;
+        refused sub { deactivate('a', $disk) }, qr/can't\ flush/x, 'a failed flush is reported';
+    }
+    is attached_to($disk), 'a', 'the node stays attached meanwhile';
+    deactivate('a', $disk);
+    activate('b', $disk);
+    read opened('b', $disk), my $text, length 'cached';
+    is $text, 'cached', 'the next node reads the writes';
+    deactivate('b', $disk);
+};
+
+subtest 'a guest returns to a node that still has its fenced session' => sub {
+    my $disk = allocate(227);
+    my $old = activate('a', $disk);
+    my $guest = opened('a', $disk);
+    give_guest('b', "scsi0: san:$disk");
+    activate('b', $disk);
+    node('a')->set_state($old, 'FAILED');
+    give_guest('a', "scsi0: san:$disk");
+    my $new = activate('a', $disk);
+    is_deeply [map { node('a')->can_write($_) } $old, $new], [!1, 1], 'only its new session writes';
+    is_deeply [node('a')->logins], [$new], 'the fenced session has ended';
+    deactivate($_, $disk) for qw(a b);
+};
+
 subtest 'a disk that was deleted by force is cut off, and one without its label is not' => sub {
     my $disk = allocate(223);
     my $login = activate('a', $disk);
     my $guest = opened('a', $disk);
-    node('a')->save("/sys/class/iscsi_session/session$login->{number}/state", 'FAILED');
+    node('a')->set_state($login, 'FAILED');
     my ($volume) = api_of()->list(volumes => { label => "proxmox/name=$disk" });
     my $path = "/v1/volumes/$volume->{name}";
     api_of()->request(PUT => "$path/labels", body => { labels => { 'proxmox/name' => undef } });
@@ -196,7 +230,7 @@ subtest "a fenced multipath disk's waiting I/O fails" => sub {
     local node('a')->{multipathd} = 1;
     my $login = activate('a', $disk);
     my $guest = opened('a', $disk);
-    node('a')->save("/sys/class/iscsi_session/session$login->{number}/state", 'FAILED');
+    node('a')->set_state($login, 'FAILED');
     my ($volume) = api_of()->list(volumes => { label => "proxmox/name=$disk" });
     api_of()->request(DELETE => "/v1/volumes/$volume->{name}/attachments/a");
     deactivate('a', $disk);

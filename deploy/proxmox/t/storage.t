@@ -43,6 +43,8 @@ refused sub { status_with('sandrift-cluster' => 'other') }, qr/not\ to\ other/x,
 PVE::Storage::config()->{ids}{san} = $scfg;
 refused sub { $plugin->on_update_hook('san', {}, 'sandrift-token' => 'wrong') },
     qr/valid\ sandrift-token/x, 'a wrong token is refused';
+refused sub { $plugin->on_update_hook('san', {}, 'sandrift-token' => $ENV{SANDRIFT_OTHER_TOKEN}) },
+    qr/must\ have\ the\ prefix\ 'pve-'/x, "a token that can't see the disks is refused";
 is node('a')->text($token_file), $ENV{SANDRIFT_TOKEN}, 'the old token stays';
 refused sub { $plugin->on_update_hook('san', { 'sandrift-addresses' => $dead }) }, qr/no\ Sandrift\ server/x,
     'new addresses are checked';

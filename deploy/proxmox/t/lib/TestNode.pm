@@ -42,6 +42,10 @@ sub leftovers ($self) {
     ];
 }
 
+sub set_state ($self, $login, $state) {
+    return $self->save("/sys/class/iscsi_session/session$login->{number}/state", $state);
+}
+
 # Whether the target takes a write with this login's name and secret.
 sub can_write ($self, $login) {
     return !($self->_qemu($login, 'qemu-io', '--image-opts', _image($login), '-c', 'write -P 0 512k 4k'))[0];
@@ -66,6 +70,7 @@ sub run ($self, $program, @words) {
     my ($device) = $line =~ m{\Ablockdev\ --flushbufs\ /dev/(.+)}x or die "unexpected: $line\n";
     my $login = first { $_->{device} eq $device || $_->{map} eq $device } $self->logins;
     my $file = $self->path("/dev/$device");
+    return (1, 'Input/output error') if $self->{flush_fails};
     return (0, q{}) if (stat $file)[9] == 0;
     return $self->_qemu($login, qw(qemu-img convert -n -f raw --target-image-opts), $file, _image($login));
 }

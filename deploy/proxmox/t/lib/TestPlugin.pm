@@ -2,6 +2,7 @@ package TestPlugin;
 
 # The plugin on test nodes, with a storage 'san' at the server that the environment names:
 # SANDRIFT_ADMIN is its URL, and SANDRIFT_TOKEN is bound to the prefix pve- and a quota of 1 GiB.
+# SANDRIFT_OTHER_TOKEN has another prefix.
 
 use v5.36;
 

@@ -55,7 +55,6 @@ sub activate ($self, $snapname = undef) {
 
 sub deactivate ($self, $snapname = undef) {
     return $self->_locked(sub {
-        $self->_cut_off_if_fenced;
 
         # Proxmox leaves a snapshot active after a full clone.
         my @idle = grep { !$self->{initiator}->is_open($self->_iface($_)) }
@@ -266,8 +265,9 @@ sub _iface ($self, $snapname) {
     return "$self->{key}-" . substr sha256_hex($snapname || q{}), 0, 12;
 }
 
+# Every change begins by ending a fenced disk's sessions, which could never be flushed.
 sub _locked ($self, $work) {
-    $self->{host}->locked("$STATE/$self->{key}.lock", $work);
+    $self->{host}->locked("$STATE/$self->{key}.lock", sub { $self->_cut_off_if_fenced; $work->() });
     return;
 }
 

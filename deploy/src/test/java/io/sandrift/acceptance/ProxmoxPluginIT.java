@@ -27,14 +27,13 @@ class ProxmoxPluginIT {
     Tool.require("qemu-img", "qemu-utils qemu-block-extra");
     Tool.require("iscsi-inq", "libiscsi-bin");
     try (RunningCluster cluster = RunningCluster.start(1, directory)) {
-      String user =
-          cluster.sandrift(
-              "user create pve --role admin --prefix pve- --quota 1GiB -o json".split(" "));
+
       Tool.run(
               LIMIT,
               "env",
               "SANDRIFT_ADMIN=http://" + cluster.server(1).admin(),
-              "SANDRIFT_TOKEN=" + Json.MAPPER.readTree(user).path("token").asText(),
+              "SANDRIFT_TOKEN=" + newToken(cluster, "pve"),
+              "SANDRIFT_OTHER_TOKEN=" + newToken(cluster, "other"),
               "prove",
               "-j3",
               "-Iproxmox",
@@ -42,6 +41,12 @@ class ProxmoxPluginIT {
               "proxmox/t")
           .expectSuccess();
     }
+  }
+
+  private static String newToken(RunningCluster cluster, String user) throws Exception {
+    String command =
+        "user create %1$s --role admin --prefix %1$s- --quota 1GiB -o json".formatted(user);
+    return Json.MAPPER.readTree(cluster.sandrift(command.split(" "))).path("token").asText();
   }
 
   @Test
