@@ -149,9 +149,7 @@ class CsiNodeIT {
   void anInterruptedFormatIsRepeatedButAFinishedOneIsNot() throws Exception {
     Csi.VolumeCapability use = mount("ext4", WRITER);
     String id = controller.create(claim("half", 64 * MIB, use));
-    interrupted = "mkfs";
-    node.refuses(Calls.STAGE, staging(id, use), Code.UNAVAILABLE, "format");
-    HOST.run("wipefs", "--all", disks.find(Disks.keyOf(id)).orElseThrow().path());
+    interruptFormat(id, use);
     Files.writeString(publish(id, use).resolve("file"), "kept");
 
     node.call(Calls.UNPUBLISH, at(id, pod(id)));
@@ -165,9 +163,7 @@ class CsiNodeIT {
   void anInterruptedFormatLeavesTheVolumeBlankForTheNextAttachment() {
     Csi.VolumeCapability use = mount("ext4", WRITER);
     String id = controller.create(claim("left", 64 * MIB, use));
-    interrupted = "mkfs";
-    node.refuses(Calls.STAGE, staging(id, use), Code.UNAVAILABLE, "no free space");
-    HOST.run("wipefs", "--all", disks.find(Disks.keyOf(id)).orElseThrow().path());
+    interruptFormat(id, use);
     remove(id);
 
     assertThat(publish(id, use).resolve("lost+found")).exists();
@@ -178,9 +174,7 @@ class CsiNodeIT {
   void aFormatThatWasLostWithItsNodeIsRefusedWithAdvice() {
     Csi.VolumeCapability use = mount("ext4", WRITER);
     String id = controller.create(claim("lost", 64 * MIB, use));
-    interrupted = "mkfs";
-    node.refuses(Calls.STAGE, staging(id, use), Code.UNAVAILABLE, "format");
-    HOST.run("wipefs", "--all", disks.find(Disks.keyOf(id)).orElseThrow().path());
+    interruptFormat(id, use);
     disks.disconnect(Disks.keyOf(id));
     controller.detach(id, NODE);
 
@@ -241,6 +235,13 @@ class CsiNodeIT {
     remove(id);
     assertThat(publish(id, use).resolve("file")).hasContent("kept and more");
     remove(id);
+  }
+
+  /** Leaves a disk with data, but without a file system's signature. */
+  private static void interruptFormat(String id, Csi.VolumeCapability use) {
+    interrupted = "mkfs";
+    node.refuses(Calls.STAGE, staging(id, use), Code.UNAVAILABLE, "no free space");
+    HOST.run("wipefs", "--all", disks.find(Disks.keyOf(id)).orElseThrow().path());
   }
 
   private static Path publish(String id, Csi.VolumeCapability use) {

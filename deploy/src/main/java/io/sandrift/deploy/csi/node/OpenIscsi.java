@@ -66,7 +66,12 @@ public final class OpenIscsi implements Disks {
     for (IscsiSessions.Session session : of(key)) {
       String wwid = sessions.wwid(session.device());
       if (session.isUp() && !wwid.equals(login.wwid())) {
-        disconnect(key);
+        // A repeated call may find the disk mounted by its other paths.
+        if (isNew) {
+          disconnect(key);
+        } else {
+          logOut(session);
+        }
         throw Refusal.precondition(
             "target "
                 + login.target()

@@ -3,6 +3,7 @@ package io.sandrift.deploy.csi.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sandrift.deploy.csi.wire.Login;
 import io.sandrift.deploy.csi.wire.Refusal;
 import java.time.Duration;
 import java.util.List;
@@ -16,6 +17,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class OpenIscsiTest {
 
   private static final String KEY = Disks.keyOf("k8s-db");
+
+  private static final Login LOGIN =
+      new Login("node", "target", "naa.6025344", List.of(), true, false, "");
 
   private final TwoPaths host = new TwoPaths();
   private final OpenIscsi disks = new OpenIscsi(host);
@@ -39,6 +43,22 @@ class OpenIscsiTest {
     assertIsCutOff();
   }
 
+  @Test
+  void aRepeatedStagingThatIsRefusedKeepsTheMountedDisk() {
+    assertThatThrownBy(() -> disks.connect(KEY, LOGIN, "")).hasMessageContaining("late write");
+
+    assertThat(disks.find(KEY).orElseThrow().portals()).hasSize(2);
+  }
+
+  @Test
+  void aPathThatLeadsToAnotherDiskIsEndedAlone() {
+    host.files.put("/sys/class/block/sd2/device/wwid", "naa.1234");
+
+    assertThatThrownBy(() -> disks.connect(KEY, LOGIN, "")).hasMessageContaining("naa.1234");
+
+    assertThat(disks.find(KEY).orElseThrow().portals()).hasSize(1);
+  }
+
   private void assertIsCutOff() {
     assertThat(disks.find(KEY)).isEmpty();
     assertThat(host.isQueueing).as("the map queues").isFalse();
@@ -58,6 +78,7 @@ class OpenIscsiTest {
       for (String number : List.of("1", "2")) {
         String session = "/sys/class/iscsi_session/session" + number;
         files.put(session + "/ifacename", KEY);
+        files.put(session + "/state", "LOGGED_IN");
         files.put(session + "/device/target0:0:0/0:0:0:0/block/sd" + number, "");
         files.put("/sys/class/block/sd" + number + "/device/wwid", "naa.6025344");
         files.put("/sys/class/block/sd" + number + "/holders/dm-0", "");
@@ -76,7 +97,7 @@ class OpenIscsiTest {
       } else if (line.endsWith("--logout")) {
         removePath("sd" + command.get(4));
         files.keySet().removeIf(path -> path.contains("/session" + command.get(4) + "/"));
-      } else {
+      } else if (!line.equals("multipathd show daemon")) {
         throw new IllegalArgumentException(line);
       }
       if (--commandsUntilDeath == 0) {
