@@ -4,6 +4,8 @@
   <include resource="sandrift-logging-${sandrift.log.format:-text}.xml"/>
   <appender name="recent" class="io.sandrift.deploy.logging.RecentLines"/>
   <logger name="org.apache.zookeeper" level="ERROR"/>
+  <!-- It logs a stack trace for each connection that fails. Commands say themselves when none succeeds. -->
+  <logger name="org.apache.zookeeper.ClientCnxnSocketNetty" level="${sandrift.log.connections:-ERROR}"/>
   <logger name="org.apache.curator" level="ERROR"/>
   <logger name="org.eclipse.jetty" level="WARN"/>
   <logger name="io.javalin" level="OFF"/>
