@@ -24,13 +24,13 @@ import java.util.stream.IntStream;
  * <p>A refused request ends with UNAVAILABLE, and is sent again if its host is still there. Safe
  * for all threads.
  */
-final class DeadlineGate implements Stage {
+public final class DeadlineGate implements Stage {
 
   /** Deadlines are rounded down to a multiple of this (0.27 s), so that writes share counters. */
   static final long STEP_NANOS = 1L << 28;
 
   /** A primary promises no read lease for longer, which allows for a slow clock. */
-  static final long READ_LEASE_NANOS = Duration.ofMillis(1500).toNanos();
+  public static final long READ_LEASE_NANOS = Duration.ofMillis(1500).toNanos();
 
   private final StripeLayout layout;
   private final LongSupplier nanoClock;

@@ -2,6 +2,7 @@ package io.sandrift.server.replication.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.server.block.DeadlineGate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -23,6 +24,11 @@ class SecondaryReadsTest {
     }
 
     assertThat(questions).hasSize(1);
+  }
+
+  @Test
+  void aFailedWriteIsHeldBackForAsLongAsAReadLeaseCanLast() {
+    assertThat(DeadlineGate.READ_LEASE_NANOS).isGreaterThanOrEqualTo(Leases.PROMISE);
   }
 
   @Test
