@@ -5,7 +5,7 @@
 #   seed COUNT REPLICAS one ID...        stops them, and adds empty volumes vol-00001... until there are COUNT
 #   await SECONDS COMMAND   waits until the command succeeds
 #   admin, api, url SERVER VOLUME        where the first server's admin API is, and a volume through a server's portal
-#   create_volumes LAST [FIRST]          creates the volumes v1, v2, ... of 1 GiB each; needs curl
+#   create_volumes LAST [FIRST]          creates the volumes v1, v2, ... of 1 GiB each, with $PARTITIONS partitions if that is set; needs curl
 #   use_volumes FIRST LAST MIB leave|stay|verify writes 4 KiB in each of their first MiBs; see UseVolumes.java
 #   median, column FILE N   of the numbers on standard input; of a file's column
 # and ends all servers, and leaves nothing behind, when the script ends. Wants $sandrift and $directory.
@@ -82,7 +82,7 @@ create_volumes() {
   volumes=$(api)/v1/volumes
   for number in $(seq "${2:-1}" "$1"); do
     printf 'next\nurl = %s\nfail\noutput = /dev/null\nheader = "Content-Type: application/json"\n' "$volumes"
-    printf 'data = {"name":"v%d","sizeBytes":1073741824}\n' "$number"
+    printf 'data = {"name":"v%d","sizeBytes":1073741824%s}\n' "$number" "${PARTITIONS:+,\"partitions\":$PARTITIONS}"
   done | tail -n +2 | curl -sS --no-progress-meter --fail-early --parallel --parallel-max 8 --config -
 }
 
