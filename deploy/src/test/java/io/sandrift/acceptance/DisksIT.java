@@ -125,6 +125,26 @@ class DisksIT {
 
   @Test
   @Tag("long")
+  void aRestoredDataDirectoryUsesTheDisksOnceTheirCountersAreDeleted() throws Exception {
+    TestDisks.add(a, "a", "d1", "d2");
+    a.close();
+    TestDisks.copy(a.data, directory.resolve("backup"));
+    a.start();
+    a.run("volume create later --size 4MiB");
+    write("db", 2);
+    a.close();
+    Files.move(a.data, directory.resolve("lost"));
+    Files.move(directory.resolve("backup"), a.data);
+    Files.delete(a.disks().resolve("d1/sandrift/counter"));
+    Files.delete(a.disks().resolve("d2/sandrift/counter"));
+    a.start();
+
+    a.eventually("volume recover db --from a --accept-loss --yes", "stale");
+    a.awaitData("db", 2);
+  }
+
+  @Test
+  @Tag("long")
   void aLostOnlyCopyReadsAsZerosOnlyAfterARecovery() throws Exception {
     TestDisks.add(a, "a", "d1");
     a.close();

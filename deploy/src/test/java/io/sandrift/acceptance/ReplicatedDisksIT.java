@@ -3,9 +3,13 @@ package io.sandrift.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.json.Json;
+import io.sandrift.server.hosting.disks.DiskLabel;
+import io.sandrift.server.settings.ServerSettings;
+import io.sandrift.volume.cli.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.apache.curator.test.TestingServer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -113,6 +117,46 @@ class ReplicatedDisksIT {
     awaitTwoCopies();
     a.close();
     b.awaitData("db", 1);
+  }
+
+  @Test
+  void theDisksOutliveASecondSystemDiskAfterTheFirstWasReplaced() throws Exception {
+    String first = DiskLabel.read(b.disks().resolve("d1")).orElseThrow().dataId().toString();
+    b.close();
+    Files.move(b.data, directory.resolve("lost"));
+    b.with(ServerSettings.STORE_REPLACES, first).start();
+    awaitTwoCopies();
+    b.close();
+    Files.move(b.data, directory.resolve("lost-again"));
+    b.with(ServerSettings.STORE_REPLACES, "").start();
+
+    awaitTwoCopies();
+    a.close();
+    b.awaitData("db", 1);
+  }
+
+  @Test
+  void aStaleCopyIsNotGivenUpWhileTheOtherServerLacksItsDisksToo() throws Exception {
+    TestDisks.unmount(b, "d2");
+    a.eventually("disk list", "b +d2 .*missing");
+    write(2);
+    for (String disk : List.of("d1", "d2")) {
+      TestDisks.unmount(a, disk);
+      a.eventually("disk list", "a +" + disk + " .*missing");
+    }
+
+    assertThat(a.run(ExitCode.CONFLICT, "disk remove b:d2")).contains("db", "--accept-loss");
+  }
+
+  @Test
+  void aDeadDiskIsRemovedWithoutLossAlthoughItsVolumeIsInTheTrash() throws Exception {
+    a.run("volume delete db --yes");
+    TestDisks.unmount(b, "d2");
+    a.eventually("disk list", "b +d2 .*missing");
+
+    a.eventually("disk remove b:d2", "d1");
+    a.run("volume restore db");
+    a.awaitData("db", 1);
   }
 
   @Test

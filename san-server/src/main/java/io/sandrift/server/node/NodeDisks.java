@@ -79,8 +79,7 @@ final class NodeDisks {
    * Opens the added disks, and counts what the data directory has lost. Called before any volume is
    * opened.
    */
-  void start(ClusterStage cluster, Hosting hosting, OnlineVolumes online, OpenParts parts)
-      throws SetupException {
+  void start(Hosting hosting, OnlineVolumes online, OpenParts parts) throws SetupException {
     registry.start();
     storage.reportLoss(registry::mayBeOnFirstDisk);
     DiskArrivals arrivals =
@@ -96,7 +95,6 @@ final class NodeDisks {
                 arrivals,
                 hosting,
                 online,
-                cluster::servers,
                 storage.directory()::noteAddedDisks)));
     service().openDisks();
   }

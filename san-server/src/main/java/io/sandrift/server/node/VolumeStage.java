@@ -248,7 +248,7 @@ record VolumeStage(
       access.start();
       imports.start();
       guard.start(clone -> access.change(clone.id(), list -> list.opened(false)));
-      disks.start(cluster, hosting, online, parts);
+      disks.start(hosting, online, parts);
       // A clone has data at once, so it must not be served before its access list is known.
       hosting.start(
           () -> {

@@ -38,6 +38,14 @@ public record PartitionCopies(int number, PartitionEntry entry, Map<ServerId, Re
         || (!having(CopyState.UNSURE).isEmpty() && absentMembers().isEmpty());
   }
 
+  /**
+   * Whether the partition does without one server's copy. Even a stale copy may be the last one,
+   * unless the primary reports that its own works.
+   */
+  public boolean survivesLossOf(ServerId server) {
+    return !entry.inSync().contains(server) && isLed() && at(entry.primary()) == CopyState.IN_SYNC;
+  }
+
   /** Whether a copy is moving, and no member has failed: the lead passes on within moments. */
   boolean isChangingHands(int wanted) {
     return entry.replicas().size() > wanted && copies() == entry.inSync().size();

@@ -25,6 +25,16 @@ public record DiskLabel(
     UUID id, UUID cluster, ServerId server, UUID dataId, @Nullable String dataMount) {
   private static final int FORMAT = 1;
 
+  /** The label that a disk of this server should have now. */
+  static DiskLabel of(UUID id, DiskSetup setup) throws IOException {
+    return new DiskLabel(
+        id,
+        setup.cluster(),
+        setup.server(),
+        setup.dataId(),
+        mountPointOf(setup.dataDirectory()).toString());
+  }
+
   static Path directory(Path mount) {
     return mount.resolve("sandrift");
   }
@@ -59,7 +69,7 @@ public record DiskLabel(
   }
 
   /** The mount point of the file system that holds a path, or would hold it. */
-  static Path mountPointOf(Path path) throws IOException {
+  private static Path mountPointOf(Path path) throws IOException {
     Path at = path.toAbsolutePath();
     while (Files.notExists(at) && at.getParent() != null) {
       at = at.getParent();

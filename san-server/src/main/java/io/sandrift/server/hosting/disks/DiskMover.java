@@ -1,11 +1,11 @@
 package io.sandrift.server.hosting.disks;
 
-import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.KnownLineage;
 import io.sandrift.server.hosting.ClosableLineage;
 import io.sandrift.server.hosting.Hosting;
 import io.sandrift.server.hosting.OnlineVolumes;
+import io.sandrift.server.hosting.disks.DiskPass.Outcome;
 import io.sandrift.server.replication.FaultPoint;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
@@ -16,7 +16,6 @@ import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
-import io.sandrift.volume.redundancy.CopyState;
 import io.sandrift.volume.redundancy.PartitionCopies;
 import io.sandrift.volume.stripe.StripeLayout;
 import java.time.Duration;
@@ -55,6 +54,9 @@ final class DiskMover {
   private static final Duration REJOIN_LIMIT = Duration.ofSeconds(10);
   private static final Duration LOOK = Duration.ofMillis(20);
 
+  /** After this time, the work on one disk lets the others have a turn. */
+  private static final Duration TURN = Duration.ofSeconds(1);
+
   /** A disk that has refused a write within this time may have writes waiting for it. */
   private static final Duration LATELY = Duration.ofSeconds(5);
 
@@ -72,6 +74,9 @@ final class DiskMover {
   private final Map<Integer, String> problems = new ConcurrentHashMap<>();
   private final Map<Integer, Long> restUntil = new HashMap<>();
   private final Map<Integer, Long> outSince = new HashMap<>();
+
+  /** The passes that are under way, by disk. */
+  private final Map<Integer, DiskPass> passes = new ConcurrentHashMap<>();
 
   /** When a move last took partitions off each disk. */
   private final Map<Integer, Long> relievedAt = new HashMap<>();
@@ -111,6 +116,12 @@ final class DiskMover {
   /** Has the next round try again what has failed. */
   void hasten() {
     restUntil.clear();
+    passes.clear();
+  }
+
+  /** Whether the last round has left work for the next. Safe for all threads. */
+  boolean isBusy() {
+    return !passes.isEmpty();
   }
 
   /**
@@ -118,6 +129,7 @@ final class DiskMover {
    */
   void round(Function<VolumeId, List<PartitionCopies>> survey) {
     swept.retainAll(disks.working());
+    passes.keySet().retainAll(registry.disks());
     for (DiskList.Entry entry : registry.list().disks()) {
       int number = entry.number();
       Disk disk = disks.find(number).filter(Disk::isWorking).orElse(null);
@@ -127,20 +139,23 @@ final class DiskMover {
       } else {
         outSince.remove(number);
       }
-      if (now - restUntil.getOrDefault(number, now) < 0) {
+      if (!passes.containsKey(number) && now - restUntil.getOrDefault(number, now) < 0) {
         continue;
       }
       if (entry.use().isGivenUp()) {
-        forEach(number, id -> release(id, number, this::isOutOfSet));
+        advance(number, id -> release(id, number, this::isOutOfSet));
       } else if (disk == null
           && now - outSince.getOrDefault(number, now) >= setup.rebuildAfter().toNanos()) {
-        forEach(number, id -> giveUp(id, number, survey));
+        advance(number, id -> giveUp(id, number, survey));
         rest(number);
       } else if (disk != null && entry.use() != DiskList.Use.ACTIVE) {
-        forEach(number, id -> drain(id, disk));
-      } else if (disk != null) {
-        problems.remove(number);
-        shed(disk);
+        advance(number, id -> drain(id, disk));
+      } else {
+        passes.remove(number);
+        if (disk != null) {
+          problems.remove(number);
+          shed(disk);
+        }
       }
       if (disk != null && !swept.contains(disk)) {
         sweep(disk);
@@ -156,49 +171,42 @@ final class DiskMover {
     return !entry.replicas().contains(setup.server());
   }
 
-  /**
-   * Whether a partition's local replica can be rebuilt. A stale replica may be the last one, unless
-   * the primary reports that its own works.
-   */
-  static boolean canBeRebuilt(ServerId self, PartitionCopies partition) {
-    PartitionEntry entry = partition.entry();
-    return !entry.inSync().contains(self)
-        && partition.isLed()
-        && partition.at(entry.primary()) == CopyState.IN_SYNC;
-  }
-
   /** Gives up the copies on a disk that doesn't work, as far as they can be rebuilt. */
-  private void giveUp(VolumeId id, int disk, Function<VolumeId, List<PartitionCopies>> survey)
+  private Outcome giveUp(VolumeId id, int disk, Function<VolumeId, List<PartitionCopies>> survey)
       throws StoreException {
     List<Integer> stale = partitionsOn(id, disk, this::isOutOfSet);
     if (stale.isEmpty() || disks.takingCopies().isEmpty()) {
-      return;
+      return Outcome.DONE;
     }
     Map<Integer, PartitionEntry> served =
         survey.apply(id).stream()
-            .filter(each -> stale.contains(each.number()) && canBeRebuilt(setup.server(), each))
+            .filter(each -> stale.contains(each.number()) && each.survivesLossOf(setup.server()))
             .collect(Collectors.toMap(PartitionCopies::number, PartitionCopies::entry));
     release(id, disk, served.keySet(), served::containsValue);
+    return Outcome.DONE;
   }
 
   private interface Work {
-    void on(VolumeId lineage) throws StoreException;
+    Outcome on(VolumeId lineage) throws StoreException;
   }
 
-  private void forEach(int disk, Work work) {
-    boolean isDone = true;
-    for (VolumeId id : lineagesOn(disk)) {
-      isDone &= isStopping.getAsBoolean() || attempt(disk, id, work);
-    }
-    if (isDone) {
-      problems.remove(disk);
+  /** Gives a disk's pass one turn, and begins a pass if none is under way. */
+  private void advance(int disk, Work work) {
+    DiskPass pass = passes.computeIfAbsent(disk, first -> new DiskPass(lineagesOn(disk)));
+    long end = System.nanoTime() + TURN.toNanos();
+    if (pass.advance(
+        id -> disks.mayBeHome(disk, id) ? attempt(disk, id, work) : Outcome.DONE,
+        () -> System.nanoTime() - end < 0 && !isStopping.getAsBoolean())) {
+      passes.remove(disk);
+      if (!pass.hasFailed()) {
+        problems.remove(disk);
+      }
     }
   }
 
-  private boolean attempt(int disk, VolumeId id, Work work) {
+  private Outcome attempt(int disk, VolumeId id, Work work) {
     try {
-      work.on(id);
-      return true;
+      return work.on(id);
     } catch (StoreException | RuntimeException e) {
       String name =
           volumes
@@ -212,7 +220,7 @@ final class DiskMover {
       }
       LOG.debug("A move has failed", e);
       rest(disk);
-      return false;
+      return Outcome.FAILED;
     }
   }
 
@@ -231,9 +239,10 @@ final class DiskMover {
         .toList();
   }
 
-  private void release(VolumeId id, int disk, Predicate<PartitionEntry> isDispensable)
+  private Outcome release(VolumeId id, int disk, Predicate<PartitionEntry> isDispensable)
       throws StoreException {
     release(id, disk, partitionsOn(id, disk, isDispensable), isDispensable);
+    return Outcome.DONE;
   }
 
   private void release(
@@ -248,26 +257,27 @@ final class DiskMover {
     }
   }
 
-  private void drain(VolumeId id, Disk disk) throws StoreException {
+  /** Moves one batch of a lineage's partitions. */
+  private Outcome drain(VolumeId id, Disk disk) throws StoreException {
     if (!disks.homesOf(id).uses(disk.number()) && disks.mayBeHome(disk.number(), id)) {
       throw new StoreException(
           "ZooKeeper doesn't say whether its data here count; to give them up, unmount the disk and remove it");
     }
     BooleanSupplier isWanted = () -> !registry.takesCopies(disk.number());
-    if (isWanted.getAsBoolean()) {
-      release(id, disk.number(), this::isElsewhere);
+    if (!isWanted.getAsBoolean()) {
+      return Outcome.DONE;
     }
-    while (isWanted.getAsBoolean()) {
-      Map<Integer, Long> sizes = sizes(id, disk);
-      if (sizes.isEmpty()) {
-        return;
-      }
-      Map<Integer, Integer> targets = DiskBalance.toDrain(sizes, usages(), random);
-      if (targets.isEmpty()) {
-        throw new StoreException("no other disk of this server has room; add one, or free space");
-      }
-      move(id, disk, targets, isWanted);
+    release(id, disk.number(), this::isElsewhere);
+    Map<Integer, Long> sizes = sizes(id, disk);
+    if (sizes.isEmpty()) {
+      return Outcome.DONE;
     }
+    Map<Integer, Integer> targets = DiskBalance.toDrain(sizes, usages(), random);
+    if (targets.isEmpty()) {
+      throw new StoreException("no other disk of this server has room; add one, or free space");
+    }
+    move(id, disk, targets, isWanted);
+    return Outcome.UNFINISHED;
   }
 
   /** Sheds from the disks that have refused writes. Returns whether such a write may fit now. */
@@ -315,6 +325,7 @@ final class DiskMover {
             if (!targets.isEmpty()) {
               move(id, disk, targets, () -> true);
             }
+            return Outcome.DONE;
           });
       if (!targets.isEmpty()) {
         return true;

@@ -1,6 +1,5 @@
 package io.sandrift.server.hosting.disks;
 
-import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.KnownLineage;
 import io.sandrift.server.hosting.Hosting;
@@ -8,14 +7,13 @@ import io.sandrift.server.hosting.OnlineVolumes;
 import io.sandrift.server.replication.FaultPoint;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
+import io.sandrift.server.replication.disks.Homes;
 import io.sandrift.server.store.StoreUsage;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
-import io.sandrift.volume.redundancy.CopyState;
 import io.sandrift.volume.redundancy.PartitionCopies;
 import io.sandrift.volume.text.Words;
 import java.io.IOException;
@@ -24,9 +22,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,7 +32,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -53,6 +48,7 @@ public final class DiskService implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DiskService.class);
   private static final Duration OPEN_LIMIT = Duration.ofSeconds(15);
   private static final Duration PAUSE = Duration.ofMillis(500);
+  private static final Duration BUSY_PAUSE = Duration.ofMillis(50);
   private static final Duration STOP_LIMIT = Duration.ofSeconds(3);
 
   private final DiskSetup setup;
@@ -61,7 +57,7 @@ public final class DiskService implements AutoCloseable {
   private final DiskCounters counters;
   private final DiskArrivals arrivals;
   private final OnlineVolumes volumes;
-  private final Supplier<Set<ServerId>> servers;
+
   private final Runnable beforeFirstDisk;
   private final NewDisks newDisks;
   private final DiskWatcher watcher;
@@ -82,7 +78,6 @@ public final class DiskService implements AutoCloseable {
   private volatile @Nullable Function<VolumeId, List<PartitionCopies>> survey;
 
   /**
-   * @param servers that are registered now
    * @param beforeFirstDisk shuts out the versions that would take the data directory for all there
    *     is
    */
@@ -94,7 +89,6 @@ public final class DiskService implements AutoCloseable {
       DiskArrivals arrivals,
       Hosting hosting,
       OnlineVolumes volumes,
-      Supplier<Set<ServerId>> servers,
       Runnable beforeFirstDisk) {
     this.setup = setup;
     this.disks = disks;
@@ -102,12 +96,10 @@ public final class DiskService implements AutoCloseable {
     this.counters = counters;
     this.arrivals = arrivals;
     this.volumes = volumes;
-    this.servers = servers;
+
     this.beforeFirstDisk = beforeFirstDisk;
     this.newDisks = new NewDisks(setup);
-    this.watcher =
-        new DiskWatcher(
-            setup.root(), setup.options(), disks, registry, counters, arrivals::prepare);
+    this.watcher = new DiskWatcher(setup, disks, registry, counters, arrivals::prepare);
     this.spares = new SpareCatalogs(setup.server(), setup.catalogFile(), disks, watcher::mountOf);
     this.mover =
         new DiskMover(setup, disks, registry, hosting, volumes, spares::save, moves::isClosed);
@@ -133,7 +125,14 @@ public final class DiskService implements AutoCloseable {
       volumes.known().watch(this::placeSoon);
       disks.onChange(() -> volumes.allHosted().forEach(volume -> placeSoon(volume.spec().id())));
       spares.start();
-      moves.every(PAUSE, () -> round(survey));
+      moves
+          .whileNeeded(
+              () -> mover.isBusy() ? BUSY_PAUSE : PAUSE,
+              () -> {
+                round(survey);
+                return true;
+              })
+          .wake();
     }
   }
 
@@ -248,44 +247,26 @@ public final class DiskService implements AutoCloseable {
   }
 
   private List<VolumeName> onlyOn(int disk) {
+    Function<VolumeId, List<PartitionCopies>> ask = survey;
+    if (ask == null) {
+      throw new DiskRefusal(setup.server() + " is still starting; try again in a moment");
+    }
     volumes.known().catchUp();
-    Set<ServerId> others = new HashSet<>(servers.get());
-    others.remove(setup.server());
     return mover.lineagesOn(disk).stream()
         .flatMap(id -> volumes.known().find(id).stream())
-        .filter(
-            known -> {
-              PartitionMap map = known.map().unpack();
-              return IntStream.range(0, map.size())
-                      .filter(p -> disks.homesOf(known.id()).diskOf(p) == disk)
-                      .mapToObj(map::entry)
-                      .anyMatch(entry -> mayBeLastCopy(setup.server(), entry, others))
-                  || lacksWorkingPrimary(known.id(), disk);
-            })
+        .filter(known -> mayHaveLastCopy(disk, known, ask.apply(known.id())))
         .map(known -> known.spec().name())
         .sorted()
         .toList();
   }
 
-  /** A server that runs may have lost the disk of the only replica in sync. */
-  private boolean lacksWorkingPrimary(VolumeId id, int disk) {
-    Function<VolumeId, List<PartitionCopies>> ask = survey;
-    return ask != null
-        && ask.apply(id).stream()
-            .filter(
-                each ->
-                    disks.homesOf(id).diskOf(each.number()) == disk
-                        && each.entry().replicas().contains(setup.server()))
-            .anyMatch(each -> each.at(each.entry().primary()) != CopyState.IN_SYNC);
-  }
-
-  /**
-   * Whether this server may have a partition's last replica. If a member with a working disk
-   * exists, it removes this replica from the in-sync set within seconds.
-   */
-  static boolean mayBeLastCopy(ServerId self, PartitionEntry entry, Set<ServerId> otherServers) {
-    return entry.inSync().contains(self)
-        || (entry.replicas().contains(self) && Collections.disjoint(entry.inSync(), otherServers));
+  /** A copy counts as the last one unless the servers' reports rule that out. */
+  private boolean mayHaveLastCopy(int disk, KnownLineage known, List<PartitionCopies> reported) {
+    PartitionMap map = known.map().unpack();
+    Homes homes = disks.homesOf(known.id());
+    return IntStream.range(0, map.size())
+        .filter(p -> homes.diskOf(p) == disk && map.entry(p).replicas().contains(setup.server()))
+        .anyMatch(p -> p >= reported.size() || !reported.get(p).survivesLossOf(setup.server()));
   }
 
   private void requireOtherDisk(DiskList.Entry entry) {

@@ -3,7 +3,6 @@ package io.sandrift.server.hosting.disks;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
-import io.sandrift.server.store.StoreOptions;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.text.Words;
 import java.io.IOException;
@@ -46,8 +45,7 @@ final class DiskWatcher implements AutoCloseable {
 
   private record Refusal(String reason, long atNanos) {}
 
-  private final Path root;
-  private final StoreOptions options;
+  private final DiskSetup setup;
   private final Disks disks;
   private final DiskRegistry registry;
   private final DiskCounters counters;
@@ -69,14 +67,8 @@ final class DiskWatcher implements AutoCloseable {
   private boolean isClosed;
 
   DiskWatcher(
-      Path root,
-      StoreOptions options,
-      Disks disks,
-      DiskRegistry registry,
-      DiskCounters counters,
-      Arrival arrival) {
-    this.root = root;
-    this.options = options;
+      DiskSetup setup, Disks disks, DiskRegistry registry, DiskCounters counters, Arrival arrival) {
+    this.setup = setup;
     this.disks = disks;
     this.registry = registry;
     this.counters = counters;
@@ -187,13 +179,13 @@ final class DiskWatcher implements AutoCloseable {
   private Map<Path, DiskLabel> readLabels() {
     readings.values().removeIf(CompletableFuture::isDone);
     try {
-      for (Path mount : DiskLabel.mountsBelow(root)) {
+      for (Path mount : DiskLabel.mountsBelow(setup.root())) {
         if (open.values().stream().noneMatch(added -> added.mount().equals(mount))) {
           readings.computeIfAbsent(mount, first -> onOwnThread(() -> DiskLabel.read(mount)));
         }
       }
     } catch (IOException e) {
-      LOG.debug("{} can't be listed: {}", root, e.toString());
+      LOG.debug("{} can't be listed: {}", setup.root(), e.toString());
     }
     awaitAll(readings.values(), LABEL_LIMIT);
     Map<Path, DiskLabel> labels = new TreeMap<>();
@@ -213,7 +205,8 @@ final class DiskWatcher implements AutoCloseable {
         AddedDisk.noteFailedSync(mount);
         withFailedSync.remove(entry.number());
       }
-      added = AddedDisk.open(entry.number(), mount, options);
+      updateLabel(entry, mount);
+      added = AddedDisk.open(entry.number(), mount, setup.options());
       arrival.prepare(entry, added);
       if (admit(entry, added)) {
         disks.reopenHomes();
@@ -228,6 +221,20 @@ final class DiskWatcher implements AutoCloseable {
       added.close().join();
     }
     return false;
+  }
+
+  /** Has the label name today's data directory. A disk that takes no write is judged later. */
+  private void updateLabel(DiskList.Entry entry, Path mount) {
+    try {
+      DiskLabel current = DiskLabel.of(entry.id(), setup);
+      if (DiskLabel.read(mount)
+          .filter(found -> found.id().equals(entry.id()) && !found.equals(current))
+          .isPresent()) {
+        current.write(mount);
+      }
+    } catch (IOException e) {
+      LOG.warn("The label of {} still names a former data directory: {}", mount, e.toString());
+    }
   }
 
   /** False if the disk was given up, or the server stops. */

@@ -145,13 +145,7 @@ final class NewDisks {
           directory,
           PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     }
-    DiskLabel label =
-        new DiskLabel(
-            UUID.randomUUID(),
-            setup.cluster(),
-            setup.server(),
-            setup.dataId(),
-            DiskLabel.mountPointOf(setup.dataDirectory()).toString());
+    DiskLabel label = DiskLabel.of(UUID.randomUUID(), setup);
     label.write(mount);
     deleteTree(AddedDisk.storeOf(mount));
     ExtentStore.open(AddedDisk.storeOf(mount), setup.options()).close();

@@ -7,8 +7,11 @@ import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.volume.text.Words;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.UUID;
 
 /** The server that the disks below {@code store.disks} belong to. It outlives the system disk. */
@@ -51,40 +54,50 @@ public record DiskOwner(ServerId server, UUID dataId, UUID cluster) {
    */
   public void requireDataMount(NodeSettings settings) throws SetupException {
     Path directory = Path.of(settings.get(ServerSettings.DATA_DIR));
-    for (Path mount : labelledMounts(Path.of(settings.get(ServerSettings.STORE_DISKS)))) {
+    for (DiskLabel label : labels(settings)) {
       try {
-        DiskLabel label = DiskLabel.read(mount).orElse(null);
-        if (label != null && label.lacksDataMount(directory)) {
+        if (label.lacksDataMount(directory)) {
           throw new SetupException(
               "%s is empty, and was on a file system at %s; mount that. If it is lost for good, mount a new one there, or set store.replaces=%s"
                   .formatted(directory, label.dataMount(), dataId));
         }
       } catch (IOException e) {
-        throw new SetupException("the label of " + mount + " can't be compared: " + e, e);
+        throw new SetupException("the file system of " + directory + " can't be found: " + e, e);
       }
     }
   }
 
   /** The mount points below {@code root} that have a label. */
   public static List<Path> labelledMounts(Path root) {
-    try {
-      return DiskLabel.mountsBelow(root).stream().filter(mount -> of(mount).isPresent()).toList();
-    } catch (IOException e) {
-      return List.of();
-    }
+    return List.copyOf(labelsBelow(root).keySet());
   }
 
   private static List<DiskOwner> all(NodeSettings settings) {
-    return labelledMounts(Path.of(settings.get(ServerSettings.STORE_DISKS))).stream()
-        .flatMap(mount -> of(mount).stream())
+    return labels(settings).stream()
+        .map(label -> new DiskOwner(label.server(), label.dataId(), label.cluster()))
         .distinct()
         .toList();
   }
 
-  private static Optional<DiskOwner> of(Path mount) {
+  private static Collection<DiskLabel> labels(NodeSettings settings) {
+    return labelsBelow(Path.of(settings.get(ServerSettings.STORE_DISKS))).values();
+  }
+
+  private static Map<Path, DiskLabel> labelsBelow(Path root) {
+    Map<Path, DiskLabel> labels = new TreeMap<>();
     try {
-      return DiskLabel.read(mount)
-          .map(label -> new DiskOwner(label.server(), label.dataId(), label.cluster()));
+      for (Path mount : DiskLabel.mountsBelow(root)) {
+        readable(mount).ifPresent(label -> labels.put(mount, label));
+      }
+      return labels;
+    } catch (IOException e) {
+      return Map.of();
+    }
+  }
+
+  private static Optional<DiskLabel> readable(Path mount) {
+    try {
+      return DiskLabel.read(mount);
     } catch (IOException e) {
       return Optional.empty();
     }
