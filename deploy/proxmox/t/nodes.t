@@ -144,7 +144,7 @@ subtest 'a closed disk keeps its session until its cached writes have arrived' =
     node('a')->set_state($login, 'LOGGED_IN');
     {
         local node('a')->{flush_fails} = 1;
-        refused sub { deactivate('a', $disk) }, qr/can't\ flush/x, 'a failed flush is reported';
+        refused sub { deactivate('a', $disk) }, qr/may\ be\ lost/x, 'a failed flush is reported';
     }
     is attached_to($disk), 'a', 'the node stays attached meanwhile';
     deactivate('a', $disk);
@@ -152,6 +152,15 @@ subtest 'a closed disk keeps its session until its cached writes have arrived' =
     read opened('b', $disk), my $text, length 'cached';
     is $text, 'cached', 'the next node reads the writes';
     deactivate('b', $disk);
+};
+
+subtest "a snapshot's broken session doesn't keep its disk" => sub {
+    my $disk = allocate(228);
+    on('a')->volume_snapshot($scfg, 'san', $disk, 'one');
+    activate('a', $disk);
+    node('a')->set_state(activate('a', $disk, 'one'), 'FAILED');
+    deactivate('a', $disk);
+    is attached_to($disk), q{}, 'the disk is detached';
 };
 
 subtest 'a guest returns to a node that still has its fenced session' => sub {

@@ -67,7 +67,7 @@ sub run ($self, $program, @words) {
     return $self->_multipathd(@words) if $program eq 'multipathd';
     return (0, q{}) if $program eq 'udevadm';
     return $self->_remove_map($words[-1]) if $program eq 'dmsetup';
-    my ($device) = $line =~ m{\Ablockdev\ --flushbufs\ /dev/(.+)}x or die "unexpected: $line\n";
+    my ($device) = $line =~ m{\Async\ /dev/(.+)}x or die "unexpected: $line\n";
     my $login = first { $_->{device} eq $device || $_->{map} eq $device } $self->logins;
     my $file = $self->path("/dev/$device");
     return (1, 'Input/output error') if $self->{flush_fails};

@@ -186,6 +186,7 @@ sub _secret ($self) {
 sub _deactivate ($self, @snapnames) {
     for my $snapname (@snapnames) {
         $self->_require_closed($self->_iface($snapname));
+        $self->_flush if !$snapname;
         $self->{host}->remove($self->_link($snapname));
         $self->{initiator}->log_out($self->_iface($snapname));
     }
@@ -206,9 +207,16 @@ sub _deactivate ($self, @snapnames) {
 sub _close_all ($self, @why) {
     my @ifaces = $self->_ifaces;
     $self->_require_closed($_, @why) for @ifaces;
+    $self->_flush;
     $self->{host}->remove($self->_link($_)) for undef, $self->_linked_snapshots;
     $self->{initiator}->log_out($_) for @ifaces;
     $self->{host}->remove($self->_secret_file);
+    return;
+}
+
+# Snapshots and templates are read-only.
+sub _flush ($self) {
+    $self->{initiator}->flush($self->_iface(undef)) if !$self->_is_template;
     return;
 }
 

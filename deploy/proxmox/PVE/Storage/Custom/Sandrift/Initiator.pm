@@ -88,19 +88,25 @@ sub is_open ($self, $iface) {
     return !$self->{host}->await($CLOSE_SECONDS, sub { !$self->{host}->is_open($device) });
 }
 
-# Logs out once the node's cached writes have arrived. Until then the sessions stay.
+# Returns when the node's cached writes have arrived. Unlike blockdev, sync tells of those that failed.
+sub flush ($self, $iface) {
+    my $host = $self->{host};
+    my $device = $self->_device($iface) or return;
+    my ($target) = map { $_->{target} } $self->sessions($iface);
+    my $is_reachable = sub {
+        any { $_->{is_up} } $self->sessions($iface);
+    };
+    $host->await($APPEAR_SECONDS, $is_reachable)
+        or die "can't reach $target, and this node may have cached writes for it;"
+        . " repeat this when the node reaches the cluster\n";
+    my ($code, $output) = $host->run('sync', "/dev/$device");
+    die "cached writes to $target have failed, and may be lost; check its guest's file systems: $output\n"
+        if $code;
+    return;
+}
+
 sub log_out ($self, $iface) {
     my $host = $self->{host};
-    if (my $device = $self->_device($iface)) {
-        my @paths = $self->sessions($iface);
-        my $is_reachable = sub {
-            any { $_->{is_up} } $self->sessions($iface);
-        };
-        $host->await($APPEAR_SECONDS, $is_reachable)
-            or die "can't reach $paths[0]{target}, and this node may have cached writes for it;"
-            . " repeat this when the node reaches the cluster\n";
-        $self->_must("flush $paths[0]{target}", qw(blockdev --flushbufs), "/dev/$device");
-    }
     if (my $map = $self->_map($iface)) {
         my $name = $self->_name_of($map);
         $host->run(qw(multipathd disablequeueing map), $name);
