@@ -63,25 +63,7 @@ public final class OpenIscsi implements Disks {
         () ->
             of(key).stream()
                 .noneMatch(session -> session.isUp() && sessions.wwid(session.device()).isEmpty()));
-    for (IscsiSessions.Session session : of(key)) {
-      String wwid = sessions.wwid(session.device());
-      if (session.isUp() && !wwid.equals(login.wwid())) {
-        // A repeated call may find the disk mounted by its other paths.
-        if (isNew) {
-          disconnect(key);
-        } else {
-          logOut(session);
-        }
-        throw Refusal.precondition(
-            "target "
-                + login.target()
-                + " shows the disk "
-                + wwid
-                + ", and not "
-                + login.wwid()
-                + "; check that its portal belongs to this cluster");
-      }
-    }
+    requireExpectedDisk(key, login, isNew);
     if (usesMap) {
       Waiting.until("multipathd to make a map of " + login.wwid(), () -> addToMap(of(key)));
     }
@@ -165,6 +147,26 @@ public final class OpenIscsi implements Disks {
           iscsiadm("-m", "node", "-I", key, "-o", "delete"), "remove the node records of " + key);
       iscsiadm("-m", "iface", "-I", key, "-o", "delete").require("remove the iSCSI iface " + key);
     }
+  }
+
+  /** Ends the paths that show another disk. A repeated call may find the others mounted. */
+  private void requireExpectedDisk(String key, Login login, boolean isNew) {
+    List<IscsiSessions.Session> wrong =
+        of(key).stream()
+            .filter(path -> path.isUp() && !sessions.wwid(path.device()).equals(login.wwid()))
+            .toList();
+    if (wrong.isEmpty()) {
+      return;
+    }
+    String shown = sessions.wwid(wrong.get(0).device());
+    if (isNew) {
+      disconnect(key);
+    } else {
+      wrong.forEach(this::logOut);
+    }
+    throw Refusal.precondition(
+        "target %s shows the disk %s, and not %s; check that its portal belongs to this cluster"
+            .formatted(login.target(), shown, login.wwid()));
   }
 
   /**
