@@ -9,9 +9,9 @@ import io.sandrift.load.ensemble.roster.RosterException;
 import io.sandrift.load.ensemble.roster.RosterZnodes;
 import io.sandrift.load.ensemble.roster.VoterPlan;
 import io.sandrift.load.json.Json;
+import io.sandrift.server.hosting.disks.DiskLabel;
 import io.sandrift.server.node.member.MachineKeys;
 import io.sandrift.server.node.setup.ClusterDirectory;
-import io.sandrift.server.node.setup.DiskOwner;
 import io.sandrift.server.node.setup.MachineState;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.node.setup.ZooKeeperAccess;
@@ -217,7 +217,7 @@ final class LocalMachine {
   /** After a reinstall, the server's user may have another number than the files on its disks. */
   void handOverDisks() throws IOException {
     Path root = Path.of(options.reader().peek(ServerSettings.STORE_DISKS)).toAbsolutePath();
-    for (Path mount : DiskOwner.labelledMounts(root)) {
+    for (Path mount : DiskLabel.below(root).keySet()) {
       try {
         services.handOver(mount);
       } catch (IOException e) {

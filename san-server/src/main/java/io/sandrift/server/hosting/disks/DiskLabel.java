@@ -8,10 +8,14 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The file {@code sandrift/disk.json} of an added disk, which says whose disk it is. The store and
@@ -23,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record DiskLabel(
     UUID id, UUID cluster, ServerId server, UUID dataId, @Nullable String dataMount) {
+  private static final Logger LOG = LoggerFactory.getLogger(DiskLabel.class);
   private static final int FORMAT = 1;
 
   /** The label that a disk of this server should have now. */
@@ -50,6 +55,33 @@ public record DiskLabel(
     } catch (NoSuchFileException e) {
       return Optional.empty();
     }
+  }
+
+  /** The labels below {@code root} that can be read, by their mount points. Blocks on the disks. */
+  public static Map<Path, DiskLabel> below(Path root) {
+    Map<Path, DiskLabel> labels = new TreeMap<>();
+    try {
+      for (Path mount : mountsBelow(root)) {
+        readable(mount).ifPresent(label -> labels.put(mount, label));
+      }
+      return labels;
+    } catch (IOException e) {
+      return Map.of();
+    }
+  }
+
+  private static Optional<DiskLabel> readable(Path mount) {
+    try {
+      return read(mount);
+    } catch (IOException e) {
+      LOG.debug("{} can't be read: {}", file(mount), e.toString());
+      return Optional.empty();
+    }
+  }
+
+  /** Whether both disks belong to one server. */
+  boolean hasOwnerOf(DiskLabel other) {
+    return cluster.equals(other.cluster) && server.equals(other.server);
   }
 
   /** The directories in which disks may be mounted. Touches none of them. */

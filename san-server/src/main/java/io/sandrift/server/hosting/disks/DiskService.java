@@ -254,18 +254,28 @@ public final class DiskService implements AutoCloseable {
     volumes.known().catchUp();
     return mover.lineagesOn(disk).stream()
         .flatMap(id -> volumes.known().find(id).stream())
-        .filter(known -> mayHaveLastCopy(disk, known, ask.apply(known.id())))
+        .filter(known -> mayHaveLastCopy(disk, known, ask))
         .map(known -> known.spec().name())
         .sorted()
         .toList();
   }
 
   /** A copy counts as the last one unless the servers' reports rule that out. */
-  private boolean mayHaveLastCopy(int disk, KnownLineage known, List<PartitionCopies> reported) {
+  private boolean mayHaveLastCopy(
+      int disk, KnownLineage known, Function<VolumeId, List<PartitionCopies>> ask) {
     PartitionMap map = known.map().unpack();
     Homes homes = disks.homesOf(known.id());
-    return IntStream.range(0, map.size())
-        .filter(p -> homes.diskOf(p) == disk && map.entry(p).replicas().contains(setup.server()))
+    int[] placed =
+        IntStream.range(0, map.size())
+            .filter(
+                p -> homes.diskOf(p) == disk && map.entry(p).replicas().contains(setup.server()))
+            .toArray();
+    // Where the map decides, the servers aren't asked: that opens the lineage.
+    if (IntStream.of(placed).anyMatch(p -> map.entry(p).inSync().contains(setup.server()))) {
+      return true;
+    }
+    List<PartitionCopies> reported = placed.length == 0 ? List.of() : ask.apply(known.id());
+    return IntStream.of(placed)
         .anyMatch(p -> p >= reported.size() || !reported.get(p).survivesLossOf(setup.server()));
   }
 

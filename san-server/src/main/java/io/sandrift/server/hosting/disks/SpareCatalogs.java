@@ -158,22 +158,26 @@ public final class SpareCatalogs implements AutoCloseable {
     return DiskLabel.directory(mount).resolve("saved-catalog.v1");
   }
 
-  /** The newest whole spare on the disks below {@code root} that belong to a data directory. */
-  public static Optional<SavedCatalog> newest(Path root, UUID dataId) throws IOException {
-    if (!Files.isDirectory(root) || !Files.isReadable(root)) {
-      return Optional.empty();
-    }
-    return DiskLabel.mountsBelow(root).stream()
-        .flatMap(mount -> read(mount, dataId).stream())
+  /**
+   * The newest whole spare on the disks of the server that a data directory belongs to. A disk that
+   * was missing for long may name that server's former directory.
+   */
+  public static Optional<SavedCatalog> newest(Path root, UUID dataId) {
+
+    Map<Path, DiskLabel> labels = DiskLabel.below(root);
+    List<DiskLabel> own =
+        labels.values().stream().filter(label -> label.dataId().equals(dataId)).toList();
+    return labels.entrySet().stream()
+        .filter(disk -> own.stream().anyMatch(disk.getValue()::hasOwnerOf))
+        .flatMap(disk -> read(disk.getKey()).stream())
         .max(
             Comparator.comparingLong((SavedCatalog each) -> each.identity().generation())
                 .thenComparingLong(SavedCatalog::zxid));
   }
 
-  private static Optional<SavedCatalog> read(Path mount, UUID dataId) {
+  private static Optional<SavedCatalog> read(Path mount) {
     try {
-      if (!Files.exists(file(mount))
-          || DiskLabel.read(mount).filter(label -> label.dataId().equals(dataId)).isEmpty()) {
+      if (!Files.exists(file(mount))) {
         return Optional.empty();
       }
       try (InputStream in = new GZIPInputStream(Files.newInputStream(file(mount)))) {

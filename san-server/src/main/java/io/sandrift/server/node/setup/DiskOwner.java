@@ -9,9 +9,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.UUID;
 
 /** The server that the disks below {@code store.disks} belong to. It outlives the system disk. */
@@ -67,11 +65,6 @@ public record DiskOwner(ServerId server, UUID dataId, UUID cluster) {
     }
   }
 
-  /** The mount points below {@code root} that have a label. */
-  public static List<Path> labelledMounts(Path root) {
-    return List.copyOf(labelsBelow(root).keySet());
-  }
-
   private static List<DiskOwner> all(NodeSettings settings) {
     return labels(settings).stream()
         .map(label -> new DiskOwner(label.server(), label.dataId(), label.cluster()))
@@ -80,26 +73,6 @@ public record DiskOwner(ServerId server, UUID dataId, UUID cluster) {
   }
 
   private static Collection<DiskLabel> labels(NodeSettings settings) {
-    return labelsBelow(Path.of(settings.get(ServerSettings.STORE_DISKS))).values();
-  }
-
-  private static Map<Path, DiskLabel> labelsBelow(Path root) {
-    Map<Path, DiskLabel> labels = new TreeMap<>();
-    try {
-      for (Path mount : DiskLabel.mountsBelow(root)) {
-        readable(mount).ifPresent(label -> labels.put(mount, label));
-      }
-      return labels;
-    } catch (IOException e) {
-      return Map.of();
-    }
-  }
-
-  private static Optional<DiskLabel> readable(Path mount) {
-    try {
-      return DiskLabel.read(mount);
-    } catch (IOException e) {
-      return Optional.empty();
-    }
+    return DiskLabel.below(Path.of(settings.get(ServerSettings.STORE_DISKS))).values();
   }
 }

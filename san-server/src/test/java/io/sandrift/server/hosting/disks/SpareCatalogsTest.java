@@ -39,7 +39,7 @@ class SpareCatalogsTest {
   void theNewestWholeSpareOfThisServerIsTaken() throws IOException {
     save("d1", DATA, 5);
     save("d2", DATA, 6);
-    save("d3", new UUID(9, 9), 7);
+    save("d3", new ServerId("b"), new UUID(9, 9), 7);
     Path damaged = save("d4", DATA, 8);
     byte[] bytes = Files.readAllBytes(damaged);
     bytes[bytes.length - 5] ^= 1;
@@ -50,10 +50,24 @@ class SpareCatalogsTest {
         .isEqualTo(6);
   }
 
+  @Test
+  void aDiskThatNamesAFormerDataDirectoryDoesNotHideANewerSpare() throws IOException {
+    save("d1", DATA, 5);
+    save("d2", new UUID(9, 9), 6);
+
+    assertThat(
+            SpareCatalogs.newest(root, DATA).orElseThrow().znodes().firstEntry().getValue().zxid())
+        .isEqualTo(6);
+  }
+
   private Path save(String disk, UUID dataId, long zxid) throws IOException {
+    return save(disk, A, dataId, zxid);
+  }
+
+  private Path save(String disk, ServerId server, UUID dataId, long zxid) throws IOException {
     Path mount = root.resolve(disk);
     Files.createDirectories(DiskLabel.directory(mount));
-    new DiskLabel(UUID.randomUUID(), CLUSTER.id(), A, dataId, null).write(mount);
+    new DiskLabel(UUID.randomUUID(), CLUSTER.id(), server, dataId, null).write(mount);
     NavigableMap<String, SavedZnode> znodes = new TreeMap<>();
     for (String path : List.of("/sandrift/secret", "/sandrift/volumes/db")) {
       znodes.put(path, new SavedZnode(path, new byte[] {1}, zxid, 0));
