@@ -71,7 +71,7 @@ for my $paths (1, 2) {
         like abs_path($path), $paths > 1 ? qr{\A/dev/dm-}x : qr{\A/dev/sd}x, 'the link leads to the device';
         is shell("printf before | dd of=$path conv=fsync status=none"), q{}, 'it takes a write';
 
-        open my $guest, '<', $path or die "$path: $!\n";
+        open my $guest, '+<', $path or die "$path: $!\n";
         $plugin->volume_snapshot($scfg, 'san', $disk, 'one');
         $plugin->volume_resize($scfg, 'san', $disk, 16 * $MIB, 1);
         is shell("blockdev --getsize64 $path"), 16 * $MIB, 'it grows while it is open';
@@ -82,8 +82,10 @@ for my $paths (1, 2) {
         like error_of($deactivate), qr/is\ open/x, "it isn't deactivated while it is open";
 
         fence($disk);
-        like error_of(sub { $plugin->activate_volume('san', $scfg, $disk) }), qr/shut\ out/x,
-            "once fenced, it isn't activated beneath its old guest";
+        like error_of(sub { $plugin->activate_volume('san', $scfg, $disk) }),
+            $paths > 1 ? qr/former\ guest\ still\ holds/x : qr/it\ succeeded/x,
+            "once fenced, it is activated only as a device that its old guest doesn't hold";
+        ok !(syswrite($guest, 'FENCED') && $guest->sync), "the old guest can't write";
         close $guest;
         is error_of($deactivate), 'it succeeded', 'a fenced disk is deactivated';
         is leftovers(), q{}, 'nothing is left of it';
