@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The node's calls with real file systems and mounts, on volumes of a real server. Needs root. */
 @Tag("long")
@@ -221,6 +222,28 @@ class CsiNodeIT {
     assertThat(file).hasContent("kept");
     assertThatThrownBy(() -> Files.delete(file)).hasMessageContaining("Read-only");
     remove(id);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ext4", "xfs"})
+  void aReaderNeverGetsACopyThatLacksItsJournal(String type) throws Exception {
+    String origin = controller.create(claim("live-" + type, 320 * MIB, mount(type, WRITER)));
+    Files.writeString(publish(origin, mount(type, WRITER)).resolve("file"), "kept");
+    HOST.run("sync", pod(origin).resolve("file").toString());
+    Csi.VolumeCapability readers = mount(type, READERS);
+    String copy =
+        controller.create(
+            claim("copy-" + type, 320 * MIB, readers)
+                .setVolumeContentSource(fromSnapshot(controller.snapshot(origin, "live-" + type))));
+
+    node.refuses(Calls.STAGE, staging(copy, readers), Code.UNAVAILABLE, "replay its journal");
+    remove(copy);
+
+    assertThat(publish(copy, mount(type, WRITER)).resolve("file")).hasContent("kept");
+    remove(copy);
+    assertThat(publish(copy, readers).resolve("file")).hasContent("kept");
+    remove(copy);
+    remove(origin);
   }
 
   @Test

@@ -27,6 +27,9 @@ final class FileSystems {
   private static final String IF_FULL =
       "if 'sandrift cluster capacity' shows no free space, delete claims or snapshots, or add space";
 
+  private static final String IF_COPIED_WHILE_MOUNTED =
+      "a copy of a mounted volume must replay its journal: restore it as ReadWriteOnce, or add the mount option norecovery to read it without its latest changes";
+
   private final Host host;
   private final String marks;
 
@@ -56,7 +59,8 @@ final class FileSystems {
               + "', and is never formatted anew; use a class with that fstype, or volumeMode Block");
     }
     List<String> options = new ArrayList<>(use.mountFlags());
-    options.add(isReadOnly ? type.equals("xfs") ? "ro,norecovery" : "ro,noload" : "defaults");
+    // On a read-only disk, the kernel refuses a file system whose journal has changes.
+    options.add(isReadOnly ? "ro" : "defaults");
     if (type.equals("xfs")) {
       // A clone has its origin's UUID.
       options.add("nouuid");
@@ -68,7 +72,8 @@ final class FileSystems {
             List.of("mount", "-t", type, "-o", String.join(",", options), "--", disk.path(), point))
         .require(
             "mount " + disk.target(),
-            "check the class's mountOptions and the node's kernel log; " + IF_FULL);
+            "check the class's mountOptions and the node's kernel log; "
+                + (isReadOnly ? IF_COPIED_WHILE_MOUNTED : IF_FULL));
   }
 
   /** Grows a mounted file system to its disk's size. */
