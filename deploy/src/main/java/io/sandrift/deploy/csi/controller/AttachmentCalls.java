@@ -98,8 +98,15 @@ public final class AttachmentCalls {
             .isPresent();
   }
 
+  /** Whether the host is attached, and its fence hasn't begun. */
+  public boolean isAttached(String volume, String host) {
+    return find(volume, host)
+        .filter(each -> each.path("state").asText().equals("attached"))
+        .isPresent();
+  }
+
   /** The hosts that a volume is attached to, without asking all servers. */
-  public List<String> hostsOf(String volume) {
+  List<String> hostsOf(String volume) {
     return Cluster.ifFound(() -> cluster.get(Cluster.volume(volume) + "/access"))
         .map(access -> access.path("attachedHosts").valueStream().map(JsonNode::asText).toList())
         .orElse(List.of());

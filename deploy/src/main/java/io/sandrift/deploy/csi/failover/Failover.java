@@ -8,6 +8,7 @@ import io.sandrift.deploy.csi.wire.Refusal;
 import io.sandrift.load.json.Json;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -65,30 +66,56 @@ public final class Failover {
           node ->
               attempt(
                   () ->
-                      PodVolumes.movable(podsOn(node))
-                          .forEach(pod -> attempt(() -> moveIfLost(pod, node)))));
+                      movablePods(node)
+                          .forEach(
+                              (pod, volumes) -> attempt(() -> moveIfLost(pod, volumes, node)))));
     }
     if (++rounds % ROUNDS_BETWEEN_CLEANUPS == 0) {
       attempt(
           () ->
               kubernetes.list(NODES).stream()
-                  .filter(node -> !overdue.contains(name(node)))
-                  .forEach(this::untaintIfClean));
+                  .filter(node -> isTainted(node) && !overdue.contains(name(node)))
+                  .forEach(node -> attempt(() -> cleanUp(node))));
     }
   }
 
-  private List<JsonNode> podsOn(String node) {
-    return kubernetes.list("/api/v1/pods?fieldSelector=spec.nodeName%3D" + node);
+  /** The pods of a node that may be moved, with the ids of their volumes. */
+  private Map<JsonNode, List<String>> movablePods(String node) {
+    Map<JsonNode, List<String>> volumes = new LinkedHashMap<>();
+    List<JsonNode> movable =
+        PodVolumes.movable(
+            kubernetes.list("/api/v1/pods?fieldSelector=spec.nodeName%3D" + node),
+            pod -> {
+              attempt(() -> volumes.put(pod, PodVolumes.of(pod, kubernetes::get)));
+              return !volumes.getOrDefault(pod, List.of()).isEmpty();
+            });
+    volumes.keySet().retainAll(movable);
+    return volumes;
   }
 
-  private void moveIfLost(JsonNode pod, String node) {
-    List<String> volumes = PodVolumes.of(pod, kubernetes::get);
+  private void moveIfLost(JsonNode pod, List<String> volumes, String node) {
+    if (!isReady(kubernetes.get(NODES + node))
+        || volumes.stream().noneMatch(volume -> attachments.wasHeard(volume, node, SILENCE))) {
+      move(pod, volumes, node);
+    }
+  }
+
+  /** A node may return in the middle of a move, and then has a pod whose volume is fenced. */
+  private void cleanUp(JsonNode node) {
+    movablePods(name(node))
+        .forEach(
+            (pod, volumes) -> {
+              if (pod.at("/status/phase").asText().equals("Running")
+                  && !volumes.stream()
+                      .allMatch(volume -> attachments.isAttached(volume, name(node)))) {
+                move(pod, volumes, name(node));
+              }
+            });
+    untaintIfClean(node);
+  }
+
+  private void move(JsonNode pod, List<String> volumes, String node) {
     JsonNode found = kubernetes.get(NODES + node);
-    if (volumes.isEmpty()
-        || (isReady(found)
-            && volumes.stream().anyMatch(volume -> attachments.wasHeard(volume, node, SILENCE)))) {
-      return;
-    }
     if (!isTainted(found)) {
       setTaints(
           found,
@@ -123,15 +150,13 @@ public final class Failover {
 
   /** A node has cleaned up when it uses no volume that it was shut out of. */
   private void untaintIfClean(JsonNode node) {
-    if (isTainted(node)
-        && isReady(node)
+    if (isReady(node)
         && node.at("/status/volumesInUse")
             .valueStream()
             .map(JsonNode::asText)
             .filter(used -> used.startsWith(IN_USE))
             .allMatch(
-                used ->
-                    attachments.hostsOf(used.substring(IN_USE.length())).contains(name(node)))) {
+                used -> attachments.isAttached(used.substring(IN_USE.length()), name(node)))) {
       setTaints(node, taints(node).filter(taint -> !isOurs(taint)));
       LOG.info("Node {} has cleaned up, and takes pods again", name(node));
     }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -31,21 +32,27 @@ final class PodVolumes {
   private PodVolumes() {}
 
   /**
-   * Selects a node's pods that have opted in, and share no claim with a running one that hasn't.
+   * Selects a node's pods that have opted in, and share no claim with a running one that stays.
+   *
+   * @param canBeFenced is asked about the pods that have opted in
    */
-  static List<JsonNode> movable(List<JsonNode> pods) {
-    Set<String> kept =
-        pods.stream()
-            .filter(
-                pod ->
-                    !hasOptedIn(pod)
-                        && !Set.of("Succeeded", "Failed")
-                            .contains(pod.at("/status/phase").asText()))
-            .flatMap(PodVolumes::claimsOf)
-            .collect(Collectors.toSet());
-    return pods.stream()
-        .filter(pod -> hasOptedIn(pod) && claimsOf(pod).noneMatch(kept::contains))
-        .toList();
+  static List<JsonNode> movable(List<JsonNode> pods, Predicate<JsonNode> canBeFenced) {
+    List<JsonNode> movable =
+        new ArrayList<>(pods.stream().filter(PodVolumes::hasOptedIn).filter(canBeFenced).toList());
+    while (true) {
+      Set<String> kept =
+          pods.stream()
+              .filter(pod -> !movable.contains(pod) && !hasEnded(pod))
+              .flatMap(PodVolumes::claimsOf)
+              .collect(Collectors.toSet());
+      if (!movable.removeIf(pod -> claimsOf(pod).anyMatch(kept::contains))) {
+        return movable;
+      }
+    }
+  }
+
+  private static boolean hasEnded(JsonNode pod) {
+    return Set.of("Succeeded", "Failed").contains(pod.at("/status/phase").asText());
   }
 
   private static boolean hasOptedIn(JsonNode pod) {

@@ -62,9 +62,20 @@ class PodVolumesTest {
   void aPodStaysWhileOneThatHasNotOptedInUsesItsClaim() throws Exception {
     JsonNode willing = podWithClaim("true", "Running");
 
-    assertThat(PodVolumes.movable(List.of(willing, podWithClaim("false", "Running")))).isEmpty();
-    assertThat(PodVolumes.movable(List.of(willing, podWithClaim("false", "Succeeded"))))
+    assertThat(PodVolumes.movable(List.of(willing, podWithClaim("false", "Running")), any -> true))
+        .isEmpty();
+    assertThat(
+            PodVolumes.movable(List.of(willing, podWithClaim("false", "Succeeded")), any -> true))
         .containsExactly(willing);
+  }
+
+  @Test
+  void aPodStaysWhileOneThatCannotBeFencedUsesItsClaim() throws Exception {
+    JsonNode willing = podWithClaim("true", "Running");
+
+    assertThat(
+            PodVolumes.movable(List.of(willing, podWithClaim("true", "Pending")), willing::equals))
+        .isEmpty();
   }
 
   private static JsonNode podWithClaim(String optIn, String phase) throws Exception {
