@@ -138,6 +138,29 @@ class ScopedTokenIT {
   }
 
   @Test
+  void snapshotsInTheTrashNeedQuotaToBeKept() throws Exception {
+    String limited = user("keep", "1MiB");
+    String id = JSON.readTree(create(limited, "keep-a", MIB).body()).path("id").asText();
+    cluster.sandrift("snapshot", "create", "keep-a:one");
+    send(limited, "DELETE", "/v1/volumes/keep-a?withSnapshots=true", Map.of());
+    assertThat(create(limited, "keep-b", MIB).statusCode()).isEqualTo(201);
+
+    String path = "/v1/volumes/keep-a~" + id.substring(0, 8) + "?keepSnapshots=true";
+    assertThat(send(limited, "DELETE", path, Map.of()).body()).contains("quota-exceeded");
+  }
+
+  @Test
+  void copiesThatAForeignCloneSharesCannotBeChanged() throws Exception {
+    String own = user("base", "0");
+    create(own, "base-a", MIB);
+    cluster.sandrift("volume", "create", "derived", "--from", "base-a");
+
+    assertThat(send(own, "PATCH", "/v1/volumes/base-a", Map.of("replicas", 2)).body())
+        .contains("out-of-scope")
+        .doesNotContain("derived");
+  }
+
+  @Test
   void aRotatedTokenKeepsItsScope() throws Exception {
     user("turn", "0");
     String rotated =

@@ -20,6 +20,8 @@ import io.sandrift.server.admin.cluster.ZooKeeperUsers;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminServer;
 import io.sandrift.server.admin.http.AuditLog;
+import io.sandrift.server.admin.http.Scope;
+import io.sandrift.server.admin.http.User;
 import io.sandrift.server.admin.monitoring.AlertsResource;
 import io.sandrift.server.admin.monitoring.AuditResource;
 import io.sandrift.server.admin.monitoring.CapacityResource;
@@ -102,6 +104,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Clock;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Supplier;
@@ -222,6 +225,15 @@ record AdminStage(
                 clock));
     ZooKeeperUsers users = parts.add(new ZooKeeperUsers(storage.zookeeper()));
     users.start();
+    volumes
+        .trash()
+        .shareAmong(
+            () ->
+                users.list().stream()
+                    .map(User::scope)
+                    .filter(Objects::nonNull)
+                    .map(Scope::prefix)
+                    .toList());
     Snapshots snapshots = volumes.snapshots();
 
     LineageLookup lineageLookup = new LineageLookup(catalog, mirror);

@@ -61,6 +61,13 @@ public interface VolumeCatalog {
    */
   Optional<Volume> change(VolumeName name, JsonNode changes);
 
+  /** The same for a volume that the caller has seen, and never for one that has taken its name. */
+  default Optional<Volume> change(Volume seen, JsonNode changes) {
+    return find(seen.name())
+        .filter(now -> now.id().equals(seen.id()))
+        .flatMap(now -> change(now.name(), changes));
+  }
+
   /** {@link #change Changes} the size alone. */
   default Optional<Volume> grow(VolumeName name, long newSizeBytes) {
     return change(name, JsonNodeFactory.instance.objectNode().put("sizeBytes", newSizeBytes));

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.curator.framework.CuratorFramework;
@@ -191,6 +192,15 @@ public final class ZooKeeperVolumeCatalog implements VolumeCatalog, AutoCloseabl
 
   @Override
   public Optional<Volume> change(VolumeName name, JsonNode changes) {
+    return change(name, any -> true, changes);
+  }
+
+  @Override
+  public Optional<Volume> change(Volume seen, JsonNode changes) {
+    return change(seen.name(), now -> now.id().equals(seen.id()), changes);
+  }
+
+  private Optional<Volume> change(VolumeName name, Predicate<Volume> isMeant, JsonNode changes) {
     return retrying(
         "change volume '" + name + "'",
         () -> {
@@ -199,6 +209,9 @@ public final class ZooKeeperVolumeCatalog implements VolumeCatalog, AutoCloseabl
             return Optional.empty();
           }
           Volume now = decode(znode.get());
+          if (!isMeant.test(now)) {
+            return Optional.empty();
+          }
           Volume changed = now.changed(changes);
           if (changed.equals(now)) {
             return Optional.of(now);

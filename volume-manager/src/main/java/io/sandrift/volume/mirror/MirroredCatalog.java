@@ -76,6 +76,11 @@ public final class MirroredCatalog implements VolumeCatalog {
   }
 
   @Override
+  public Optional<Volume> change(Volume seen, JsonNode changes) {
+    return stored.change(seen, changes);
+  }
+
+  @Override
   public Optional<Volume> delete(VolumeName name) {
     return stored.delete(name);
   }

@@ -11,6 +11,7 @@ import io.sandrift.deploy.csi.wire.VolumeUse;
 import io.sandrift.load.json.Json;
 import io.sandrift.volume.catalog.VolumeProperties;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Creates, lists, changes and deletes volumes. */
 final class VolumeCalls {
@@ -103,14 +104,17 @@ final class VolumeCalls {
     ObjectNode changes =
         ClassParameters.properties(request.getAttributesMap(), VolumeProperties.CHANGEABLE);
     if (!volume.path("relatives").isEmpty()
-        && changes.has("replicas")
-        && changes.path("replicas").asInt() != volume.path("replicas").asInt()) {
+        && Stream.of("replicas", "minInSync")
+            .anyMatch(
+                field ->
+                    changes.has(field)
+                        && changes.path(field).asInt() != volume.path(field).asInt())) {
       throw Refusal.invalid(
           "volume '"
               + request.getVolumeId()
               + "' shares its copies with "
               + volume.path("relatives")
-              + "; change them all with 'sandrift volume replicas'");
+              + "; change them all with 'sandrift volume set'");
     }
     if (!changes.isEmpty()) {
       cluster.put(path + "/properties", changes);

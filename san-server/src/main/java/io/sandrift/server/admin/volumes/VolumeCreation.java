@@ -125,7 +125,7 @@ public final class VolumeCreation {
     if (!foreign.isEmpty()) {
       throw new Problem(
           422,
-          "a clone is laid out and replicated as '%s' is, and %s; leave that out, or make it --independent"
+          "a clone is laid out and replicated as '%s' is, and %s; ask for the same, or make it --independent"
               .formatted(parent.name(), foreign));
     }
     return spec;

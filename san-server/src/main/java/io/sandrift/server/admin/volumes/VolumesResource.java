@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
+import io.sandrift.server.admin.http.Caller;
 import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.ListRequest;
 import io.sandrift.server.admin.http.Problem;
@@ -247,10 +248,11 @@ public final class VolumesResource implements AdminResource {
     try {
       Volume before = find(exchange, catalog);
       Volume after = before.changed(body.object());
+      requireOwnRelatives(exchange.caller(), before, after.live());
       admission.admitChange(before, after);
       requireOldestToLower(before, after.live());
       Supplier<Volume> change =
-          () -> catalog.change(name, body.object()).orElseThrow(() -> missing(name));
+          () -> catalog.change(before, body.object()).orElseThrow(() -> missing(name));
       volume =
           after.sizeBytes() > before.sizeBytes()
               ? quotas.within(exchange.caller(), name, after.sizeBytes(), change)
@@ -275,6 +277,19 @@ public final class VolumesResource implements AdminResource {
       classes.warningFor(volume).ifPresent(warning -> view.withArray("warnings").add(warning));
     }
     return view;
+  }
+
+  /** An administrator can clone across a prefix, and then both sides share their copies. */
+  private void requireOwnRelatives(Caller caller, Volume volume, LiveProperties to) {
+    LiveProperties from = volume.live();
+    if ((to.replicas() != from.replicas() || to.minInSync() != from.minInSync())
+        && !lineageLookup.of(volume).relativesOf(volume).stream().allMatch(caller::sees)) {
+      throw new Problem(
+          403,
+          "out-of-scope",
+          "volume '%s' shares its copies with volumes that user '%s' may not change; ask an administrator"
+              .formatted(volume.name(), caller.name()));
+    }
   }
 
   /** Relatives share their copies, so a change to a scratch clone would weaken its origin. */
@@ -320,7 +335,19 @@ public final class VolumesResource implements AdminResource {
     deletionGuard.check(volume, disconnect, withSnapshots || keepSnapshots);
     boolean hasSnapshots =
         keepSnapshots && DeletionGuard.wouldBeMissed(lineageLookup.of(volume).snapshotsOf(volume));
-    deletions.delete(volume, exchange.flag("now"), hasSnapshots, disconnect);
+    // Keeping the snapshots of a volume in the trash makes it count again.
+    if (hasSnapshots && volume.isUnusable()) {
+      quotas.within(
+          exchange.caller(),
+          name,
+          volume.sizeBytes(),
+          () -> {
+            deletions.delete(volume, exchange.flag("now"), true, disconnect);
+            return volume;
+          });
+    } else {
+      deletions.delete(volume, exchange.flag("now"), hasSnapshots, disconnect);
+    }
     exchange.changed(
         VolumeProperties.write(volume.spec()).retain("sizeBytes"),
         JsonNodeFactory.instance.objectNode());

@@ -5,12 +5,17 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.lineage.Lineage;
 import io.sandrift.volume.lineage.Point;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -35,8 +40,13 @@ final class PurgeRules {
         .toList();
   }
 
-  /** The volumes whose time is over, and the oldest ones beyond {@link #MOST_VOLUMES}. */
-  static List<Volume> expired(List<Volume> oldestFirst, Instant now) {
+  /**
+   * The volumes whose time is over, and those beyond {@link #MOST_VOLUMES}.
+   *
+   * @param platformOf names the platform that a volume belongs to
+   */
+  static List<Volume> expired(
+      List<Volume> oldestFirst, Instant now, Function<Volume, String> platformOf) {
     Map<Boolean, List<Volume>> byKept =
         oldestFirst.stream()
             .collect(
@@ -45,8 +55,29 @@ final class PurgeRules {
                         now.isBefore(Objects.requireNonNull(volume.deletion().trashedUntil()))));
     List<Volume> kept = byKept.getOrDefault(true, List.of());
     return Stream.concat(
-            byKept.getOrDefault(false, List.of()).stream(),
-            kept.stream().limit(Math.max(0, kept.size() - MOST_VOLUMES)))
+            byKept.getOrDefault(false, List.of()).stream(), surplus(kept, platformOf).stream())
+        .toList();
+  }
+
+  /**
+   * The platform with the most volumes loses its oldest, so a busy one can't push out the others.
+   */
+  private static List<Volume> surplus(
+      List<Volume> oldestFirst, Function<Volume, String> platformOf) {
+    if (oldestFirst.size() <= MOST_VOLUMES) {
+      return List.of();
+    }
+    Collection<Deque<Volume>> platforms =
+        oldestFirst.stream()
+            .collect(
+                Collectors.groupingBy(
+                    platformOf,
+                    TreeMap::new,
+                    Collectors.<Volume, Deque<Volume>>toCollection(ArrayDeque::new)))
+            .values();
+    return Stream.generate(
+            () -> Collections.max(platforms, Comparator.comparingInt(Deque::size)).remove())
+        .limit(oldestFirst.size() - MOST_VOLUMES)
         .toList();
   }
 

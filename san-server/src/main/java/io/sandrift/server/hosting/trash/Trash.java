@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,6 +33,7 @@ public final class Trash {
   private final Duration retention;
   private final Runnable requireCurrentCatalog;
   private final Consumer<VolumeId> onPurged;
+  private volatile Supplier<List<String>> prefixes = List::of;
 
   /**
    * @param retention zero turns the trash off
@@ -52,6 +54,18 @@ public final class Trash {
     this.retention = retention;
     this.requireCurrentCatalog = requireCurrentCatalog;
     this.onPurged = onPurged;
+  }
+
+  /**
+   * Has the volumes of each of these prefixes count as one platform's. The source must not block.
+   */
+  public void shareAmong(Supplier<List<String>> source) {
+    prefixes = source;
+  }
+
+  /** The prefix of the volume's platform; empty if it has none. */
+  String platformOf(Volume volume) {
+    return prefixes.get().stream().filter(volume.name().value()::startsWith).findFirst().orElse("");
   }
 
   public Duration retention() {

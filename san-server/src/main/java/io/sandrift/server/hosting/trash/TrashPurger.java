@@ -103,7 +103,7 @@ public final class TrashPurger implements VolumeListener, AutoCloseable {
     try {
       makeRoom();
       if (isFirst.getAsBoolean()) {
-        PurgeRules.expired(inTrash(), clock.instant()).stream()
+        PurgeRules.expired(inTrash(), clock.instant(), trash::platformOf).stream()
             .limit(MOST_EXPIRED)
             .forEach(volume -> trash.purge(volume, "its time in the trash is over"));
         withoutLastSnapshot()

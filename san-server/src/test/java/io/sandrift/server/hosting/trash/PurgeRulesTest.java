@@ -20,7 +20,7 @@ class PurgeRulesTest {
   @Test
   void aVolumeExpiresAtItsTimeAndNotBefore() {
     Volume due = trashed(0);
-    assertThat(PurgeRules.expired(List.of(due, trashed(1)), NOW)).containsExactly(due);
+    assertThat(PurgeRules.expired(List.of(due, trashed(1)), NOW, any -> "")).containsExactly(due);
   }
 
   @Test
@@ -29,8 +29,18 @@ class PurgeRulesTest {
         IntStream.rangeClosed(1, PurgeRules.MOST_VOLUMES + 1)
             .mapToObj(PurgeRulesTest::trashed)
             .toList();
-    assertThat(PurgeRules.expired(all.subList(1, all.size()), NOW)).isEmpty();
-    assertThat(PurgeRules.expired(all, NOW)).containsExactly(all.get(0));
+    assertThat(PurgeRules.expired(all.subList(1, all.size()), NOW, any -> "")).isEmpty();
+    assertThat(PurgeRules.expired(all, NOW, any -> "")).containsExactly(all.get(0));
+  }
+
+  @Test
+  void aBusyPlatformLosesItsOwnVolumesFirst() {
+    List<Volume> all =
+        IntStream.rangeClosed(1, PurgeRules.MOST_VOLUMES + 2)
+            .mapToObj(PurgeRulesTest::trashed)
+            .toList();
+    assertThat(PurgeRules.expired(all, NOW, volume -> volume.equals(all.get(0)) ? "pve-" : "k8s-"))
+        .containsExactly(all.get(1), all.get(2));
   }
 
   @Test
