@@ -37,7 +37,7 @@ final class RestartableNode implements AutoCloseable {
   private final String id;
   private final String zookeeper;
   final String admin = freeAddress();
-  private final String portal = freeAddress();
+  final String portal = freeAddress();
   private final SettingsReader settings = new SettingsReader();
   private Node node;
   private CompletableFuture<Running> started;

@@ -1,20 +1,18 @@
 package io.sandrift.server.hosting;
 
-import io.sandrift.server.hosting.fencing.LoginZnodes;
+import io.sandrift.server.iscsi.access.AccessLists;
 import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import org.apache.curator.framework.CuratorFramework;
 
 /**
- * Looks in ZooKeeper for a target that an initiator asks for and this server doesn't present. It
- * may have been made through another server a moment ago. Safe for all threads; nothing here
- * blocks.
+ * Looks in ZooKeeper for a target or an attachment that an initiator asks for and this server
+ * doesn't know. It may have been made through another server a moment ago. Safe for all threads;
+ * nothing here blocks.
  */
 public final class TargetSearch {
 
@@ -30,11 +28,8 @@ public final class TargetSearch {
   private final Function<VolumeName, CompletableFuture<Void>> catchUp;
   private final Semaphore places = new Semaphore(MAX_UNDER_WAY);
 
-  public TargetSearch(CuratorFramework zookeeper, Hosting hosting) {
-    this(
-        name ->
-            LoginZnodes.ask(zookeeper.sync(), ZooKeeperVolumeCatalog.VOLUMES)
-                .thenCompose(synced -> hosting.catchUp(name)));
+  public TargetSearch(AccessLists access, Hosting hosting) {
+    this(name -> access.caughtUp().thenCompose(synced -> hosting.catchUp(name)));
   }
 
   TargetSearch(Function<VolumeName, CompletableFuture<Void>> catchUp) {
@@ -42,8 +37,8 @@ public final class TargetSearch {
   }
 
   /**
-   * Completes with true when the target is presented or doesn't exist, and with false if that stays
-   * unknown. Never fails.
+   * Completes with true when the target and its access list are current or don't exist, and with
+   * false if that stays unknown. Never fails.
    */
   public CompletableFuture<Boolean> search(String target) {
     int snapshot = target.indexOf(':', VolumeName.TARGET_PREFIX.length());

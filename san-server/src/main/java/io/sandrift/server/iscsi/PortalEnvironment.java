@@ -2,6 +2,7 @@ package io.sandrift.server.iscsi;
 
 import io.netty.channel.Channel;
 import io.sandrift.iscsi.text.TargetAddress;
+import io.sandrift.server.iscsi.access.AttachmentName;
 import io.sandrift.server.iscsi.login.Authentication;
 import io.sandrift.server.iscsi.login.LoginEnvironment;
 import io.sandrift.server.iscsi.login.LoginQuery;
@@ -72,7 +73,7 @@ final class PortalEnvironment implements LoginEnvironment {
       return new TargetLookup.Found(PortalGroup.COMMON, "", guard.discovery());
     }
     String name = query.targetName().value();
-    if (directory.find(name) != null) {
+    if (isSure(query, name)) {
       return lookup(query, name);
     }
     return new TargetLookup.Undecided(
@@ -81,11 +82,21 @@ final class PortalEnvironment implements LoginEnvironment {
             .thenComposeAsync(
                 isKnown ->
                     decision(
-                        isKnown || directory.find(name) != null
+                        isKnown || isSure(query, name)
                             ? lookup(query, name)
                             : TargetLookup.unavailable(
-                                "this server can't tell now whether the target exists")),
+                                "this server can't tell now whether the target exists, or whom it admits")),
                 channel.eventLoop()));
+  }
+
+  /**
+   * A server that is behind may lack a new target, or a new attachment. Both refusals are final.
+   */
+  private boolean isSure(LoginQuery query, String name) {
+    Target target = directory.find(name);
+    String initiator = query.initiatorName().value();
+    return target != null
+        && (AttachmentName.idOf(initiator).isEmpty() || guard.isAttached(target, initiator));
   }
 
   private static CompletableFuture<TargetLookup> decision(TargetLookup lookup) {

@@ -259,7 +259,7 @@ record VolumeStage(
       idle.start();
       lost.start();
       abandoned.start(online::hosted);
-      portals.targets().searchBy(new TargetSearch(storage.zookeeper(), hosting)::search);
+      portals.targets().searchBy(new TargetSearch(access, hosting)::search);
     } catch (CatalogException e) {
       throw new SetupException(String.valueOf(e.getMessage()), e);
     }

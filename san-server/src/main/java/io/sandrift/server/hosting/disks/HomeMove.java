@@ -97,6 +97,8 @@ final class HomeMove {
         }
         goOn.run();
         copier.flush();
+        // Saving the unchanged homes waits out an outage of ZooKeeper while hosts are still served.
+        record(Map.of());
         if (finish(copier, source, targets, limit)) {
           return;
         }
@@ -194,7 +196,7 @@ final class HomeMove {
         return;
       } catch (RuntimeException e) {
         LOG.warn(
-            "Parts of volume '{}' wait for ZooKeeper: {}", extents.spec().name(), e.getMessage());
+            "A move in volume '{}' waits for ZooKeeper: {}", extents.spec().name(), e.getMessage());
         LockSupport.parkNanos(RETRY.toNanos());
       }
     }

@@ -99,6 +99,11 @@ public final class AccessLists implements AutoCloseable {
     watch.catchUp(CATCH_UP_LIMIT);
   }
 
+  /** Completes when all earlier changes have been read. Doesn't block, and has no limit. */
+  public CompletableFuture<Void> caughtUp() {
+    return watch.catchUpWith(ROOT);
+  }
+
   /** The volume's list, or what holds for a volume without one. */
   public AccessList of(VolumeId volume) {
     return lists.getOrDefault(volume, unlisted);
