@@ -19,7 +19,6 @@ import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.DeletionMarks;
-import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.Znodes;
 import io.sandrift.volume.files.DurableFiles;
 import io.sandrift.volume.mirror.CatalogMirror;
@@ -29,7 +28,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.function.BiPredicate;
 import org.apache.curator.framework.CuratorFramework;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -79,22 +77,21 @@ record CatalogStart(
           DataIdentity.verify(zookeeper, self, directory.dataId(), settings);
       DataIdentity.noteVersion(zookeeper, self);
       Optional<String> oldDisk = Optional.empty();
-      BiPredicate<VolumeId, Integer> isInDataDirectory = (lineage, partition) -> true;
-      if (result instanceof CatalogCheck.Result.OldDisk) {
+      if (result instanceof CatalogCheck.Result.OldDisk old) {
         DiskRegistry disks = new DiskRegistry(zookeeper, self, () -> {});
         new DiskCounters(zookeeper, self, files(directory)).distrustUnknown(disks);
-        isInDataDirectory = disks::mayBeOnFirstDisk;
-      }
-      // An empty replacement is behind, too, but the operator has accepted that loss.
-      if (result instanceof CatalogCheck.Result.OldDisk old
-          && !(replacement.isPresent() && store.volumes().isEmpty())) {
-        requireNotRunning(self, zookeeper);
-        String effect =
-            new OldCopies(self, ledger, store, new PartitionMaps(zookeeper), mirror)
-                .withdraw(isInDataDirectory);
-        oldDisk =
-            Optional.of("server " + self + " has started, but " + old.reason() + ": " + effect);
-        LOG.warn("{}", oldDisk.get());
+        // An empty replacement is behind, too, but the operator has accepted its zeros. Beside
+        // added
+        // disks, those would be holes in volumes that look whole.
+        if (replacement.isEmpty() || !store.volumes().isEmpty() || disks.hasAddedDisks()) {
+          requireNotRunning(self, zookeeper);
+          String effect =
+              new OldCopies(self, ledger, store, new PartitionMaps(zookeeper), mirror)
+                  .withdraw(disks::mayBeOnFirstDisk);
+          oldDisk =
+              Optional.of("server " + self + " has started, but " + old.reason() + ": " + effect);
+          LOG.warn("{}", oldDisk.get());
+        }
       }
       check.begin();
       return new CatalogStart(check, Optional.empty(), replacement, oldDisk);

@@ -1,37 +1,42 @@
 package io.sandrift.server.node.setup;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.hosting.disks.DiskRegistry;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.mirror.CatalogMirror;
-import io.sandrift.volume.partition.PackedMap;
 import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.text.Words;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.apache.curator.framework.CuratorFramework;
 
 /** Describes the data that volumes lose with one server's data directory. */
 final class DirectoryLoss {
 
   private final ServerId server;
+  private final boolean hasAddedDisks;
   private final List<VolumeName> zeroed = new ArrayList<>();
   private final List<VolumeName> stale = new ArrayList<>();
 
-  DirectoryLoss(ServerId server) {
+  DirectoryLoss(ServerId server, boolean hasAddedDisks) {
     this.server = server;
+    this.hasAddedDisks = hasAddedDisks;
   }
 
   /** In words. Blocks on ZooKeeper. */
   static String of(ServerId server, CuratorFramework zookeeper) {
-    DirectoryLoss loss = new DirectoryLoss(server);
-    try (CatalogMirror catalog = new CatalogMirror(zookeeper)) {
+    try (CatalogMirror catalog = new CatalogMirror(zookeeper);
+        DiskRegistry disks = new DiskRegistry(zookeeper, server, () -> {})) {
+      DirectoryLoss loss = new DirectoryLoss(server, disks.hasAddedDisks());
       catalog.start();
       for (Volume volume : catalog.volumes()) {
         catalog
             .map(volume.lineage())
-            .map(PackedMap::distinctEntries)
+            .map(map -> entriesInDirectory(map.unpack(), disks))
             .ifPresent(entries -> loss.add(volume.name(), entries));
       }
       return catalog.unreadable().isEmpty() ? loss.words() : unknown();
@@ -40,10 +45,17 @@ final class DirectoryLoss {
     }
   }
 
+  private static List<PartitionEntry> entriesInDirectory(PartitionMap map, DiskRegistry disks) {
+    return IntStream.range(0, map.size())
+        .filter(partition -> disks.mayBeOnFirstDisk(map.volume(), partition))
+        .mapToObj(map::entry)
+        .toList();
+  }
+
   void add(VolumeName volume, List<PartitionEntry> entries) {
     List<PartitionEntry> lost =
         entries.stream().filter(entry -> entry.inSync().equals(List.of(server))).toList();
-    if (lost.stream().anyMatch(entry -> !entry.isReplicated())) {
+    if (!hasAddedDisks && lost.stream().anyMatch(entry -> !entry.isReplicated())) {
       zeroed.add(volume);
     } else if (!lost.isEmpty()) {
       stale.add(volume);

@@ -5,6 +5,7 @@ import io.sandrift.server.block.ExtentUsage;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.replication.ledger.Ledger;
 import io.sandrift.server.replication.ledger.LineageLedger;
+import io.sandrift.server.replication.protocol.Freshness;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.LineageStore;
@@ -13,11 +14,13 @@ import io.sandrift.server.store.StoreUsage;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.partition.MissingDisk;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.stripe.StripeLayout;
 import java.io.UncheckedIOException;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -33,6 +36,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -163,6 +167,9 @@ public final class Disks {
     SpreadLineage lineage = lineages.get(spec.id());
     if (lineage == null) {
       lineage = new SpreadLineage(self, spec, map, id -> onHomeless.accept(id));
+    }
+    if (!lineages.containsKey(spec.id())) {
+      correctHomes(spec, map, partition -> isEmptyAtHome(spec, partition));
     }
     giveHomes(spec, map);
     openHomes(lineage);
@@ -402,7 +409,49 @@ public final class Disks {
         .orElseGet(LongStream::empty);
   }
 
+  /**
+   * Makes the disk that has a partition's old copy its home. A catalog that was recovered without
+   * this server doesn't know its last moves, and names homes that those have emptied.
+   *
+   * @param isVacant selects the partitions that nothing uses, and that have no data at a home
+   */
+  private void correctHomes(LineageSpec spec, PartitionMap map, IntPredicate isVacant) {
+    if (records.find(spec.id()).isEmpty()) {
+      return;
+    }
+    List<ServerId> awaitsRecovery = List.of(MissingDisk.of(self));
+    Map<Integer, Integer> found = new HashMap<>();
+    IntStream.range(0, map.size())
+        .filter(partition -> map.entry(partition).inSync().equals(awaitsRecovery))
+        .filter(isVacant)
+        .forEach(
+            partition ->
+                working().stream()
+                    .filter(disk -> hasOldCopy(disk, spec, partition))
+                    .max(Comparator.comparingLong(disk -> units(disk, spec, partition).count()))
+                    .ifPresent(disk -> found.put(partition, disk.number())));
+    if (!found.isEmpty()) {
+      records.save(spec.id(), homesOf(spec.id()).with(map.size(), found));
+      LOG.info("{} partitions of volume '{}' are found on other disks", found.size(), spec.name());
+    }
+  }
+
+  private boolean isEmptyAtHome(LineageSpec spec, int partition) {
+    return find(homesOf(spec.id()).diskOf(partition))
+        .filter(home -> home.isWorking() && units(home, spec, partition).findAny().isEmpty())
+        .isPresent();
+  }
+
+  private static boolean hasOldCopy(Disk disk, LineageSpec spec, int partition) {
+    return disk.ledger()
+            .find(spec.id())
+            .filter(its -> its.record(partition).equals(Freshness.OLD_COPY))
+            .isPresent()
+        && units(disk, spec, partition).findAny().isPresent();
+  }
+
   private void giveHomes(LineageSpec spec, PartitionMap map) throws StoreException {
+    correctHomes(spec, map, partition -> homesOf(spec.id()).diskOf(partition) == Homes.NONE);
     Homes homes = homesOf(spec.id());
     if (!homes.uses(Homes.NONE)) {
       return;

@@ -21,7 +21,7 @@ class DirectoryLossTest {
     "b, b, no data are lost"
   })
   void onlyALastCopyCostsData(String replicas, String inSync, String words) {
-    DirectoryLoss loss = new DirectoryLoss(new ServerId("a"));
+    DirectoryLoss loss = new DirectoryLoss(new ServerId("a"), false);
 
     loss.add(new VolumeName("db"), List.of(new PartitionEntry(1, ids(replicas), ids(inSync))));
 
