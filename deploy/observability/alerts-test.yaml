@@ -231,6 +231,21 @@ tests:
               description: "'sandrift store scrub --status' names the volumes and offsets. Check those data."
               runbook: docs/checksums.md#copies-differed
 
+  - name: one failed disk of many is passed on
+    interval: 1m
+    input_series:
+      - series: sandrift_alerts{job="sandrift",instance="s1:8480",alert="DiskFailed"}
+        values: 0 1x5
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: SandriftCriticalAlert
+        exp_alerts:
+          - exp_labels: {severity: critical, job: sandrift, alert: DiskFailed}
+            exp_annotations:
+              summary: "Sandrift has raised DiskFailed"
+              description: "'sandrift cluster alerts' says what is wrong, and what to do."
+              runbook: docs/operating.md#troubleshooting
+
   - name: overcommit that two servers report is one alert
     interval: 1m
     input_series:

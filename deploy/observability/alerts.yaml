@@ -214,7 +214,7 @@ groups:
 
       # These two pass on alerts that only the servers can judge.
       - alert: SandriftCriticalAlert
-        expr: max by (job, alert) (sandrift_alerts{alert=~"DiskMissing|DiskFull|BackupVerificationFailed"}) > 0
+        expr: max by (job, alert) (sandrift_alerts{alert=~"DiskMissing|DiskHung|DiskFailed|DiskFull|BackupVerificationFailed"}) > 0
         for: 1m
         labels:
           severity: critical

@@ -64,6 +64,20 @@ class LoopDisksIT {
 
   @Test
   void aFrozenDiskCostsOnlyItsOwnCopies() throws Exception {
+    RestartableNode a = troubleOneDisk("hung", "fsfreeze", "-f");
+
+    run("fsfreeze", "-u", a.disks().resolve("d2"));
+    a.eventually("volume show db", "every partition has 2 copies in sync");
+  }
+
+  @Test
+  @EnabledIfSystemProperty(named = "sandrift.proofs", matches = "true")
+  void aFailedDiskCostsOnlyItsOwnCopies() throws Exception {
+    troubleOneDisk("failed", "mount", "-o", "remount,abort");
+  }
+
+  /** Runs a command on a server's disk d2 under load, and checks that its sessions go on. */
+  private RestartableNode troubleOneDisk(String state, String... command) throws Exception {
     RestartableNode a = start("a", 96, 96);
     start("b");
     a.eventually("server list", "(?sm)^a .*^b ");
@@ -80,20 +94,18 @@ class LoopDisksIT {
         VerifiedLoad onFirst = VerifiedLoad.start(other, 2)) {
       awaitMore(onBoth);
       String sessions = a.run("session list -o json");
-      run("fsfreeze", "-f", a.disks().resolve("d2"));
+      run(Stream.concat(Stream.of(command), Stream.of(a.disks().resolve("d2"))).toArray());
       a.eventually("volume show db", "degraded");
       awaitMore(onBoth);
       System.out.printf(
-          "longest pause: %.0f ms on the frozen disk, %.0f ms on the other%n",
-          onBoth.longestMillis(), onFirst.longestMillis());
-      assertThat(a.run("disk list")).containsPattern("d2 .*hung");
+          "longest pause: %.0f ms on the %s disk, %.0f ms on the other%n",
+          onBoth.longestMillis(), state, onFirst.longestMillis());
+      assertThat(a.run("disk list")).containsPattern("d2 .*" + state);
       assertThat(sessionIds(a.run("session list -o json")))
           .hasSize(2)
           .isEqualTo(sessionIds(sessions));
-
-      run("fsfreeze", "-u", a.disks().resolve("d2"));
-      a.eventually("volume show db", "every partition has 2 copies in sync");
     }
+    return a;
   }
 
   @Test

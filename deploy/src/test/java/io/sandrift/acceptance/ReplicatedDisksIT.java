@@ -1,6 +1,7 @@
 package io.sandrift.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.sandrift.load.json.Json;
 import io.sandrift.server.hosting.disks.DiskLabel;
@@ -9,6 +10,7 @@ import io.sandrift.volume.cli.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.apache.curator.test.TestingServer;
 import org.junit.jupiter.api.AfterEach;
@@ -17,6 +19,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two servers with two disks each, and a volume with two copies. */
 @Tag("S12")
@@ -164,9 +168,7 @@ class ReplicatedDisksIT {
     a.run("disk drain b:d1");
     awaitTwoCopies();
     write(2);
-    int port = zookeeper.getPort();
-    zookeeper.close();
-    zookeeper = new TestingServer(port);
+    replaceZooKeeper();
     a.eventually("cluster status", "Health: failing(?s).*ZooKeeper is empty");
     a.eventually("cluster recover", "server +answers +2");
     a.run("cluster recover --yes");
@@ -176,6 +178,82 @@ class ReplicatedDisksIT {
     awaitTwoCopies();
     a.close();
     b.awaitData("db", 2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"drain", "remove"})
+  void aServerFindsTheCopiesThatItMovedUnknownToARecoveredCatalog(String command) throws Exception {
+    a.run("volume delete db --yes --now");
+    a.run("disk drain a:d2");
+    a.run("volume create single --size 4MiB --partitions 4 --replicas 1");
+    assertThat(a.qemu("single", "write -P 7 0 4M")).isTrue();
+    a.run("disk undrain a:d2");
+    b.close();
+    a.run("disk " + command + " a:d1");
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> command.equals("remove") || TestDisks.usedBytes(a, "a", "d1") == 0);
+    a.close();
+    replaceZooKeeper();
+    b.launch();
+    b.eventually("cluster recover --is-off a --accept-loss --yes", "single");
+    b.awaitStarted();
+    a.start();
+    if (command.equals("remove")) {
+      a.eventually("disk remove a:d1 --accept-loss", "d2");
+    }
+
+    a.eventually("volume recover single --from a --accept-loss --yes", "stale");
+
+    a.awaitData("single", 7);
+  }
+
+  @Test
+  void aReplacedDataDirectoryLeavesNoHolesInAVolume() throws Exception {
+    b.run("disk undrain b:data-dir");
+    b.run("disk drain b:d1");
+    b.run("disk drain b:d2");
+    a.run("volume create single --size 4MiB --partitions 4 --replicas 1");
+    assertThat(a.qemu("single", "write -P 7 0 4M")).isTrue();
+    String first = DiskLabel.read(b.disks().resolve("d1")).orElseThrow().dataId().toString();
+    b.close();
+    Files.move(b.data, directory.resolve("lost"));
+
+    b.with(ServerSettings.STORE_REPLACES, first).start();
+
+    a.eventually("volume map single --partitions", "newer-disk-of-b");
+  }
+
+  @Test
+  void aMissingDiskIsAwaitedWithoutAnAlertDuringAMaintenance() throws Exception {
+    b.close();
+    b.with(ServerSettings.REPLICATION_REBUILD_AFTER, "1s").start();
+    awaitTwoCopies();
+    a.run("server maintenance b --for 1h");
+    try (CheckedLoad load = TestDisks.load(a, "db", 8 << 20)) {
+      TestDisks.unmount(b, "d2");
+      a.eventually("volume show db", "degraded");
+
+      await()
+          .during(Duration.ofSeconds(6))
+          .atMost(Duration.ofMinutes(1))
+          .untilAsserted(
+              () -> {
+                assertThat(a.run("volume show db")).contains("degraded");
+                assertThat(a.run("cluster alerts")).doesNotContain("DiskMissing");
+              });
+
+      a.run("server maintenance b --end");
+      a.eventually("cluster alerts", "DiskMissing");
+      awaitTwoCopies();
+      load.verify();
+    }
+  }
+
+  private void replaceZooKeeper() throws Exception {
+    int port = zookeeper.getPort();
+    zookeeper.close();
+    zookeeper = new TestingServer(port);
   }
 
   private void assertCopiesAreEqual() throws IOException {

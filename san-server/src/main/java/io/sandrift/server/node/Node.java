@@ -186,7 +186,12 @@ public final class Node implements AutoCloseable {
     parts.add(new MapUpgrade(ground, cluster, volumes, balancing.view().versions())).start();
     cluster.portals().server().distributeBy(distribution);
     balancing.startRepartition(settings);
-    volumes.disks().service().start(admin.redundancies()::copiesOf);
+    volumes
+        .disks()
+        .service()
+        .start(
+            admin.redundancies()::copiesOf,
+            () -> distribution.maintenance().ends().containsKey(ground.self()));
     parts.add(new ScheduleRounds(ground, cluster, volumes, admin.snapshotRoom(), clock)).start();
     // Added last, so that a shutdown runs these first, while everything else still works.
     AutoCloseable sessions = cluster.portals().server()::endSessions;

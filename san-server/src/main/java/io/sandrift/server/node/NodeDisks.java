@@ -146,7 +146,9 @@ final class NodeDisks {
     Map<AlertType, List<String>> troubles = new EnumMap<>(AlertType.class);
     for (DiskStatus disk : open.hasAdded() ? service().statuses() : List.<DiskStatus>of()) {
       String name = "disk " + disk.server() + ":" + disk.name();
-      if (disk.lacksCopies() && !disk.name().equals(DiskList.DATA_DIRECTORY)) {
+      if (disk.lacksCopies()
+          && !service().isInMaintenance()
+          && !disk.name().equals(DiskList.DATA_DIRECTORY)) {
         AlertType type =
             switch (disk.state()) {
               case "missing" -> AlertType.DISK_MISSING;

@@ -126,8 +126,9 @@ final class DiskMover {
 
   /**
    * @param survey asks the servers about the copies of a lineage
+   * @param isInMaintenance whether disks that don't work are awaited without a limit
    */
-  void round(Function<VolumeId, List<PartitionCopies>> survey) {
+  void round(Function<VolumeId, List<PartitionCopies>> survey, boolean isInMaintenance) {
     swept.retainAll(disks.working());
     passes.keySet().retainAll(registry.disks());
     for (DiskList.Entry entry : registry.list().disks()) {
@@ -145,6 +146,7 @@ final class DiskMover {
       if (entry.use().isGivenUp()) {
         advance(number, id -> release(id, number, this::isOutOfSet));
       } else if (disk == null
+          && !isInMaintenance
           && now - outSince.getOrDefault(number, now) >= setup.rebuildAfter().toNanos()) {
         advance(number, id -> giveUp(id, number, survey));
         rest(number);

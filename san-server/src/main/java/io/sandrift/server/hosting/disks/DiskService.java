@@ -31,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -77,6 +78,8 @@ public final class DiskService implements AutoCloseable {
   /** Null until this server is a member. */
   private volatile @Nullable Function<VolumeId, List<PartitionCopies>> survey;
 
+  private volatile BooleanSupplier isInMaintenance = () -> false;
+
   /**
    * @param beforeFirstDisk shuts out the versions that would take the data directory for all there
    *     is
@@ -118,9 +121,16 @@ public final class DiskService implements AutoCloseable {
    * Begins the background work. Called once this server is a member.
    *
    * @param survey asks the servers about the copies of a lineage; blocks
+   * @param isInMaintenance whether this server is; doesn't block
    */
-  public void start(Function<VolumeId, List<PartitionCopies>> survey) {
+  public void start(
+      Function<VolumeId, List<PartitionCopies>> survey, BooleanSupplier isInMaintenance) {
     this.survey = survey;
+    this.isInMaintenance = isInMaintenance;
+    startMoves(survey);
+  }
+
+  private void startMoves(Function<VolumeId, List<PartitionCopies>> survey) {
     if (disks.hasAdded() && !isMoving.getAndSet(true)) {
       volumes.known().watch(this::placeSoon);
       disks.onChange(() -> volumes.allHosted().forEach(volume -> placeSoon(volume.spec().id())));
@@ -187,7 +197,7 @@ public final class DiskService implements AutoCloseable {
       LOG.info("{} is added as a disk", mount);
     }
     watcher.lookNow(OPEN_LIMIT);
-    Optional.ofNullable(survey).ifPresent(this::start);
+    Optional.ofNullable(survey).ifPresent(this::startMoves);
   }
 
   public boolean has(String name) {
@@ -318,7 +328,7 @@ public final class DiskService implements AutoCloseable {
           arrivals.withdraw(entry.number());
         }
       }
-      mover.round(survey);
+      mover.round(survey, isInMaintenance.getAsBoolean());
       forgetEmptied();
       List.copyOf(unplaced).forEach(id -> placing.execute(() -> place(id)));
     } catch (CatalogException e) {
@@ -412,6 +422,11 @@ public final class DiskService implements AutoCloseable {
   }
 
   // ---- Reports.
+
+  /** Whether this server is in maintenance, during which its disks may be away. */
+  public boolean isInMaintenance() {
+    return isInMaintenance.getAsBoolean();
+  }
 
   /** Doesn't wait for added disks. */
   public List<DiskStatus> statuses() {
