@@ -41,6 +41,7 @@ class CsiFailoverIT {
 
   private volatile long renewals;
   private volatile String taints = "[]";
+  private volatile String annotations = "{}";
   private volatile boolean hasPod = true;
   private volatile boolean refusesDeletions;
 
@@ -73,7 +74,7 @@ class CsiFailoverIT {
   }
 
   @Test
-  void aPodStaysOnATaintedNodeWhileItsVolumeIsAttached() {
+  void aPodStaysOnATaintedNodeUnlessItsMoveHasBegun() {
     taints = "[{'key':'csi.sandrift.io/fenced'}]";
 
     pass(20, true);
@@ -89,6 +90,8 @@ class CsiFailoverIT {
     assertThat(attachments.isAttached("k8s-data", "worker")).isFalse();
     assertThat(hasPod).isTrue();
 
+    // Kubernetes attaches the volume again by itself, but the pod's mount stays dead.
+    server.run("attachment create k8s-data worker");
     refusesDeletions = false;
     pass(20, true);
 
@@ -109,6 +112,7 @@ class CsiFailoverIT {
       JsonNode changes = Json.MAPPER.readTree(exchange.getRequestBody());
       if (changes.has("spec")) {
         taints = changes.at("/spec/taints").toString();
+        annotations = changes.at("/metadata/annotations").toString();
       }
       boolean isDeletion = exchange.getRequestMethod().equals("DELETE");
       if (isDeletion && !refusesDeletions) {
@@ -126,12 +130,13 @@ class CsiFailoverIT {
   private String object(String path) {
     String node =
         """
-        {'metadata':{'name':'worker','resourceVersion':'1'},'spec':{'taints':%s},
+        {'metadata':{'name':'worker','annotations':%s},'spec':{'taints':%s},
          'status':{'conditions':[{'type':'Ready','status':'True'}]}}"""
-            .formatted(taints);
+            .formatted(annotations, taints);
     String pod =
         """
-        {'metadata':{'name':'db','namespace':'n','labels':{'csi.sandrift.io/failover':'true'}},
+        {'metadata':{'name':'db','namespace':'n','uid':'1',
+         'labels':{'csi.sandrift.io/failover':'true'}},
          'spec':{'volumes':[{'persistentVolumeClaim':{'claimName':'claim'}}]},
          'status':{'phase':'Running'}}""";
     return switch (Path.of(path).getFileName().toString()) {

@@ -1,6 +1,7 @@
 package io.sandrift.deploy.csi.failover;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.deploy.csi.controller.AttachmentCalls;
 import io.sandrift.deploy.csi.wire.Identity;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +30,10 @@ public final class Failover {
   private static final Logger LOG = LoggerFactory.getLogger(Failover.class);
 
   private static final String TAINT = Identity.DRIVER + "/fenced";
+
+  /** A node's annotation with the uids of the pods whose moves have begun. */
+  private static final String MOVING = Identity.DRIVER + "/moving";
+
   private static final String IN_USE = "kubernetes.io/csi/" + Identity.DRIVER + "^";
   private static final String NODES = "/api/v1/nodes/";
   private static final Duration SILENCE = Duration.ofSeconds(15);
@@ -62,13 +68,7 @@ public final class Failover {
     if (NodeLeases.areTooMany(overdue.size(), renewals.size())) {
       complain(overdue.size() + " of " + renewals.size() + " nodes are silent, so no pod is moved");
     } else {
-      overdue.forEach(
-          node ->
-              attempt(
-                  () ->
-                      movablePods(node)
-                          .forEach(
-                              (pod, volumes) -> attempt(() -> moveIfLost(pod, volumes, node)))));
+      overdue.forEach(node -> attempt(() -> moveLostPods(node)));
     }
     if (++rounds % ROUNDS_BETWEEN_CLEANUPS == 0) {
       attempt(
@@ -84,7 +84,7 @@ public final class Failover {
     Map<JsonNode, List<String>> volumes = new LinkedHashMap<>();
     List<JsonNode> movable =
         PodVolumes.movable(
-            kubernetes.list("/api/v1/pods?fieldSelector=spec.nodeName%3D" + node),
+            podsOn(node),
             pod -> {
               attempt(() -> volumes.put(pod, PodVolumes.of(pod, kubernetes::get)));
               return !volumes.getOrDefault(pod, List.of()).isEmpty();
@@ -93,43 +93,50 @@ public final class Failover {
     return volumes;
   }
 
-  private void moveIfLost(JsonNode pod, List<String> volumes, String node) {
-    if (!isReady(kubernetes.get(NODES + node))
-        || volumes.stream().noneMatch(volume -> attachments.wasHeard(volume, node, SILENCE))) {
-      move(pod, volumes, node);
+  private List<JsonNode> podsOn(String node) {
+    return kubernetes.list("/api/v1/pods?fieldSelector=spec.nodeName%3D" + node);
+  }
+
+  private void moveLostPods(String node) {
+    Map<JsonNode, List<String>> pods = movablePods(node);
+    JsonNode found = kubernetes.get(NODES + node);
+    if (isReady(found)) {
+      pods.values().removeIf(volumes -> mayBeInUse(volumes, node));
+    }
+    if (!pods.isEmpty()) {
+      mark(
+          found,
+          Stream.concat(moving(found).stream(), pods.keySet().stream().map(Failover::uid))
+              .collect(Collectors.toSet()));
+      pods.forEach((pod, volumes) -> attempt(() -> move(pod, volumes, node)));
+    }
+  }
+
+  private boolean mayBeInUse(List<String> volumes, String node) {
+    try {
+      return volumes.stream().anyMatch(volume -> attachments.wasHeard(volume, node, SILENCE));
+    } catch (Refusal refusal) {
+      complain(String.valueOf(refusal.getMessage()));
+      return true;
     }
   }
 
   /** A node may return in the middle of a move, and then has a pod whose volume is fenced. */
   private void cleanUp(JsonNode node) {
-    movablePods(name(node))
-        .forEach(
-            (pod, volumes) -> {
-              if (pod.at("/status/phase").asText().equals("Running")
-                  && !volumes.stream()
-                      .allMatch(volume -> attachments.isAttached(volume, name(node)))) {
-                move(pod, volumes, name(node));
-              }
-            });
+    for (JsonNode pod : podsOn(name(node))) {
+      if (moving(node).contains(uid(pod))) {
+        move(pod, PodVolumes.of(pod, kubernetes::get), name(node));
+      }
+    }
     untaintIfClean(node);
   }
 
   private void move(JsonNode pod, List<String> volumes, String node) {
-    JsonNode found = kubernetes.get(NODES + node);
-    if (!isTainted(found)) {
-      setTaints(
-          found,
-          Stream.concat(
-              taints(found),
-              Stream.of(
-                  Json.MAPPER.createObjectNode().put("key", TAINT).put("effect", "NoSchedule"))));
-    }
     volumes.forEach(volume -> attachments.fence(volume, node));
     // This comes before the deletion: afterwards, nothing would remind a new controller of it.
     releaseVolumes(kubernetes.get(NODES + node), volumes);
     String namespace = pod.at("/metadata/namespace").asText();
-    kubernetes.deleteAtOnce(
-        "/api/v1/namespaces/" + namespace + "/pods/" + name(pod), pod.at("/metadata/uid").asText());
+    kubernetes.deleteAtOnce("/api/v1/namespaces/" + namespace + "/pods/" + name(pod), uid(pod));
     LOG.warn(
         "Node {} is lost. It is shut out of {}, and pod {}/{} is deleted",
         node,
@@ -157,15 +164,37 @@ public final class Failover {
             .filter(used -> used.startsWith(IN_USE))
             .allMatch(
                 used -> attachments.isAttached(used.substring(IN_USE.length()), name(node)))) {
-      setTaints(node, taints(node).filter(taint -> !isOurs(taint)));
+      mark(node, Set.of());
       LOG.info("Node {} has cleaned up, and takes pods again", name(node));
     }
   }
 
-  private void setTaints(JsonNode node, Stream<JsonNode> taints) {
+  /** Taints a node and notes the pods that leave it. Without any, it takes both away. */
+  private void mark(JsonNode node, Set<String> pods) {
+    if (pods.equals(moving(node)) && isTainted(node) != pods.isEmpty()) {
+      return;
+    }
     ObjectNode changes = Json.MAPPER.createObjectNode();
-    taints.forEach(changes.putObject("spec").putArray("taints")::add);
+    ArrayNode taints = changes.putObject("spec").putArray("taints");
+    taints(node).filter(taint -> !isOurs(taint)).forEach(taints::add);
+    ObjectNode annotations = changes.withObject("/metadata/annotations");
+    if (pods.isEmpty()) {
+      annotations.putNull(MOVING);
+    } else {
+      taints.addObject().put("key", TAINT).put("effect", "NoSchedule");
+      annotations.put(MOVING, String.join(",", pods));
+    }
     kubernetes.patch(NODES + name(node), node, changes);
+  }
+
+  private static Set<String> moving(JsonNode node) {
+    return Stream.of(node.at("/metadata/annotations").path(MOVING).asText("").split(","))
+        .filter(uid -> !uid.isEmpty())
+        .collect(Collectors.toSet());
+  }
+
+  private static String uid(JsonNode pod) {
+    return pod.at("/metadata/uid").asText();
   }
 
   private boolean attempt(Runnable step) {

@@ -65,7 +65,7 @@ public final class Kubernetes {
 
   /** Changes an object, unless it has changed since it was read. */
   void patch(String path, JsonNode read, ObjectNode changes) {
-    changes.putObject("metadata").set("resourceVersion", read.at("/metadata/resourceVersion"));
+    changes.withObject("/metadata").set("resourceVersion", read.at("/metadata/resourceVersion"));
     send("PATCH", path, "application/merge-patch+json", changes.toString());
   }
 
