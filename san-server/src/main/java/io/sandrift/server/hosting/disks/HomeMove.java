@@ -90,15 +90,10 @@ final class HomeMove {
       for (Duration limit = FIRST_SUSPENSION;
           limit.compareTo(LONGEST_SUSPENSION) <= 0;
           limit = limit.multipliedBy(2)) {
-        copier.flush();
-        for (int pass = 0; pass < MOST_PASSES && copier.backlog() > SMALL_BACKLOG; pass++) {
-          goOn.run();
-          copier.copyWritten(PASS);
-        }
-        goOn.run();
-        copier.flush();
-        // Saving the unchanged homes waits out an outage of ZooKeeper while hosts are still served.
-        record(Map.of());
+        // Saving the unchanged homes shows that the suspension won't wait for ZooKeeper.
+        do {
+          catchUp(copier, goOn);
+        } while (!tryRecording(Map.of()));
         if (finish(copier, source, targets, limit)) {
           return;
         }
@@ -106,6 +101,17 @@ final class HomeMove {
       }
       throw new StoreException("hosts write faster than it can be copied");
     }
+  }
+
+  private static void catchUp(PartitionCopier copier, PartitionCopier.Step goOn)
+      throws StoreException {
+    copier.flush();
+    for (int pass = 0; pass < MOST_PASSES && copier.backlog() > SMALL_BACKLOG; pass++) {
+      goOn.run();
+      copier.copyWritten(PASS);
+    }
+    goOn.run();
+    copier.flush();
   }
 
   private boolean finish(
@@ -191,16 +197,24 @@ final class HomeMove {
    */
   private void record(Map<Integer, Integer> homes) throws StoreException {
     while (!isStopping.getAsBoolean()) {
-      try {
-        disks.changeHomes(extents, homes);
+      if (tryRecording(homes)) {
         return;
-      } catch (RuntimeException e) {
-        LOG.warn(
-            "A move in volume '{}' waits for ZooKeeper: {}", extents.spec().name(), e.getMessage());
-        LockSupport.parkNanos(RETRY.toNanos());
       }
     }
     throw new StoreException("the server stops");
+  }
+
+  /** Pauses after a failure. */
+  private boolean tryRecording(Map<Integer, Integer> homes) {
+    try {
+      disks.changeHomes(extents, homes);
+      return true;
+    } catch (RuntimeException e) {
+      LOG.warn(
+          "A move in volume '{}' waits for ZooKeeper: {}", extents.spec().name(), e.getMessage());
+      LockSupport.parkNanos(RETRY.toNanos());
+      return false;
+    }
   }
 
   private void resume(Collection<Integer> partitions) {
