@@ -19,8 +19,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two servers with two disks each, and a volume with two copies. */
 @Tag("S12")
@@ -180,31 +178,58 @@ class ReplicatedDisksIT {
     b.awaitData("db", 2);
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"drain", "remove"})
-  void aServerFindsTheCopiesThatItMovedUnknownToARecoveredCatalog(String command) throws Exception {
+  @Test
+  void copiesThatLeftTheDataDirectoryUnknownToARecoveredCatalogAreFound() throws Exception {
+    a.run("disk undrain a:data-dir");
+    a.run("disk drain a:d1");
+    moveUnknownToARecoveredCatalog("drain", "data-dir");
+    a.start();
+
+    recoverSingle();
+  }
+
+  @Test
+  void copiesOnADiskThatIsMountedLateAreFound() throws Exception {
+    moveUnknownToARecoveredCatalog("drain", "d1");
+    TestDisks.unmount(a, "d2");
+    a.start();
+    a.run("volume map single --partitions");
+    TestDisks.mount(a, "d2");
+    a.eventually("disk list -o json", "\"d1\"[^}]*\"volumes\" *: *0\\b");
+
+    recoverSingle();
+  }
+
+  @Test
+  void copiesOfARemovedDiskThatARecoveredCatalogStillListsAreFound() throws Exception {
+    moveUnknownToARecoveredCatalog("remove", "d1");
+    a.start();
+    a.eventually("disk remove a:d1 --accept-loss", "d2");
+
+    recoverSingle();
+  }
+
+  /** Moves single copies to a's disk d2 while b is off. Then a is lost, and b recovers alone. */
+  private void moveUnknownToARecoveredCatalog(String command, String from) throws Exception {
     a.run("volume delete db --yes --now");
     a.run("disk drain a:d2");
     a.run("volume create single --size 4MiB --partitions 4 --replicas 1");
     assertThat(a.qemu("single", "write -P 7 0 4M")).isTrue();
     a.run("disk undrain a:d2");
     b.close();
-    a.run("disk " + command + " a:d1");
+    a.run("disk " + command + " a:" + from);
     await()
         .atMost(Duration.ofMinutes(1))
-        .until(() -> command.equals("remove") || TestDisks.usedBytes(a, "a", "d1") == 0);
+        .until(() -> command.equals("remove") || TestDisks.usedBytes(a, "a", from) == 0);
     a.close();
     replaceZooKeeper();
     b.launch();
     b.eventually("cluster recover --is-off a --accept-loss --yes", "single");
     b.awaitStarted();
-    a.start();
-    if (command.equals("remove")) {
-      a.eventually("disk remove a:d1 --accept-loss", "d2");
-    }
+  }
 
+  private void recoverSingle() {
     a.eventually("volume recover single --from a --accept-loss --yes", "stale");
-
     a.awaitData("single", 7);
   }
 

@@ -80,9 +80,8 @@ record CatalogStart(
       if (result instanceof CatalogCheck.Result.OldDisk old) {
         DiskRegistry disks = new DiskRegistry(zookeeper, self, () -> {});
         new DiskCounters(zookeeper, self, files(directory)).distrustUnknown(disks);
-        // An empty replacement is behind, too, but the operator has accepted its zeros. Beside
-        // added
-        // disks, those would be holes in volumes that look whole.
+        // An empty replacement is behind, too, but the operator has accepted its zeros.
+        // Beside added disks, those would be holes in volumes that look whole.
         if (replacement.isEmpty() || !store.volumes().isEmpty() || disks.hasAddedDisks()) {
           requireNotRunning(self, zookeeper);
           String effect =

@@ -146,7 +146,7 @@ public final class OldCopies {
     List<CompletableFuture<?>> saves = new ArrayList<>();
     for (int partition = 0; partition < map.size(); partition++) {
       if (!records.record(partition).isNone()
-          || map.entry(partition).replicas().equals(List.of(self))) {
+          || MissingDisk.without(map.entry(partition).replicas()).equals(Set.of(self))) {
         CompletableFuture<Boolean> saved = new CompletableFuture<>();
         records.partition(partition).save(record, () -> saved.complete(true));
         saves.add(saved);

@@ -474,6 +474,10 @@ final class DiskMover {
           disks.eraseStray(spec, disk, partition);
           FaultPoint.reach(setup.server(), "home-freed");
         } else {
+          if (disks.betterHome(spec, partition, entry).isPresent()) {
+            // The disk came after its lineage was opened. Placing the partition anew finds it.
+            open(id).release(List.of(partition), entry::equals);
+          }
           isDone = false;
         }
       }

@@ -15,6 +15,7 @@ import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.MissingDisk;
+import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.stripe.StripeLayout;
 import java.io.UncheckedIOException;
@@ -37,6 +38,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
+import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -169,7 +171,7 @@ public final class Disks {
       lineage = new SpreadLineage(self, spec, map, id -> onHomeless.accept(id));
     }
     if (!lineages.containsKey(spec.id())) {
-      correctHomes(spec, map, partition -> isEmptyAtHome(spec, partition));
+      correctHomes(spec, map, any -> true);
     }
     giveHomes(spec, map);
     openHomes(lineage);
@@ -410,44 +412,45 @@ public final class Disks {
   }
 
   /**
-   * Makes the disk that has a partition's old copy its home. A catalog that was recovered without
-   * this server doesn't know its last moves, and names homes that those have emptied.
-   *
-   * @param isVacant selects the partitions that nothing uses, and that have no data at a home
+   * Returns a disk that has more of a partition than its home, if the partition waits for a
+   * recovery. A catalog that was recovered without this server doesn't know its last moves, and
+   * names homes that those have emptied.
    */
-  private void correctHomes(LineageSpec spec, PartitionMap map, IntPredicate isVacant) {
-    if (records.find(spec.id()).isEmpty()) {
-      return;
+  public Optional<Disk> betterHome(LineageSpec spec, int partition, PartitionEntry entry) {
+    if (!entry.inSync().equals(List.of(MissingDisk.of(self))) || isLost(spec.id(), partition)) {
+      return Optional.empty();
     }
-    List<ServerId> awaitsRecovery = List.of(MissingDisk.of(self));
-    Map<Integer, Integer> found = new HashMap<>();
-    IntStream.range(0, map.size())
-        .filter(partition -> map.entry(partition).inSync().equals(awaitsRecovery))
-        .filter(isVacant)
-        .forEach(
-            partition ->
-                working().stream()
-                    .filter(disk -> hasOldCopy(disk, spec, partition))
-                    .max(Comparator.comparingLong(disk -> units(disk, spec, partition).count()))
-                    .ifPresent(disk -> found.put(partition, disk.number())));
-    if (!found.isEmpty()) {
-      records.save(spec.id(), homesOf(spec.id()).with(map.size(), found));
-      LOG.info("{} partitions of volume '{}' are found on other disks", found.size(), spec.name());
-    }
-  }
-
-  private boolean isEmptyAtHome(LineageSpec spec, int partition) {
-    return find(homesOf(spec.id()).diskOf(partition))
-        .filter(home -> home.isWorking() && units(home, spec, partition).findAny().isEmpty())
-        .isPresent();
+    ToLongFunction<Disk> size = disk -> units(disk, spec, partition).count();
+    long atHome = find(homesOf(spec.id()).diskOf(partition)).stream().mapToLong(size).sum();
+    return working().stream()
+        .filter(disk -> hasOldCopy(disk, spec, partition) && size.applyAsLong(disk) > atHome)
+        .max(Comparator.comparingLong(size));
   }
 
   private static boolean hasOldCopy(Disk disk, LineageSpec spec, int partition) {
     return disk.ledger()
-            .find(spec.id())
-            .filter(its -> its.record(partition).equals(Freshness.OLD_COPY))
-            .isPresent()
-        && units(disk, spec, partition).findAny().isPresent();
+        .find(spec.id())
+        .filter(its -> its.record(partition).equals(Freshness.OLD_COPY))
+        .isPresent();
+  }
+
+  /** Gives the partitions that nothing uses their {@linkplain #betterHome better homes}. */
+  private void correctHomes(LineageSpec spec, PartitionMap map, IntPredicate isUnused) {
+    if (records.find(spec.id()).isEmpty()) {
+      return;
+    }
+    Map<Integer, Integer> found = new HashMap<>();
+    IntStream.range(0, map.size())
+        .filter(isUnused)
+        .forEach(
+            p -> betterHome(spec, p, map.entry(p)).ifPresent(disk -> found.put(p, disk.number())));
+    if (!found.isEmpty()) {
+      records.save(spec.id(), homesOf(spec.id()).with(map.size(), found));
+      LOG.warn(
+          "{} partitions of volume '{}' are found on other disks; one whose move was interrupted may be incomplete",
+          found.size(),
+          spec.name());
+    }
   }
 
   private void giveHomes(LineageSpec spec, PartitionMap map) throws StoreException {
