@@ -23,14 +23,15 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs {@code kill -9} in the middle of writing, a hundred times on one data directory. Every
+ * Runs {@code kill -9} in the middle of writing, many times on one data directory. Every
  * acknowledged write must be there after the restart.
  */
 @Tag("S11")
 @Tag("long")
 class KillUnderLoadIT {
 
-  private static final int ROUNDS = Integer.getInteger("sandrift.kill.rounds", 100);
+  private static final int ROUNDS =
+      Integer.getInteger("sandrift.kill.rounds", Boolean.getBoolean("sandrift.proofs") ? 100 : 25);
   private static final int BLOCK = 4096;
   private static final int PLACES = 512;
   private static final long SPREAD = 5L * 1024 * 1024 / 4096 * 4096;
@@ -45,7 +46,7 @@ class KillUnderLoadIT {
 
   @Test
   @Timeout(value = 20, unit = TimeUnit.MINUTES)
-  void everyAcknowledgedWriteSurvivesAHundredKills() throws Exception {
+  void everyAcknowledgedWriteSurvivesRepeatedKills() throws Exception {
     long seed = Long.getLong("sandrift.seed", System.nanoTime());
     System.out.println("KillUnderLoadIT: -Dsandrift.seed=" + seed);
     Random random = new Random(seed);
