@@ -169,8 +169,6 @@ public final class Disks {
     SpreadLineage lineage = lineages.get(spec.id());
     if (lineage == null) {
       lineage = new SpreadLineage(self, spec, map, id -> onHomeless.accept(id));
-    }
-    if (!lineages.containsKey(spec.id())) {
       correctHomes(spec, map, any -> true);
     }
     giveHomes(spec, map);
@@ -454,11 +452,12 @@ public final class Disks {
   }
 
   private void giveHomes(LineageSpec spec, PartitionMap map) throws StoreException {
-    correctHomes(spec, map, partition -> homesOf(spec.id()).diskOf(partition) == Homes.NONE);
-    Homes homes = homesOf(spec.id());
-    if (!homes.uses(Homes.NONE)) {
+    Homes recorded = homesOf(spec.id());
+    if (!recorded.uses(Homes.NONE)) {
       return;
     }
+    correctHomes(spec, map, partition -> recorded.diskOf(partition) == Homes.NONE);
+    Homes homes = homesOf(spec.id());
     List<Integer> homeless =
         IntStream.range(0, map.size())
             .filter(p -> homes.diskOf(p) == Homes.NONE && map.entry(p).replicas().contains(self))
