@@ -41,9 +41,7 @@ public final class AttachmentCalls {
                 () ->
                     Refusal.notFound(
                         "'" + node + "' is not the id of a node that runs this driver"));
-    if (find(volume, host)
-        .filter(earlier -> earlier.path("state").asText().equals("detaching"))
-        .isPresent()) {
+    if (hasState(volume, host, "detaching")) {
       fence(volume, host);
     }
     ObjectNode body =
@@ -100,9 +98,7 @@ public final class AttachmentCalls {
 
   /** Whether the host is attached, and its fence hasn't begun. */
   public boolean isAttached(String volume, String host) {
-    return find(volume, host)
-        .filter(each -> each.path("state").asText().equals("attached"))
-        .isPresent();
+    return hasState(volume, host, "attached");
   }
 
   /** The hosts that a volume is attached to, without asking all servers. */
@@ -112,8 +108,11 @@ public final class AttachmentCalls {
         .orElse(List.of());
   }
 
-  private Optional<JsonNode> find(String volume, String host) {
-    return hostsOf(volume).contains(host) ? of(host, all(volume)) : Optional.empty();
+  private boolean hasState(String volume, String host, String state) {
+    return hostsOf(volume).contains(host)
+        && of(host, all(volume))
+            .filter(each -> each.path("state").asText().equals(state))
+            .isPresent();
   }
 
   private JsonNode all(String volume) {
