@@ -24,6 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("S12")
 @Tag("long")
 class ReplicatedDisksIT {
+  private static final String RECOVER_SINGLE = "volume recover single --from a --accept-loss --yes";
+
   @TempDir private Path directory;
   private TestingServer zookeeper;
   private RestartableNode a;
@@ -189,14 +191,14 @@ class ReplicatedDisksIT {
   }
 
   @Test
-  void copiesOnADiskThatIsMountedLateAreFound() throws Exception {
+  void aRecoveryWaitsForTheDiskThatHasTheMovedCopies() throws Exception {
     moveUnknownToARecoveredCatalog("drain", "d1");
     TestDisks.unmount(a, "d2");
     a.start();
-    a.run("volume map single --partitions");
-    TestDisks.mount(a, "d2");
-    a.eventually("disk list -o json", "\"d1\"[^}]*\"volumes\" *: *0\\b");
 
+    assertThat(a.run(ExitCode.CONFLICT, RECOVER_SINGLE)).contains("a disk of a ", "disk list");
+
+    TestDisks.mount(a, "d2");
     recoverSingle();
   }
 
@@ -229,7 +231,7 @@ class ReplicatedDisksIT {
   }
 
   private void recoverSingle() {
-    a.eventually("volume recover single --from a --accept-loss --yes", "stale");
+    a.eventually(RECOVER_SINGLE, "stale");
     a.awaitData("single", 7);
   }
 

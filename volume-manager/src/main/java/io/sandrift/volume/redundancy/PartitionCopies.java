@@ -97,6 +97,13 @@ public record PartitionCopies(int number, PartitionEntry entry, Map<ServerId, Re
     return entry.inSync().stream().filter(server -> !isUsable(server)).toList();
   }
 
+  /** The replicas whose server works, but can't reach the disk that may have the copy. */
+  List<ServerId> lackingADisk() {
+    return entry.replicas().stream()
+        .filter(server -> reports.getOrDefault(server, Report.NOTHING).lost().contains(number))
+        .toList();
+  }
+
   /** The replicas that catch up with a primary. */
   List<ServerId> joining() {
     return entry.replicas().stream()

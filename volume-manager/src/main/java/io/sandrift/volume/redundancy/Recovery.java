@@ -38,6 +38,7 @@ public record Recovery(ServerId from, List<Step> steps) {
       return switch (copy) {
         case UNSURE -> "writes that weren't flushed may be lost";
         case STALE -> "all writes since this copy fell behind are lost";
+        case FAILED -> "unknown while the copy can't be read";
         default -> "all data are lost: reads as zeros, or as remains of a partial copy";
       };
     }
@@ -84,6 +85,7 @@ public record Recovery(ServerId from, List<Step> steps) {
                 Stream.concat(
                         each.having(CopyState.AWAY).stream(),
                         each.having(CopyState.FAILED).stream())
+                    .filter(server -> !each.lackingADisk().contains(server))
                     .toList()));
   }
 
@@ -97,6 +99,14 @@ public record Recovery(ServerId from, List<Step> steps) {
     if (steps.isEmpty()) {
       return Optional.of(
           "there is nothing to recover: every partition has a copy that answers and may lead");
+    }
+    Set<ServerId> lackingADisk =
+        Redundancy.servers(
+            steps.stream().map(Step::partition).toList(), PartitionCopies::lackingADisk);
+    if (!lackingADisk.isEmpty()) {
+      return Optional.of(
+          "a disk of %s that may have the best copy isn't in use; see 'sandrift disk list', bring the disk back or remove it, and repeat"
+              .formatted(Words.listed(lackingADisk)));
     }
     if (taken().isEmpty()) {
       return Optional.of(

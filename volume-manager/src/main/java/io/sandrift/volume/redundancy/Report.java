@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param bytesPerSecond that it sends to this volume's joining replicas
  * @param fault why none of its copies can be used; null if they can
  * @param withoutRoom of a primary: the servers that lack the room for missing copies
- * @param lost the partitions whose disk is missing or broken, while other disks work
+ * @param lost the partitions whose copy is, or may be, on a disk that can't be used now
  */
 public record Report(
     Map<Integer, Replica> replicas,

@@ -75,6 +75,13 @@ class RecoveryTest {
   }
 
   @Test
+  void recoveryWaitsForADiskThatMayHaveTheBestCopy() {
+    scene.says("b", Report.NOTHING.withLost(Set.of(0)));
+    assertThat(from("b").obstacle(A, Set.of()).orElseThrow()).startsWith("a disk of b ");
+    assertThat(from("c").obstacle(A, Set.of()).orElseThrow()).startsWith("a disk of b ");
+  }
+
+  @Test
   void aMemberThatHasComeBackMeanwhileKeepsItsPartition() {
     assertThat(from("b").appliedTo(scene.map().moved(0, ids("ab"), ids("a")))).isEmpty();
   }

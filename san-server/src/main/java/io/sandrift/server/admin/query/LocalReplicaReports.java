@@ -2,12 +2,15 @@ package io.sandrift.server.admin.query;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.HostedLineage;
+import io.sandrift.server.block.KnownLineage;
 import io.sandrift.server.hosting.OnlineVolumes;
 import io.sandrift.server.hosting.ServedVolumes;
 import io.sandrift.server.replication.ReplicaControl;
 import io.sandrift.server.replication.ReplicaStatus;
 import io.sandrift.server.replication.disks.Disks;
+import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.partition.MissingDisk;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.redundancy.Report;
@@ -77,25 +80,34 @@ public final class LocalReplicaReports implements Supplier<Map<String, Report>> 
       volumes.known().ids().forEach(id -> add(reports, id, Report.Fault.DISK_FAILED));
     }
     volumes.unopened().forEach(id -> add(reports, id, Report.Fault.NOT_OPENED));
-    if (!disks.areAllWorking()) {
+    if (!disks.areAllWorking()
+        || (disks.hasAdded() && volumes.known().holders().contains(MissingDisk.of(self)))) {
       volumes.known().ids().forEach(id -> addLost(reports, id));
     }
     return reports;
   }
 
   private void addLost(Map<String, Report> reports, VolumeId id) {
+    KnownLineage known = volumes.known().find(id).orElse(null);
+    PartitionMap map = volumes.mapOf(id).orElse(null);
+    if (known == null || map == null) {
+      return;
+    }
     Set<Integer> lost =
-        volumes.mapOf(id).stream()
-            .flatMap(
-                map ->
-                    IntStream.range(0, map.size())
-                        .filter(p -> map.entry(p).replicas().contains(self) && disks.isLost(id, p))
-                        .boxed())
+        IntStream.range(0, map.size())
+            .filter(p -> isOutOfReach(known.spec(), p, map.entry(p)))
+            .boxed()
             .collect(Collectors.toSet());
     if (!lost.isEmpty()) {
       reports.put(
           id.toString(), reports.getOrDefault(id.toString(), Report.NOTHING).withLost(lost));
     }
+  }
+
+  private boolean isOutOfReach(LineageSpec spec, int partition, PartitionEntry entry) {
+    return entry.replicas().contains(self)
+        && (disks.isLost(spec.id(), partition)
+            || disks.movedCopies().mayBeElsewhere(spec, partition, entry));
   }
 
   private static void add(Map<String, Report> reports, VolumeId lineage, Report.Fault fault) {

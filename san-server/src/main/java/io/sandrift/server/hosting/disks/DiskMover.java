@@ -10,10 +10,12 @@ import io.sandrift.server.replication.FaultPoint;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.replication.disks.Homes;
+import io.sandrift.server.replication.disks.MovedCopies;
 import io.sandrift.server.store.StoreUsage;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.partition.MissingDisk;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.redundancy.PartitionCopies;
@@ -437,11 +439,37 @@ final class DiskMover {
   private void sweep(Disk disk) {
     boolean isDone = true;
     for (VolumeId id : disk.store().volumes()) {
-      isDone &= !isStopping.getAsBoolean() && sweep(disk, id);
+      isDone &= !isStopping.getAsBoolean() && adoptMovedCopies(id) && sweep(disk, id);
     }
     if (isDone) {
       swept.add(disk);
     }
+  }
+
+  /**
+   * Corrects the homes of a lineage that was opened before one of its disks came: a partition that
+   * is placed anew gets the disk of its {@link MovedCopies}. Returns whether none is left.
+   */
+  private boolean adoptMovedCopies(VolumeId id) {
+    KnownLineage known = volumes.known().find(id).orElse(null);
+    if (known == null || known.map().replicasAt(MissingDisk.of(setup.server())) == 0) {
+      return true;
+    }
+    MovedCopies moved = disks.movedCopies();
+    PartitionMap map = known.map().unpack();
+    List<Integer> found =
+        IntStream.range(0, map.size())
+            .filter(p -> moved.betterHome(known.spec(), p, map.entry(p)).isPresent())
+            .boxed()
+            .toList();
+    try {
+      if (!found.isEmpty()) {
+        open(id).release(found, moved::awaitsRecovery);
+      }
+    } catch (StoreException | RuntimeException e) {
+      LOG.debug("Volume '{}' gets its homes later: {}", known.spec().name(), e.toString());
+    }
+    return found.isEmpty();
   }
 
   /**
@@ -474,10 +502,6 @@ final class DiskMover {
           disks.eraseStray(spec, disk, partition);
           FaultPoint.reach(setup.server(), "home-freed");
         } else {
-          if (disks.betterHome(spec, partition, entry).isPresent()) {
-            // The disk came after its lineage was opened. Placing the partition anew finds it.
-            open(id).release(List.of(partition), entry::equals);
-          }
           isDone = false;
         }
       }

@@ -5,7 +5,6 @@ import io.sandrift.server.block.ExtentUsage;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.replication.ledger.Ledger;
 import io.sandrift.server.replication.ledger.LineageLedger;
-import io.sandrift.server.replication.protocol.Freshness;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.LineageStore;
@@ -14,14 +13,11 @@ import io.sandrift.server.store.StoreUsage;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.MissingDisk;
-import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.stripe.StripeLayout;
 import java.io.UncheckedIOException;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -38,7 +34,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
-import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -58,6 +53,7 @@ public final class Disks {
   private final ServerId self;
   private final Disk first;
   private final HomeRecords records;
+  private final MovedCopies moved;
   private final Map<Integer, Disk> open = new ConcurrentSkipListMap<>();
   private final Map<VolumeId, SpreadLineage> lineages = new ConcurrentHashMap<>();
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
@@ -68,6 +64,7 @@ public final class Disks {
     this.self = self;
     this.first = new Disk(Disk.FIRST, store, ledger);
     this.records = records;
+    this.moved = new MovedCopies(self, this);
     open.put(Disk.FIRST, first);
   }
 
@@ -91,6 +88,10 @@ public final class Disks {
   /** Empty if the disk is missing. */
   public Optional<Disk> find(int number) {
     return Optional.ofNullable(open.get(number));
+  }
+
+  public MovedCopies movedCopies() {
+    return moved;
   }
 
   public boolean hasAdded() {
@@ -401,7 +402,7 @@ public final class Disks {
     }
   }
 
-  private static LongStream units(Disk disk, LineageSpec spec, int partition) {
+  static LongStream units(Disk disk, LineageSpec spec, int partition) {
     StripeLayout layout = new StripeLayout(spec.stripeUnitBytes(), spec.partitions());
     return disk.store()
         .find(spec.id())
@@ -409,39 +410,19 @@ public final class Disks {
         .orElseGet(LongStream::empty);
   }
 
-  /**
-   * Returns a disk that has more of a partition than its home, if the partition waits for a
-   * recovery. A catalog that was recovered without this server doesn't know its last moves, and
-   * names homes that those have emptied.
-   */
-  public Optional<Disk> betterHome(LineageSpec spec, int partition, PartitionEntry entry) {
-    if (!entry.inSync().equals(List.of(MissingDisk.of(self))) || isLost(spec.id(), partition)) {
-      return Optional.empty();
-    }
-    ToLongFunction<Disk> size = disk -> units(disk, spec, partition).count();
-    long atHome = find(homesOf(spec.id()).diskOf(partition)).stream().mapToLong(size).sum();
-    return working().stream()
-        .filter(disk -> hasOldCopy(disk, spec, partition) && size.applyAsLong(disk) > atHome)
-        .max(Comparator.comparingLong(size));
-  }
-
-  private static boolean hasOldCopy(Disk disk, LineageSpec spec, int partition) {
-    return disk.ledger()
-        .find(spec.id())
-        .filter(its -> its.record(partition).equals(Freshness.OLD_COPY))
-        .isPresent();
-  }
-
-  /** Gives the partitions that nothing uses their {@linkplain #betterHome better homes}. */
+  /** Gives the partitions that nothing uses the disks of their {@link MovedCopies}. */
   private void correctHomes(LineageSpec spec, PartitionMap map, IntPredicate isUnused) {
-    if (records.find(spec.id()).isEmpty()) {
+    if (homesOf(spec.id()).equals(Homes.NOWHERE)) {
       return;
     }
     Map<Integer, Integer> found = new HashMap<>();
     IntStream.range(0, map.size())
         .filter(isUnused)
         .forEach(
-            p -> betterHome(spec, p, map.entry(p)).ifPresent(disk -> found.put(p, disk.number())));
+            p ->
+                moved
+                    .betterHome(spec, p, map.entry(p))
+                    .ifPresent(disk -> found.put(p, disk.number())));
     if (!found.isEmpty()) {
       records.save(spec.id(), homesOf(spec.id()).with(map.size(), found));
       LOG.warn(
@@ -550,7 +531,6 @@ public final class Disks {
 
   /** The space of all working disks. A disk that is being emptied offers none. */
   public StoreUsage usage() {
-
     long capacity = 0;
     long allocated = 0;
     long reclaiming = 0;

@@ -10,6 +10,7 @@ import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.Stage;
 import io.sandrift.server.replication.ledger.Ledger;
+import io.sandrift.server.replication.protocol.Freshness;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.StoreOptions;
 import io.sandrift.server.store.file.StoreException;
@@ -47,6 +48,11 @@ class DisksTest {
           ID, new VolumeName("db"), new VolumeName("db"), false, 4L * UNIT, UNIT, 2, 1, 1);
   private static final PartitionMap MAP =
       new PartitionMap(ID, 0, Collections.nCopies(2, PartitionEntry.first(List.of(SELF))));
+
+  /** Both partitions wait for a recovery. */
+  private static final PartitionMap WAITING =
+      new PartitionMap(
+          ID, 1, Collections.nCopies(2, Freshness.RULES.withoutOldCopy(MAP.entry(0), SELF)));
 
   @TempDir private Path directory;
   private final Map<VolumeId, Homes> saved = new HashMap<>();
@@ -173,6 +179,52 @@ class DisksTest {
     run(open(1, Homes.NONE), BlockRequest.Operation.READ, 1, read);
 
     assertThat(read).containsExactly(0);
+  }
+
+  @Test
+  void aRecoveryWaitsWhileAnyDiskIsMissing() throws Exception {
+    open(1, 1);
+    assertThat(disks.movedCopies().mayBeElsewhere(SPEC, 0, MAP.entry(0))).isFalse();
+    assertThat(disks.movedCopies().mayBeElsewhere(SPEC, 0, WAITING.entry(0))).isTrue();
+
+    disks.add(opened.get(2));
+
+    assertThat(disks.movedCopies().mayBeElsewhere(SPEC, 0, WAITING.entry(0))).isFalse();
+  }
+
+  @Test
+  void aRecoveryWaitsUntilALateDiskHasBecomeTheHome() throws Exception {
+    SpreadLineage lineage = open(1, 1);
+    storeOldCopy(opened.get(2), 1);
+    disks.add(opened.get(2));
+    assertThat(disks.movedCopies().mayBeElsewhere(SPEC, 1, WAITING.entry(1))).isTrue();
+
+    disks.changeHomes(lineage, Map.of(1, Homes.NONE));
+    assertThat(disks.movedCopies().mayBeElsewhere(SPEC, 1, WAITING.entry(1))).isTrue();
+
+    disks.place(SPEC, WAITING);
+    assertThat(disks.movedCopies().mayBeElsewhere(SPEC, 1, WAITING.entry(1))).isFalse();
+    assertThat(lineage.diskOf(1)).isEqualTo(2);
+  }
+
+  @Test
+  void aMovedCopyOfALineageFromBeforeTheDisksIsFound() throws Exception {
+    opened.get(0).store().replica(ID, UNIT);
+    storeOldCopy(opened.get(1), 1);
+
+    SpreadLineage lineage = disks.open(SPEC, WAITING);
+
+    assertThat(lineage.homes().toList()).containsExactly(Disk.FIRST, 1);
+  }
+
+  private static void storeOldCopy(Disk disk, int partition) throws Exception {
+    run(disk.store().replica(ID, UNIT), BlockRequest.Operation.WRITE, partition, new byte[] {7});
+    CompletableFuture<Boolean> isSaved = new CompletableFuture<>();
+    disk.ledger()
+        .volume(ID, SPEC.partitions())
+        .partition(partition)
+        .save(Freshness.OLD_COPY, () -> isSaved.complete(true));
+    isSaved.get(1, TimeUnit.MINUTES);
   }
 
   @Test
