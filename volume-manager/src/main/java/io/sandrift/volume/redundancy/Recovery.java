@@ -105,7 +105,7 @@ public record Recovery(ServerId from, List<Step> steps) {
             steps.stream().map(Step::partition).toList(), PartitionCopies::lackingADisk);
     if (!lackingADisk.isEmpty()) {
       return Optional.of(
-          "a disk of %s that may have the best copy isn't in use; see 'sandrift disk list', bring the disk back or remove it, and repeat"
+          "a disk of %s that may have the best copy isn't in use yet; repeat when 'sandrift disk list' shows that all its disks work or are removed"
               .formatted(Words.listed(lackingADisk)));
     }
     if (taken().isEmpty()) {

@@ -448,7 +448,7 @@ final class DiskMover {
 
   /**
    * Corrects the homes of a lineage that was opened before one of its disks came: a partition that
-   * is placed anew gets the disk of its {@link MovedCopies}. Returns whether none is left.
+   * is placed anew gets the disk of its {@link MovedCopies}. Returns true if none was found.
    */
   private boolean adoptMovedCopies(VolumeId id) {
     KnownLineage known = volumes.known().find(id).orElse(null);

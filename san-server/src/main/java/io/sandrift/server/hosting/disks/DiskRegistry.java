@@ -141,6 +141,11 @@ public final class DiskRegistry implements HomeRecords, AutoCloseable {
   }
 
   @Override
+  public boolean isGivenUp(int disk) {
+    return list.find(each -> each.number() == disk && each.use().isGivenUp()).isPresent();
+  }
+
+  @Override
   public Optional<Homes> find(VolumeId lineage) {
     return Optional.ofNullable(homes.get(lineage));
   }

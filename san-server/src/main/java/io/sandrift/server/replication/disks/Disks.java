@@ -103,6 +103,11 @@ public final class Disks {
     return records.disks().stream().allMatch(this::isWorking);
   }
 
+  /** Whether a disk that doesn't work may come back. */
+  boolean isOneAwaited() {
+    return records.disks().stream().anyMatch(disk -> !isWorking(disk) && !records.isGivenUp(disk));
+  }
+
   public boolean isWorking(int number) {
     return find(number).filter(Disk::isWorking).isPresent();
   }
@@ -325,6 +330,11 @@ public final class Disks {
       if (!lineage.equals(lineages.get(spec.id()))) {
         throw new StoreException("the volume was closed or deleted");
       }
+      PartitionMap map = lineage.map();
+      if (partitions.stream().anyMatch(p -> moved.betterHome(spec, p, map.entry(p)).isPresent())) {
+        throw new StoreException(
+            "its data were found on another disk, which becomes their home first");
+      }
       // Without a record, a store on the first disk would claim all partitions.
       if (records.find(spec.id()).isEmpty()) {
         changeHomes(lineage, Map.of());
@@ -437,6 +447,8 @@ public final class Disks {
     if (!recorded.uses(Homes.NONE)) {
       return;
     }
+    // A disk that comes after the search for moved copies must not be chosen, and erased.
+    List<Disk> candidates = takingCopies();
     correctHomes(spec, map, partition -> recorded.diskOf(partition) == Homes.NONE);
     Homes homes = homesOf(spec.id());
     List<Integer> homeless =
@@ -453,7 +465,6 @@ public final class Disks {
               + spec.name()
               + "', but ZooKeeper doesn't say which of them count; nothing was changed");
     }
-    List<Disk> candidates = takingCopies();
     if (candidates.isEmpty()) {
       // Only in-sync replicas need a home at once; the others can wait for a disk.
       homeless = homeless.stream().filter(p -> map.entry(p).inSync().contains(self)).toList();

@@ -25,6 +25,11 @@ public interface HomeRecords {
         }
 
         @Override
+        public boolean isGivenUp(int disk) {
+          return false;
+        }
+
+        @Override
         public Optional<Homes> find(VolumeId lineage) {
           return Optional.empty();
         }
@@ -51,6 +56,9 @@ public interface HomeRecords {
 
   /** False for a disk that is being emptied. */
   boolean takesCopies(int disk);
+
+  /** Whether a disk is still listed, but will never be used again. */
+  boolean isGivenUp(int disk);
 
   Optional<Homes> find(VolumeId lineage);
 

@@ -31,7 +31,7 @@ public final class MovedCopies {
   /** Whether a recovery must wait: it might go on from the wrong disk, and free the right one. */
   public boolean mayBeElsewhere(LineageSpec spec, int partition, PartitionEntry entry) {
     return awaitsRecovery(entry)
-        && (!disks.areAllWorking() || betterHome(spec, partition, entry).isPresent());
+        && (disks.isOneAwaited() || betterHome(spec, partition, entry).isPresent());
   }
 
   /** Returns the working disk that has most of a partition, if it has more than the home. */

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -57,6 +58,7 @@ class DisksTest {
   @TempDir private Path directory;
   private final Map<VolumeId, Homes> saved = new HashMap<>();
   private final List<Disk> opened = new ArrayList<>();
+  private final Set<Integer> givenUp = new HashSet<>();
   private Disks disks;
 
   private final HomeRecords records =
@@ -74,6 +76,11 @@ class DisksTest {
         @Override
         public boolean takesCopies(int disk) {
           return disk > 0;
+        }
+
+        @Override
+        public boolean isGivenUp(int disk) {
+          return givenUp.contains(disk);
         }
 
         @Override
@@ -205,6 +212,27 @@ class DisksTest {
     disks.place(SPEC, WAITING);
     assertThat(disks.movedCopies().mayBeElsewhere(SPEC, 1, WAITING.entry(1))).isFalse();
     assertThat(lineage.diskOf(1)).isEqualTo(2);
+  }
+
+  @Test
+  void aRecoveryDoesNotWaitForADiskThatWasGivenUp() throws Exception {
+    open(1, 1);
+
+    givenUp.add(2);
+
+    assertThat(disks.movedCopies().mayBeElsewhere(SPEC, 0, WAITING.entry(0))).isFalse();
+  }
+
+  @Test
+  void aDrainDoesNotEraseTheMovedCopyOnALateDisk() throws Exception {
+    SpreadLineage lineage = open(1, 1);
+    lineage.follow(WAITING);
+    storeOldCopy(opened.get(2), 1);
+    disks.add(opened.get(2));
+
+    assertThatThrownBy(() -> disks.prepare(lineage, opened.get(2), List.of(1)))
+        .hasMessageContaining("found on another disk");
+    assertThat(opened.get(2).store().allocatedBytes(ID)).isPositive();
   }
 
   @Test
