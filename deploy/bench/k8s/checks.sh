@@ -124,6 +124,36 @@ END
   echo "ok  the snapshot and the clone outlive their origin, and a volume follows its pod to another node"
 }
 
+list_blocks() { # ACCOUNT OPTION...: prints OFFSET+LENGTH in KiB. This cluster has no DNS, so a hosts file names the service's pod.
+  local service=sandrift-csi-changed-blocks
+  echo "$(kubectl -n kube-system get endpointslices -l kubernetes.io/service-name=$service -o 'jsonpath={.items[0].endpoints[0].addresses[0]}')" \
+    $service.kube-system.svc >"$work/hosts"
+  unshare --mount sh -ec 'mount --bind "$0" /etc/hosts; exec "$@"' "$work/hosts" "$sidecars/snapshot-metadata-lister" -kubeconfig "$KUBECONFIG" \
+    -service-account "$1" -service-account-namespace default -n default -o json "${@:2}" |
+    jq -r '[.[].block_metadata[] | "\((.byte_offset // 0) / 1024)+\(.size_bytes / 1024)"] | join(" ")'
+}
+
+check_blocks() {
+  local write='dd if=/dev/urandom of=/disk bs=1M count=1 conv=fsync 2>/dev/null'
+  kubectl create serviceaccount backup >/dev/null
+  kubectl create serviceaccount stranger >/dev/null
+  kubectl create role backup --verb get --resource volumesnapshots >/dev/null
+  kubectl create rolebinding backup --role backup --serviceaccount default:backup >/dev/null
+  { claim raw 64Mi sandrift 'volumeMode: Block'; pod raw node2 | sed 's/volumeMounts: .*data}/volumeDevices: [{name: data, devicePath: \/disk}/'; } | apply
+  await_pods raw
+  inside raw "$write seek=8"
+  snapshot monday raw | apply
+  expect 120 true field volumesnapshot/monday .status.readyToUse
+  inside raw "$write seek=32"
+  snapshot tuesday raw | apply
+  expect 120 true field volumesnapshot/tuesday .status.readyToUse
+
+  expect 60 '8192+1024 32768+1024' list_blocks backup -s tuesday
+  expect 60 '32768+1024' list_blocks backup -s tuesday -p monday
+  [[ $(list_blocks stranger -s tuesday 2>&1) == *PermissionDenied* ]]
+  echo "ok  a backup program gets the allocated and the changed blocks, and an account without rights doesn't"
+}
+
 check_orders() {
   local orders order step
   local -A kinds=([o]=pvc [s]=volumesnapshot [r]=pvc [c]=pvc) # origin, snapshot, restored, clone

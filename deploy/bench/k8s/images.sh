@@ -38,7 +38,7 @@ make_images() (
   pack docker.io/library/busybox:latest "$context" --cmd 'sleep 1000000'
   export_image docker.io/library/busybox:latest busybox
 
-  for program in csi-{provisioner,attacher,resizer,snapshotter}; do
+  for program in csi-{provisioner,attacher,resizer,snapshotter,snapshot-metadata}; do
     [[ $sidecars/$program -nt $cache/$program.tar ]] || continue
     tag=localhost/$(grep -o "$program:v.*" "$root/deploy/kubernetes/csi/chart/values.yaml")
     # Streaming lists need a newer etcd than some distributions have.

@@ -21,6 +21,8 @@ storageClass:
 # Need the custom resources and the controller of Kubernetes' external-snapshotter.
 snapshots: false
 groupSnapshots: false
+# Tells backup programs which blocks of a snapshot have changed. Needs the custom resource of external-snapshot-metadata.
+changedBlocks: false
 
 # The sidecars, from the registry that Kubernetes publishes them in, or from your mirror.
 sidecars:
@@ -29,3 +31,4 @@ sidecars:
   attacher: csi-attacher:v4.12.0
   resizer: csi-resizer:v2.2.1
   snapshotter: csi-snapshotter:v8.6.0
+  snapshotMetadata: csi-snapshot-metadata:v1.1.0

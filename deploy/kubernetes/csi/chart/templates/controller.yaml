@@ -65,7 +65,23 @@ spec:
           volumeMounts:
             - {name: socket, mountPath: /csi}
         {{- end }}
+        {{- if .Values.changedBlocks }}
+        - name: snapshot-metadata
+          image: {{ .Values.sidecars.registry }}/{{ .Values.sidecars.snapshotMetadata }}
+          args:
+            - --csi-address=/csi/csi.sock
+            - --port=50051
+            - --tls-cert=/tls/tls.crt
+            - --tls-key=/tls/tls.key
+          volumeMounts:
+            - {name: socket, mountPath: /csi}
+            - {name: tls, mountPath: /tls, readOnly: true}
+        {{- end }}
       volumes:
+        {{- if .Values.changedBlocks }}
+        - name: tls
+          secret: {secretName: sandrift-csi-changed-blocks}
+        {{- end }}
         - name: socket
           emptyDir: {}
         - name: secret

@@ -25,6 +25,12 @@ rules:
     resources: [volumegroupsnapshotclasses, volumegroupsnapshotcontents, volumegroupsnapshotcontents/status]
     verbs: [get, list, watch, patch, update]
   {{- end }}
+  {{- if .Values.changedBlocks }}
+  # The sidecar for changed blocks asks Kubernetes who a caller is, and whether it may read the snapshots.
+  - {apiGroups: [cbt.storage.k8s.io], resources: [snapshotmetadataservices], verbs: [get]}
+  - {apiGroups: [authentication.k8s.io], resources: [tokenreviews], verbs: [create]}
+  - {apiGroups: [authorization.k8s.io], resources: [subjectaccessreviews], verbs: [create]}
+  {{- end }}
   {{- if .Values.failover }}
   # Failover watches the nodes' leases, taints a lost node, frees its volumes and deletes its pods.
   - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [list]}
