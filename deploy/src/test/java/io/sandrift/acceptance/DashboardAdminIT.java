@@ -2,6 +2,7 @@ package io.sandrift.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.load.json.Json;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
@@ -109,6 +110,34 @@ class DashboardAdminIT {
     assertThat(run("access list db")).contains(host);
     dashboard.run(dashboard.act("chap", "user=one", "tied=iqn.2026-11.com.example:two").command());
     assertThat(run("access list db")).contains("example:two").doesNotContain(host);
+  }
+
+  @Test
+  void anAttachedHostIsToldHowToLogIn() throws Exception {
+    run("volume create vm --size 1MiB");
+    dashboard.open("/volumes/vm/access");
+
+    Dashboard.Done done = dashboard.act("attach", "host=node1", "secret=twelve-bytes-or-more");
+
+    JsonNode attachment =
+        Json.MAPPER.readTree(run("attachment list vm -o json")).at("/attachments/0");
+    assertThat(done.outcome())
+        .contains(
+            attachment.required("initiator").asText(),
+            attachment.required("chapUser").asText(),
+            attachment.required("wwid").asText(),
+            attachment.requiredAt("/portals/0").asText());
+  }
+
+  @Test
+  void aHostIsDetached() throws Exception {
+    run("volume create old --size 1MiB");
+    run("attachment create old node2");
+    dashboard.open("/volumes/old/access");
+
+    dashboard.act("detach");
+
+    assertThat(run("attachment list old")).doesNotContain("node2");
   }
 
   @Test

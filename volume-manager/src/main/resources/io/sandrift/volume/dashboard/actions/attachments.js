@@ -4,6 +4,14 @@ import { checkField, textField } from "./fields.js";
 
 const pathOf = (volume, host) => `/v1/volumes/${volume}/attachments/${encodeURIComponent(host)}`;
 
+const loginNotes = ({ initiator, chapUser, target, wwid, groupPortals, portals }) =>
+  [
+    `The host logs in as ${initiator}.`,
+    chapUser && `Its CHAP user is ${chapUser}.`,
+    `The target is ${target}, at ${(groupPortals.length ? groupPortals : portals).join(" or ")}.`,
+    `The disk's WWID is ${wwid}.`,
+  ].filter(Boolean);
+
 export const attachHost = {
   id: "attach",
   label: "Attach a host",
@@ -12,15 +20,20 @@ export const attachHost = {
     title: `Attach ${volume} to a host`,
     fields: [
       textField("host", "Host"),
+      textField("secret", "CHAP secret", {
+        type: "password",
+        isOptional: true,
+        hint: "12 to 255 bytes. Without one, whoever knows the initiator name can log in.",
+      }),
       checkField("shared", "Other hosts may be attached too"),
       checkField("readOnly", "Read-only"),
     ],
-    plan: ({ host, shared, readOnly }) => ({
-      notes: ["While a volume has attachments, no other initiator may log in."],
-      command: ["attachment", "create", volume, host, { shared, "read-only": readOnly }],
+    plan: ({ host, secret, shared, readOnly }) => ({
+      notes: ["While a volume has attachments, no other initiator may log in.", secret && "The command reads the secret from standard input."],
+      command: ["attachment", "create", volume, host, { shared, "read-only": readOnly, "secret-file": secret && "-" }],
       async run() {
-        const { initiator } = await send("PUT", pathOf(volume, host), { exclusive: !shared, readOnly });
-        return { text: `${volume} is attached to ${host}.`, notes: [`The host logs in as ${initiator}.`] };
+        const login = await send("PUT", pathOf(volume, host), { exclusive: !shared, readOnly, ...(secret && { secret }) });
+        return { text: `${volume} is attached to ${host}.`, notes: loginNotes(login) };
       },
     }),
   }),

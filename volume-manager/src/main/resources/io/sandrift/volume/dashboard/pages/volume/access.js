@@ -40,10 +40,13 @@ function chapPanel(access) {
     ),
     buttonColumn((entry) => actionButton(removeChap, { access, ...entry }, "quiet")),
   ];
+  const none = access.attachedHosts
+    ? "There is no CHAP user. An attached host has its own secret, if it was given one."
+    : "There is no CHAP user: hosts log in without a secret.";
   return panel(
     "CHAP",
     actionButton(setChap, access),
-    table(columns, users, { none: soft("There is no CHAP user: hosts log in without a secret.") }),
+    table(columns, users, { none: soft(none) }),
   );
 }
 
