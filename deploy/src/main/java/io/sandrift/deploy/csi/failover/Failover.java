@@ -104,7 +104,7 @@ public final class Failover {
       pods.values().removeIf(volumes -> mayBeInUse(volumes, node));
     }
     if (!pods.isEmpty()) {
-      mark(
+      taint(
           found,
           Stream.concat(moving(found).stream(), pods.keySet().stream().map(Failover::uid))
               .collect(Collectors.toSet()));
@@ -164,27 +164,34 @@ public final class Failover {
             .filter(used -> used.startsWith(IN_USE))
             .allMatch(
                 used -> attachments.isAttached(used.substring(IN_USE.length()), name(node)))) {
-      mark(node, Set.of());
+      untaint(node);
       LOG.info("Node {} has cleaned up, and takes pods again", name(node));
     }
   }
 
-  /** Taints a node and notes the pods that leave it. Without any, it takes both away. */
-  private void mark(JsonNode node, Set<String> pods) {
-    if (pods.equals(moving(node)) && isTainted(node) != pods.isEmpty()) {
+  /** Keeps new pods off a node, and notes the pods that leave it. */
+  private void taint(JsonNode node, Set<String> pods) {
+    if (isTainted(node) && pods.equals(moving(node))) {
       return;
     }
+    ObjectNode changes = withOtherTaints(node);
+    changes.withArray("/spec/taints").addObject().put("key", TAINT).put("effect", "NoSchedule");
+    changes.withObject("/metadata/annotations").put(MOVING, String.join(",", pods));
+    kubernetes.patch(NODES + name(node), node, changes);
+  }
+
+  private void untaint(JsonNode node) {
+    ObjectNode changes = withOtherTaints(node);
+    changes.withObject("/metadata/annotations").putNull(MOVING);
+    kubernetes.patch(NODES + name(node), node, changes);
+  }
+
+  /** A patch replaces the whole list, so it repeats the taints that aren't the driver's. */
+  private static ObjectNode withOtherTaints(JsonNode node) {
     ObjectNode changes = Json.MAPPER.createObjectNode();
     ArrayNode taints = changes.putObject("spec").putArray("taints");
     taints(node).filter(taint -> !isOurs(taint)).forEach(taints::add);
-    ObjectNode annotations = changes.withObject("/metadata/annotations");
-    if (pods.isEmpty()) {
-      annotations.putNull(MOVING);
-    } else {
-      taints.addObject().put("key", TAINT).put("effect", "NoSchedule");
-      annotations.put(MOVING, String.join(",", pods));
-    }
-    kubernetes.patch(NODES + name(node), node, changes);
+    return changes;
   }
 
   private static Set<String> moving(JsonNode node) {
