@@ -52,10 +52,13 @@ class HungDiskIT {
   @Test
   void theHostOfABlockedLoopMovesToAnotherServer() throws Exception {
     Server hung = create("db", 2);
+    int logged = hung.output().length();
     try (Initiator initiator = new Initiator(TRUSTING);
         BlockDevice disk = initiator.open(cluster.group().url("db"))) {
       // On a busy machine the store may leave the write to another thread.
-      for (int attempt = 1; !hung.output().contains("their threads wait for the disk"); attempt++) {
+      for (int attempt = 1;
+          hung.output().indexOf("their threads wait for the disk", logged) < 0;
+          attempt++) {
         assertThat(attempt).as("attempts to block a loop").isLessThanOrEqualTo(5);
         awaitPreferredPrimary("db");
         moveSession("db", hung);
@@ -86,13 +89,16 @@ class HungDiskIT {
         BlockDevice disk = initiator.open(DeviceUrl.parse(hung.url("single")))) {
       awaitCopies("wide", 2);
       warmUp(disk);
+      int logged = hung.output().length();
       cluster.disk(hung).hang();
 
       disk.writeAsync(0, block(2));
 
       await()
           .atMost(Duration.ofSeconds(25)) // less than it takes to notice a hung sync
-          .untilAsserted(() -> assertThat(hung.output()).contains("its disk doesn't answer"));
+          .untilAsserted(
+              () ->
+                  assertThat(hung.output().substring(logged)).contains("its disk doesn't answer"));
       cluster.disk(hung).mend();
       awaitCopies("wide", 2);
     } finally {

@@ -49,10 +49,12 @@ final class TestDisks {
     Tool.run(Duration.ofMinutes(1), "cp", "-a", from.toString(), to.toString()).expectSuccess();
   }
 
+  /** A disk whose server doesn't answer counts as full. */
   static long usedBytes(RestartableNode server, String id, String name) throws IOException {
     for (JsonNode disk : Json.MAPPER.readTree(server.run("disk list -o json")).path("disks")) {
       if (disk.path("server").asText().equals(id) && disk.path("name").asText().equals(name)) {
-        return disk.path("usedBytes").asLong();
+        boolean isKnown = !disk.path("state").asText().equals("unknown");
+        return isKnown ? disk.path("usedBytes").asLong() : Long.MAX_VALUE;
       }
     }
     throw new AssertionError("no disk " + id + ":" + name);

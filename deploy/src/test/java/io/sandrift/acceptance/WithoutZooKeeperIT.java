@@ -73,10 +73,8 @@ class WithoutZooKeeperIT {
         writeAll(db);
         await().atMost(LIMIT).until(() -> storedBytes(a, "d2") > empty + MIB);
 
-        await()
-            .during(Duration.ofSeconds(3))
-            .atMost(LIMIT)
-            .untilAsserted(() -> assertThat(writeAll(db)).isEqualTo(db.sizeBytes()));
+        // A write fails if it waits for ZooKeeper.
+        await().during(Duration.ofSeconds(3)).atMost(LIMIT).untilAsserted(() -> writeAll(db));
       }
       zookeeper.restart();
       await()
@@ -87,13 +85,10 @@ class WithoutZooKeeperIT {
     }
   }
 
-  /** Returns the number of bytes that were written. */
-  private static long writeAll(BlockDevice device) throws Exception {
-    long offset = 0;
-    for (; offset < device.sizeBytes(); offset += MIB) {
+  private static void writeAll(BlockDevice device) throws Exception {
+    for (long offset = 0; offset < device.sizeBytes(); offset += MIB) {
       writeFives(device, offset);
     }
-    return offset;
   }
 
   private static void writeFives(BlockDevice device, long offset) throws Exception {
@@ -102,10 +97,14 @@ class WithoutZooKeeperIT {
     device.writeAsync(offset, ByteBuffer.wrap(fives)).get(LIMIT.toSeconds(), TimeUnit.SECONDS);
   }
 
+  /** The sum is the last line: du also complains of files that vanish. */
   private static long storedBytes(RestartableNode server, String disk) throws Exception {
     return Long.parseLong(
         Tool.run(LIMIT, "du", "-sB1", server.disks().resolve(disk).toString())
             .output()
-            .replaceAll("(?s)\\s.*", ""));
+            .lines()
+            .reduce((first, second) -> second)
+            .orElseThrow()
+            .split("\\s")[0]);
   }
 }
