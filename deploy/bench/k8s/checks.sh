@@ -152,6 +152,16 @@ check_blocks() {
   expect 60 '32768+1024' list_blocks backup -s tuesday -p monday
   [[ $(list_blocks stranger -s tuesday 2>&1) == *PermissionDenied* ]]
   echo "ok  a backup program gets the allocated and the changed blocks, and an account without rights doesn't"
+
+  local upgrade=(helm upgrade sandrift "$root/deploy/kubernetes/csi/chart" -n kube-system --reuse-values) certificate
+  certificate=$(field snapshotmetadataservice/csi.sandrift.io .spec.caCert)
+  "${upgrade[@]}" >/dev/null
+  [[ $(field snapshotmetadataservice/csi.sandrift.io .spec.caCert) == "$certificate" ]]
+  kubectl -n kube-system delete secret sandrift-csi-changed-blocks >/dev/null
+  "${upgrade[@]}" >/dev/null
+  [[ $(field snapshotmetadataservice/csi.sandrift.io .spec.caCert) != "$certificate" ]]
+  expect 240 '32768+1024' list_blocks backup -s tuesday -p monday
+  echo "ok  an upgrade keeps the service's certificate, and renews it once its Secret is deleted"
 }
 
 check_orders() {
