@@ -2,6 +2,7 @@ package io.sandrift.volume.mirror;
 
 import io.sandrift.load.task.Worker;
 import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.Watches;
 import io.sandrift.volume.catalog.Znodes;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -179,8 +180,7 @@ public final class ZnodeWatch implements AutoCloseable {
     ZooKeeper session = watching;
     if (session != null) {
       for (String root : roots) {
-        session.removeWatches(
-            root, watcher, Watcher.WatcherType.Any, true, (code, path, context) -> {}, null);
+        Watches.remove(session, root, watcher, Watcher.WatcherType.Any);
       }
     }
   }

@@ -3,6 +3,7 @@ package io.sandrift.volume.partition;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.catalog.Watches;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -136,18 +137,10 @@ final class MapZnodes {
     return all;
   }
 
-  /** Removes the watcher from the client, whether ZooKeeper answers or not. */
+  /** Removes the watcher as soon as ZooKeeper answers. */
   void unwatch(Watcher watcher) {
     for (String watched : List.of(byId, beneathName)) {
-      ask(
-          (client, answer) ->
-              client.removeWatches(
-                  watched,
-                  watcher,
-                  Watcher.WatcherType.Data,
-                  true,
-                  (code, path, context) -> {},
-                  null));
+      ask((client, answer) -> Watches.remove(client, watched, watcher, Watcher.WatcherType.Data));
     }
   }
 

@@ -13,16 +13,21 @@ import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import io.sandrift.volume.lineage.Lineages;
 import io.sandrift.volume.lineage.SnapshotName;
 import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.partition.PartitionMapFollower;
+import io.sandrift.volume.partition.PartitionMaps;
 import io.sandrift.volume.partition.WithZooKeeper;
 import java.time.Clock;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.retry.RetryOneTime;
+import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Watcher.WatcherType;
+import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -179,6 +184,34 @@ class CatalogMirrorTest extends WithZooKeeper implements VolumeListener {
       assertThat(heard.take()).isEqualTo("changed db");
       catalog.delete(volume.name());
       assertThat(heard.take()).isEqualTo("removed db");
+    }
+  }
+
+  @Test
+  void aDisconnectionIsNoticedWhileAWatchIsBeingRemoved() throws Exception {
+    Volume volume = migrated("db");
+    try (CuratorFramework own =
+        CuratorFrameworkFactory.newClient(
+            zookeeper.getZookeeperClient().getCurrentConnectionString(), new RetryOneTime(50))) {
+      own.start();
+      mirror = new CatalogMirror(own);
+      mirror.start();
+      ZooKeeper session = own.getZookeeperClient().getZooKeeper();
+      PartitionMapFollower closing =
+          new PartitionMaps(own).follower(volume.name(), mapOf(volume), map -> {});
+      closing.start();
+      mirror.catchUp();
+
+      // ZooKeeper drops the connection over this request, and leaves the next ones unanswered.
+      CompletableFuture<Integer> dropped = new CompletableFuture<>();
+      session.setData(
+          "/", new byte[2 << 20], -1, (code, path, context, stat) -> dropped.complete(code), null);
+      closing.close();
+      assertThat(dropped.get()).isEqualTo(KeeperException.Code.CONNECTIONLOSS.intValue());
+      catalog.grow(volume.name(), 2 << 20);
+      mirror.start();
+
+      assertThat(mirror.volume(volume.id()).orElseThrow().sizeBytes()).isEqualTo(2 << 20);
     }
   }
 
