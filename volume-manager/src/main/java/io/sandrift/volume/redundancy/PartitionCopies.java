@@ -99,9 +99,7 @@ public record PartitionCopies(int number, PartitionEntry entry, Map<ServerId, Re
 
   /** The replicas whose server works, but can't reach the disk that may have the copy. */
   List<ServerId> lackingADisk() {
-    return entry.replicas().stream()
-        .filter(server -> reports.getOrDefault(server, Report.NOTHING).lost().contains(number))
-        .toList();
+    return entry.replicas().stream().filter(this::lacksADisk).toList();
   }
 
   /** The replicas that catch up with a primary. */
@@ -142,8 +140,11 @@ public record PartitionCopies(int number, PartitionEntry entry, Map<ServerId, Re
   }
 
   private boolean hasFailed(ServerId server) {
-    Report report = reports.getOrDefault(server, Report.NOTHING);
-    return report.fault() != null || report.lost().contains(number);
+    return reports.getOrDefault(server, Report.NOTHING).fault() != null || lacksADisk(server);
+  }
+
+  private boolean lacksADisk(ServerId server) {
+    return reports.getOrDefault(server, Report.NOTHING).lost().contains(number);
   }
 
   private boolean answers(ServerId server) {

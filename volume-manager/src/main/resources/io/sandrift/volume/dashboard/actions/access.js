@@ -129,7 +129,7 @@ export const closeVolume = setOpen(false, "Close to others");
 
 const chapPath = (access, mutual) => pathOf(access, mutual ? "mutual-chap" : "chap");
 
-const SECRET_NOTE = "The command reads the secret from standard input.";
+export const SECRET_NOTE = "The command reads the secret from standard input.";
 
 const targetChapPlan = (access, { user, secret }) => ({
   numbers: [["The target's user", access.mutualUser ?? "none", user]],

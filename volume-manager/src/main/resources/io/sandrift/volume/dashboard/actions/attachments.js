@@ -1,16 +1,16 @@
 // Gives a volume to a host, and takes it away again.
 import { send } from "../data/api.js";
+import { SECRET_NOTE } from "./access.js";
 import { checkField, textField } from "./fields.js";
 
 const pathOf = (volume, host) => `/v1/volumes/${volume}/attachments/${encodeURIComponent(host)}`;
 
-const loginNotes = ({ initiator, chapUser, target, wwid, groupPortals, portals }) =>
-  [
-    `The host logs in as ${initiator}.`,
-    chapUser && `Its CHAP user is ${chapUser}.`,
-    `The target is ${target}, at ${(groupPortals.length ? groupPortals : portals).join(" or ")}.`,
-    `The disk's WWID is ${wwid}.`,
-  ].filter(Boolean);
+const loginNotes = ({ initiator, chapUser, target, wwid, groupPortals, portals }) => [
+  `The host logs in as ${initiator}.`,
+  chapUser && `Its CHAP user is ${chapUser}.`,
+  `The target is ${target}, at ${(groupPortals.length ? groupPortals : portals).join(" or ")}.`,
+  `The disk's WWID is ${wwid}.`,
+];
 
 export const attachHost = {
   id: "attach",
@@ -29,7 +29,7 @@ export const attachHost = {
       checkField("readOnly", "Read-only"),
     ],
     plan: ({ host, secret, shared, readOnly }) => ({
-      notes: ["While a volume has attachments, no other initiator may log in.", secret && "The command reads the secret from standard input."],
+      notes: ["While a volume has attachments, no other initiator may log in.", secret && SECRET_NOTE],
       command: ["attachment", "create", volume, host, { shared, "read-only": readOnly, "secret-file": secret && "-" }],
       async run() {
         const login = await send("PUT", pathOf(volume, host), { exclusive: !shared, readOnly, ...(secret && { secret }) });
