@@ -20,7 +20,7 @@ import io.sandrift.deploy.csi.proto.Csi;
 import io.sandrift.deploy.csi.wire.Calls;
 import io.sandrift.deploy.csi.wire.ChapKey;
 import io.sandrift.deploy.csi.wire.Endpoint;
-import io.sandrift.server.hosting.catalog.CatalogCheck.Result;
+import io.sandrift.server.recovery.CatalogCheck.Result;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.sandrift.load.ensemble.Ensemble;
 import io.sandrift.load.json.Json;
-import io.sandrift.server.hosting.catalog.CatalogPaths;
+import io.sandrift.server.recovery.CatalogPaths;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.lineage.Lineages;

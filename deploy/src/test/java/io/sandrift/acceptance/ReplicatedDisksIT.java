@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.sandrift.load.json.Json;
-import io.sandrift.server.hosting.disks.DiskLabel;
+import io.sandrift.server.disks.DiskLabel;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.volume.cli.ExitCode;
 import java.io.IOException;

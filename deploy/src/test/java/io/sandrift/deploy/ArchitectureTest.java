@@ -97,12 +97,18 @@ class ArchitectureTest {
           .definedBy("io.sandrift.server.node..")
           .layer("admin")
           .definedBy("io.sandrift.server.admin..")
+          .layer("backup")
+          .definedBy("io.sandrift.server.backup..")
+          .layer("disks")
+          .definedBy("io.sandrift.server.disks..")
           .layer("hosting")
           .definedBy("io.sandrift.server.hosting..")
           .layer("distribution")
           .definedBy("io.sandrift.server.distribution..")
           .layer("monitoring")
           .definedBy("io.sandrift.server.monitoring..")
+          .layer("recovery")
+          .definedBy("io.sandrift.server.recovery..")
           .layer("iscsi")
           .definedBy("io.sandrift.server.iscsi..")
           .layer("replication")
@@ -121,20 +127,29 @@ class ArchitectureTest {
           .mayNotBeAccessedByAnyLayer()
           .whereLayer("admin")
           .mayOnlyAccessLayers(
+              "backup",
+              "disks",
               "hosting",
               "distribution",
               "monitoring",
+              "recovery",
               "iscsi",
               "replication",
               "store",
               "net",
               "block")
+          .whereLayer("backup")
+          .mayOnlyAccessLayers("hosting", "recovery", "iscsi", "replication", "net", "block")
+          .whereLayer("disks")
+          .mayOnlyAccessLayers("hosting", "recovery", "replication", "store", "block")
           .whereLayer("hosting")
-          .mayOnlyAccessLayers("iscsi", "replication", "scsi", "store", "net", "block")
+          .mayOnlyAccessLayers("recovery", "iscsi", "replication", "scsi", "store", "net", "block")
           .whereLayer("distribution")
           .mayOnlyAccessLayers("iscsi", "net")
           .whereLayer("monitoring")
           .mayOnlyAccessLayers("iscsi", "store", "net", "block")
+          .whereLayer("recovery")
+          .mayOnlyAccessLayers("replication", "scsi", "store", "block")
           .whereLayer("iscsi")
           .mayOnlyAccessLayers("scsi", "net")
           .whereLayer("replication")

@@ -9,7 +9,7 @@ import io.sandrift.load.ensemble.roster.RosterException;
 import io.sandrift.load.ensemble.roster.RosterZnodes;
 import io.sandrift.load.ensemble.roster.VoterPlan;
 import io.sandrift.load.json.Json;
-import io.sandrift.server.hosting.disks.DiskLabel;
+import io.sandrift.server.disks.DiskLabel;
 import io.sandrift.server.node.member.MachineKeys;
 import io.sandrift.server.node.setup.ClusterDirectory;
 import io.sandrift.server.node.setup.MachineState;

@@ -1,6 +1,6 @@
 package io.sandrift.server.hosting;
 
-import io.sandrift.server.hosting.catalog.UnconfirmedCatalogException;
+import io.sandrift.server.recovery.UnconfirmedCatalogException;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.catalog.CatalogException;

@@ -6,7 +6,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.sample.Sample;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
-import io.sandrift.server.hosting.backup.BackupHealth;
+import io.sandrift.server.backup.BackupHealth;
 import io.sandrift.server.monitoring.alert.AlertType;
 import io.sandrift.server.monitoring.alert.Alerts;
 import io.sandrift.server.monitoring.alert.Finding;

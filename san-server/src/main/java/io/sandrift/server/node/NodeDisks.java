@@ -1,16 +1,16 @@
 package io.sandrift.server.node;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.disks.DiskArrivals;
+import io.sandrift.server.disks.DiskCounters;
+import io.sandrift.server.disks.DiskList;
+import io.sandrift.server.disks.DiskRegistry;
+import io.sandrift.server.disks.DiskService;
+import io.sandrift.server.disks.DiskSetup;
+import io.sandrift.server.disks.DiskStatus;
 import io.sandrift.server.hosting.Hosting;
 import io.sandrift.server.hosting.OnlineVolumes;
 import io.sandrift.server.hosting.VolumePlacer;
-import io.sandrift.server.hosting.disks.DiskArrivals;
-import io.sandrift.server.hosting.disks.DiskCounters;
-import io.sandrift.server.hosting.disks.DiskList;
-import io.sandrift.server.hosting.disks.DiskRegistry;
-import io.sandrift.server.hosting.disks.DiskService;
-import io.sandrift.server.hosting.disks.DiskSetup;
-import io.sandrift.server.hosting.disks.DiskStatus;
 import io.sandrift.server.monitoring.alert.AlertType;
 import io.sandrift.server.monitoring.alert.Finding;
 import io.sandrift.server.monitoring.metrics.Measurements;

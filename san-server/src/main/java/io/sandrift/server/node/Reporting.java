@@ -1,7 +1,7 @@
 package io.sandrift.server.node;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.hosting.backup.Targets;
+import io.sandrift.server.backup.Targets;
 import io.sandrift.server.monitoring.alert.Alerts;
 import io.sandrift.server.monitoring.notify.ChannelSender;
 import io.sandrift.server.monitoring.notify.Notifications;

@@ -3,7 +3,7 @@ package io.sandrift.server.admin.volumes;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.query.Snapshot;
 import io.sandrift.server.admin.query.UsageQuery;
-import io.sandrift.server.hosting.backup.JobSnapshots;
+import io.sandrift.server.backup.JobSnapshots;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.text.Words;
 import java.util.List;

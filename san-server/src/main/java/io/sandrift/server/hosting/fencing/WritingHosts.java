@@ -3,7 +3,7 @@ package io.sandrift.server.hosting.fencing;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.sandrift.load.json.Json;
-import io.sandrift.server.hosting.catalog.CatalogPaths;
+import io.sandrift.server.recovery.CatalogPaths;
 import io.sandrift.volume.catalog.VolumeId;
 import java.io.IOException;
 import java.util.ArrayList;

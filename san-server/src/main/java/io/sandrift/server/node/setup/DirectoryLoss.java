@@ -1,7 +1,7 @@
 package io.sandrift.server.node.setup;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.hosting.disks.DiskRegistry;
+import io.sandrift.server.disks.DiskRegistry;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeName;

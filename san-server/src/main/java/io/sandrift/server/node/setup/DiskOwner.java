@@ -1,7 +1,7 @@
 package io.sandrift.server.node.setup;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.hosting.disks.DiskLabel;
+import io.sandrift.server.disks.DiskLabel;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.volume.text.Words;

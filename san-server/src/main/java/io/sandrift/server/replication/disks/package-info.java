@@ -5,7 +5,7 @@
  * <p>Two rules keep data safe. A copy counts only at its home, and a home that can't be reached is
  * never taken for an empty one.
  *
- * <p>Replication and hosting call it on any thread. {@code hosting.disks} finds the disks and
+ * <p>Replication and hosting call it on any thread. The area {@code disks} finds the disks and
  * changes homes. It may import {@code store}, {@code block} and the ledger.
  */
 @NullMarked

@@ -1,0 +1,138 @@
+package io.sandrift.server.backup;
+
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.text.Words;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells how well the volumes are backed up, from the copies in memory. Safe for all threads; never
+ * blocks.
+ */
+public final class BackupHealth {
+
+  /**
+   * One volume's or one target's trouble.
+   *
+   * @param subject the volume's name, or words for a target
+   */
+  public record Trouble(String subject, String reason) {}
+
+  private final BackupHost host;
+  private final BackupTables tables;
+
+  BackupHealth(BackupHost host, BackupTables tables) {
+    this.host = host;
+    this.tables = tables;
+  }
+
+  /** The volumes that could have backups: all but deleted, incomplete and standby ones. */
+  private Stream<Volume> volumes() {
+    return host.mirror().volumes().stream()
+        .filter(volume -> !volume.isDeleted() && host.imports().cached(volume.id()).isEmpty());
+  }
+
+  /** One for each volume and target with a schedule, a backup or a failure. */
+  public List<Coverage> coverages() {
+    return tables.targets().cached().isEmpty()
+        ? List.of()
+        : volumes().flatMap(this::coverages).toList();
+  }
+
+  private Stream<Coverage> coverages(Volume volume) {
+    return tables.targets().cached().keySet().stream()
+        .map(
+            target ->
+                new Coverage(
+                    volume,
+                    tables.cachedStatus(target, volume.id().toString()),
+                    tables.schedules().cached().values().stream()
+                        .filter(
+                            schedule -> schedule.target().equals(target) && schedule.covers(volume))
+                        .toList()))
+        .filter(
+            its ->
+                !its.schedules().isEmpty()
+                    || its.status().newest() != null
+                    || its.status().failure() != null);
+  }
+
+  public List<Volume> withoutBackup() {
+    return volumes()
+        .filter(volume -> coverages(volume).allMatch(its -> its.status().newest() == null))
+        .toList();
+  }
+
+  public List<Trouble> overdue() {
+    Instant now = host.clock().instant();
+    return coverages().stream()
+        .filter(coverage -> coverage.isOverdue(now))
+        .map(
+            coverage ->
+                new Trouble(
+                    coverage.volume().name().value(),
+                    "none has reached target '" + coverage.status().target() + "' in time"))
+        .toList();
+  }
+
+  /** The backups, standby volumes and collections whose last job has failed. */
+  public List<Trouble> failed() {
+    List<Trouble> found = new ArrayList<>();
+    coverages()
+        .forEach(
+            coverage -> add(found, coverage.volume().name().value(), coverage.status().failure()));
+    tables
+        .standbys()
+        .cached()
+        .values()
+        .forEach(standby -> add(found, nameOf(standby.volume().toString()), standby.failure()));
+    tables.targets().cached().values().stream()
+        .filter(target -> !target.collectionFailure().isEmpty())
+        .forEach(
+            target ->
+                found.add(new Trouble("target " + target.name(), target.collectionFailure())));
+    return found;
+  }
+
+  /** The volumes with damaged backups, and those whose scheduled verification couldn't finish. */
+  public List<Trouble> unverified() {
+    List<Trouble> found = new ArrayList<>();
+    for (BackupStatus status : tables.statuses().cached().values()) {
+      Set<String> damaged = status.verified().damaged().keySet();
+      if (!damaged.isEmpty()) {
+        found.add(
+            new Trouble(
+                nameOf(status.volume()),
+                "damaged at target '" + status.target() + "': " + Words.listed(damaged)));
+      }
+    }
+    coverages()
+        .forEach(
+            coverage ->
+                add(
+                    found,
+                    coverage.volume().name().value(),
+                    coverage.status().verified().failure()));
+    return found;
+  }
+
+  private static void add(
+      List<Trouble> found, String subject, BackupStatus.@Nullable Failure failure) {
+    if (failure != null) {
+      found.add(new Trouble(subject, failure.reason()));
+    }
+  }
+
+  /** A volume's name, or its id if this cluster doesn't have it. */
+  public String nameOf(String volume) {
+    return host.mirror()
+        .volume(VolumeId.parse(volume))
+        .map(found -> found.name().value())
+        .orElse(volume);
+  }
+}

@@ -1,0 +1,79 @@
+package io.sandrift.server.backup;
+
+import io.sandrift.load.membership.Member;
+import io.sandrift.load.membership.Membership;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.hosting.InternalDisks;
+import io.sandrift.server.hosting.snapshot.Snapshots;
+import io.sandrift.server.iscsi.access.AccessLists;
+import io.sandrift.server.iscsi.access.ImportMarks;
+import io.sandrift.server.net.peer.PeerCalls;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeCatalog;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.catalog.VolumeSpec;
+import io.sandrift.volume.lineage.Point;
+import io.sandrift.volume.mirror.CatalogMirror;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.DoubleSupplier;
+import java.util.function.UnaryOperator;
+import org.apache.curator.framework.CuratorFramework;
+
+/**
+ * What backups need of the server that they run in.
+ *
+ * @param roomCheck throws if a volume's servers are too full for a snapshot
+ * @param admission gives a restored volume as many of its copies as the cluster can hold
+ * @param slowdown the hosts' latency at the busiest server, relative to light load
+ */
+public record BackupHost(
+    ServerId self,
+    CuratorFramework zookeeper,
+    byte[] clusterSecret,
+    Membership membership,
+    PeerCalls calls,
+    VolumeCatalog catalog,
+    CatalogMirror mirror,
+    Snapshots snapshots,
+    InternalDisks disks,
+    AccessLists access,
+    ImportMarks imports,
+    Consumer<Volume> roomCheck,
+    UnaryOperator<VolumeSpec> admission,
+    DoubleSupplier slowdown,
+    InstantSource clock) {
+
+  /** The running servers that know backups. */
+  List<Member> ableServers() {
+    return membership.members().stream()
+        .filter(member -> member.abilities().contains(Backups.ABILITY))
+        .toList();
+  }
+
+  /** A volume as it is now; empty if it is deleted. Blocks. */
+  Optional<Volume> findVolume(String id) {
+    mirror.catchUp();
+    return mirror.volume(VolumeId.parse(id)).filter(volume -> !volume.isDeleted());
+  }
+
+  Volume volume(BackupJob.Part part) {
+    return findVolume(part.volume())
+        .orElseThrow(() -> BackupException.conflict("volume '" + part.name() + "' was deleted"));
+  }
+
+  /** The volume's {@link LossStamp}. Blocks. */
+  long losses(Volume volume) {
+    mirror.catchUp();
+    return mirror
+        .map(volume.lineage())
+        .map(map -> LossStamp.read(zookeeper, map.unpack()))
+        .orElse(0L);
+  }
+
+  Optional<Point> snapshot(Volume volume, String name) {
+    return snapshots.lineages().read(volume.lineage()).snapshot(volume.id(), name);
+  }
+}

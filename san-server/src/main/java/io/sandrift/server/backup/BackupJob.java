@@ -1,0 +1,149 @@
+package io.sandrift.server.backup;
+
+import io.sandrift.volume.backup.format.BackupName;
+import io.sandrift.volume.backup.format.ObjectId;
+import io.sandrift.volume.backup.transfer.PieceRanges;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.text.Words;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One long operation, with all that another server needs to continue it.
+ *
+ * @param id also that of the backups that it makes
+ * @param leader the process that works on it; empty if none has begun
+ * @param epoch rises with each leader, and fences the earlier ones
+ * @param failure why it is being given up, or was; empty unless it is
+ * @param ended null until its snapshots and its entries in the ledger are cleaned up
+ */
+public record BackupJob(
+    String id,
+    Order order,
+    List<Part> parts,
+    Progress progress,
+    String leader,
+    int epoch,
+    String failure,
+    @Nullable Instant ended) {
+
+  /** The failure of a job that a user has ended. */
+  public static final String CANCELLED = "cancelled";
+
+  /** What a job does. */
+  public enum Kind {
+    CREATE,
+    RESTORE,
+    FOLLOW,
+    VERIFY,
+    COLLECT
+  }
+
+  /**
+   * What was asked for.
+   *
+   * @param by the user; empty for a schedule
+   * @param bytesPerSecond 0 for no limit
+   */
+  public record Order(
+      Kind kind, String target, String by, Instant at, long bytesPerSecond, boolean skipsDamage) {}
+
+  /**
+   * The work on one volume.
+   *
+   * @param volume its id; in a verification, the one that the target has
+   * @param backup that is restored or verified; null to verify all
+   */
+  public record Part(
+      String volume,
+      String name,
+      @Nullable BackupName backup,
+      @Nullable Checkpoint checkpoint,
+      boolean done) {
+
+    static Part of(Volume volume, @Nullable BackupName backup) {
+      return new Part(volume.id().toString(), volume.name().value(), backup, null, false);
+    }
+
+    Part at(@Nullable Checkpoint reached) {
+      return new Part(volume, name, backup, reached, done);
+    }
+
+    Part finished() {
+      return new Part(volume, name, backup, checkpoint, true);
+    }
+  }
+
+  /**
+   * Where a transfer goes on.
+   *
+   * @param snapshot the number of the snapshot that a backup reads
+   * @param losses the volume's {@link LossStamp} when the transfer began
+   * @param incremental whether only differences are transferred
+   * @param top a backup's tree so far
+   * @param skipped the damaged pieces that a restore has left out
+   */
+  public record Checkpoint(
+      long snapshot,
+      long losses,
+      boolean incremental,
+      @Nullable ObjectId top,
+      long next,
+      PieceRanges skipped) {}
+
+  /**
+   * What users see of a job.
+   *
+   * @param share of the work that is done, 0 to 1
+   * @param note what it waits for, or its result; may be empty
+   * @param reports counts the saves, so that each one is written and checks the epoch
+   */
+  public record Progress(
+      double share, long readBytes, long writtenBytes, String note, long reports) {}
+
+  static BackupJob queued(Order order, List<Part> parts) {
+    return new BackupJob(
+        BackupName.newId(order.at()), order, parts, new Progress(0, 0, 0, "", 0), "", 0, "", null);
+  }
+
+  public boolean hasEnded() {
+    return ended != null;
+  }
+
+  public String operation() {
+    return "backup-" + id;
+  }
+
+  boolean concerns(String volume) {
+    return parts.stream().anyMatch(part -> part.volume().equals(volume));
+  }
+
+  BackupJob ledBy(String process) {
+    return new BackupJob(id, order, parts, progress, process, epoch + 1, failure, ended);
+  }
+
+  BackupJob with(Progress reached) {
+    return new BackupJob(id, order, parts, reached, leader, epoch, failure, ended);
+  }
+
+  BackupJob with(Part changed) {
+    List<Part> all =
+        parts.stream()
+            .map(part -> part.volume().equals(changed.volume()) ? changed : part)
+            .toList();
+    return new BackupJob(id, order, all, progress, leader, epoch, failure, ended);
+  }
+
+  /** The first reason stays. */
+  BackupJob failing(String reason) {
+    return hasEnded() || !failure.isEmpty()
+        ? this
+        : new BackupJob(
+            id, order, parts, progress, leader, epoch, Words.shortened(reason, 600), null);
+  }
+
+  BackupJob endedAt(Instant now) {
+    return new BackupJob(id, order, parts, progress, leader, epoch, failure, now);
+  }
+}

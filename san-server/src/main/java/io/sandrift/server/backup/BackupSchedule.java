@@ -1,0 +1,62 @@
+package io.sandrift.server.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.sandrift.volume.backup.retention.RetentionRule;
+import io.sandrift.volume.catalog.LabelSelector;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.schedule.Interval;
+import java.time.Instant;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Backs some volumes up to a target by the clock.
+ *
+ * @param selector a volume's id, a service class or a label selector
+ * @param verifyEvery null if backups aren't verified by the clock
+ * @param bytesPerSecond the limit for each job; 0 for none
+ */
+public record BackupSchedule(
+    String target,
+    Scope scope,
+    String selector,
+    List<RetentionRule> rules,
+    @Nullable Interval verifyEvery,
+    long bytesPerSecond,
+    Instant since) {
+
+  private static final int MOST_RULES = 8;
+
+  /** What the selector names. */
+  public enum Scope {
+    VOLUME,
+    CLASS,
+    LABEL
+  }
+
+  public BackupSchedule {
+    rules = List.copyOf(rules);
+    long intervals = rules.stream().map(RetentionRule::every).distinct().count();
+    if (intervals < Math.max(1, rules.size()) || intervals > MOST_RULES) {
+      throw new IllegalArgumentException(
+          "a schedule has 1 to " + MOST_RULES + " intervals, each once");
+    }
+  }
+
+  /** The same for all schedules of the same volumes and target. */
+  public String id() {
+    return target
+        + "-"
+        + UUID.nameUUIDFromBytes((scope + selector).getBytes(UTF_8)).toString().substring(24);
+  }
+
+  boolean covers(Volume volume) {
+    return switch (scope) {
+      case VOLUME -> volume.id().toString().equals(selector);
+      case CLASS -> volume.fixed().serviceClass().equals(selector);
+      case LABEL -> LabelSelector.parse(selector).matches(volume.labels());
+    };
+  }
+}

@@ -1,0 +1,151 @@
+package io.sandrift.server.backup;
+
+import io.sandrift.load.ensemble.Ensemble;
+import io.sandrift.load.ensemble.ZnodeTable;
+import io.sandrift.load.json.Json;
+import io.sandrift.server.recovery.CatalogPaths;
+import io.sandrift.volume.backup.retention.TargetLedger;
+import io.sandrift.volume.catalog.CatalogException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.apache.curator.framework.CuratorFramework;
+
+/** All that ZooKeeper holds about backups. Safe for all threads; changes block. */
+record BackupTables(
+    CuratorFramework zookeeper,
+    ZnodeTable<BackupTarget> targets,
+    ZnodeTable<BackupSchedule> schedules,
+    ZnodeTable<BackupStatus> statuses,
+    ZnodeTable<Standby> standbys,
+    ZnodeTable<BackupJob> jobs,
+    ZnodeTable<TargetLedger> ledgers)
+    implements AutoCloseable {
+
+  private static final int FORMAT = 1;
+  private static final Duration LOAD_LIMIT = Duration.ofSeconds(60);
+
+  static BackupTables of(CuratorFramework zookeeper) {
+    return new BackupTables(
+        zookeeper,
+        table(zookeeper, CatalogPaths.BACKUP_TARGETS, BackupTarget.class),
+        table(zookeeper, CatalogPaths.BACKUP_SCHEDULES, BackupSchedule.class),
+        table(zookeeper, CatalogPaths.BACKUP_STATUSES, BackupStatus.class),
+        table(zookeeper, CatalogPaths.BACKUP_STANDBYS, Standby.class),
+        table(zookeeper, CatalogPaths.BACKUP_JOBS, BackupJob.class),
+        table(zookeeper, CatalogPaths.BACKUP_LEDGERS, TargetLedger.class));
+  }
+
+  private static <T> ZnodeTable<T> table(CuratorFramework zookeeper, String path, Class<T> type) {
+    return ZnodeTable.beneath(
+        zookeeper,
+        path,
+        new ZnodeTable.Format<>(
+            value -> Json.stored(FORMAT, value),
+            znode -> Json.readStored(znode.getData(), FORMAT, type),
+            CatalogException::new));
+  }
+
+  private List<ZnodeTable<?>> all() {
+    return List.of(targets, schedules, statuses, standbys, jobs, ledgers);
+  }
+
+  void start() {
+    all().forEach(ZnodeTable::start);
+    all().forEach(table -> table.awaitLoaded(LOAD_LIMIT));
+  }
+
+  /** Makes later reads include every change that any server has completed. */
+  void sync() {
+    CompletableFuture<Integer> code = new CompletableFuture<>();
+    int result;
+    try {
+      zookeeper
+          .sync()
+          .inBackground((client, event) -> code.complete(event.getResultCode()))
+          .forPath(Ensemble.ROOT);
+      result = code.get(10, TimeUnit.SECONDS);
+    } catch (Exception e) {
+      if (e instanceof InterruptedException) {
+        Thread.currentThread().interrupt();
+      }
+      throw new CatalogException("ZooKeeper doesn't answer; check that it runs", e);
+    }
+    if (result != 0) {
+      throw new CatalogException("ZooKeeper doesn't answer; check that it runs");
+    }
+  }
+
+  TargetLedger.Store ledger(BackupTarget target) {
+    return new TargetLedger.Store() {
+      @Override
+      public TargetLedger read() {
+        sync();
+        return ledgers.read(target.repository()).orElse(TargetLedger.EMPTY);
+      }
+
+      @Override
+      public TargetLedger update(UnaryOperator<TargetLedger> change) {
+        sync();
+        return ledgers
+            .update(
+                target.repository(),
+                before -> Optional.of(change.apply(before.orElse(TargetLedger.EMPTY))))
+            .orElseThrow();
+      }
+    };
+  }
+
+  BackupStatus status(String target, String volume) {
+    return statuses
+        .read(BackupStatus.key(target, volume))
+        .orElseGet(() -> BackupStatus.empty(target, volume));
+  }
+
+  BackupStatus cachedStatus(String target, String volume) {
+    return statuses
+        .cached(BackupStatus.key(target, volume))
+        .orElseGet(() -> BackupStatus.empty(target, volume));
+  }
+
+  void changeStatus(String target, String volume, UnaryOperator<BackupStatus> change) {
+    statuses.update(
+        BackupStatus.key(target, volume),
+        before ->
+            Optional.of(change.apply(before.orElseGet(() -> BackupStatus.empty(target, volume)))));
+  }
+
+  void changeStandby(String volume, UnaryOperator<Standby> change) {
+    standbys.update(volume, before -> before.map(change));
+  }
+
+  BackupJob queue(BackupJob.Order order, List<BackupJob.Part> parts) {
+    BackupJob job = BackupJob.queued(order, parts);
+    jobs.create(job.id(), job);
+    return job;
+  }
+
+  /** The jobs that haven't ended, oldest first. Doesn't block. */
+  Stream<BackupJob> unfinished() {
+    return jobs.cached().values().stream().filter(job -> !job.hasEnded());
+  }
+
+  Stream<BackupJob> unfinished(BackupJob.Kind kind, String target) {
+    return unfinished()
+        .filter(job -> job.order().kind() == kind && job.order().target().equals(target));
+  }
+
+  /** Asks ZooKeeper; a job that is no longer listed has ended. */
+  boolean hasEnded(String job) {
+    return jobs.read(job).map(BackupJob::hasEnded).orElse(true);
+  }
+
+  @Override
+  public void close() {
+    all().forEach(ZnodeTable::close);
+  }
+}

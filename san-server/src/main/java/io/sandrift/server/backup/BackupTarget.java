@@ -1,0 +1,24 @@
+package io.sandrift.server.backup;
+
+import io.sandrift.volume.backup.target.TargetLocation;
+
+/**
+ * A target as the cluster stores it.
+ *
+ * @param repository the id in the target's marker
+ * @param sealed the credentials and the key, encrypted with the cluster's secret
+ * @param collectionFailure why the last collection failed; empty if it didn't
+ */
+public record BackupTarget(
+    String name,
+    TargetLocation location,
+    String repository,
+    boolean encrypted,
+    boolean writable,
+    String sealed,
+    String collectionFailure) {
+
+  BackupTarget collected(String failure) {
+    return new BackupTarget(name, location, repository, encrypted, writable, sealed, failure);
+  }
+}

@@ -1,0 +1,225 @@
+package io.sandrift.server.backup;
+
+import io.sandrift.load.task.Worker;
+import io.sandrift.volume.backup.format.BackupName;
+import io.sandrift.volume.backup.retention.TargetLedger;
+import io.sandrift.volume.catalog.Volume;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * The backups of a cluster, as one server offers them. Safe for all threads; blocks on ZooKeeper
+ * and the targets.
+ *
+ * <p>Methods throw {@link BackupException} for a refusal, {@link TargetException} for a target's
+ * failure, and {@link CatalogException} when ZooKeeper doesn't answer.
+ */
+public final class Backups implements AutoCloseable {
+
+  /** The ability of a server that leads backup jobs. */
+  public static final String ABILITY = "backup-1";
+
+  private static final int MOST_VOLUMES_AT_ONCE = 64;
+
+  private final BackupTables tables;
+  private final Targets targets;
+  private final BackupHealth health;
+  private final Restores restores;
+  private final JobRunner runner;
+  private final BackupScheduler scheduler;
+  private final Worker requests = new Worker("backup-requests", 4);
+
+  public Backups(BackupHost host) {
+    this.tables = BackupTables.of(host.zookeeper());
+    this.targets = new Targets(host, tables);
+    this.health = new BackupHealth(host, tables);
+    JobSnapshots snapshots = new JobSnapshots(host, tables);
+    this.restores = new Restores(host, tables, targets, snapshots, requests);
+    JobTask restore = new RestoreTask(host, tables, snapshots);
+    this.runner =
+        new JobRunner(
+            host,
+            tables,
+            targets,
+            Map.of(
+                BackupJob.Kind.CREATE, new CreateTask(host, tables, targets, snapshots),
+                BackupJob.Kind.RESTORE, restore,
+                BackupJob.Kind.FOLLOW, restore,
+                BackupJob.Kind.VERIFY, new VerifyTask(host, tables),
+                BackupJob.Kind.COLLECT, new CollectTask(host, tables, targets)));
+    this.scheduler = new BackupScheduler(host, tables, health, snapshots, restores);
+  }
+
+  /** Reads the tables. Jobs are led once this server is a member. */
+  public void start() {
+    tables.start();
+    targets.serveProbes(requests);
+    runner.start();
+    scheduler.start();
+  }
+
+  public Targets targets() {
+    return targets;
+  }
+
+  public Restores restores() {
+    return restores;
+  }
+
+  public BackupHealth health() {
+    return health;
+  }
+
+  /** What this server's jobs have read from volumes and targets. */
+  public long readBytes() {
+    return runner.readBytes();
+  }
+
+  /** What this server's jobs have written to targets and volumes. */
+  public long writtenBytes() {
+    return runner.writtenBytes();
+  }
+
+  /** The running and the latest jobs, oldest first. Doesn't block. */
+  public List<BackupJob> jobs() {
+    return List.copyOf(tables.jobs().cached().values());
+  }
+
+  public BackupStatus status(String target, String volume) {
+    return tables.cachedStatus(target, volume);
+  }
+
+  public List<BackupSchedule> schedules() {
+    return List.copyOf(tables.schedules().cached().values());
+  }
+
+  /** Sets a schedule, in place of the one for the same volumes and target. */
+  public void schedule(BackupSchedule schedule) {
+    targets.writable(schedule.target());
+    tables.schedules().put(schedule.id(), schedule);
+  }
+
+  public void removeSchedule(String id) {
+    if (tables.schedules().cached(id).isEmpty() || !tables.schedules().delete(id)) {
+      throw BackupException.notFound(
+          "there is no such schedule; 'sandrift backup status' shows all");
+    }
+  }
+
+  /** Begins a backup of volumes, all of one moment. */
+  public BackupJob create(BackupJob.Order order, List<Volume> volumes) {
+    targets.writable(order.target());
+    if (volumes.isEmpty()
+        || volumes.size() > MOST_VOLUMES_AT_ONCE
+        || Set.copyOf(volumes).size() < volumes.size()) {
+      throw new IllegalArgumentException(
+          "name 1 to " + MOST_VOLUMES_AT_ONCE + " volumes, each once");
+    }
+    for (BackupJob other : tables.unfinished(BackupJob.Kind.CREATE, order.target()).toList()) {
+      for (Volume volume : volumes) {
+        if (other.concerns(volume.id().toString())) {
+          throw BackupException.conflict(
+              "volume '%s' is being backed up; see 'sandrift operation show %s'"
+                  .formatted(volume.name(), other.operation()));
+        }
+      }
+    }
+    return tables.queue(
+        order, volumes.stream().map(volume -> BackupJob.Part.of(volume, null)).toList());
+  }
+
+  /**
+   * Reads the backups from the target.
+   *
+   * @param volume a name or an id; empty for all
+   */
+  public List<BackupIndex.Entry> list(String target, String volume) {
+    BackupIndex index = index(targets.get(target));
+    return index.read(volume.isEmpty() ? index.names() : index.ofVolume(volume));
+  }
+
+  private BackupIndex index(BackupTarget target) {
+    return new BackupIndex(targets.open(target, Targets.BRIEFLY), tables.ledger(target).read());
+  }
+
+  /**
+   * @param volume a name or an id; empty for all
+   * @param backup an id; empty for all of the volume
+   */
+  public BackupJob verify(BackupJob.Order order, String volume, String backup) {
+    BackupIndex index = index(targets.get(order.target()));
+    if (!backup.isEmpty()) {
+      BackupName name = index.find(volume, backup);
+      return tables.queue(
+          order, List.of(new BackupJob.Part(name.volume(), volume, name, null, false)));
+    }
+    List<BackupName> names = volume.isEmpty() ? List.of() : index.ofVolume(volume);
+    return tables.queue(
+        order,
+        names.stream()
+            .map(BackupName::volume)
+            .distinct()
+            .map(id -> new BackupJob.Part(id, volume, null, null, false))
+            .toList());
+  }
+
+  /** Deletes a backup, and begins a collection unless one is running. */
+  public void delete(BackupJob.Order collection, String volume, String backup) {
+    BackupTarget target = targets.writable(collection.target());
+    BackupIndex index = index(target);
+    BackupName name = index.find(volume, backup);
+    TargetLedger.Store ledger = tables.ledger(target);
+    if (ledger.read().deleted().size() >= TargetLedger.MOST_DELETED) {
+      throw BackupException.conflict(
+          "too many deleted backups wait for 'sandrift backup collect'; run that first");
+    }
+    List<BackupName> rest =
+        index.namesOf(name.volume()).stream().filter(other -> !other.equals(name)).toList();
+    BackupStatus.Newest newest =
+        index
+            .newest(rest)
+            .map(root -> new BackupStatus.Newest(root.name().id(), root.taken()))
+            .orElse(null);
+    Set<String> ids = rest.stream().map(BackupName::id).collect(Collectors.toSet());
+    ledger.update(before -> before.delete(List.of(name)));
+    tables.changeStatus(
+        target.name(),
+        name.volume(),
+        status ->
+            (status.newest() != null && status.newest().id().equals(name.id())
+                    ? status.withNewest(newest)
+                    : status)
+                .with(status.verified().retaining(ids)));
+    if (tables.unfinished(BackupJob.Kind.COLLECT, target.name()).findAny().isEmpty()) {
+      tables.queue(collection, List.of());
+    }
+  }
+
+  public BackupJob collect(BackupJob.Order order) {
+    targets.writable(order.target());
+    return tables.queue(order, List.of());
+  }
+
+  /** Asks a job to end. Its leader cleans up. */
+  public void cancel(String operation) {
+    BackupJob job =
+        jobs().stream()
+            .filter(each -> each.operation().equals(operation))
+            .findAny()
+            .orElseThrow(
+                () ->
+                    BackupException.notFound(
+                        "there is no such job; 'sandrift backup status' shows the running ones"));
+    tables.jobs().update(job.id(), stored -> stored.map(its -> its.failing(BackupJob.CANCELLED)));
+  }
+
+  @Override
+  public void close() {
+    scheduler.close();
+    runner.close();
+    requests.close();
+    tables.close();
+  }
+}

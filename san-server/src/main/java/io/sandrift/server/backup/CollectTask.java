@@ -1,0 +1,58 @@
+package io.sandrift.server.backup;
+
+import io.sandrift.volume.backup.format.Repository;
+import io.sandrift.volume.backup.retention.GarbageCollection;
+import io.sandrift.volume.backup.retention.TargetLedger;
+import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.text.Words;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/** Frees the space of deleted and failed backups. */
+final class CollectTask implements JobTask {
+
+  private final BackupHost host;
+  private final BackupTables tables;
+  private final Targets targets;
+
+  CollectTask(BackupHost host, BackupTables tables, Targets targets) {
+    this.host = host;
+    this.tables = tables;
+    this.targets = targets;
+  }
+
+  @Override
+  public void run(
+      JobControl control, BackupTarget target, Repository repository, Executor threads) {
+    TargetLedger.Store ledger = tables.ledger(target);
+    // A former leader may have registered after its job had ended.
+    Set<String> ended =
+        ledger.read().users().values().stream()
+            .map(TargetLedger.User::job)
+            .filter(tables::hasEnded)
+            .collect(Collectors.toSet());
+    ledger.update(before -> before.release(ended::contains));
+    try {
+      long deleted =
+          new GarbageCollection(
+                  repository, ledger, targets.cluster(), threads, GarbageCollection.MOST_MARKS)
+              .run(host.clock().instant());
+      control.conclude(Words.counted(deleted, "unused object") + " deleted");
+    } catch (GarbageCollection.OvertakenException e) {
+      control.pause(ThreadLocalRandom.current().nextLong(TimeUnit.SECONDS.toNanos(5)));
+      throw new CatalogException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  @Override
+  public void finish(BackupJob job, BackupTarget target) {
+    if (!job.failure().equals(BackupJob.CANCELLED)) {
+      tables
+          .targets()
+          .update(target.name(), stored -> stored.map(its -> its.collected(job.failure())));
+    }
+  }
+}

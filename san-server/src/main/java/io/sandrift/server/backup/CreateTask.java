@@ -1,0 +1,393 @@
+package io.sandrift.server.backup;
+
+import io.sandrift.server.hosting.snapshot.ChangedRanges;
+import io.sandrift.server.iscsi.access.AccessList;
+import io.sandrift.server.recovery.CatalogPaths;
+import io.sandrift.volume.backup.format.BackupName;
+import io.sandrift.volume.backup.format.DamageException;
+import io.sandrift.volume.backup.format.ObjectId;
+import io.sandrift.volume.backup.format.Repository;
+import io.sandrift.volume.backup.format.Root;
+import io.sandrift.volume.backup.retention.BackupRegistration;
+import io.sandrift.volume.backup.retention.RetentionRule;
+import io.sandrift.volume.backup.retention.TargetLedger;
+import io.sandrift.volume.backup.transfer.PieceRanges;
+import io.sandrift.volume.backup.transfer.Pieces;
+import io.sandrift.volume.backup.transfer.Upload;
+import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.catalog.VolumeProperties;
+import io.sandrift.volume.catalog.Znodes;
+import io.sandrift.volume.lineage.LineageException;
+import io.sandrift.volume.lineage.Point;
+import io.sandrift.volume.lineage.SnapshotName;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Backs volumes up, all of one moment, and then applies their schedules' retention. */
+final class CreateTask implements JobTask {
+
+  private final BackupHost host;
+  private final BackupTables tables;
+  private final Targets targets;
+  private final JobSnapshots snapshots;
+
+  CreateTask(BackupHost host, BackupTables tables, Targets targets, JobSnapshots snapshots) {
+    this.host = host;
+    this.tables = tables;
+    this.targets = targets;
+    this.snapshots = snapshots;
+  }
+
+  @Override
+  public void run(
+      JobControl control, BackupTarget target, Repository repository, Executor threads) {
+    targets.writable(target.name());
+    repository.requireWriter(targets.cluster());
+    takeSnapshots(control.job());
+    for (BackupJob.Part part : control.job().parts()) {
+      if (!part.done()) {
+        backUp(control, target, repository, part, threads);
+      }
+      record(control.job(), target, repository, part.volume());
+    }
+    control.conclude("");
+  }
+
+  private void takeSnapshots(BackupJob job) {
+    List<Volume> volumes = job.parts().stream().map(host::volume).toList();
+    String name = JobSnapshots.name(job.id());
+    if (job.parts().get(0).checkpoint() == null && host.snapshot(volumes.get(0), name).isEmpty()) {
+      for (Volume volume : volumes) {
+        if (host.imports().read(volume.id()).isPresent()) {
+          throw BackupException.conflict(
+              "volume '" + volume.name() + "' is being imported or restored, or is a standby");
+        }
+      }
+      host.snapshots()
+          .take(
+              volumes.stream().map(volume -> new SnapshotName(volume.name(), name)).toList(),
+              JobSnapshots.OWNER,
+              host.roomCheck());
+    }
+  }
+
+  private void backUp(
+      JobControl control,
+      BackupTarget target,
+      Repository repository,
+      BackupJob.Part part,
+      Executor threads) {
+    BackupJob job = control.job();
+    Volume volume = host.volume(part);
+    Point snapshot =
+        host.snapshot(volume, JobSnapshots.name(job.id()))
+            .filter(
+                point ->
+                    part.checkpoint() == null || part.checkpoint().snapshot() == point.number())
+            .orElseThrow(
+                () ->
+                    BackupException.conflict(
+                        "the backup's snapshot of '" + volume.name() + "' was deleted"));
+    BackupName name = new BackupName(part.volume(), job.id());
+    TargetLedger.Store ledger = tables.ledger(target);
+    BackupName candidate = chooseBase(new BackupIndex(repository, ledger.read()), volume, job.id());
+    BackupRegistration registration =
+        BackupRegistration.register(repository, ledger, job.id(), name, candidate, host.clock());
+    ObjectId top;
+    try (DiskPieces pieces =
+        new DiskPieces(host.disks().open(volume, snapshot, "backup/" + job.id()), volume)) {
+      top = send(control, target, registration, part, volume, snapshot, pieces, threads);
+    }
+    long losses = Objects.requireNonNull(current(control, part).checkpoint()).losses();
+    if (host.losses(volume) != losses) {
+      throw new CatalogException("the backup begins again, because the volume may have lost data");
+    }
+    repository.requireWriter(targets.cluster());
+    registration.commit(
+        new Root(
+            name,
+            volume.name().value(),
+            volume.lineage().toString(),
+            snapshot.number(),
+            losses,
+            snapshot.taken().toEpochMilli(),
+            job.order().by().isEmpty(),
+            snapshot.sizeBytes(),
+            VolumeProperties.write(volume.spec()).put("sizeBytes", snapshot.sizeBytes()),
+            access(host.access().of(volume.id())),
+            top));
+    control.save(current(control, part).finished());
+  }
+
+  private static BackupJob.Part current(JobControl control, BackupJob.Part part) {
+    return control.job().parts().stream()
+        .filter(each -> each.volume().equals(part.volume()))
+        .findAny()
+        .orElseThrow();
+  }
+
+  /**
+   * The volume's own newest backup, or else a relative's, or else that of an earlier volume of its
+   * name.
+   */
+  private @Nullable BackupName chooseBase(BackupIndex index, Volume volume, String job) {
+    List<BackupName> own =
+        index.namesOf(volume.id().toString()).stream()
+            .filter(name -> !name.id().equals(job))
+            .toList();
+    return index
+        .newest(own)
+        .or(
+            () ->
+                BackupIndex.byVolume(index.names()).entrySet().stream()
+                    .filter(other -> !other.getKey().equals(volume.id().toString()))
+                    // Other live volumes are known to be unrelated without reading their roots.
+                    .filter(
+                        other ->
+                            host.mirror()
+                                .volume(VolumeId.parse(other.getKey()))
+                                .filter(
+                                    known ->
+                                        !known.isDeleted()
+                                            && !known.lineage().equals(volume.lineage()))
+                                .isEmpty())
+                    .flatMap(other -> index.newest(other.getValue()).stream())
+                    .filter(
+                        root ->
+                            root.lineage().equals(volume.lineage().toString())
+                                || root.volumeName().equals(volume.name().value()))
+                    .max(Root.BY_AGE))
+        .map(Root::name)
+        .orElse(null);
+  }
+
+  private @Nullable ObjectId send(
+      JobControl control,
+      BackupTarget target,
+      BackupRegistration registration,
+      BackupJob.Part part,
+      Volume volume,
+      Point snapshot,
+      Pieces pieces,
+      Executor threads) {
+    Root base = registration.base();
+    PieceRanges damaged =
+        base == null
+            ? PieceRanges.NONE
+            : tables.status(target.name(), base.name().volume()).damageOf(base.name().id());
+    long losses = host.losses(volume);
+    // After a loss, as by a replaced disk, the base's snapshot may no longer equal its backup.
+    Point since =
+        base == null || damaged.hasAny() || base.losses() != losses
+            ? null
+            : snapshotOf(base, volume);
+    BackupJob.Checkpoint saved = part.checkpoint();
+    BackupJob.Checkpoint start =
+        saved != null && canContinue(saved, losses, since != null)
+            ? saved
+            : new BackupJob.Checkpoint(
+                snapshot.number(),
+                losses,
+                since != null,
+                since == null ? null : Objects.requireNonNull(base).top(),
+                0,
+                PieceRanges.NONE);
+    control.save(part.at(start));
+    int index = control.job().parts().indexOf(part.at(start));
+    try {
+      return registration
+          .upload(damaged, pieces, control)
+          .run(
+              new Upload.Position(start.top(), start.next()),
+              changes(part, start.incremental() ? since : null, snapshot),
+              threads,
+              position -> {
+                control.reached(
+                    (index + (double) position.next() / PieceRanges.piecesIn(snapshot.sizeBytes()))
+                        / control.job().parts().size());
+                control.save(
+                    part.at(
+                        new BackupJob.Checkpoint(
+                            snapshot.number(),
+                            start.losses(),
+                            start.incremental(),
+                            position.top(),
+                            position.next(),
+                            PieceRanges.NONE)));
+              });
+    } catch (DamageException e) {
+      control.save(
+          part.at(
+              new BackupJob.Checkpoint(
+                  snapshot.number(), start.losses(), false, null, 0, PieceRanges.NONE)));
+      throw new CatalogException("the whole volume is read, because " + e.getMessage(), e);
+    }
+  }
+
+  /** What was read before a loss of data must not be joined with what is read after it. */
+  static boolean canContinue(BackupJob.Checkpoint saved, long losses, boolean knowsChanges) {
+    return saved.losses() == losses && (knowsChanges || !saved.incremental());
+  }
+
+  /** The snapshot that a backup of this volume was made from, if it still exists. */
+  private @Nullable Point snapshotOf(Root backup, Volume volume) {
+    return host.snapshot(volume, JobSnapshots.name(backup.name().id()))
+        .filter(
+            point ->
+                backup.name().volume().equals(volume.id().toString())
+                    && point.number() == backup.snapshot())
+        .orElse(null);
+  }
+
+  private Pieces.Selection changes(BackupJob.Part part, @Nullable Point since, Point to) {
+    return DiskPieces.selection(
+        offset -> {
+          Volume volume = host.volume(part);
+          try {
+            ChangedRanges page =
+                host.snapshots()
+                    .changes(
+                        since == null ? null : new SnapshotName(volume.name(), since.name()),
+                        new SnapshotName(volume.name(), to.name()),
+                        offset);
+            // The query used snapshot names, which may have been given to other snapshots
+            // meanwhile.
+            if (exists(volume, to) && (since == null || exists(volume, since))) {
+              return page;
+            }
+          } catch (LineageException e) {
+            throw new CatalogException(String.valueOf(e.getMessage()), e);
+          }
+          throw new CatalogException("a snapshot of '" + volume.name() + "' was deleted");
+        });
+  }
+
+  private boolean exists(Volume volume, Point snapshot) {
+    return host.snapshot(volume, snapshot.name())
+        .filter(now -> now.number() == snapshot.number())
+        .isPresent();
+  }
+
+  /** Backups have no attachments, so a volume that they fence is saved as closed. */
+  static Root.Access access(AccessList list) {
+    return new Root.Access(
+        list.isOpen() && list.attachments().isEmpty(),
+        !list.chapUsers().isEmpty(),
+        list.rules().stream()
+            .map(rule -> new Root.Rule(rule.isAllowed(), rule.initiator(), rule.network()))
+            .toList());
+  }
+
+  /** Notes the new backup, and deletes those that have expired. */
+  private void record(BackupJob job, BackupTarget target, Repository repository, String volume) {
+    TargetLedger.Store ledger = tables.ledger(target);
+    BackupIndex index = new BackupIndex(repository, ledger.read());
+    boolean isScheduled = job.order().by().isEmpty();
+    List<BackupName> names = new ArrayList<>(index.namesOf(volume));
+    List<Root> roots =
+        index.readable(isScheduled ? names : List.of(new BackupName(volume, job.id())));
+    BackupStatus status = tables.status(target.name(), volume);
+    if (isScheduled && ledger.read().deleted().size() < TargetLedger.MOST_DELETED) {
+      List<BackupName> expired =
+          RetentionRule.expired(
+                  rules(target, volume),
+                  roots,
+                  root -> status.damageOf(root.name().id()).hasAny(),
+                  host.clock().instant())
+              .stream()
+              .map(Root::name)
+              .limit(TargetLedger.MOST_DELETED / 8)
+              .toList();
+      ledger.update(before -> before.delete(expired));
+      names.removeAll(expired);
+    }
+    Set<String> ids = names.stream().map(BackupName::id).collect(Collectors.toSet());
+    roots.stream()
+        .filter(root -> root.name().id().equals(job.id()))
+        .forEach(
+            root ->
+                tables.changeStatus(
+                    target.name(),
+                    volume,
+                    before ->
+                        before
+                            .made(new BackupStatus.Newest(job.id(), root.taken()), isScheduled)
+                            .with(before.verified().retaining(ids))));
+  }
+
+  /** Reads the schedules from ZooKeeper, because a user may just have asked to keep more. */
+  private List<RetentionRule> rules(BackupTarget target, String id) {
+    Optional<Volume> volume = host.findVolume(id);
+    return Znodes.children(host.zookeeper(), CatalogPaths.BACKUP_SCHEDULES).stream()
+        .flatMap(key -> tables.schedules().read(key).stream())
+        .filter(
+            schedule ->
+                schedule.target().equals(target.name())
+                    && volume.filter(schedule::covers).isPresent())
+        .flatMap(schedule -> schedule.rules().stream())
+        .toList();
+  }
+
+  @Override
+  public void finish(BackupJob job, BackupTarget target) {
+    for (BackupJob.Part part : job.parts()) {
+      if (!part.done()) {
+        tables
+            .ledger(target)
+            .update(
+                ledger ->
+                    ledger.abandon(
+                        new BackupName(part.volume(), job.id()), part.checkpoint() != null));
+      }
+      boolean isWithdrawn =
+          job.failure().equals(BackupJob.CANCELLED) && !job.order().by().isEmpty();
+      if (!job.failure().isEmpty() && !isWithdrawn) {
+        BackupStatus.Failure failure =
+            new BackupStatus.Failure(host.clock().instant(), job.failure());
+        tables.changeStatus(
+            target.name(),
+            part.volume(),
+            status ->
+                status.newest() != null && status.newest().id().equals(job.id())
+                    ? status
+                    : status.failed(failure));
+      }
+      snapshots.sweepAfter(job, part.volume());
+      if (part.done()
+          && tables.status(target.name(), part.volume()).verified().hasDamage()
+          && wasFull(part)) {
+        verifyAgain(job, part);
+      }
+    }
+  }
+
+  private static boolean wasFull(BackupJob.Part part) {
+    return part.checkpoint() != null && !part.checkpoint().incremental();
+  }
+
+  /** The backup has sent damaged pieces again, which may have mended the earlier backups. */
+  private void verifyAgain(BackupJob job, BackupJob.Part part) {
+    String target = job.order().target();
+    if (tables
+        .unfinished(BackupJob.Kind.VERIFY, target)
+        .noneMatch(other -> other.concerns(part.volume()))) {
+      tables.queue(
+          new BackupJob.Order(
+              BackupJob.Kind.VERIFY,
+              target,
+              "",
+              host.clock().instant(),
+              job.order().bytesPerSecond(),
+              false),
+          List.of(new BackupJob.Part(part.volume(), part.name(), null, null, false)));
+    }
+  }
+}

@@ -1,0 +1,211 @@
+package io.sandrift.server.backup;
+
+import io.sandrift.load.membership.Member;
+import io.sandrift.load.task.Rounds;
+import io.sandrift.load.task.Worker;
+import io.sandrift.volume.backup.format.WrongKeyException;
+import io.sandrift.volume.backup.target.TargetException;
+import io.sandrift.volume.backup.transfer.Window;
+import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.lineage.LineageException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Leads this server's share of the jobs. A job whose leader is no longer a member goes to another
+ * server, which continues from its checkpoint.
+ */
+final class JobRunner implements AutoCloseable {
+
+  private static final Logger log = LoggerFactory.getLogger(JobRunner.class);
+
+  /** Each job holds up to 50 MiB of heap. */
+  private static final int MOST_JOBS = 6;
+
+  /** For one kind and target, so that a target that is away doesn't hold up the others. */
+  private static final int MOST_ALIKE = 2;
+
+  private static final Duration RETRY_PAUSE = Duration.ofSeconds(2);
+
+  private final BackupHost host;
+  private final BackupTables tables;
+  private final Targets targets;
+  private final Map<BackupJob.Kind, JobTask> tasks;
+  private final Worker claiming = new Worker("backup-claims");
+  private final Worker leading = new Worker("backup-jobs", MOST_JOBS);
+  private final Map<String, BackupJob.Order> running = new ConcurrentHashMap<>();
+  private final LongAdder readBytes = new LongAdder();
+  private final LongAdder writtenBytes = new LongAdder();
+
+  JobRunner(
+      BackupHost host, BackupTables tables, Targets targets, Map<BackupJob.Kind, JobTask> tasks) {
+    this.host = host;
+    this.tables = tables;
+    this.targets = targets;
+    this.tasks = tasks;
+  }
+
+  void start() {
+    Rounds rounds = claiming.whileNeeded(Duration.ofMillis(100), this::claimJobs);
+    tables.jobs().onChange(id -> rounds.wake());
+    rounds.wake();
+  }
+
+  long readBytes() {
+    return readBytes.sum();
+  }
+
+  long writtenBytes() {
+    return writtenBytes.sum();
+  }
+
+  private boolean claimJobs() {
+    List<Member> servers = host.ableServers();
+    Set<String> alive = servers.stream().map(JobRunner::process).collect(Collectors.toSet());
+    String self = host.membership().find(host.self()).map(JobRunner::process).orElse(null);
+    List<BackupJob> jobs = tables.unfinished().toList();
+    for (BackupJob job : jobs) {
+      String leader = alive.contains(job.leader()) ? job.leader() : chosen(job, servers);
+      if (leader.equals(self) && !running.containsKey(job.id()) && hasRoomFor(job)) {
+        try {
+          claim(job, leader);
+        } catch (CatalogException e) {
+          log.debug("Backup jobs wait for ZooKeeper: {}", e.getMessage());
+          break;
+        }
+      }
+    }
+    return !jobs.isEmpty();
+  }
+
+  private static String process(Member member) {
+    return member.id() + "@" + member.started().getEpochSecond();
+  }
+
+  private static String chosen(BackupJob job, List<Member> servers) {
+    return servers.isEmpty()
+        ? ""
+        : process(servers.get(Math.floorMod(job.id().hashCode(), servers.size())));
+  }
+
+  private boolean hasRoomFor(BackupJob job) {
+    // Two collections of one target would keep overtaking each other.
+    if (job.order().kind() == BackupJob.Kind.COLLECT
+        && tables
+            .unfinished(BackupJob.Kind.COLLECT, job.order().target())
+            .anyMatch(other -> other.id().compareTo(job.id()) < 0)) {
+      return false;
+    }
+    long alike =
+        running.values().stream()
+            .filter(
+                other ->
+                    other.kind() == job.order().kind()
+                        && other.target().equals(job.order().target()))
+            .count();
+    return running.size() < MOST_JOBS && (alike < MOST_ALIKE || !job.failure().isEmpty());
+  }
+
+  private void claim(BackupJob seen, String self) {
+    tables
+        .jobs()
+        .update(
+            seen.id(),
+            stored ->
+                stored.map(
+                    job -> job.epoch() == seen.epoch() && !job.hasEnded() ? job.ledBy(self) : job))
+        .filter(job -> job.leader().equals(self) && !job.hasEnded())
+        .ifPresent(
+            job -> {
+              running.put(job.id(), job.order());
+              leading.execute(() -> lead(job));
+            });
+  }
+
+  private void lead(BackupJob job) {
+    JobControl control =
+        new JobControl(job, tables, host, leading::isClosed, readBytes::add, writtenBytes::add);
+    JobTask task = Objects.requireNonNull(tasks.get(job.order().kind()));
+    try {
+      String failure = job.failure().isEmpty() ? work(control, task) : job.failure();
+      // The outcome is saved first, so that only the rightful leader cleans up after a failure.
+      BackupJob outcome =
+          control.save(
+              failure.isEmpty() ? control.job().progress().note() : "",
+              own -> failure.isEmpty() ? own : own.failing(failure));
+      tables
+          .targets()
+          .read(job.order().target())
+          .ifPresent(
+              target -> {
+                task.finish(outcome, target);
+                if (target.writable()) {
+                  tables.ledger(target).update(ledger -> ledger.release(job.id()::equals));
+                }
+              });
+      control.save(outcome.progress().note(), own -> own.endedAt(host.clock().instant()));
+      log.atLevel(outcome.failure().isEmpty() ? Level.INFO : Level.WARN)
+          .log(
+              "Backup job {} ({}) has ended: {}{}",
+              job.id(),
+              job.order().kind(),
+              outcome.failure(),
+              outcome.progress().note());
+    } catch (JobControl.LeadLostException e) {
+      log.info("Backup job {} is left to another server", job.id());
+    } catch (RuntimeException e) {
+      log.warn("Backup job {} is finished later: {}", job.id(), e.toString());
+      LockSupport.parkNanos(RETRY_PAUSE.toNanos());
+    } finally {
+      running.remove(job.id());
+    }
+  }
+
+  /** Returns why the job has failed; empty if it hasn't. */
+  private String work(JobControl control, JobTask task) {
+    try (Worker threads = new Worker("backup-pieces", Window.TASKS)) {
+      while (true) {
+        try {
+          BackupTarget target = targets.get(control.job().order().target());
+          task.run(control, target, targets.open(target, control), threads);
+          return "";
+        } catch (CatalogException e) {
+          if (control.isOutOfPatience()) {
+            throw e;
+          }
+          control.tellWaiting(e);
+          control.pause(RETRY_PAUSE.toNanos());
+        }
+      }
+    } catch (JobControl.LeadLostException e) {
+      throw e;
+    } catch (BackupException
+        | TargetException
+        | LineageException
+        | CatalogException
+        | WrongKeyException e) {
+      return String.valueOf(e.getMessage());
+    } catch (RuntimeException e) {
+      log.warn("Backup job {} has failed", control.job().id(), e);
+      return e.toString();
+    }
+  }
+
+  /** Waits briefly, so that jobs log out of their volumes before these are closed. */
+  @Override
+  public void close() {
+    claiming.close();
+    leading.close();
+    leading.awaitEnd(Duration.ofSeconds(2));
+  }
+}

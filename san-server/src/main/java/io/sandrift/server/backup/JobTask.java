@@ -1,0 +1,22 @@
+package io.sandrift.server.backup;
+
+import io.sandrift.volume.backup.format.Repository;
+import java.util.concurrent.Executor;
+
+/**
+ * The work of one kind of job. Both methods may be repeated after a failure or by the next leader,
+ * and block.
+ */
+interface JobTask {
+
+  /**
+   * Does what remains of the job.
+   *
+   * @param threads for the work on pieces
+   * @throws CatalogException to be called again after a pause
+   */
+  void run(JobControl control, BackupTarget target, Repository repository, Executor threads);
+
+  /** Records the outcome and removes what the job has left, whether it succeeded or not. */
+  void finish(BackupJob job, BackupTarget target);
+}

@@ -1,0 +1,248 @@
+package io.sandrift.server.backup;
+
+import io.sandrift.server.hosting.snapshot.ChangedRanges;
+import io.sandrift.volume.backup.format.BackupName;
+import io.sandrift.volume.backup.format.DamageException;
+import io.sandrift.volume.backup.format.Repository;
+import io.sandrift.volume.backup.format.Root;
+import io.sandrift.volume.backup.transfer.Download;
+import io.sandrift.volume.backup.transfer.PieceRanges;
+import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.lineage.SnapshotName;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Writes a backup into a volume that is closed to hosts: once for a restore, or for a standby. */
+final class RestoreTask implements JobTask {
+
+  /** The id of a standby volume's import mark. */
+  static final String STANDBY_MARK = "standby";
+
+  /** The prefix of the id of a restored volume's import mark. */
+  static final String RESTORE_MARK = "restore-";
+
+  private final BackupHost host;
+  private final BackupTables tables;
+  private final JobSnapshots snapshots;
+
+  RestoreTask(BackupHost host, BackupTables tables, JobSnapshots snapshots) {
+    this.host = host;
+    this.tables = tables;
+    this.snapshots = snapshots;
+  }
+
+  private static boolean isStandby(BackupJob job) {
+    return job.order().kind() == BackupJob.Kind.FOLLOW;
+  }
+
+  private static String mark(BackupJob job) {
+    return isStandby(job) ? STANDBY_MARK : RESTORE_MARK + job.id();
+  }
+
+  @Override
+  public void run(
+      JobControl control, BackupTarget target, Repository repository, Executor threads) {
+    BackupJob job = control.job();
+    BackupJob.Part part = job.parts().get(0);
+    BackupName name = Objects.requireNonNull(part.backup());
+    if (target.writable()) {
+      tables
+          .ledger(target)
+          .update(
+              ledger -> ledger.register(job.id(), job.id(), null, name, host.clock().instant()));
+    }
+    try {
+      Root root = repository.root(name).orElseThrow(() -> deleted(name));
+      if (!part.done()) {
+        write(control, repository, root, part, threads);
+      }
+      if (isStandby(job)) {
+        keep(control, root);
+      }
+      PieceRanges skipped =
+          Objects.requireNonNull(control.job().parts().get(0).checkpoint()).skipped();
+      control.conclude(
+          skipped.hasAny()
+              ? "damaged data were replaced by zeros: " + skipped.describe(root.sizeBytes())
+              : "");
+    } catch (DamageException e) {
+      throw repository.backupsOf(name.volume()).contains(name)
+          ? BackupException.conflict(
+              "backup %s is damaged: %s%s"
+                  .formatted(
+                      name.id(),
+                      e.getMessage(),
+                      isStandby(job)
+                          ? ""
+                          : "; the volume stays closed. Restore another backup, or repeat with --skip-damaged"))
+          : deleted(name);
+    }
+  }
+
+  private static BackupException deleted(BackupName name) {
+    return BackupException.notFound("backup " + name.id() + " was deleted meanwhile");
+  }
+
+  private void write(
+      JobControl control, Repository repository, Root root, BackupJob.Part part, Executor threads) {
+    requireClosed(control.job(), part);
+    Volume found = host.volume(part);
+    Volume volume =
+        found.sizeBytes() < root.sizeBytes()
+            ? host.catalog().grow(found.name(), root.sizeBytes()).orElse(found)
+            : found;
+    Standby.Applied applied =
+        tables.standbys().read(part.volume()).map(Standby::applied).orElse(null);
+    try (DiskPieces pieces = login(volume)) {
+      // The login comes first: a former leader that logs in later is stopped here, before it
+      // writes.
+      control.save(part);
+      requireClosed(control.job(), part);
+      pieces.flush();
+      BackupJob.Checkpoint start =
+          start(
+              part.checkpoint(), applied, host.losses(volume), () -> isUnchanged(volume, applied));
+      control.save(part.at(start));
+      Function<Download.Position, BackupJob.Part> at =
+          position ->
+              part.at(
+                  new BackupJob.Checkpoint(
+                      0,
+                      start.losses(),
+                      start.incremental(),
+                      null,
+                      position.next(),
+                      position.skipped()));
+      Download download =
+          new Download(
+              repository,
+              root,
+              pieces,
+              control.job().order().skipsDamage(),
+              control,
+              threads,
+              position -> {
+                requireClosed(control.job(), part);
+                control.reached((double) position.next() / PieceRanges.piecesIn(root.sizeBytes()));
+                control.save(at.apply(position));
+              });
+      Download.Position from = new Download.Position(start.next(), start.skipped());
+      PieceRanges skipped =
+          start.incremental()
+              ? download.update(applied == null ? null : applied.top(), from)
+              : download.replace(
+                  DiskPieces.selection(
+                      offset -> host.snapshots().changesUntilNow(null, volume, offset)),
+                  from);
+      requireClosed(control.job(), part);
+      if (host.losses(volume) != start.losses()) {
+        throw new CatalogException("the whole volume is compared, because it may have lost data");
+      }
+      control.save(at.apply(new Download.Position(0, skipped)).finished());
+    } catch (Download.BaseLostException e) {
+      control.save(part.at(new BackupJob.Checkpoint(0, 0, false, null, 0, PieceRanges.NONE)));
+      throw new CatalogException(
+          "the whole volume is compared, because its last backup is gone", e);
+    }
+  }
+
+  /** Where the transfer begins. After a loss of data it compares the whole volume. */
+  static BackupJob.Checkpoint start(
+      BackupJob.@Nullable Checkpoint saved,
+      Standby.@Nullable Applied applied,
+      long losses,
+      BooleanSupplier isUnchanged) {
+    if (saved != null && saved.losses() == losses) {
+      return saved;
+    }
+    boolean isIncremental =
+        saved == null
+            && (applied == null || applied.losses() == losses)
+            && isUnchanged.getAsBoolean();
+    return new BackupJob.Checkpoint(0, losses, isIncremental, null, 0, PieceRanges.NONE);
+  }
+
+  /** All jobs of a volume share one name, so that each fences those before it. */
+  private DiskPieces login(Volume volume) {
+    return new DiskPieces(host.disks().open(volume, null, "restore"), volume);
+  }
+
+  /** Whether the volume still equals the backup that it got last, or is empty if it got none. */
+  private boolean isUnchanged(Volume volume, Standby.@Nullable Applied applied) {
+    if (applied != null && host.snapshot(volume, applied.snapshot()).isEmpty()) {
+      return false;
+    }
+    SnapshotName since =
+        applied == null ? null : new SnapshotName(volume.name(), applied.snapshot());
+    for (long offset = 0; offset >= 0; ) {
+      ChangedRanges page = host.snapshots().changesUntilNow(since, volume, offset);
+      if (!page.ranges().isEmpty()) {
+        return false;
+      }
+      offset = page.next();
+    }
+    return true;
+  }
+
+  private void requireClosed(BackupJob job, BackupJob.Part part) {
+    tables.sync();
+    if (host.imports()
+            .read(VolumeId.parse(part.volume()))
+            .filter(mark -> mark.id().equals(mark(job)))
+            .isEmpty()
+        || (isStandby(job)
+            && tables
+                .standbys()
+                .read(part.volume())
+                .filter(its -> !its.promoting() && its.job().equals(job.id()))
+                .isEmpty())) {
+      throw BackupException.conflict(
+          "volume '" + part.name() + "' was opened to hosts, or given to another import");
+    }
+  }
+
+  /** Puts the applied backup behind a snapshot, to which a promotion can return. */
+  private void keep(JobControl control, Root root) {
+    BackupJob.Part part = control.job().parts().get(0);
+    Volume volume = host.volume(part);
+    String name = JobSnapshots.name(control.job().id());
+    if (host.snapshot(volume, name).isEmpty()) {
+      host.snapshots()
+          .take(
+              List.of(new SnapshotName(volume.name(), name)), JobSnapshots.OWNER, host.roomCheck());
+    }
+    control.save(part);
+    long losses = Objects.requireNonNull(part.checkpoint()).losses();
+    tables.changeStandby(
+        part.volume(),
+        standby ->
+            !standby.job().equals(control.job().id())
+                ? standby
+                : standby.having(
+                    new Standby.Applied(root.name().id(), root.taken(), root.top(), name, losses)));
+  }
+
+  @Override
+  public void finish(BackupJob job, BackupTarget target) {
+    BackupJob.Part part = job.parts().get(0);
+    if (isStandby(job)) {
+      if (!job.failure().isEmpty()) {
+        BackupStatus.Failure failure =
+            new BackupStatus.Failure(host.clock().instant(), job.failure());
+        tables.changeStandby(part.volume(), standby -> standby.failed(failure));
+      }
+      snapshots.sweepAfter(job, part.volume());
+    } else if (job.failure().isEmpty()) {
+      host.imports()
+          .update(
+              VolumeId.parse(part.volume()),
+              mark -> mark.filter(its -> !its.id().equals(mark(job))));
+    }
+  }
+}

@@ -1,0 +1,350 @@
+package io.sandrift.server.backup;
+
+import io.sandrift.load.task.Worker;
+import io.sandrift.server.hosting.NewVolumeIds;
+import io.sandrift.server.iscsi.access.AccessList;
+import io.sandrift.server.iscsi.access.AccessRule;
+import io.sandrift.server.iscsi.access.ImportMark;
+import io.sandrift.volume.backup.format.BackupName;
+import io.sandrift.volume.backup.format.Repository;
+import io.sandrift.volume.backup.format.Root;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.catalog.VolumeProperties;
+import io.sandrift.volume.catalog.VolumeSpec;
+import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
+import io.sandrift.volume.lineage.LineageException;
+import io.sandrift.volume.lineage.Point;
+import io.sandrift.volume.lineage.SnapshotName;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Begins restores, and makes, updates and promotes standby volumes. Safe for all threads; blocks.
+ */
+public final class Restores {
+
+  private static final Duration LOOK_LIMIT = Duration.ofSeconds(3);
+
+  /**
+   * A job that has begun.
+   *
+   * @param warnings what differs from the original volume
+   */
+  public record Begun(BackupJob job, List<String> warnings) {}
+
+  private final BackupHost host;
+  private final BackupTables tables;
+  private final Targets targets;
+  private final JobSnapshots snapshots;
+  private final Worker looking;
+
+  Restores(
+      BackupHost host,
+      BackupTables tables,
+      Targets targets,
+      JobSnapshots snapshots,
+      Worker looking) {
+    this.host = host;
+    this.tables = tables;
+    this.targets = targets;
+    this.snapshots = snapshots;
+    this.looking = looking;
+  }
+
+  /** Whether an import mark is that of a standby volume. */
+  public static boolean isStandby(ImportMark mark) {
+    return mark.id().equals(RestoreTask.STANDBY_MARK);
+  }
+
+  /**
+   * Why nothing else may write or roll back the volume with this mark; empty for a user's import. A
+   * job goes on from its checkpoint, and wouldn't notice that the data before it have changed.
+   */
+  public static Optional<String> obstacle(ImportMark mark) {
+    if (isStandby(mark)) {
+      return Optional.of("is a standby; run 'sandrift backup promote' first");
+    }
+    return mark.id().startsWith(RestoreTask.RESTORE_MARK)
+        ? Optional.of("is being restored from a backup; finish the restore, or delete the volume")
+        : Optional.empty();
+  }
+
+  /**
+   * Refuses a snapshot of a half-restored volume, whose clones would be open to hosts.
+   *
+   * @throws LineageException if the volume's mark is that of a restore
+   */
+  public static void requireRestored(VolumeName volume, Optional<ImportMark> mark) {
+    Optional<String> obstacle = mark.filter(its -> !isStandby(its)).flatMap(Restores::obstacle);
+    if (obstacle.isPresent()) {
+      throw new LineageException(
+          LineageException.Reason.REFUSED, "volume '" + volume + "' " + obstacle.get());
+    }
+  }
+
+  public List<Standby> standbys() {
+    return List.copyOf(tables.standbys().cached().values());
+  }
+
+  /**
+   * Restores a backup into a new volume or one whose restore didn't finish, or makes a standby.
+   *
+   * @param backup the id; empty for the newest
+   * @param as the new volume's name; null for the original's
+   */
+  public Begun begin(BackupJob.Order order, String source, String backup, @Nullable VolumeName as) {
+    BackupTarget target = targets.get(order.target());
+    Repository repository = targets.open(target, Targets.BRIEFLY);
+    BackupName name =
+        new BackupIndex(repository, tables.ledger(target).read()).find(source, backup);
+    Root root =
+        repository
+            .root(name)
+            .orElseThrow(() -> BackupException.notFound("the backup was just deleted"));
+    VolumeSpec original =
+        VolumeProperties.read(
+            as == null ? new VolumeName(root.volumeName()) : as, root.properties());
+    original.name().requireUnreserved();
+    Optional<Volume> existing = host.catalog().find(original.name());
+    existing.ifPresent(volume -> requireUnfinished(order, volume, root, original));
+    VolumeSpec spec = existing.map(Volume::spec).orElseGet(() -> host.admission().apply(original));
+    VolumeId id =
+        existing.map(Volume::id).orElseGet(() -> NewVolumeIds.next(host.membership().members()));
+    BackupJob job =
+        BackupJob.queued(
+            order,
+            List.of(new BackupJob.Part(id.toString(), spec.name().value(), name, null, false)));
+    List<String> warnings = new ArrayList<>();
+    if (spec.live().replicas() < original.live().replicas()) {
+      warnings.add(
+          "the volume had %d copies, and gets %d"
+              .formatted(original.live().replicas(), spec.live().replicas()));
+    }
+    // The mark and the access list come first, so that no host finds the volume open and empty.
+    host.imports().update(id, earlier -> Optional.of(mark(job, spec.name(), root)));
+    AccessList access = access(root, spec.name(), warnings);
+    host.access().change(id, earlier -> access);
+    if (existing.isEmpty()) {
+      create(id, spec);
+    }
+    if (order.kind() == BackupJob.Kind.FOLLOW) {
+      tables
+          .standbys()
+          .put(
+              id.toString(),
+              new Standby(id, target.name(), name.volume(), null, job.id(), false, null));
+    }
+    tables.jobs().create(job.id(), job);
+    return new Begun(job, warnings);
+  }
+
+  private void requireUnfinished(
+      BackupJob.Order order, Volume volume, Root root, VolumeSpec original) {
+    if (order.kind() != BackupJob.Kind.RESTORE
+        || host.imports()
+            .read(volume.id())
+            .filter(mark -> mark.id().startsWith(RestoreTask.RESTORE_MARK))
+            .isEmpty()
+        || volume.sizeBytes() > root.sizeBytes()
+        || volume.fixed().blockBytes() != original.fixed().blockBytes()) {
+      throw exists(volume.name());
+    }
+    running(volume)
+        .ifPresent(
+            job -> {
+              throw BackupException.conflict(
+                  "volume '%s' is being restored; see 'sandrift operation show %s'"
+                      .formatted(volume.name(), job.operation()));
+            });
+  }
+
+  private Optional<BackupJob> running(Volume volume) {
+    return tables
+        .unfinished()
+        .filter(
+            job ->
+                job.order().kind() != BackupJob.Kind.VERIFY && job.concerns(volume.id().toString()))
+        .findAny();
+  }
+
+  private static BackupException exists(VolumeName name) {
+    return BackupException.conflict(
+        "volume '" + name + "' exists; choose another name with --as, or delete it first");
+  }
+
+  private void create(VolumeId id, VolumeSpec spec) {
+    try (ZooKeeperVolumeCatalog catalog =
+        new ZooKeeperVolumeCatalog(host.zookeeper(), host.clock(), () -> id)) {
+      if (!catalog.create(spec).volume().id().equals(id)) {
+        host.imports().update(id, mark -> Optional.empty());
+        host.access().remove(id);
+        throw exists(spec.name());
+      }
+    }
+  }
+
+  private ImportMark mark(BackupJob job, VolumeName name, Root root) {
+    boolean isStandby = job.order().kind() == BackupJob.Kind.FOLLOW;
+    String target = job.order().target();
+    return new ImportMark(
+        isStandby ? RestoreTask.STANDBY_MARK : RestoreTask.RESTORE_MARK + job.id(),
+        name,
+        isStandby
+            ? "the backups at '%s', as a standby until 'sandrift backup promote'".formatted(target)
+            : "backup %s at '%s'".formatted(root.name().id(), target),
+        host.clock().instant().truncatedTo(ChronoUnit.SECONDS),
+        "",
+        0);
+  }
+
+  /**
+   * A copy under another name starts closed, as a clone does. So does a volume that needed CHAP.
+   */
+  private static AccessList access(Root root, VolumeName name, List<String> warnings) {
+    if (!root.volumeName().equals(name.value()) || root.access().chap()) {
+      warnings.add(
+          (root.access().chap()
+                  ? "backups have no CHAP secrets"
+                  : "the volume has another name than the original")
+              + ", so its access list starts empty; see 'sandrift access --help'");
+      return AccessList.CLOSED;
+    }
+    AccessList list = AccessList.CLOSED.opened(root.access().open());
+    for (Root.Rule rule : root.access().rules()) {
+      list = list.with(new AccessRule(rule.allow(), rule.initiator(), rule.network()));
+    }
+    return list;
+  }
+
+  /**
+   * Queues a job if the target has a newer backup than a standby volume, and returns the one that
+   * runs.
+   */
+  Optional<BackupJob> update(String volumeId) {
+    Volume volume = host.findVolume(volumeId).orElse(null);
+    if (volume == null || running(volume).isPresent()) {
+      return Optional.ofNullable(volume).flatMap(this::running);
+    }
+    Standby standby = tables.standbys().read(volumeId).filter(its -> !its.promoting()).orElse(null);
+    if (standby == null) {
+      return Optional.empty();
+    }
+    BackupTarget target = targets.get(standby.target());
+    BackupIndex index =
+        new BackupIndex(targets.open(target, Targets.BRIEFLY), tables.ledger(target).read());
+    Optional<Root> newer =
+        index
+            .newest(index.namesOf(standby.source()))
+            .filter(root -> standby.needs(root.taken(), host.losses(volume)));
+    if (newer.isEmpty()) {
+      tables.changeStandby(volumeId, its -> its.failed(null));
+    }
+    return newer.flatMap(root -> queue(standby, volume, root));
+  }
+
+  private Optional<BackupJob> queue(Standby standby, Volume volume, Root root) {
+    BackupJob.Order order =
+        new BackupJob.Order(
+            BackupJob.Kind.FOLLOW, standby.target(), "", host.clock().instant(), 0, false);
+    BackupJob job = BackupJob.queued(order, List.of(BackupJob.Part.of(volume, root.name())));
+    // Two jobs must never write one volume, so only the one that the standby's record names may.
+    String id = volume.id().toString();
+    boolean isFree = standby.job().isEmpty() || tables.hasEnded(standby.job());
+    if (!isFree
+        || tables
+            .standbys()
+            .update(
+                id,
+                stored ->
+                    stored.map(
+                        its -> its.job().equals(standby.job()) ? its.writtenBy(job.id()) : its))
+            .filter(its -> its.job().equals(job.id()))
+            .isEmpty()) {
+      return running(volume);
+    }
+    tables.jobs().create(job.id(), job);
+    return Optional.of(job);
+  }
+
+  /**
+   * The job that applies a newer backup to a standby volume; empty if the target shows none soon. A
+   * running job counts only if the target answers, since it would wait an hour for one that was
+   * lost with the first site.
+   */
+  public Optional<BackupJob> catchUp(Volume volume) {
+    return looking
+        .submit(
+            () -> {
+              targets.open(targets.get(standby(volume).target()), Targets.BRIEFLY);
+              return update(volume.id().toString());
+            })
+        .exceptionally(failure -> Optional.empty())
+        .completeOnTimeout(Optional.empty(), LOOK_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+        .join();
+  }
+
+  /** Opens a standby volume to hosts with its last complete backup, and returns its last state. */
+  public Standby promote(Volume volume) {
+    String id = volume.id().toString();
+    Standby found = standby(volume);
+    Standby.Applied complete = found.applied();
+    if (complete == null || host.snapshot(volume, complete.snapshot()).isEmpty()) {
+      throw BackupException.conflict(
+          "standby volume '%s' has no complete backup; wait for one, or delete it and restore"
+              .formatted(volume.name()));
+    }
+    if (found.isInDoubt(host.losses(volume))) {
+      throw BackupException.conflict(
+          "standby volume '%s' may have lost data; repeat once it was compared with its backup, or clone %s to use the data as they are"
+              .formatted(volume.name(), new SnapshotName(volume.name(), complete.snapshot())));
+    }
+    volume.requireUnprotected("promoted");
+    tables.changeStandby(id, Standby::beingPromoted);
+    running(volume)
+        .ifPresent(
+            job ->
+                tables
+                    .jobs()
+                    .update(
+                        job.id(), stored -> stored.map(its -> its.failing(BackupJob.CANCELLED))));
+    Standby last = standby(volume);
+    SnapshotName applied =
+        new SnapshotName(volume.name(), Objects.requireNonNull(last.applied()).snapshot());
+    if (isClosed(volume)) {
+      // The rollback removes a half-applied backup, and fences every job that could still write.
+      Point before = host.snapshots().rollBack(applied, true).orElseThrow();
+      if (isClosed(volume)) {
+        snapshots.delete(new SnapshotName(volume.name(), before.name()));
+      }
+      host.imports().update(volume.id(), mark -> mark.filter(its -> !isStandby(its)));
+    }
+    tables.standbys().delete(id);
+    snapshots.delete(applied);
+    return last;
+  }
+
+  private boolean isClosed(Volume volume) {
+    tables.sync();
+    return host.imports().read(volume.id()).filter(Restores::isStandby).isPresent();
+  }
+
+  public Standby standby(Volume volume) {
+    return tables
+        .standbys()
+        .read(volume.id().toString())
+        .orElseThrow(
+            () ->
+                BackupException.conflict(
+                    "volume '"
+                        + volume.name()
+                        + "' is no standby; 'sandrift backup status' shows those"));
+  }
+}

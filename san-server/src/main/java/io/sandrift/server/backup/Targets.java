@@ -1,0 +1,288 @@
+package io.sandrift.server.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.sandrift.load.json.Json;
+import io.sandrift.load.membership.Member;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.Worker;
+import io.sandrift.server.iscsi.access.SecretCipher;
+import io.sandrift.server.net.peer.PeerRpc;
+import io.sandrift.server.net.peer.Topic;
+import io.sandrift.server.recovery.ClusterIdentity;
+import io.sandrift.volume.backup.format.Repository;
+import io.sandrift.volume.backup.target.ObjectStore;
+import io.sandrift.volume.backup.target.TargetException;
+import io.sandrift.volume.backup.target.TargetLocation;
+import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.text.Words;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+
+/** Adds, opens and removes targets. Safe for all threads; blocks on ZooKeeper and the targets. */
+public final class Targets {
+
+  private static final Topic<Probe, ProbeResult> PROBE =
+      Topic.json("backup.probe", Probe.class, ProbeResult.class);
+  private static final Duration PROBE_LIMIT = Duration.ofSeconds(20);
+  private static final Pattern NAME = Pattern.compile("[a-z0-9]([a-z0-9-]{0,28}[a-z0-9])?");
+  private static final int ATTEMPTS = 4;
+
+  /** For requests that somebody waits for: a failure that comes at once is tried a few times. */
+  static final Repository.Retry BRIEFLY =
+      new Repository.Retry() {
+        @Override
+        public <T> T call(Supplier<T> request) {
+          long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(3);
+          for (int attempt = 1; ; attempt++) {
+            try {
+              return request.get();
+            } catch (TargetException e) {
+              if (!e.isTransient() || attempt == ATTEMPTS || System.nanoTime() - end > 0) {
+                throw e;
+              }
+              LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50L * attempt));
+            }
+          }
+        }
+      };
+
+  /** What this cluster wants to do at a target. */
+  public enum Use {
+    /** Write, unless another cluster does. */
+    WRITE_IF_FREE,
+    READ_ONLY,
+    TAKE_OVER
+  }
+
+  /** A target's secrets; each is empty if there is none. */
+  public record Secrets(String accessKeyId, String secretAccessKey, String key) {
+
+    @Override
+    public String toString() {
+      return "(hidden)";
+    }
+  }
+
+  record Probe(BackupTarget target) {}
+
+  record ProbeResult(String problem) {}
+
+  private record Opened(String sealed, ObjectStore store, String key) {}
+
+  private final BackupHost host;
+  private final BackupTables tables;
+  private final SecretCipher cipher;
+  private final PeerRpc rpc;
+  private final Map<String, Opened> opened = new ConcurrentHashMap<>();
+
+  Targets(BackupHost host, BackupTables tables) {
+    this.host = host;
+    this.tables = tables;
+    this.cipher = new SecretCipher(host.clusterSecret());
+    this.rpc = new PeerRpc(host.calls());
+  }
+
+  void serveProbes(Worker threads) {
+    rpc.serve(PROBE, (from, probe) -> threads.submit(() -> probe(probe.target())));
+  }
+
+  public List<BackupTarget> all() {
+    return List.copyOf(tables.targets().cached().values());
+  }
+
+  public BackupTarget get(String name) {
+    tables.sync();
+    return Optional.of(name)
+        .filter(NAME.asMatchPredicate())
+        .flatMap(tables.targets()::read)
+        .orElseThrow(
+            () ->
+                BackupException.notFound(
+                    "there is no backup target '%s'; 'sandrift backup target list' shows all"
+                        .formatted(Words.shortened(name, 60))));
+  }
+
+  BackupTarget writable(String name) {
+    BackupTarget target = get(name);
+    if (!target.writable()) {
+      throw BackupException.conflict(
+          "this cluster only reads target '%s'; if the cluster that wrote there is gone, add it again with --take-over"
+              .formatted(name));
+    }
+    return target;
+  }
+
+  /** Adds a target, or renews its credentials or its use, once all servers can reach it. */
+  public BackupTarget add(String name, TargetLocation location, Secrets secrets, Use use) {
+    if (!NAME.matcher(name).matches()) {
+      throw new IllegalArgumentException(
+          "a target's name is 1 to 30 lower-case letters, digits and inner hyphens");
+    }
+    if (location.needsCredentials()
+        && (secrets.accessKeyId().isEmpty() || secrets.secretAccessKey().isEmpty())) {
+      throw new IllegalArgumentException("an S3 target needs an access key and its secret key");
+    }
+    ObjectStore store = location.open(secrets.accessKeyId(), secrets.secretAccessKey());
+    Optional<Repository> found = Repository.find(store, secrets.key(), BRIEFLY);
+    requireNoClash(name, found.map(Repository::id).orElse(""), use);
+    if (found.isEmpty() && use == Use.READ_ONLY) {
+      throw BackupException.notFound("there are no backups at " + location.url());
+    }
+    Repository repository = found.orElseGet(() -> Repository.create(store, secrets.key(), BRIEFLY));
+    boolean writes =
+        use == Use.TAKE_OVER
+            || (use == Use.WRITE_IF_FREE && List.of("", cluster()).contains(repository.writer()));
+    BackupTarget target =
+        new BackupTarget(
+            name,
+            location,
+            repository.id(),
+            !secrets.key().isEmpty(),
+            writes,
+            cipher.seal(new String(Json.bytes(secrets), UTF_8), purpose(repository.id())),
+            "");
+    requireReachable(target);
+    if (writes) {
+      repository.claim(cluster());
+    }
+    tables.targets().put(name, target);
+    return target;
+  }
+
+  private void requireNoClash(String name, String repository, Use use) {
+    for (BackupTarget other : all()) {
+      boolean isSame = other.repository().equals(repository);
+      if (other.name().equals(name) && !isSame) {
+        throw BackupException.conflict(
+            "target '%s' exists, and has other backups at %s; choose another name"
+                .formatted(name, other.location().url()));
+      }
+      if (!other.name().equals(name) && isSame && use != Use.READ_ONLY) {
+        throw BackupException.conflict(
+            "these backups are known as target '" + other.name() + "' already");
+      }
+    }
+  }
+
+  private void requireReachable(BackupTarget target) {
+    List<ServerId> servers = host.ableServers().stream().map(Member::id).toList();
+    rpc.askAll(servers, PROBE, new Probe(target), PROBE_LIMIT)
+        .join()
+        .forEach(
+            (server, result) -> {
+              if (!result.problem().isEmpty()) {
+                throw TargetException.refused(
+                    "server " + server + " can't use the target: " + result.problem());
+              }
+            });
+  }
+
+  private ProbeResult probe(BackupTarget target) {
+    try {
+      Repository repository = open(target, BRIEFLY);
+      if (target.writable()) {
+        repository.requireWritable();
+      }
+      return new ProbeResult("");
+    } catch (RuntimeException e) {
+      return new ProbeResult(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** Forgets a target. Its backups stay where they are. */
+  public void remove(String name) {
+    get(name);
+    if (tables.schedules().cached().values().stream().anyMatch(each -> each.target().equals(name))
+        || tables.standbys().cached().values().stream().anyMatch(each -> each.target().equals(name))
+        || tables.unfinished().anyMatch(job -> job.order().target().equals(name))) {
+      throw BackupException.conflict(
+          "target '%s' has schedules, standby volumes or running jobs; 'sandrift backup status' shows them"
+              .formatted(name));
+    }
+    tables
+        .statuses()
+        .cached()
+        .forEach(
+            (key, status) -> {
+              if (status.target().equals(name)) {
+                tables.statuses().delete(key);
+              }
+            });
+    tables.targets().delete(name);
+    opened.remove(name);
+  }
+
+  /** Opens a target, and makes sure that it still is the repository that was added. */
+  Repository open(BackupTarget target, Repository.Retry retry) {
+    Opened its =
+        opened.compute(
+            target.name(),
+            (name, known) ->
+                known != null && known.sealed().equals(target.sealed()) ? known : unseal(target));
+    return Repository.find(its.store(), its.key(), retry)
+        .filter(repository -> repository.id().equals(target.repository()))
+        .orElseThrow(
+            () ->
+                TargetException.refused(
+                    "server %s finds none of the target's backups at %s; a directory must be mounted at every server"
+                        .formatted(host.self(), target.location().url())));
+  }
+
+  /** The targets' keys and secret keys, for hiding them in text. Doesn't block. */
+  public List<String> secrets() {
+    List<String> found = new ArrayList<>();
+    for (BackupTarget target : all()) {
+      try {
+        Secrets secrets = secretsOf(target);
+        found.addAll(List.of(secrets.secretAccessKey(), secrets.key()));
+      } catch (TargetException sealedWithAnotherSecret) {
+        // This server doesn't know them.
+      }
+    }
+    return found;
+  }
+
+  private Opened unseal(BackupTarget target) {
+    Secrets secrets = secretsOf(target);
+    return new Opened(
+        target.sealed(),
+        target.location().open(secrets.accessKeyId(), secrets.secretAccessKey()),
+        secrets.key());
+  }
+
+  private Secrets secretsOf(BackupTarget target) {
+    try {
+      return Json.read(
+          cipher.open(target.sealed(), purpose(target.repository())).getBytes(UTF_8),
+          Secrets.class);
+    } catch (GeneralSecurityException | IOException e) {
+      throw TargetException.refused(
+          "the secrets of target '%s' can't be read, as the cluster's secret has changed; add it again"
+              .formatted(target.name()));
+    }
+  }
+
+  private static String purpose(String repository) {
+    return "backup target " + repository;
+  }
+
+  /** The id by which this cluster claims a repository. */
+  String cluster() {
+    ClusterIdentity identity = ClusterIdentity.read(host.zookeeper());
+    if (identity.equals(ClusterIdentity.NONE)) {
+      throw new CatalogException("the cluster has no identity yet; repeat in a moment");
+    }
+    return identity.id().toString();
+  }
+}

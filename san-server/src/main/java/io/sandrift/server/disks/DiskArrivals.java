@@ -1,0 +1,115 @@
+package io.sandrift.server.disks;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.hosting.ClosableLineage;
+import io.sandrift.server.hosting.Hosting;
+import io.sandrift.server.hosting.OnlineVolumes;
+import io.sandrift.server.hosting.SingleCopyLosses;
+import io.sandrift.server.recovery.OldCopies;
+import io.sandrift.server.replication.disks.Disks;
+import io.sandrift.server.store.ExtentStore;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.mirror.CatalogMirror;
+import io.sandrift.volume.partition.PartitionMaps;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
+import org.apache.curator.framework.CuratorFramework;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Records in the partition maps what a disk has lost, before that disk is used. Blocks. */
+public final class DiskArrivals {
+  private static final Logger LOG = LoggerFactory.getLogger(DiskArrivals.class);
+  private static final long LIMIT_SECONDS = 30;
+
+  private final ServerId self;
+  private final CuratorFramework zookeeper;
+  private final CatalogMirror mirror;
+  private final Disks disks;
+  private final DiskCounters counters;
+  private final Hosting hosting;
+  private final OnlineVolumes volumes;
+  private final Map<Instant, String> restored = new ConcurrentSkipListMap<>();
+
+  public DiskArrivals(
+      ServerId self,
+      CuratorFramework zookeeper,
+      CatalogMirror mirror,
+      Disks disks,
+      DiskCounters counters,
+      Hosting hosting,
+      OnlineVolumes volumes) {
+    this.self = self;
+    this.zookeeper = zookeeper;
+    this.mirror = mirror;
+    this.disks = disks;
+    this.counters = counters;
+    this.hosting = hosting;
+    this.volumes = volumes;
+  }
+
+  /**
+   * Prepares a disk for use. This may be interrupted at any point: until the end, the disk still
+   * counts as old, or as having lost writes.
+   */
+  void prepare(DiskList.Entry entry, AddedDisk added) throws IOException {
+    counters.requireCatalogIsCurrent(entry.number(), added.mount());
+    ExtentStore store = added.disk().store();
+    BiPredicate<VolumeId, Integer> isOnIt = isOn(entry.number());
+    if (counters.isOld(entry.number(), added.mount())) {
+      String effect =
+          new OldCopies(self, added.disk().ledger(), store, new PartitionMaps(zookeeper), mirror)
+              .withdraw(isOnIt);
+      String words =
+          "disk %s:%s is older than it was when it was last used: %s"
+              .formatted(self, entry.name(), effect);
+      LOG.warn("{}", words);
+      restored.put(Instant.now(), words);
+      refreshMaps();
+    }
+    if (store.run().hasUnreportedLoss()) {
+      mirror.catchUp();
+      new SingleCopyLosses(self, zookeeper, isOnIt).count(mirror.volumes());
+      refreshMaps();
+      store.run().noteLossReported();
+    }
+    counters.include(added.disk(), added.mount());
+  }
+
+  /** Takes the copies on a disk that is given up out of their sets. */
+  void withdraw(int disk) {
+    new OldCopies(
+            self,
+            disks.first().ledger(),
+            disks.first().store(),
+            new PartitionMaps(zookeeper),
+            mirror)
+        .withdrawLost(isOn(disk));
+  }
+
+  /** The disks that were found old since that time, in words. */
+  List<String> restoredSince(Instant time) {
+    return restored.entrySet().stream()
+        .filter(each -> each.getKey().isAfter(time))
+        .map(Map.Entry::getValue)
+        .toList();
+  }
+
+  private BiPredicate<VolumeId, Integer> isOn(int disk) {
+    return (lineage, partition) -> disks.homesOf(lineage).diskOf(partition) == disk;
+  }
+
+  private void refreshMaps() {
+    hosting.afterOpenings().orTimeout(LIMIT_SECONDS, TimeUnit.SECONDS).join();
+    for (ClosableLineage volume : volumes.allClosable()) {
+      volume
+          .replicas()
+          .noteLosses(volume.refresh().orTimeout(LIMIT_SECONDS, TimeUnit.SECONDS).join());
+    }
+  }
+}

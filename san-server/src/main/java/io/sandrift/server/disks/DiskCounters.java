@@ -1,0 +1,307 @@
+package io.sandrift.server.disks;
+
+import io.sandrift.load.ensemble.ZnodeTable;
+import io.sandrift.load.json.Json;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.Worker;
+import io.sandrift.server.recovery.CatalogPaths;
+import io.sandrift.server.replication.CatalogChecks;
+import io.sandrift.server.replication.disks.Disk;
+import io.sandrift.server.store.file.StoreException;
+import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.files.DurableFiles;
+import io.sandrift.volume.partition.PartitionMap;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import org.apache.curator.framework.CuratorFramework;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Recognises an added disk that was restored from a backup. Each disk has a counter, which is
+ * raised on the disk first, and then in ZooKeeper and in the data directory. A disk that is behind
+ * either of these is old. The disk also notes what ZooKeeper had, and so shows when both were
+ * restored without it. Safe for all threads; blocks.
+ */
+public final class DiskCounters implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(DiskCounters.class);
+
+  /** No disk reaches this value, so one that is expected to have it is old. */
+  private static final long UNKNOWN = Long.MAX_VALUE;
+
+  private static final Duration PAUSE = Duration.ofSeconds(10);
+  private static final int IDLE_ROUNDS = 30;
+  private static final Duration RAISE_LIMIT = Duration.ofSeconds(5);
+  private static final Duration STOP_LIMIT = Duration.ofSeconds(2);
+
+  private record Values(Map<Integer, Long> byDisk) {}
+
+  /**
+   * @param confirmed the value that ZooKeeper had when this one was written
+   */
+  private record Counter(long value, long confirmed) {
+    static final int BYTES = 3 * Long.BYTES;
+    static final Counter NONE = new Counter(0, 0);
+  }
+
+  private final ServerId self;
+  private final ZnodeTable<Values> table;
+  private final Path ownCopy;
+  private final Map<Disk, Path> mounts = new ConcurrentHashMap<>();
+  private final Worker thread = new Worker("disk-counters");
+
+  /** The raise that hasn't begun yet, which all who ask share. */
+  private final AtomicReference<@Nullable CompletableFuture<Void>> next = new AtomicReference<>();
+
+  private long lastActivity;
+  private int idleRounds;
+
+  /**
+   * @param directory in the data directory
+   */
+  public DiskCounters(CuratorFramework zookeeper, ServerId self, Path directory) {
+    this.self = self;
+    this.table =
+        ZnodeTable.beneath(
+            zookeeper, CatalogPaths.DISK_COUNTERS, DiskRegistry.format(Values.class));
+    this.ownCopy = directory.resolve("disk-counters.json");
+  }
+
+  static Path file(Path mount) {
+    return DiskLabel.directory(mount).resolve("counter");
+  }
+
+  /**
+   * For a start with an old data directory, before that counts as current again. A disk for which
+   * ZooKeeper has no counter either can't be checked, so it counts as old.
+   */
+  public void distrustUnknown(DiskRegistry registry) {
+    Map<Integer, Long> known = inZooKeeper();
+    Map<Integer, Long> unknown =
+        registry.disks().stream()
+            .filter(disk -> disk != Disk.FIRST && !known.containsKey(disk))
+            .collect(Collectors.toMap(disk -> disk, disk -> UNKNOWN));
+    if (!unknown.isEmpty()) {
+      publish(unknown);
+    }
+  }
+
+  void start() {
+    thread.every(PAUSE, this::round);
+  }
+
+  /** Enters a new disk, before the list names it. */
+  void begin(int disk) {
+    publish(Map.of(disk, 0L));
+  }
+
+  boolean isOld(int disk, Path mount) throws IOException {
+    return read(mount).value()
+        < Math.max(inZooKeeper().getOrDefault(disk, 0L), inDataDirectory().getOrDefault(disk, 0L));
+  }
+
+  /**
+   * Refuses a disk that is newer than ZooKeeper and the data directory. Their homes may be out of
+   * date: a partition that has moved since would read as zeros, and its data would be freed.
+   */
+  void requireCatalogIsCurrent(int disk, Path mount) throws IOException {
+    // A recovery of the catalog deletes the counters in ZooKeeper.
+    Long known = inZooKeeper().get(disk);
+    if (known != null
+        && read(mount).confirmed() > Math.max(known, inDataDirectory().getOrDefault(disk, 0L))) {
+      throw new IOException(
+          "it is newer than the data directory and ZooKeeper, which were restored without it; bring"
+              + " the newer data directory back, or see 'Restoring a server' in the manual's page on disks");
+    }
+  }
+
+  /** Declares a disk current, and raises its counter with the others from now on. */
+  void include(Disk disk, Path mount) throws IOException {
+    long known = inZooKeeper().getOrDefault(disk.number(), 0L);
+    long expected =
+        LongStream.of(read(mount).value(), known, inDataDirectory().getOrDefault(disk.number(), 0L))
+            .filter(value -> value != UNKNOWN)
+            .max()
+            .orElse(0);
+    write(mount, new Counter(expected + 1, known == UNKNOWN ? 0 : known));
+    DurableFiles.syncName(file(mount));
+    publish(Map.of(disk.number(), expected + 1));
+    mounts.put(disk, mount);
+  }
+
+  void exclude(Disk disk) {
+    mounts.remove(disk);
+  }
+
+  /** Completes once the counters of all disks that work now were raised. Doesn't block. */
+  public CompletableFuture<?> raise() {
+    List<Disk> concerned = mounts.keySet().stream().filter(Disk::isWorking).toList();
+    if (concerned.isEmpty()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    CompletableFuture<Void> mine = new CompletableFuture<>();
+    CompletableFuture<Void> shared = next.compareAndExchange(null, mine);
+    if (shared == null) {
+      thread.execute(() -> raiseNow(mine));
+    }
+    return Objects.requireNonNullElse(shared, mine)
+        .thenRun(
+            () -> {
+              if (!concerned.stream().allMatch(Disk::isWorking)) {
+                throw new CatalogException("a disk has stopped working");
+              }
+            })
+        .orTimeout(RAISE_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  /** Has the disks' counters raised whenever the server's is. */
+  public CatalogChecks addedTo(CatalogChecks checks) {
+    return new CatalogChecks() {
+      @Override
+      public CompletableFuture<?> save(VolumeId lineage) {
+        return checks.save(lineage);
+      }
+
+      @Override
+      public CompletableFuture<?> raiseCounter() {
+        return CompletableFuture.allOf(checks.raiseCounter(), raise());
+      }
+
+      @Override
+      public boolean mayChange(PartitionMap map) {
+        return checks.mayChange(map);
+      }
+
+      @Override
+      public CompletableFuture<?> beforeFreeing(PartitionMap map) {
+        return checks.beforeFreeing(map);
+      }
+    };
+  }
+
+  private void raiseNow(CompletableFuture<Void> result) {
+    next.set(null);
+    try {
+      // A disk that is being opened raises its counter first, and is included afterwards.
+      Map<Disk, Path> all = Map.copyOf(mounts);
+      Map<Integer, Long> known = inZooKeeper();
+      Map<Integer, Long> raised = new HashMap<>();
+      for (Map.Entry<Disk, Path> each : all.entrySet()) {
+        Disk disk = each.getKey();
+        if (disk.isWorking()) {
+          raised.put(
+              disk.number(),
+              disk.call(() -> raise(each.getValue(), known.getOrDefault(disk.number(), 0L))));
+        }
+      }
+      publish(raised);
+      result.complete(null);
+    } catch (StoreException | RuntimeException e) {
+      LOG.debug("The disks' counters are raised later: {}", e.toString());
+      result.completeExceptionally(e);
+    }
+  }
+
+  private static long raise(Path mount, long inZooKeeper) throws IOException {
+    long value = read(mount).value();
+    if (value < inZooKeeper) {
+      throw new IOException(mount + " has gone back in time");
+    }
+    write(mount, new Counter(value + 1, inZooKeeper));
+    return value + 1;
+  }
+
+  private void round() {
+    long activity =
+        mounts.keySet().stream()
+            .map(disk -> disk.store().activity())
+            .mapToLong(its -> its.flushes() + its.dirtyBytes())
+            .sum();
+    if (activity != lastActivity || ++idleRounds >= IDLE_ROUNDS) {
+      lastActivity = activity;
+      idleRounds = 0;
+      raise();
+    }
+  }
+
+  private synchronized void publish(Map<Integer, Long> changes) {
+    table.update(
+        self.value(),
+        before -> Optional.of(merged(before.map(Values::byDisk).orElse(Map.of()), changes)));
+    try {
+      DurableFiles.replace(ownCopy, Json.bytes(merged(inDataDirectory(), changes)));
+    } catch (IOException e) {
+      LOG.debug("{} can't be written: {}", ownCopy, e.toString());
+    }
+  }
+
+  private static Values merged(Map<Integer, Long> before, Map<Integer, Long> changes) {
+    Map<Integer, Long> all = new TreeMap<>(before);
+    all.putAll(changes);
+    return new Values(all);
+  }
+
+  private Map<Integer, Long> inZooKeeper() {
+    return table.read(self.value()).map(Values::byDisk).orElse(Map.of());
+  }
+
+  private Map<Integer, Long> inDataDirectory() throws IOException {
+    return Files.exists(ownCopy)
+        ? Json.read(Files.readAllBytes(ownCopy), Values.class).byDisk()
+        : Map.of();
+  }
+
+  /** A missing or damaged counter reads as 0, which makes a used disk old. */
+  private static Counter read(Path mount) throws IOException {
+    ByteBuffer bytes =
+        ByteBuffer.wrap(Files.exists(file(mount)) ? Files.readAllBytes(file(mount)) : new byte[0]);
+    if (bytes.limit() != Counter.BYTES) {
+      return Counter.NONE;
+    }
+    Counter counter = new Counter(bytes.getLong(), bytes.getLong());
+    return bytes.getLong() == checksum(counter) ? counter : Counter.NONE;
+  }
+
+  private static long checksum(Counter counter) {
+    return ~(counter.value() ^ Long.reverse(counter.confirmed()));
+  }
+
+  /** Writes in place, within one sector, so that a full disk doesn't matter. */
+  private static void write(Path mount, Counter counter) throws IOException {
+    try (RandomAccessFile out = new RandomAccessFile(file(mount).toFile(), "rw")) {
+      out.write(
+          ByteBuffer.allocate(Counter.BYTES)
+              .putLong(counter.value())
+              .putLong(counter.confirmed())
+              .putLong(checksum(counter))
+              .array());
+      out.getFD().sync();
+    }
+  }
+
+  /** Raises the counters a last time. */
+  @Override
+  public void close() {
+    raise();
+    thread.finish();
+    thread.awaitEnd(STOP_LIMIT);
+  }
+}

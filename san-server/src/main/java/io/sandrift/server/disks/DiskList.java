@@ -1,0 +1,81 @@
+package io.sandrift.server.disks;
+
+import io.sandrift.server.replication.disks.Disk;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/**
+ * The disks of one server, as ZooKeeper has them. The data directory is among them.
+ *
+ * @param nextNumber numbers are never used twice
+ */
+public record DiskList(List<Entry> disks, int nextNumber) {
+  /** The name of the data directory among the disks. */
+  public static final String DATA_DIRECTORY = "data-dir";
+
+  static final DiskList ONLY_DATA_DIRECTORY =
+      new DiskList(
+          List.of(new Entry(Disk.FIRST, new UUID(0, 0), DATA_DIRECTORY, "", Use.ACTIVE)), 1);
+
+  /** What the administrator wants of a disk. */
+  public enum Use {
+    ACTIVE,
+    DRAINING,
+    /** The disk is drained, and then erased and forgotten. */
+    REMOVING,
+    /** The disk was drained. It is never opened again, and its files are deleted. */
+    ERASING,
+    /** The disk is never opened again, and its copies are rebuilt. Its files are kept. */
+    ABANDONED;
+
+    boolean isGivenUp() {
+      return this == ERASING || this == ABANDONED;
+    }
+  }
+
+  /**
+   * @param path where it was added, or is being erased; it may be mounted elsewhere since
+   */
+  public record Entry(int number, UUID id, String name, String path, Use use) {}
+
+  public DiskList {
+    disks = List.copyOf(disks);
+  }
+
+  public boolean hasAdded() {
+    return nextNumber > 1;
+  }
+
+  Optional<Entry> find(Predicate<Entry> test) {
+    return disks.stream().filter(test).findFirst();
+  }
+
+  DiskList with(UUID id, String name, Path path) {
+    Entry added = new Entry(nextNumber, id, name, path.toString(), Use.ACTIVE);
+    return new DiskList(Stream.concat(disks.stream(), Stream.of(added)).toList(), nextNumber + 1);
+  }
+
+  DiskList with(int number, Use use) {
+    return changed(number, old -> new Entry(number, old.id, old.name, old.path, use));
+  }
+
+  DiskList erasing(int number, Path mount) {
+    return changed(
+        number, old -> new Entry(number, old.id, old.name, mount.toString(), Use.ERASING));
+  }
+
+  private DiskList changed(int number, UnaryOperator<Entry> change) {
+    return new DiskList(
+        disks.stream().map(each -> each.number == number ? change.apply(each) : each).toList(),
+        nextNumber);
+  }
+
+  DiskList without(int number) {
+    return new DiskList(disks.stream().filter(each -> each.number != number).toList(), nextNumber);
+  }
+}

@@ -1,0 +1,514 @@
+package io.sandrift.server.disks;
+
+import io.sandrift.server.block.HostedLineage;
+import io.sandrift.server.block.KnownLineage;
+import io.sandrift.server.disks.DiskPass.Outcome;
+import io.sandrift.server.hosting.ClosableLineage;
+import io.sandrift.server.hosting.Hosting;
+import io.sandrift.server.hosting.OnlineVolumes;
+import io.sandrift.server.replication.FaultPoint;
+import io.sandrift.server.replication.disks.Disk;
+import io.sandrift.server.replication.disks.Disks;
+import io.sandrift.server.replication.disks.Homes;
+import io.sandrift.server.replication.disks.MovedCopies;
+import io.sandrift.server.store.StoreUsage;
+import io.sandrift.server.store.file.StoreException;
+import io.sandrift.volume.catalog.LineageSpec;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.partition.MissingDisk;
+import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.redundancy.PartitionCopies;
+import io.sandrift.volume.stripe.StripeLayout;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Moves copies off the disks that are drained or filling, gives up those on dead disks, and frees
+ * what moves leave behind. One lineage at a time, on one thread; {@link #problem} on any.
+ */
+final class DiskMover {
+  private static final Logger LOG = LoggerFactory.getLogger(DiskMover.class);
+  private static final Duration KEEP_OPEN = Duration.ofSeconds(30);
+  private static final Duration REST = Duration.ofSeconds(10);
+  private static final Duration REJOIN_LIMIT = Duration.ofSeconds(10);
+  private static final Duration LOOK = Duration.ofMillis(20);
+
+  /** After this time, the work on one disk lets the others have a turn. */
+  private static final Duration TURN = Duration.ofSeconds(1);
+
+  /** A disk that has refused a write within this time may have writes waiting for it. */
+  private static final Duration LATELY = Duration.ofSeconds(5);
+
+  /** How long the space that a move has freed may take to become usable. */
+  private static final Duration RECLAIMING = Duration.ofSeconds(2);
+
+  private final DiskSetup setup;
+  private final Disks disks;
+  private final DiskRegistry registry;
+  private final Hosting hosting;
+  private final OnlineVolumes volumes;
+  private final Runnable saveSpares;
+  private final BooleanSupplier isStopping;
+  private final RandomGenerator random = new SplittableRandom();
+  private final Map<Integer, String> problems = new ConcurrentHashMap<>();
+  private final Map<Integer, Long> restUntil = new HashMap<>();
+  private final Map<Integer, Long> outSince = new HashMap<>();
+
+  /** The passes that are under way, by disk. */
+  private final Map<Integer, DiskPass> passes = new ConcurrentHashMap<>();
+
+  /** When a move last took partitions off each disk. */
+  private final Map<Integer, Long> relievedAt = new HashMap<>();
+
+  /** The disks that are known to have no leftovers. */
+  private final Set<Disk> swept = new HashSet<>();
+
+  /**
+   * @param saveSpares saves the catalog on the added disks
+   */
+  DiskMover(
+      DiskSetup setup,
+      Disks disks,
+      DiskRegistry registry,
+      Hosting hosting,
+      OnlineVolumes volumes,
+      Runnable saveSpares,
+      BooleanSupplier isStopping) {
+    this.setup = setup;
+    this.disks = disks;
+    this.registry = registry;
+    this.hosting = hosting;
+    this.volumes = volumes;
+    this.saveSpares = saveSpares;
+    this.isStopping = isStopping;
+  }
+
+  /** Why copies can't leave a disk. */
+  Optional<String> problem(int disk) {
+    return Optional.ofNullable(problems.get(disk));
+  }
+
+  List<VolumeId> lineagesOn(int disk) {
+    return disks.volumes().stream().filter(id -> disks.mayBeHome(disk, id)).sorted().toList();
+  }
+
+  /** Has the next round try again what has failed. */
+  void hasten() {
+    restUntil.clear();
+    passes.clear();
+  }
+
+  /** Whether the last round has left work for the next. Safe for all threads. */
+  boolean isBusy() {
+    return !passes.isEmpty();
+  }
+
+  /**
+   * @param survey asks the servers about the copies of a lineage
+   * @param isInMaintenance whether disks that don't work are awaited without a limit
+   */
+  void round(Function<VolumeId, List<PartitionCopies>> survey, boolean isInMaintenance) {
+    swept.retainAll(disks.working());
+    passes.keySet().retainAll(registry.disks());
+    for (DiskList.Entry entry : registry.list().disks()) {
+      int number = entry.number();
+      Disk disk = disks.find(number).filter(Disk::isWorking).orElse(null);
+      long now = System.nanoTime();
+      if (disk == null) {
+        outSince.putIfAbsent(number, now);
+      } else {
+        outSince.remove(number);
+      }
+      if (!passes.containsKey(number) && now - restUntil.getOrDefault(number, now) < 0) {
+        continue;
+      }
+      if (entry.use().isGivenUp()) {
+        advance(number, id -> release(id, number, this::isOutOfSet));
+      } else if (disk == null
+          && !isInMaintenance
+          && now - outSince.getOrDefault(number, now) >= setup.rebuildAfter().toNanos()) {
+        advance(number, id -> giveUp(id, number, survey));
+        rest(number);
+      } else if (disk != null && entry.use() != DiskList.Use.ACTIVE) {
+        advance(number, id -> drain(id, disk));
+      } else {
+        passes.remove(number);
+        if (disk != null) {
+          problems.remove(number);
+          shed(disk);
+        }
+      }
+      if (disk != null && !swept.contains(disk)) {
+        sweep(disk);
+      }
+    }
+  }
+
+  private boolean isOutOfSet(PartitionEntry entry) {
+    return !entry.inSync().contains(setup.server());
+  }
+
+  private boolean isElsewhere(PartitionEntry entry) {
+    return !entry.replicas().contains(setup.server());
+  }
+
+  /** Gives up the copies on a disk that doesn't work, as far as they can be rebuilt. */
+  private Outcome giveUp(VolumeId id, int disk, Function<VolumeId, List<PartitionCopies>> survey)
+      throws StoreException {
+    List<Integer> stale = partitionsOn(id, disk, this::isOutOfSet);
+    if (stale.isEmpty() || disks.takingCopies().isEmpty()) {
+      return Outcome.DONE;
+    }
+    Map<Integer, PartitionEntry> served =
+        survey.apply(id).stream()
+            .filter(each -> stale.contains(each.number()) && each.survivesLossOf(setup.server()))
+            .collect(Collectors.toMap(PartitionCopies::number, PartitionCopies::entry));
+    release(id, disk, served.keySet(), served::containsValue);
+    return Outcome.DONE;
+  }
+
+  private interface Work {
+    Outcome on(VolumeId lineage) throws StoreException;
+  }
+
+  /** Gives a disk's pass one turn, and begins a pass if none is under way. */
+  private void advance(int disk, Work work) {
+    DiskPass pass = passes.computeIfAbsent(disk, first -> new DiskPass(lineagesOn(disk)));
+    long end = System.nanoTime() + TURN.toNanos();
+    if (pass.advance(
+        id -> disks.mayBeHome(disk, id) ? attempt(disk, id, work) : Outcome.DONE,
+        () -> System.nanoTime() - end < 0 && !isStopping.getAsBoolean())) {
+      passes.remove(disk);
+      if (!pass.hasFailed()) {
+        problems.remove(disk);
+      }
+    }
+  }
+
+  private Outcome attempt(int disk, VolumeId id, Work work) {
+    try {
+      return work.on(id);
+    } catch (StoreException | RuntimeException e) {
+      String name =
+          volumes
+              .known()
+              .find(id)
+              .map(known -> known.spec().name().toString())
+              .orElse(id.toString());
+      String problem = "volume '%s' can't move: %s".formatted(name, e.getMessage());
+      if (problems.put(disk, problem) == null && !isStopping.getAsBoolean()) {
+        LOG.warn("{}", problem);
+      }
+      LOG.debug("A move has failed", e);
+      rest(disk);
+      return Outcome.FAILED;
+    }
+  }
+
+  private void rest(int disk) {
+    restUntil.put(disk, System.nanoTime() + REST.toNanos());
+  }
+
+  private List<Integer> partitionsOn(VolumeId id, int disk, Predicate<PartitionEntry> test)
+      throws StoreException {
+    PartitionMap map =
+        volumes.mapOf(id).orElseThrow(() -> new StoreException("the catalog doesn't list it"));
+    Homes homes = disks.homesOf(id);
+    return IntStream.range(0, map.size())
+        .filter(p -> homes.diskOf(p) == disk && test.test(map.entry(p)))
+        .boxed()
+        .toList();
+  }
+
+  private Outcome release(VolumeId id, int disk, Predicate<PartitionEntry> isDispensable)
+      throws StoreException {
+    release(id, disk, partitionsOn(id, disk, isDispensable), isDispensable);
+    return Outcome.DONE;
+  }
+
+  private void release(
+      VolumeId id,
+      int disk,
+      Collection<Integer> partitions,
+      Predicate<PartitionEntry> isDispensable)
+      throws StoreException {
+    if (!partitions.isEmpty()) {
+      disks.find(disk).ifPresent(swept::remove);
+      open(id).release(partitions, isDispensable);
+    }
+  }
+
+  /** Moves one batch of a lineage's partitions. */
+  private Outcome drain(VolumeId id, Disk disk) throws StoreException {
+    if (!disks.homesOf(id).uses(disk.number()) && disks.mayBeHome(disk.number(), id)) {
+      throw new StoreException(
+          "ZooKeeper doesn't say whether its data here count; to give them up, unmount the disk and remove it");
+    }
+    BooleanSupplier isWanted = () -> !registry.takesCopies(disk.number());
+    if (!isWanted.getAsBoolean()) {
+      return Outcome.DONE;
+    }
+    release(id, disk.number(), this::isElsewhere);
+    Map<Integer, Long> sizes = sizes(id, disk);
+    if (sizes.isEmpty()) {
+      return Outcome.DONE;
+    }
+    Map<Integer, Integer> targets = DiskBalance.toDrain(sizes, usages(), random);
+    if (targets.isEmpty()) {
+      throw new StoreException("no other disk of this server has room; add one, or free space");
+    }
+    move(id, disk, targets, isWanted);
+    return Outcome.UNFINISHED;
+  }
+
+  /** Sheds from the disks that have refused writes. Returns whether such a write may fit now. */
+  boolean makeRoom() {
+    List<Disk> full =
+        disks.working().stream()
+            .filter(disk -> disk.store().hasRefusedSpaceWithin(LATELY))
+            .toList();
+    if (full.isEmpty() || disks.working().size() == 1) {
+      return false;
+    }
+    try {
+      measure(disks.takingCopies());
+    } catch (StoreException e) {
+      LOG.debug("A disk doesn't tell its space: {}", e.getMessage());
+    }
+    full.forEach(this::shed);
+    long now = System.nanoTime();
+    return full.stream()
+        .map(disk -> relievedAt.get(disk.number()))
+        .anyMatch(at -> at != null && now - at < RECLAIMING.toNanos());
+  }
+
+  /** Prefers partitions that even the disks out to one that overshoots. */
+  private void shed(Disk disk) {
+    DiskBalance.Shedding shedding = DiskBalance.shedding(disk.number(), usages()).orElse(null);
+    if (shedding != null
+        && !shed(disk, shedding.to(), sizes -> DiskBalance.toShed(sizes, shedding.bytes()))
+        && !shed(disk, shedding.to(), sizes -> DiskBalance.smallest(sizes, shedding.mostBytes()))) {
+      rest(disk.number());
+    }
+  }
+
+  /** Moves what is chosen of one lineage. Returns false if nothing is chosen of any. */
+  private boolean shed(Disk disk, int to, Function<Map<Integer, Long>, List<Integer>> choice) {
+    List<VolumeId> ids = new ArrayList<>(lineagesOn(disk.number()));
+    Collections.shuffle(ids);
+    for (VolumeId candidate : ids) {
+      Map<Integer, Integer> targets = new TreeMap<>();
+      attempt(
+          disk.number(),
+          candidate,
+          id -> {
+            choice.apply(sizes(id, disk)).forEach(partition -> targets.put(partition, to));
+            if (!targets.isEmpty()) {
+              move(id, disk, targets, () -> true);
+            }
+            return Outcome.DONE;
+          });
+      if (!targets.isEmpty()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private Map<Integer, StoreUsage> usages() {
+    return disks.takingCopies().stream().collect(Collectors.toMap(Disk::number, Disk::usage));
+  }
+
+  /** The bytes of the partitions that are placed here and have their home on a disk. */
+  private Map<Integer, Long> sizes(VolumeId id, Disk disk) throws StoreException {
+    List<Integer> partitions = partitionsOn(id, disk.number(), entry -> !isElsewhere(entry));
+    StripeLayout layout =
+        volumes.known().find(id).orElseThrow(() -> new StoreException("it was deleted")).layout();
+    long[] bytes =
+        disk.call(
+            () ->
+                disk.store()
+                    .find(id)
+                    .map(its -> its.bytesByPartition(layout))
+                    .orElse(new long[layout.partitions()]));
+    Map<Integer, Long> sizes = new TreeMap<>();
+    partitions.forEach(partition -> sizes.put(partition, bytes[partition]));
+    return sizes;
+  }
+
+  private void move(VolumeId id, Disk from, Map<Integer, Integer> targets, BooleanSupplier isWanted)
+      throws StoreException {
+    Map<Integer, Disk> destinations = new TreeMap<>();
+    for (Map.Entry<Integer, Integer> target : targets.entrySet()) {
+      destinations.put(
+          target.getKey(),
+          disks.find(target.getValue()).orElseThrow(() -> new StoreException("a disk is gone")));
+    }
+    HomeMove move = open(id);
+    PartitionMap before = volumes.mapOf(id).orElseThrow(() -> new StoreException("it was deleted"));
+    try {
+      move.move(
+          destinations,
+          () -> {
+            if (isStopping.getAsBoolean() || !isWanted.getAsBoolean()) {
+              throw new StoreException("the move was stopped");
+            }
+            hosting.open(id, KEEP_OPEN);
+          });
+    } catch (StoreException | RuntimeException e) {
+      destinations.values().forEach(swept::remove);
+      throw e;
+    }
+    awaitRejoined(id, before, targets.keySet());
+    FaultPoint.reach(setup.server(), "home-rejoined");
+    if (!sweep(from, id)) {
+      swept.remove(from);
+    }
+    relievedAt.put(from.number(), System.nanoTime());
+    measure(Stream.concat(Stream.of(from), destinations.values().stream()).distinct().toList());
+  }
+
+  private static void measure(List<Disk> changed) throws StoreException {
+    for (Disk disk : changed) {
+      disk.call(
+          () -> {
+            disk.measure();
+            return true;
+          });
+    }
+  }
+
+  /**
+   * Waits for the moved replicas to rejoin, so that only a few partitions lack a replica at any
+   * time.
+   */
+  private void awaitRejoined(VolumeId id, PartitionMap before, Set<Integer> partitions) {
+    long end = System.nanoTime() + REJOIN_LIMIT.toNanos();
+    Predicate<PartitionMap> isBack =
+        now ->
+            partitions.stream()
+                .allMatch(
+                    p -> {
+                      PartitionEntry was = before.entry(p);
+                      return was.inSync().size() == 1
+                          || isOutOfSet(was)
+                          || isElsewhere(now.entry(p))
+                          || (now.entry(p).epoch() > was.epoch() && !isOutOfSet(now.entry(p)));
+                    });
+    while (volumes.mapOf(id).filter(isBack.negate()).isPresent()
+        && System.nanoTime() - end < 0
+        && !isStopping.getAsBoolean()) {
+      LockSupport.parkNanos(LOOK.toNanos());
+    }
+  }
+
+  private HomeMove open(VolumeId id) throws StoreException {
+    volumes.open(id).join();
+    ClosableLineage volume = hosting.open(id, KEEP_OPEN).join();
+    return new HomeMove(
+        setup.server(),
+        disks,
+        volume,
+        disks.opened(id).orElseThrow(() -> new StoreException("it was deleted")),
+        isStopping);
+  }
+
+  private void sweep(Disk disk) {
+    boolean isDone = true;
+    for (VolumeId id : disk.store().volumes()) {
+      isDone &= !isStopping.getAsBoolean() && adoptMovedCopies(id) && sweep(disk, id);
+    }
+    if (isDone) {
+      swept.add(disk);
+    }
+  }
+
+  /**
+   * Corrects the homes of a lineage that was opened before one of its disks came: a partition that
+   * is placed anew gets the disk of its {@link MovedCopies}. Returns true if none was found.
+   */
+  private boolean adoptMovedCopies(VolumeId id) {
+    KnownLineage known = volumes.known().find(id).orElse(null);
+    if (known == null || known.map().replicasAt(MissingDisk.of(setup.server())) == 0) {
+      return true;
+    }
+    MovedCopies moved = disks.movedCopies();
+    PartitionMap map = known.map().unpack();
+    List<Integer> found =
+        IntStream.range(0, map.size())
+            .filter(p -> moved.betterHome(known.spec(), p, map.entry(p)).isPresent())
+            .boxed()
+            .toList();
+    try {
+      if (!found.isEmpty()) {
+        open(id).release(found, moved::awaitsRecovery);
+      }
+    } catch (StoreException | RuntimeException e) {
+      LOG.debug("Volume '{}' gets its homes later: {}", known.spec().name(), e.toString());
+    }
+    return found.isEmpty();
+  }
+
+  /**
+   * A leftover is kept while the copy that replaces it is not in sync. Returns whether none is
+   * left.
+   */
+  private boolean sweep(Disk disk, VolumeId id) {
+    LineageSpec spec = volumes.known().find(id).map(KnownLineage::spec).orElse(null);
+    Homes homes = registry.find(id).orElse(null);
+    if (spec == null || homes == null || homes.uses(Homes.UNKNOWN)) {
+      return true;
+    }
+    List<Integer> strays =
+        IntStream.range(0, spec.partitions())
+            .filter(p -> homes.diskOf(p) != disk.number() && Disks.hasAnything(disk, spec, p))
+            .boxed()
+            .toList();
+    if (strays.isEmpty()) {
+      return true;
+    }
+    // A spare catalog must not name a home whose data are gone.
+    saveSpares.run();
+    try {
+      HostedLineage volume = volumes.open(id).join();
+      volume.refreshBeforeFreeing().orTimeout(REST.toMillis(), TimeUnit.MILLISECONDS).join();
+      boolean isDone = true;
+      for (int partition : strays) {
+        PartitionEntry entry = volume.map().entry(partition);
+        if (isElsewhere(entry) || (!isOutOfSet(entry) && !disks.isLost(id, partition))) {
+          disks.eraseStray(spec, disk, partition);
+          FaultPoint.reach(setup.server(), "home-freed");
+        } else {
+          isDone = false;
+        }
+      }
+      return isDone;
+    } catch (StoreException | RuntimeException e) {
+      LOG.debug("Leftovers of volume '{}' are freed later: {}", spec.name(), e.toString());
+      return false;
+    }
+  }
+}

@@ -1,0 +1,177 @@
+package io.sandrift.server.disks;
+
+import io.sandrift.load.ensemble.ZnodeTable;
+import io.sandrift.load.json.Json;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.recovery.CatalogPaths;
+import io.sandrift.server.replication.disks.Disk;
+import io.sandrift.server.replication.disks.HomeRecords;
+import io.sandrift.server.replication.disks.Homes;
+import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.catalog.Znodes;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.recipes.cache.ChildData;
+import org.apache.curator.utils.ZKPaths;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * This server's disks and homes in ZooKeeper. Safe for all threads.
+ *
+ * <p>Only this server writes them, so it reads them once. It must not follow later changes: a
+ * ZooKeeper that was emptied would make every home look empty.
+ */
+public final class DiskRegistry implements HomeRecords, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(DiskRegistry.class);
+  private static final int FORMAT = 1;
+
+  private record StoredHomes(List<Integer> disks) {}
+
+  private final ServerId self;
+  private final ZnodeTable<DiskList> lists;
+  private final ZnodeTable<StoredHomes> stored;
+  private final Runnable saveCatalog;
+  private final Map<VolumeId, Homes> homes = new ConcurrentHashMap<>();
+  private volatile DiskList list;
+
+  /** Whether ZooKeeper may have another list. Guarded by this. */
+  private boolean isInDoubt;
+
+  /**
+   * Reads the records. The catalog must have been found current before.
+   *
+   * @param saveCatalog returns once this server's copy of the catalog has all changes so far
+   * @throws CatalogException if ZooKeeper doesn't answer
+   */
+  public DiskRegistry(CuratorFramework zookeeper, ServerId self, Runnable saveCatalog) {
+    this.self = self;
+    this.saveCatalog = saveCatalog;
+    String parent = CatalogPaths.HOMES + "/" + self;
+    this.lists = ZnodeTable.beneath(zookeeper, CatalogPaths.DISKS, format(DiskList.class));
+    this.stored = ZnodeTable.beneath(zookeeper, parent, format(StoredHomes.class));
+    this.list = lists.read(self.value()).orElse(DiskList.ONLY_DATA_DIRECTORY);
+    if (list.hasAdded()) {
+      Znodes.forEach(
+          zookeeper,
+          Znodes.children(zookeeper, parent).stream().map(name -> parent + "/" + name).toList(),
+          znode ->
+              homes.put(VolumeId.parse(ZKPaths.getNodeFromPath(znode.getPath())), decode(znode)));
+    }
+  }
+
+  static <T> ZnodeTable.Format<T> format(Class<T> type) {
+    return new ZnodeTable.Format<>(
+        value -> Json.stored(FORMAT, value),
+        znode -> Json.readStored(znode.getData(), FORMAT, type),
+        CatalogException::new);
+  }
+
+  private static Homes decode(ChildData znode) {
+    try {
+      return Homes.of(Json.readStored(znode.getData(), FORMAT, StoredHomes.class).disks());
+    } catch (IOException | RuntimeException e) {
+      LOG.error(
+          "{} can't be read, so its copies count as missing: {}", znode.getPath(), e.toString());
+      return Homes.UNREADABLE;
+    }
+  }
+
+  /** Follows the other servers' lists from now on. */
+  public void start() {
+    lists.start();
+  }
+
+  /** The lists of the servers that have added disks, by their ids. */
+  public Map<String, DiskList> ofAllServers() {
+    return lists.cached();
+  }
+
+  DiskList list() {
+    return list;
+  }
+
+  /** Blocks. */
+  synchronized void change(UnaryOperator<DiskList> change) {
+    DiskList changed = change.apply(list);
+    saveCatalog.run();
+    isInDoubt = true;
+    lists.put(self.value(), changed);
+    saveCatalog.run();
+    list = changed;
+    isInDoubt = false;
+  }
+
+  /**
+   * Takes back a change that has failed, so that it can't take effect at the next start. Blocks.
+   */
+  synchronized void settle() {
+    if (isInDoubt) {
+      change(UnaryOperator.identity());
+    }
+  }
+
+  /** Whether a partition may have its copy in the data directory. */
+  public boolean mayBeOnFirstDisk(VolumeId lineage, int partition) {
+    return find(lineage).orElse(Homes.FIRST_DISK).diskOf(partition) == Disk.FIRST;
+  }
+
+  @Override
+  public boolean hasAddedDisks() {
+    return list.hasAdded();
+  }
+
+  @Override
+  public Set<Integer> disks() {
+    return list.disks().stream().map(DiskList.Entry::number).collect(Collectors.toSet());
+  }
+
+  @Override
+  public boolean takesCopies(int disk) {
+    return list.find(each -> each.number() == disk && each.use() == DiskList.Use.ACTIVE)
+        .isPresent();
+  }
+
+  @Override
+  public boolean isGivenUp(int disk) {
+    return list.find(each -> each.number() == disk && each.use().isGivenUp()).isPresent();
+  }
+
+  @Override
+  public Optional<Homes> find(VolumeId lineage) {
+    return Optional.ofNullable(homes.get(lineage));
+  }
+
+  @Override
+  public Set<VolumeId> lineages() {
+    return Set.copyOf(homes.keySet());
+  }
+
+  @Override
+  public void save(VolumeId lineage, Homes changed) {
+    // This fails if ZooKeeper contradicts the disk, and then nothing must be written there.
+    saveCatalog.run();
+    stored.put(lineage.toString(), new StoredHomes(changed.toList()));
+    saveCatalog.run();
+    homes.put(lineage, changed);
+  }
+
+  @Override
+  public void delete(VolumeId lineage) {
+    stored.delete(lineage.toString());
+    homes.remove(lineage);
+  }
+
+  @Override
+  public void close() {
+    lists.close();
+  }
+}

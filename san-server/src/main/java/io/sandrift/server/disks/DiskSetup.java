@@ -1,0 +1,24 @@
+package io.sandrift.server.disks;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.store.StoreOptions;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.UUID;
+
+/**
+ * Who this server is, and how it uses disks.
+ *
+ * @param catalogFile the copy of the catalog in the data directory
+ * @param root absolute; disks are mounted directly below it
+ * @param rebuildAfter how long a disk that doesn't work is waited for
+ */
+public record DiskSetup(
+    UUID cluster,
+    ServerId server,
+    UUID dataId,
+    Path dataDirectory,
+    Path catalogFile,
+    Path root,
+    StoreOptions options,
+    Duration rebuildAfter) {}

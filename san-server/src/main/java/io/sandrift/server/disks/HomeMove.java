@@ -1,0 +1,226 @@
+package io.sandrift.server.disks;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.hosting.ClosableLineage;
+import io.sandrift.server.replication.FaultPoint;
+import io.sandrift.server.replication.disks.Disk;
+import io.sandrift.server.replication.disks.Disks;
+import io.sandrift.server.replication.disks.Home;
+import io.sandrift.server.replication.disks.Homes;
+import io.sandrift.server.replication.disks.SpreadLineage;
+import io.sandrift.server.store.file.StoreException;
+import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionMap;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Changes the homes of some partitions of one open lineage. Used by one thread; blocks.
+ *
+ * <pre>
+ * copy all ─▶ copy what was written ─▶ suspend ─▶ copy the rest ─▶ flush ─▶ ledgers ─▶ record ─▶ resume
+ * </pre>
+ *
+ * <p>To a replica, the suspension is a restart of its server: it returns with the same data, marks
+ * and record, and catches up. Requests for a single copy wait. Until the record is saved the
+ * targets hold only leftovers, so an interrupted move starts over.
+ */
+final class HomeMove {
+  private static final Logger LOG = LoggerFactory.getLogger(HomeMove.class);
+  private static final int MOST_PASSES = 6;
+  private static final int SMALL_BACKLOG = 64;
+  private static final Duration PASS = Duration.ofMinutes(1);
+  private static final Duration FIRST_SUSPENSION = Duration.ofSeconds(1);
+  private static final Duration LONGEST_SUSPENSION = Duration.ofSeconds(8);
+  private static final Duration QUIET_LIMIT = Duration.ofSeconds(5);
+  private static final Duration LOOK = Duration.ofMillis(5);
+  private static final Duration RETRY = Duration.ofMillis(600);
+
+  private final ServerId self;
+  private final Disks disks;
+  private final ClosableLineage volume;
+  private final SpreadLineage extents;
+  private final BooleanSupplier isStopping;
+
+  HomeMove(
+      ServerId self,
+      Disks disks,
+      ClosableLineage volume,
+      SpreadLineage extents,
+      BooleanSupplier isStopping) {
+    this.self = self;
+    this.disks = disks;
+    this.volume = volume;
+    this.extents = extents;
+    this.isStopping = isStopping;
+  }
+
+  /**
+   * Moves partitions that are on one disk.
+   *
+   * @param goOn runs often, and throws to stop the move
+   * @throws StoreException if they stay where they are
+   */
+  void move(Map<Integer, Disk> destinations, PartitionCopier.Step goOn) throws StoreException {
+    Home source = extents.home(destinations.keySet().iterator().next());
+    if (source == null) {
+      throw new StoreException("the disk doesn't answer");
+    }
+    Map<Integer, Home> targets = new TreeMap<>();
+    for (Map.Entry<Integer, Disk> each : destinations.entrySet()) {
+      targets.put(each.getKey(), disks.prepare(extents, each.getValue(), List.of(each.getKey())));
+    }
+    FaultPoint.reach(self, "home-prepared");
+    try (PartitionCopier copier = new PartitionCopier(extents.stripes(), source, targets)) {
+      copier.copyAll(goOn);
+      FaultPoint.reach(self, "home-copied");
+      for (Duration limit = FIRST_SUSPENSION;
+          limit.compareTo(LONGEST_SUSPENSION) <= 0;
+          limit = limit.multipliedBy(2)) {
+        // Saving the unchanged homes shows that the suspension won't wait for ZooKeeper.
+        do {
+          catchUp(copier, goOn);
+        } while (!tryRecording(Map.of()));
+        if (finish(copier, source, targets, limit)) {
+          return;
+        }
+        LockSupport.parkNanos(RETRY.toNanos());
+      }
+      throw new StoreException("hosts write faster than it can be copied");
+    }
+  }
+
+  private static void catchUp(PartitionCopier copier, PartitionCopier.Step goOn)
+      throws StoreException {
+    copier.flush();
+    for (int pass = 0; pass < MOST_PASSES && copier.backlog() > SMALL_BACKLOG; pass++) {
+      goOn.run();
+      copier.copyWritten(PASS);
+    }
+    goOn.run();
+    copier.flush();
+  }
+
+  private boolean finish(
+      PartitionCopier copier, Home source, Map<Integer, Home> targets, Duration limit)
+      throws StoreException {
+    Set<Integer> partitions = targets.keySet();
+    try {
+      suspend(partitions);
+      awaitQuiet(partitions);
+      FaultPoint.reach(self, "home-suspended");
+      if (!copier.copyWritten(limit) || copier.backlog() > 0) {
+        return false;
+      }
+      copier.flush();
+      FaultPoint.reach(self, "home-flushed");
+      copier.copyLedgers();
+      FaultPoint.reach(self, "home-ledgers-copied");
+      // A failed sync is recorded only on the source disk, so the move would lose that record.
+      if (!Stream.concat(Stream.of(source), targets.values().stream())
+          .allMatch(home -> home.disk().isWorking() && home.disk().store().isHealthy())) {
+        throw new StoreException("a disk has stopped working");
+      }
+      Map<Integer, Integer> homes = new HashMap<>();
+      targets.forEach((partition, home) -> homes.put(partition, home.disk().number()));
+      record(homes);
+      FaultPoint.reach(self, "home-recorded");
+      return true;
+    } finally {
+      resume(partitions);
+    }
+  }
+
+  /**
+   * Leaves partitions without a home, so that their copies count as empty.
+   *
+   * @param isDispensable judges each by an entry that was read while it had no replica here
+   */
+  void release(Collection<Integer> partitions, Predicate<PartitionEntry> isDispensable)
+      throws StoreException {
+    try {
+      suspend(partitions);
+      volume.refreshBeforeFreeing().orTimeout(QUIET_LIMIT.toMillis(), TimeUnit.MILLISECONDS).join();
+      PartitionMap map = volume.map();
+      Map<Integer, Integer> homes =
+          partitions.stream()
+              .filter(partition -> isDispensable.test(map.entry(partition)))
+              .collect(Collectors.toMap(partition -> partition, partition -> Homes.NONE));
+      if (!homes.isEmpty()) {
+        record(homes);
+      }
+    } finally {
+      resume(partitions);
+    }
+    disks.place(extents.spec(), volume.map());
+  }
+
+  private void suspend(Collection<Integer> partitions) throws StoreException {
+    volume.owned().setSuspended(partitions, true);
+    extents.setSuspended(partitions, true);
+    if (volume.owned().isRetired()) {
+      throw new StoreException("the volume was closed");
+    }
+  }
+
+  private void awaitQuiet(Collection<Integer> partitions) throws StoreException {
+    long end = System.nanoTime() + QUIET_LIMIT.toNanos();
+    while (!partitions.stream().allMatch(volume.owned()::isQuiet)
+        || !volume
+            .replicas()
+            .areStopped(partitions)
+            .completeOnTimeout(false, 1, TimeUnit.SECONDS)
+            .join()) {
+      if (System.nanoTime() - end > 0) {
+        throw new StoreException("its requests don't end");
+      }
+      LockSupport.parkNanos(LOOK.toNanos());
+    }
+  }
+
+  /**
+   * Saves the new homes, and retries until that succeeds: after a failure ZooKeeper may have either
+   * record, so neither disk may be written.
+   */
+  private void record(Map<Integer, Integer> homes) throws StoreException {
+    while (!isStopping.getAsBoolean()) {
+      if (tryRecording(homes)) {
+        return;
+      }
+    }
+    throw new StoreException("the server stops");
+  }
+
+  /** Pauses after a failure. */
+  private boolean tryRecording(Map<Integer, Integer> homes) {
+    try {
+      disks.changeHomes(extents, homes);
+      return true;
+    } catch (RuntimeException e) {
+      LOG.warn(
+          "A move in volume '{}' waits for ZooKeeper: {}", extents.spec().name(), e.getMessage());
+      LockSupport.parkNanos(RETRY.toNanos());
+      return false;
+    }
+  }
+
+  private void resume(Collection<Integer> partitions) {
+    if (!isStopping.getAsBoolean()) {
+      volume.owned().setSuspended(partitions, false);
+      extents.setSuspended(partitions, false);
+    }
+  }
+}

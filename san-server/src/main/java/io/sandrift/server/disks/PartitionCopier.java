@@ -1,0 +1,198 @@
+package io.sandrift.server.disks;
+
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.sandrift.server.block.IoStatus;
+import io.sandrift.server.replication.disks.Home;
+import io.sandrift.server.replication.ledger.PartitionLedger;
+import io.sandrift.server.store.PieceHistory;
+import io.sandrift.server.store.file.StoreException;
+import io.sandrift.volume.stripe.StripeLayout;
+import java.time.Duration;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.PrimitiveIterator;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Copies some partitions of a lineage from one disk to others, with their snapshots, and notes what
+ * is written meanwhile. Used by one thread; blocks.
+ */
+final class PartitionCopier implements AutoCloseable {
+  private static final int PIECE_BYTES = PartitionLedger.PIECE_BYTES;
+  private static final long LIMIT_SECONDS = 60;
+
+  private final StripeLayout layout;
+  private final Home source;
+  private final Map<Integer, Home> targets;
+  private final int piecesInUnit;
+
+  /** The pieces that were written since they were copied, counted from the volume's start. */
+  private final NavigableSet<Long> written = new ConcurrentSkipListSet<>();
+
+  /**
+   * @param targets by partition; they have nothing of it
+   */
+  PartitionCopier(StripeLayout layout, Home source, Map<Integer, Home> targets) {
+    this.layout = layout;
+    this.source = source;
+    this.targets = Map.copyOf(targets);
+    this.piecesInUnit = layout.unitBytes() / PIECE_BYTES;
+    source.extents().watchWrites(this::noteWrite);
+  }
+
+  private void noteWrite(long unit, int offset, int length) {
+    long first = unit * piecesInUnit;
+    for (long piece = first + offset / PIECE_BYTES;
+        piece <= first + (offset + length - 1L) / PIECE_BYTES;
+        piece++) {
+      if (targets.containsKey(layout.partitionOf(piece / piecesInUnit))) {
+        written.add(piece);
+      }
+    }
+  }
+
+  /**
+   * @param beforeUnit throws to stop the copy
+   */
+  void copyAll(Step beforeUnit) throws StoreException {
+    for (int partition : targets.keySet()) {
+      PrimitiveIterator.OfLong units = source.extents().unitsOf(layout, partition).iterator();
+      while (units.hasNext()) {
+        beforeUnit.run();
+        long first = units.nextLong() * piecesInUnit;
+        for (long piece = first; piece < first + piecesInUnit; piece++) {
+          copy(piece);
+        }
+      }
+    }
+  }
+
+  interface Step {
+    void run() throws StoreException;
+  }
+
+  /** How many pieces must be copied again. */
+  int backlog() {
+    return written.size();
+  }
+
+  /** Makes one pass over the pieces that were written; false if the time was over first. */
+  boolean copyWritten(Duration limit) throws StoreException {
+    long end = System.nanoTime() + limit.toNanos();
+    for (long piece : List.copyOf(written)) {
+      if (System.nanoTime() - end > 0) {
+        return false;
+      }
+      copy(piece);
+    }
+    return true;
+  }
+
+  private void copy(long number) throws StoreException {
+    // Remove the mark before the read, so that a write that the read misses marks the piece again.
+    written.remove(number);
+    long unit = number / piecesInUnit;
+    int piece = (int) (number % piecesInUnit);
+    Home target = Objects.requireNonNull(targets.get(layout.partitionOf(unit)));
+    if (!source.extents().isAllocated(unit)) {
+      require(target.disk().call(() -> target.extents().erase(unit)));
+      return;
+    }
+    for (PieceHistory.Cursor cursor = PieceHistory.Cursor.FIRST; cursor != null; ) {
+      cursor = copyPart(unit, piece, cursor, target);
+    }
+  }
+
+  /** The part is copied to the heap, since a disk that hangs may use it at any later time. */
+  private PieceHistory.@Nullable Cursor copyPart(
+      long unit, int piece, PieceHistory.Cursor from, Home target) throws StoreException {
+    CompletableFuture<byte[]> read = new CompletableFuture<>();
+    source
+        .extents()
+        .readHistory(
+            unit,
+            piece,
+            from,
+            found -> {
+              read.complete(found == null ? new byte[0] : ByteBufUtil.getBytes(found.bytes()));
+              if (found != null) {
+                found.bytes().release();
+              }
+            });
+    byte[] bytes = source.disk().call(() -> read.get(LIMIT_SECONDS, TimeUnit.SECONDS));
+    if (bytes.length == 0) {
+      throw new StoreException("the disk can't be read");
+    }
+    PieceHistory part = PieceHistory.of(Unpooled.wrappedBuffer(bytes));
+    require(
+        target
+            .disk()
+            .call(
+                () -> {
+                  CompletableFuture<IoStatus> restored = new CompletableFuture<>();
+                  target.extents().restoreHistory(unit, piece, part, restored::complete);
+                  return restored.join();
+                }));
+    return part.next();
+  }
+
+  void flush() throws StoreException {
+    for (Home target : Set.copyOf(targets.values())) {
+      // The ledger drops the records of a volume that the store has forgotten in a power cut.
+      target.extents().recordWithNextFlush();
+      require(target.disk().call(target.extents()::flushAndWait));
+    }
+  }
+
+  /**
+   * Copies marks and records durably, once no replica runs. Marks go first: a record relies on
+   * them.
+   */
+  void copyLedgers() throws StoreException {
+    for (Map.Entry<Integer, Home> target : targets.entrySet()) {
+      PartitionLedger from = source.ledger().partition(target.getKey());
+      PartitionLedger to = target.getValue().ledger().partition(target.getKey());
+      require(target.getValue().disk().call(() -> copyLedger(from, to)));
+    }
+  }
+
+  private static IoStatus copyLedger(PartitionLedger from, PartitionLedger to) throws Exception {
+    BitSet marks = from.marks();
+    if (!marks.isEmpty()) {
+      marks.stream().forEach(piece -> to.mark(piece, 1));
+      CompletableFuture<Boolean> isDurable = new CompletableFuture<>();
+      to.whenDurable(isDurable::complete);
+      if (!isDurable.get(LIMIT_SECONDS, TimeUnit.SECONDS)) {
+        return IoStatus.MEDIUM_ERROR;
+      }
+    }
+    if (from.record().isNone()) {
+      return IoStatus.OK;
+    }
+    CompletableFuture<IoStatus> saved = new CompletableFuture<>();
+    to.save(from.record(), () -> saved.complete(IoStatus.OK));
+    return saved.get(LIMIT_SECONDS, TimeUnit.SECONDS);
+  }
+
+  private static void require(IoStatus status) throws StoreException {
+    if (status != IoStatus.OK) {
+      throw new StoreException(
+          status == IoStatus.NO_SPACE
+              ? "the other disk is full"
+              : "the other disk answers " + status);
+    }
+  }
+
+  @Override
+  public void close() {
+    source.extents().watchWrites(null);
+  }
+}

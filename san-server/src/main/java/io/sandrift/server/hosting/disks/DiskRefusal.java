@@ -1,8 +1,0 @@
-package io.sandrift.server.hosting.disks;
-
-/** A command about a disk was refused, and nothing was changed. The message says what to do. */
-public final class DiskRefusal extends RuntimeException {
-  DiskRefusal(String message) {
-    super(message);
-  }
-}

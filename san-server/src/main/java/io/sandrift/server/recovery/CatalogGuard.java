@@ -1,0 +1,243 @@
+package io.sandrift.server.recovery;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.replication.CatalogChecks;
+import io.sandrift.server.replication.protocol.Freshness;
+import io.sandrift.server.store.StoreActivity;
+import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.lineage.Lineage;
+import io.sandrift.volume.mirror.CatalogMirror;
+import io.sandrift.volume.partition.MissingDisk;
+import io.sandrift.volume.partition.PackedMap;
+import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.text.Words;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * Decides whether a running server may open, change or free a lineage as the catalog has it. Safe
+ * for all threads.
+ */
+public final class CatalogGuard implements CatalogChecks, AutoCloseable {
+  /** After a cold start, the other servers get this long before their absence raises an alert. */
+  private static final Duration GRACE = Duration.ofSeconds(15);
+
+  /** Stands for no lineage where only the rest of the catalog is to be saved. */
+  private static final VolumeId NO_LINEAGE = new VolumeId(new UUID(0, 0));
+
+  private final CatalogCheck check;
+  private final CatalogMirror mirror;
+  private final LineageFiles earlier;
+  private final CounterRounds rounds;
+  private final long startedAt = System.nanoTime();
+
+  /**
+   * @param check has begun
+   * @param store shows whether the store is being written
+   */
+  public CatalogGuard(
+      CatalogCheck check,
+      CatalogMirror mirror,
+      LineageFiles earlier,
+      Supplier<StoreActivity> store) {
+    this.check = check;
+    this.mirror = mirror;
+    this.earlier = earlier;
+    this.rounds = new CounterRounds(check, () -> store.get().flushes() + store.get().dirtyBytes());
+  }
+
+  /**
+   * Called once the mirror is loaded.
+   *
+   * @param beforeReturn see {@link LineageFiles#takeUp}
+   */
+  public void start(Consumer<Volume> beforeReturn) {
+    earlier.takeUp(
+        beforeReturn,
+        () -> {
+          saveChanges();
+          return check.saveFailure().isEmpty();
+        });
+    rounds.start();
+  }
+
+  /**
+   * Returns once the lineage is saved. A disk that takes no copy is no reason to refuse.
+   *
+   * @throws CatalogException if the lineage may not be served
+   */
+  public void beforeOpening(Lineage lineage) {
+    await(save(lineage.id()));
+    earlier.requireNoObstacle(lineage.id());
+    Set<ServerId> members = membersOf(lineage.id());
+    if (!mayServe(members)) {
+      throw new UnconfirmedCatalogException(waitingFor(members));
+    }
+  }
+
+  /**
+   * Returns once the lineage is saved.
+   *
+   * @throws CatalogException if nothing may be freed by it
+   */
+  public void beforeCollecting(Lineage lineage) {
+    await(save(lineage.id()));
+    requireMayFree(lineage.id(), membersOf(lineage.id()));
+    if (mirror.map(lineage.id()).stream()
+        .anyMatch(map -> map.servers().stream().anyMatch(MissingDisk::isOne))) {
+      throw new CatalogException(
+          "a restored data directory is kept as it is until 'sandrift volume recover'");
+    }
+    check
+        .saveFailure()
+        .ifPresent(
+            failure -> {
+              throw new CatalogException(
+                  "this server's copy of the catalog can't be written: " + failure, failure);
+            });
+  }
+
+  /** Returns once all changes of the catalog so far are saved, apart from partition maps. */
+  public void saveChanges() {
+    await(save(NO_LINEAGE));
+  }
+
+  @Override
+  public CompletableFuture<?> save(VolumeId lineage) {
+    return check.save(lineage);
+  }
+
+  /**
+   * While a server of an earlier version holds data, a failure is hidden: as a primary, that server
+   * would take the refusal for a failed copy.
+   */
+  @Override
+  public CompletableFuture<?> raiseCounter() {
+    return check.counted().containsAll(holders())
+        ? rounds.raise()
+        : rounds.raise().handle((done, failure) -> true);
+  }
+
+  @Override
+  public boolean mayChange(PartitionMap map) {
+    return check.agrees() && mayServe(MissingDisk.without(map.servers()));
+  }
+
+  @Override
+  public CompletableFuture<?> beforeFreeing(PartitionMap map) {
+    return save(map.volume())
+        .thenRun(() -> requireMayFree(map.volume(), MissingDisk.without(map.servers())));
+  }
+
+  /** The servers that hold data, and haven't checked this ZooKeeper. Doesn't block. */
+  public Set<ServerId> unchecked() {
+    return unchecked(holders());
+  }
+
+  /** Stops waiting for these servers to check ZooKeeper. Blocks. */
+  public void waive(Set<ServerId> servers) {
+    check.waive(servers);
+  }
+
+  /** The volumes that wait for unchecked servers. Doesn't block. */
+  public List<VolumeName> waitingVolumes() {
+    return unchecked().isEmpty()
+        ? List.of()
+        : mirror.volumes().stream()
+            .filter(volume -> !mayServe(membersOf(volume.lineage())))
+            .map(Volume::name)
+            .toList();
+  }
+
+  /** Why volumes can't be opened here, each with what to do. Doesn't block. */
+  public List<String> obstacles() {
+    List<String> obstacles = new ArrayList<>(earlier.obstacles());
+    if (System.nanoTime() - startedAt > GRACE.toNanos() && !waitingVolumes().isEmpty()) {
+      obstacles.add(waitingFor(holders()));
+    }
+    return obstacles;
+  }
+
+  /** What was put back into ZooKeeper since that time, in words. Doesn't block. */
+  public Optional<String> restoredSince(Instant time) {
+    Instant recovered = Instant.ofEpochMilli(check.identity().recoveredMillis());
+    return recovered.isAfter(time)
+        ? Optional.of(
+            "the catalog was rebuilt from the servers' disks at "
+                + recovered
+                + "; plans that were running are gone")
+        : earlier.restoredSince(time);
+  }
+
+  /** Raises the counter a last time. */
+  @Override
+  public void close() {
+    rounds.close();
+  }
+
+  /** Servers that were removed long ago keep their counters, so either majority is enough. */
+  private boolean mayServe(Set<ServerId> members) {
+    Set<ServerId> holders = holders();
+    Set<ServerId> all = new HashSet<>(holders);
+    all.addAll(check.counted());
+    return Freshness.RULES.mayServe(members, holders, check::isChecked)
+        || Freshness.RULES.mayServe(members, all, check::isChecked);
+  }
+
+  private void requireMayFree(VolumeId lineage, Set<ServerId> members) {
+    earlier.requireNoObstacle(lineage);
+    if (!unchecked(members).isEmpty()) {
+      throw new CatalogException(waitingFor(members));
+    }
+  }
+
+  private String waitingFor(Set<ServerId> members) {
+    Set<ServerId> absent = unchecked(members);
+    return ("only %s could tell whether ZooKeeper was restored from a backup; start what is missing, or if that can't be done,"
+            + " run 'sandrift cluster recover --is-off %s'")
+        .formatted(
+            Words.listed(absent),
+            absent.stream().map(ServerId::value).collect(Collectors.joining(",")));
+  }
+
+  private Set<ServerId> unchecked(Set<ServerId> servers) {
+    return servers.stream()
+        .filter(server -> !check.isChecked(server))
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  private Set<ServerId> holders() {
+    return MissingDisk.without(mirror.holders());
+  }
+
+  /** A map that the mirror lacks was placed a moment ago, on servers that run. */
+  private Set<ServerId> membersOf(VolumeId lineage) {
+    return MissingDisk.without(mirror.map(lineage).map(PackedMap::servers).orElse(List.of()));
+  }
+
+  private static void await(CompletableFuture<?> saved) {
+    try {
+      saved.join();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof CatalogException explained
+          ? explained
+          : new CatalogException(
+              "the catalog can't be saved on this server's disk now (" + e.getCause() + ")", e);
+    }
+  }
+}

@@ -1,0 +1,164 @@
+package io.sandrift.server.recovery;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.replication.ledger.Ledger;
+import io.sandrift.server.replication.ledger.LineageLedger;
+import io.sandrift.server.replication.protocol.Freshness;
+import io.sandrift.server.replication.protocol.ReplicaRecord;
+import io.sandrift.server.store.ExtentStore;
+import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.lineage.FoldRules;
+import io.sandrift.volume.mirror.CatalogMirror;
+import io.sandrift.volume.partition.MissingDisk;
+import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.partition.PartitionMaps;
+import io.sandrift.volume.text.Words;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
+import java.util.function.LongPredicate;
+import java.util.stream.IntStream;
+
+/**
+ * Removes the replicas of a data directory that was restored from an older copy from their in-sync
+ * sets, at startup and before anything is opened. It may be interrupted at any point: the directory
+ * counts as old until its counter is raised, so the next start repeats the work. Blocks on the disk
+ * and on ZooKeeper.
+ */
+public final class OldCopies {
+  private static final Duration SAVE_LIMIT = Duration.ofMinutes(1);
+  private static final int ATTEMPTS = 100;
+
+  private final ServerId self;
+  private final Ledger ledger;
+  private final ExtentStore store;
+  private final Set<VolumeId> stored;
+  private final PartitionMaps maps;
+  private final CatalogMirror mirror;
+  private final List<VolumeName> incomplete = new ArrayList<>();
+
+  public OldCopies(
+      ServerId self, Ledger ledger, ExtentStore store, PartitionMaps maps, CatalogMirror mirror) {
+    this.self = self;
+    this.ledger = ledger;
+    this.store = store;
+    this.stored = store.volumes();
+    this.maps = maps;
+    this.mirror = mirror;
+  }
+
+  /**
+   * Returns what that means for the volumes, in words.
+   *
+   * @param isOnDisk whether a partition of a lineage has its home on the old disk
+   * @throws CatalogException if ZooKeeper or the disk fails
+   */
+  public String withdraw(BiPredicate<VolumeId, Integer> isOnDisk) {
+    return withdraw(isOnDisk, true);
+  }
+
+  /** The same for a disk that is gone for good. The ledger and the store aren't touched. */
+  public void withdrawLost(BiPredicate<VolumeId, Integer> isOnDisk) {
+    withdraw(isOnDisk, false);
+  }
+
+  private String withdraw(BiPredicate<VolumeId, Integer> isOnDisk, boolean isPresent) {
+    mirror.start();
+    if (!mirror.unreadable().isEmpty()) {
+      throw new CatalogException(
+          "the data directory is old, and can't be compared with the volumes "
+              + Words.listed(mirror.unreadable().keySet())
+              + ", whose records can't be read; run the version that wrote them");
+    }
+    Set<VolumeId> done = new HashSet<>();
+    List<VolumeName> waiting = new ArrayList<>();
+    for (Volume volume : mirror.volumes()) {
+      boolean isHere =
+          stored.contains(volume.lineage())
+              || mirror.map(volume.lineage()).filter(map -> map.replicasAt(self) > 0).isPresent();
+      if (isHere && done.add(volume.lineage()) && withdraw(volume, isOnDisk, isPresent)) {
+        waiting.add(volume.name());
+      }
+    }
+    mirror.catchUp();
+    String effect =
+        waiting.isEmpty()
+            ? "its copies are rebuilt from the other servers"
+            : "it had the only copy in sync of parts of %s, which wait for 'sandrift volume recover NAME --from SERVER'"
+                .formatted(Words.listed(waiting));
+    return incomplete.isEmpty()
+        ? effect
+        : ("%s. Its copies of %s count as empty: they are from before rollbacks or clones that were"
+                + " merged since, and may lack older data. Without another copy, restore a backup")
+            .formatted(effect, Words.listed(incomplete));
+  }
+
+  /** Returns whether some partition has no other copy in sync. */
+  private boolean withdraw(
+      Volume volume, BiPredicate<VolumeId, Integer> isOnDisk, boolean isPresent) {
+    for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+      PartitionMap map = maps.find(volume.name(), volume.lineage()).orElse(null);
+      if (map == null) {
+        return false;
+      }
+      if (isPresent && attempt == 0 && stored.contains(map.volume())) {
+        boolean isIncomplete = mayLackFoldedData(map.volume());
+        replaceRecords(map, isIncomplete ? ReplicaRecord.NONE : Freshness.OLD_COPY);
+        if (isIncomplete) {
+          mirror.volumesOf(map.volume()).forEach(each -> incomplete.add(each.name()));
+        }
+      }
+      List<PartitionEntry> entries =
+          IntStream.range(0, map.size())
+              .mapToObj(
+                  p ->
+                      isOnDisk.test(map.volume(), p)
+                          ? Freshness.RULES.withoutOldCopy(map.entry(p), self)
+                          : map.entry(p))
+              .toList();
+      PartitionMap after = new PartitionMap(map.volume(), map.version(), entries);
+      if (after.equals(map) || maps.replace(volume.name(), after).isPresent()) {
+        return after.servers().contains(MissingDisk.of(self));
+      }
+    }
+    throw new CatalogException(
+        "the partition map of volume '" + volume.name() + "' changes all the time; start again");
+  }
+
+  private boolean mayLackFoldedData(VolumeId lineage) {
+    LongPredicate folded = FoldRules.mayHaveBeenFolded(mirror.lineage(lineage));
+    return store.find(lineage).filter(extents -> extents.mayHaveLayerOf(folded)).isPresent();
+  }
+
+  /** A single copy has no record, and gets one, so that it can show as stale and not as empty. */
+  private void replaceRecords(PartitionMap map, ReplicaRecord record) {
+    LineageLedger records = ledger.volume(map.volume(), map.size());
+    List<CompletableFuture<?>> saves = new ArrayList<>();
+    for (int partition = 0; partition < map.size(); partition++) {
+      if (!records.record(partition).isNone()
+          || MissingDisk.without(map.entry(partition).replicas()).equals(Set.of(self))) {
+        CompletableFuture<Boolean> saved = new CompletableFuture<>();
+        records.partition(partition).save(record, () -> saved.complete(true));
+        saves.add(saved);
+      }
+    }
+    try {
+      CompletableFuture.allOf(saves.toArray(CompletableFuture<?>[]::new))
+          .orTimeout(SAVE_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+          .join();
+    } catch (CompletionException e) {
+      throw new CatalogException("the ledger can't be written; check the data directory's disk", e);
+    }
+    ledger.pack(map.volume());
+  }
+}

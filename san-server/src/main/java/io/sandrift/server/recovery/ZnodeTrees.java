@@ -1,0 +1,92 @@
+package io.sandrift.server.recovery;
+
+import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.Znodes;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.recipes.cache.ChildData;
+import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.ZooKeeper;
+
+/** Requests to ZooKeeper that the checks and the recovery share. All of them block. */
+public final class ZnodeTrees {
+  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(15);
+
+  private ZnodeTrees() {}
+
+  /** The paths of these znodes' children. The requests overlap, since there may be thousands. */
+  public static List<String> children(CuratorFramework zookeeper, List<ChildData> parents) {
+    return asking(
+        () -> {
+          ZooKeeper session = zookeeper.getZookeeperClient().getZooKeeper();
+          List<CompletableFuture<List<String>>> answers = new ArrayList<>();
+          for (ChildData parent : parents) {
+            if (parent.getStat().getNumChildren() > 0) {
+              answers.add(children(session, parent.getPath()));
+            }
+          }
+          List<String> paths = new ArrayList<>();
+          for (CompletableFuture<List<String>> answer : answers) {
+            paths.addAll(answer.get(ANSWER_LIMIT.toMillis(), TimeUnit.MILLISECONDS));
+          }
+          return paths;
+        });
+  }
+
+  private static CompletableFuture<List<String>> children(ZooKeeper session, String parent) {
+    CompletableFuture<List<String>> answer = new CompletableFuture<>();
+    session.getChildren(
+        parent,
+        false,
+        (code, path, context, names) -> {
+          switch (KeeperException.Code.get(code)) {
+            case OK -> answer.complete(names.stream().map(name -> parent + "/" + name).toList());
+            case NONODE -> answer.complete(List.of());
+            default ->
+                answer.completeExceptionally(
+                    KeeperException.create(KeeperException.Code.get(code), parent));
+          }
+        },
+        null);
+    return answer;
+  }
+
+  /** Makes later reads as new as the ensemble is now. */
+  public static void sync(CuratorFramework zookeeper) {
+    CompletableFuture<KeeperException.Code> answer = new CompletableFuture<>();
+    asking(
+        () -> {
+          zookeeper
+              .getZookeeperClient()
+              .getZooKeeper()
+              .sync(
+                  "/",
+                  (code, path, context) -> answer.complete(KeeperException.Code.get(code)),
+                  null);
+          KeeperException.Code code = answer.get(ANSWER_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+          if (code != KeeperException.Code.OK) {
+            throw KeeperException.create(code);
+          }
+          return code;
+        });
+  }
+
+  /** The id of the client's present session; 0 while it has none. Doesn't block. */
+  public static long session(CuratorFramework zookeeper) {
+    try {
+      return zookeeper.getZookeeperClient().getZooKeeper().getSessionId();
+    } catch (Exception closed) {
+      return 0;
+    }
+  }
+
+  /** Runs requests, and turns their failure into a {@link CatalogException}. */
+  public static <T> T asking(Callable<T> requests) {
+    return Znodes.asking("reach the catalog", requests);
+  }
+}

@@ -1,0 +1,64 @@
+package io.sandrift.server.recovery.rebuild;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.recovery.CatalogGuard;
+import io.sandrift.server.recovery.rebuild.RecoveryOutlook.ServerState;
+import io.sandrift.server.recovery.rebuild.RecoveryOutlook.VolumeState;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.text.Words;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * The recovery at a running server. ZooKeeper needs no rebuilding there; the recovery only stops
+ * the wait for servers that haven't checked it.
+ */
+public final class CheckWaiver implements CatalogRecovery {
+  private final CatalogGuard guard;
+  private final Supplier<Set<ServerId>> registered;
+
+  public CheckWaiver(CatalogGuard guard, Supplier<Set<ServerId>> registered) {
+    this.guard = guard;
+    this.registered = registered;
+  }
+
+  @Override
+  public RecoveryOutlook preview(Set<ServerId> off) {
+    Set<ServerId> running = registered.get();
+    Map<ServerId, ServerState> servers = new TreeMap<>();
+    running.forEach(server -> servers.put(server, ServerState.ANSWERS));
+    Set<ServerId> unchecked = guard.unchecked();
+    if (unchecked.isEmpty()) {
+      return new RecoveryOutlook(RecoveryOutlook.State.CURRENT, "", servers, Map.of(), "");
+    }
+    unchecked.forEach(
+        server ->
+            servers.put(server, off.contains(server) ? ServerState.OFF : ServerState.MISSING));
+    Map<VolumeName, VolumeState> volumes = new TreeMap<>();
+    guard.waitingVolumes().forEach(name -> volumes.put(name, VolumeState.WAITING));
+    List<ServerId> wrong =
+        off.stream().filter(server -> !unchecked.contains(server)).sorted().toList();
+    return new RecoveryOutlook(
+        RecoveryOutlook.State.UNCONFIRMED,
+        "only "
+            + Words.listed(unchecked)
+            + " could tell whether ZooKeeper was restored from a backup",
+        servers,
+        volumes,
+        wrong.isEmpty() ? RecoveryOutlook.missing(servers) : RecoveryOutlook.notOff(wrong));
+  }
+
+  @Override
+  public RecoveryOutlook recover(Set<ServerId> off, Consumer<RecoveryOutlook> approve) {
+    RecoveryOutlook outlook = preview(off);
+    approve.accept(outlook);
+    if (outlook.state() == RecoveryOutlook.State.UNCONFIRMED) {
+      guard.waive(off);
+    }
+    return outlook;
+  }
+}

@@ -1,0 +1,125 @@
+package io.sandrift.server.disks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.sandrift.server.block.BlockRequest;
+import io.sandrift.server.block.IoStatus;
+import io.sandrift.server.replication.disks.Disk;
+import io.sandrift.server.replication.disks.Home;
+import io.sandrift.server.replication.ledger.Ledger;
+import io.sandrift.server.replication.protocol.ReplicaRecord;
+import io.sandrift.server.store.ExtentStore;
+import io.sandrift.server.store.StoreOptions;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.stripe.StripeLayout;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Copies the first of two partitions between two real stores. */
+@Tag("S12")
+class PartitionCopierTest {
+  private static final StripeLayout LAYOUT = new StripeLayout(1 << 20, 2);
+  private static final VolumeId ID = new VolumeId(new UUID(1, 1));
+
+  @TempDir private Path directory;
+  private Home source;
+  private Home target;
+  private PartitionCopier copier;
+
+  @BeforeEach
+  void copyTheFirstUnit() throws Exception {
+    source = open(1);
+    target = open(2);
+    run(source, BlockRequest.Operation.WRITE, 0, 1);
+    run(source, BlockRequest.Operation.WRITE, 1, 1);
+    copier = new PartitionCopier(LAYOUT, source, Map.of(0, target));
+    copier.copyAll(() -> {});
+  }
+
+  @AfterEach
+  void close() {
+    for (Home home : List.of(source, target)) {
+      home.disk().stop();
+      home.disk().store().close();
+      home.disk().ledger().close();
+    }
+  }
+
+  @Test
+  void onlyTheGivenPartitionsAreCopied() throws Exception {
+    assertThat(run(target, BlockRequest.Operation.READ, 0, 0)).isEqualTo(1);
+    assertThat(target.extents().isAllocated(1)).isFalse();
+  }
+
+  @Test
+  void writesDuringTheCopyAreCopiedAgain() throws Exception {
+    run(source, BlockRequest.Operation.WRITE, 0, 2);
+    run(source, BlockRequest.Operation.WRITE, 2, 3);
+
+    copier.copyWritten(Duration.ofMinutes(1));
+
+    assertThat(run(target, BlockRequest.Operation.READ, 0, 0)).isEqualTo(2);
+    assertThat(run(target, BlockRequest.Operation.READ, 2, 0)).isEqualTo(3);
+  }
+
+  @Test
+  void aUnitThatIsFreedDuringTheCopyIsFreedAtTheTarget() throws Exception {
+    source.extents().erase(0);
+
+    copier.copyWritten(Duration.ofMinutes(1));
+
+    assertThat(target.extents().isAllocated(0)).isFalse();
+  }
+
+  @Test
+  void marksAndTheRecordMoveWithTheData() throws Exception {
+    ReplicaRecord record = new ReplicaRecord(7, 5, true);
+    source.ledger().partition(0).mark(3, 2);
+    source.ledger().partition(0).save(record, () -> {});
+
+    copier.copyLedgers();
+
+    assertThat(target.ledger().record(0)).isEqualTo(record);
+    assertThat(target.ledger().partition(0).marks().stream()).containsExactly(3, 4);
+  }
+
+  private Home open(int number) throws Exception {
+    Path path = directory.resolve("d" + number);
+    ExtentStore store = ExtentStore.open(path, new StoreOptions(0, 0, 2));
+    Ledger ledger =
+        Ledger.openIsolated(
+            path.resolve("ledger"), new Ledger.Store("d", Set.of(), () -> true), "");
+    return new Home(
+        new Disk(number, store, ledger),
+        store.replica(ID, LAYOUT.unitBytes()),
+        ledger.volume(ID, 2));
+  }
+
+  /** Returns the first byte of the buffer afterwards. */
+  private static int run(Home home, BlockRequest.Operation operation, long unit, int first)
+      throws Exception {
+    ByteBuf buffer = Unpooled.directBuffer(512).writeZero(512).setByte(0, first);
+    CompletableFuture<IoStatus> ended = new CompletableFuture<>();
+    home.extents()
+        .submit(
+            new BlockRequest(
+                operation, unit, 0, buffer, 0, 512, (request, status) -> ended.complete(status)));
+    assertThat(ended.get(1, TimeUnit.MINUTES)).isEqualTo(IoStatus.OK);
+    int found = buffer.getByte(0);
+    buffer.release();
+    return found;
+  }
+}
