@@ -1,5 +1,6 @@
 package io.sandrift.load.gossip;
 
+import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.sample.Sample;
 import io.sandrift.load.sample.SampleFormatException;
@@ -51,7 +52,7 @@ import org.slf4j.LoggerFactory;
 public final class ZooKeeperGossip implements AutoCloseable {
 
   /** The parent znode of the samples. */
-  static final String LOADS = "/sandrift/load";
+  static final String LOADS = ZnodeTree.LOAD.path();
 
   private static final Logger LOG = LoggerFactory.getLogger(ZooKeeperGossip.class);
 

@@ -1,5 +1,6 @@
 package io.sandrift.load.membership;
 
+import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.task.Worker;
 import java.time.Duration;
 import java.util.List;
@@ -39,7 +40,7 @@ import org.slf4j.LoggerFactory;
 public final class Membership implements AutoCloseable {
 
   /** The parent znode of the members. */
-  public static final String SERVERS = "/sandrift/servers";
+  public static final String SERVERS = ZnodeTree.SERVERS.path();
 
   private static final Logger log = LoggerFactory.getLogger(Membership.class);
   private static final long RETRY_MILLIS = 500;

@@ -1,6 +1,7 @@
 package io.sandrift.load.service;
 
 import io.sandrift.load.ensemble.ZnodeTable;
+import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.membership.ServerId;
 import java.io.IOException;
 import java.util.HashMap;
@@ -18,7 +19,7 @@ import org.apache.curator.framework.recipes.cache.ChildData;
 public final class NodeDirectory implements AutoCloseable {
 
   /** The parent znode of the nodes' reports. */
-  static final String NODES = "/sandrift/nodes";
+  static final String NODES = ZnodeTree.NODES.path();
 
   private final ZnodeTable<NodeReport> table;
 

@@ -2,8 +2,8 @@ package io.sandrift.server.backup;
 
 import io.sandrift.load.ensemble.Ensemble;
 import io.sandrift.load.ensemble.ZnodeTable;
+import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.json.Json;
-import io.sandrift.server.recovery.CatalogPaths;
 import io.sandrift.volume.backup.retention.TargetLedger;
 import io.sandrift.volume.catalog.CatalogException;
 import java.time.Duration;
@@ -32,12 +32,12 @@ record BackupTables(
   static BackupTables of(CuratorFramework zookeeper) {
     return new BackupTables(
         zookeeper,
-        table(zookeeper, CatalogPaths.BACKUP_TARGETS, BackupTarget.class),
-        table(zookeeper, CatalogPaths.BACKUP_SCHEDULES, BackupSchedule.class),
-        table(zookeeper, CatalogPaths.BACKUP_STATUSES, BackupStatus.class),
-        table(zookeeper, CatalogPaths.BACKUP_STANDBYS, Standby.class),
-        table(zookeeper, CatalogPaths.BACKUP_JOBS, BackupJob.class),
-        table(zookeeper, CatalogPaths.BACKUP_LEDGERS, TargetLedger.class));
+        table(zookeeper, ZnodeTree.BACKUP_TARGETS.path(), BackupTarget.class),
+        table(zookeeper, ZnodeTree.BACKUP_SCHEDULES.path(), BackupSchedule.class),
+        table(zookeeper, ZnodeTree.BACKUP_STATUSES.path(), BackupStatus.class),
+        table(zookeeper, ZnodeTree.BACKUP_STANDBYS.path(), Standby.class),
+        table(zookeeper, ZnodeTree.BACKUP_JOBS.path(), BackupJob.class),
+        table(zookeeper, ZnodeTree.BACKUP_LEDGERS.path(), TargetLedger.class));
   }
 
   private static <T> ZnodeTable<T> table(CuratorFramework zookeeper, String path, Class<T> type) {

@@ -1,8 +1,8 @@
 package io.sandrift.server.backup;
 
+import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.server.hosting.snapshot.ChangedRanges;
 import io.sandrift.server.iscsi.access.AccessList;
-import io.sandrift.server.recovery.CatalogPaths;
 import io.sandrift.volume.backup.format.BackupName;
 import io.sandrift.volume.backup.format.DamageException;
 import io.sandrift.volume.backup.format.ObjectId;
@@ -326,7 +326,7 @@ final class CreateTask implements JobTask {
   /** Reads the schedules from ZooKeeper, because a user may just have asked to keep more. */
   private List<RetentionRule> rules(BackupTarget target, String id) {
     Optional<Volume> volume = host.findVolume(id);
-    return Znodes.children(host.zookeeper(), CatalogPaths.BACKUP_SCHEDULES).stream()
+    return Znodes.children(host.zookeeper(), ZnodeTree.BACKUP_SCHEDULES.path()).stream()
         .flatMap(key -> tables.schedules().read(key).stream())
         .filter(
             schedule ->

@@ -1,10 +1,10 @@
 package io.sandrift.server.disks;
 
 import io.sandrift.load.ensemble.ZnodeTable;
+import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Worker;
-import io.sandrift.server.recovery.CatalogPaths;
 import io.sandrift.server.replication.CatalogChecks;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.store.file.StoreException;
@@ -81,7 +81,7 @@ public final class DiskCounters implements AutoCloseable {
     this.self = self;
     this.table =
         ZnodeTable.beneath(
-            zookeeper, CatalogPaths.DISK_COUNTERS, DiskRegistry.format(Values.class));
+            zookeeper, ZnodeTree.DISK_COUNTERS.path(), DiskRegistry.format(Values.class));
     this.ownCopy = directory.resolve("disk-counters.json");
   }
 

@@ -1,9 +1,9 @@
 package io.sandrift.server.disks;
 
 import io.sandrift.load.ensemble.ZnodeTable;
+import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.recovery.CatalogPaths;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.HomeRecords;
 import io.sandrift.server.replication.disks.Homes;
@@ -55,8 +55,8 @@ public final class DiskRegistry implements HomeRecords, AutoCloseable {
   public DiskRegistry(CuratorFramework zookeeper, ServerId self, Runnable saveCatalog) {
     this.self = self;
     this.saveCatalog = saveCatalog;
-    String parent = CatalogPaths.HOMES + "/" + self;
-    this.lists = ZnodeTable.beneath(zookeeper, CatalogPaths.DISKS, format(DiskList.class));
+    String parent = ZnodeTree.HOMES.path() + "/" + self;
+    this.lists = ZnodeTable.beneath(zookeeper, ZnodeTree.DISKS.path(), format(DiskList.class));
     this.stored = ZnodeTable.beneath(zookeeper, parent, format(StoredHomes.class));
     this.list = lists.read(self.value()).orElse(DiskList.ONLY_DATA_DIRECTORY);
     if (list.hasAdded()) {

@@ -1,6 +1,6 @@
 package io.sandrift.server.disks;
 
-import io.sandrift.load.ensemble.Ensemble;
+import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.recovery.CatalogFile;
@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class SpareCatalogs implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SpareCatalogs.class);
-  private static final String SECRET = Ensemble.ROOT + "/secret";
+  private static final String SECRET = ZnodeTree.SECRET.path();
   private static final Duration PAUSE = Duration.ofSeconds(2);
 
   /** A large catalog is saved more seldom: the pause is at least so many times a save's work. */

@@ -1,6 +1,8 @@
 package io.sandrift.server.distribution;
 
+import io.sandrift.load.ensemble.Ensemble;
 import io.sandrift.load.ensemble.ZnodeTable;
+import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.json.Json;
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +23,7 @@ final class DesignationLog implements AutoCloseable {
   static final int KEPT = 100;
 
   private static final Logger LOG = LoggerFactory.getLogger(DesignationLog.class);
-  private static final String KEY = "designations";
+  private static final String KEY = ZnodeTree.DESIGNATIONS.znodeName();
 
   private final Executor waiting;
 
@@ -36,7 +38,7 @@ final class DesignationLog implements AutoCloseable {
     this.table =
         ZnodeTable.single(
             zookeeper,
-            "/sandrift",
+            Ensemble.ROOT,
             KEY,
             new ZnodeTable.Format<>(
                 entries -> Json.bytes(new DistributionMessages.Assignments(entries)),

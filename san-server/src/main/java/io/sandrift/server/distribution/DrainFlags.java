@@ -1,6 +1,7 @@
 package io.sandrift.server.distribution;
 
 import io.sandrift.load.ensemble.ZnodeTable;
+import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
 import java.io.IOException;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class DrainFlags implements AutoCloseable {
 
-  static final String DRAINING = "/sandrift/draining";
+  static final String DRAINING = ZnodeTree.DRAINING.path();
 
   /**
    * The znode's JSON. The drain began when the znode was created.

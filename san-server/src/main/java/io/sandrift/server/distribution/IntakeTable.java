@@ -1,6 +1,7 @@
 package io.sandrift.server.distribution;
 
 import io.sandrift.load.ensemble.ZnodeTable;
+import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.distribution.policy.IntakeChange;
@@ -17,7 +18,7 @@ import org.apache.curator.framework.CuratorFramework;
  */
 final class IntakeTable implements AutoCloseable {
 
-  static final String INTAKES = "/sandrift/intakes";
+  static final String INTAKES = ZnodeTree.INTAKES.path();
 
   private final ZnodeTable<IntakeState> table;
 

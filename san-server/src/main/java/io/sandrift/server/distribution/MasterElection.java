@@ -1,5 +1,7 @@
 package io.sandrift.server.distribution;
 
+import io.sandrift.load.ensemble.Ensemble;
+import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.membership.ServerId;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -31,8 +33,8 @@ import org.slf4j.LoggerFactory;
  */
 final class MasterElection implements KnownMaster, AutoCloseable {
 
-  static final String MASTER = "/sandrift/master";
-  static final String ELECTION = "/sandrift/election";
+  static final String MASTER = ZnodeTree.MASTER.path();
+  static final String ELECTION = ZnodeTree.ELECTION.path();
 
   private static final Logger LOG = LoggerFactory.getLogger(MasterElection.class);
 
@@ -126,7 +128,7 @@ final class MasterElection implements KnownMaster, AutoCloseable {
   private void won() {
     try {
       Optional<Master> before = current();
-      zookeeper.createContainers("/sandrift");
+      zookeeper.createContainers(Ensemble.ROOT);
       if (zookeeper.checkExists().forPath(MASTER) == null) {
         zookeeper.create().orSetData().forPath(MASTER, new byte[0]);
       }

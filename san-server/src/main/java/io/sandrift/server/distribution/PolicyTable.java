@@ -1,6 +1,7 @@
 package io.sandrift.server.distribution;
 
 import io.sandrift.load.ensemble.ZnodeTable;
+import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.json.Json;
 import io.sandrift.server.distribution.policy.PolicySpec;
 import java.io.IOException;
@@ -21,7 +22,7 @@ import org.slf4j.LoggerFactory;
  */
 final class PolicyTable implements AutoCloseable {
 
-  static final String POLICIES = "/sandrift/policies";
+  static final String POLICIES = ZnodeTree.POLICIES.path();
 
   private static final Logger LOG = LoggerFactory.getLogger(PolicyTable.class);
 

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sandrift.load.ensemble.FreshZooKeeper;
+import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.recovery.CatalogPaths;
 import io.sandrift.server.replication.disks.Disk;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -65,7 +65,7 @@ class DiskCountersTest {
   @Test
   void theDataDirectoryRecognisesARestoredDiskAfterARecovery() throws Exception {
     Files.write(DiskCounters.file(mount), backup);
-    zookeeper.delete().deletingChildrenIfNeeded().forPath(CatalogPaths.DISK_COUNTERS);
+    zookeeper.delete().deletingChildrenIfNeeded().forPath(ZnodeTree.DISK_COUNTERS.path());
 
     assertThat(counters.isOld(1, mount)).isTrue();
   }
@@ -99,13 +99,13 @@ class DiskCountersTest {
   @Test
   void aRecoveryOfTheCatalogRefusesNoDisk() throws Exception {
     useTheDiskAndRestoreTheRest(2);
-    zookeeper.delete().deletingChildrenIfNeeded().forPath(CatalogPaths.DISK_COUNTERS);
+    zookeeper.delete().deletingChildrenIfNeeded().forPath(ZnodeTree.DISK_COUNTERS.path());
 
     assertThatCode(() -> counters.requireCatalogIsCurrent(1, mount)).doesNotThrowAnyException();
   }
 
   private void useTheDiskAndRestoreTheRest(int raises) throws Exception {
-    String znode = CatalogPaths.DISK_COUNTERS + "/" + SELF;
+    String znode = ZnodeTree.DISK_COUNTERS.path() + "/" + SELF;
     Path ownCopy = data.resolve("disk-counters.json");
     byte[] inZooKeeper = zookeeper.getData().forPath(znode);
     byte[] inDataDirectory = Files.readAllBytes(ownCopy);
@@ -120,7 +120,7 @@ class DiskCountersTest {
 
   @Test
   void aDiskThatNobodyCanVouchForIsOld() throws Exception {
-    zookeeper.delete().deletingChildrenIfNeeded().forPath(CatalogPaths.DISK_COUNTERS);
+    zookeeper.delete().deletingChildrenIfNeeded().forPath(ZnodeTree.DISK_COUNTERS.path());
     Files.delete(data.resolve("disk-counters.json"));
     try (DiskRegistry registry = new DiskRegistry(zookeeper, SELF, () -> {})) {
       registry.change(list -> list.with(new UUID(1, 1), "d1", mount));

@@ -1,5 +1,6 @@
 package io.sandrift.volume.catalog;
 
+import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.membership.ServerId;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -46,20 +47,9 @@ import org.slf4j.LoggerFactory;
 public final class DeletionMarks {
 
   /** Where a znode stays for each server that has, or had, a data directory. */
-  public static final String SERVERS = "/sandrift/data";
+  public static final String SERVERS = ZnodeTree.DATA.path();
 
-  static final String MARKS = "/sandrift/deleted";
-
-  /**
-   * The znodes that are named by a volume's id. A map is left over if an older server deleted the
-   * volume.
-   */
-  private static final List<String> BY_ID =
-      List.of(
-          "/sandrift/access/",
-          "/sandrift/imports/",
-          "/sandrift/nexuses/",
-          ZooKeeperVolumeCatalog.MAPS + "/");
+  static final String MARKS = ZnodeTree.DELETED.path();
 
   /** How long leftovers are reckoned with at a server that is away. */
   static final Duration LEFTOVERS_LIMIT = Duration.ofDays(30);
@@ -276,7 +266,9 @@ public final class DeletionMarks {
     List<String> left = new ArrayList<>();
     Znodes.forEach(
         zookeeper,
-        BY_ID.stream().flatMap(place -> names.stream().map(place::concat)).toList(),
+        ZnodeTree.pathsByVolumeId().stream()
+            .flatMap(tree -> names.stream().map(name -> tree + "/" + name))
+            .toList(),
         znode -> left.add(znode.getPath()));
     for (String path : left) {
       zookeeper.delete().quietly().deletingChildrenIfNeeded().forPath(path);

@@ -2,6 +2,7 @@ package io.sandrift.volume.catalog;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.json.Json;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -24,7 +25,7 @@ import org.apache.curator.framework.recipes.cache.ChildData;
 public final class LineageMembers {
 
   /** The parent znode of the lineages. A volume that never had a snapshot has no lineage znode. */
-  public static final String LINEAGES = "/sandrift/lineages";
+  public static final String LINEAGES = ZnodeTree.LINEAGES.path();
 
   /** The format of a lineage's znode that this version writes, and the newest that it reads. */
   public static final int FORMAT = 1;

@@ -1,5 +1,6 @@
 package io.sandrift.volume.catalog;
 
+import io.sandrift.load.ensemble.ZnodeTree;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NameIndex {
   /** The parent znode of the entries. */
-  public static final String NAMES = "/sandrift/names";
+  public static final String NAMES = ZnodeTree.NAMES.path();
 
   /** What a volume holds alone. */
   enum Claim {

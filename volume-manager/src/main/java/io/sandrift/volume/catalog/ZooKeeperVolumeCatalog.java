@@ -1,6 +1,7 @@
 package io.sandrift.volume.catalog;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.volume.catalog.VolumeCatalog.Creation;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -38,16 +39,16 @@ import org.slf4j.LoggerFactory;
 public final class ZooKeeperVolumeCatalog implements VolumeCatalog, AutoCloseable {
 
   /** The parent znode of the volumes. */
-  public static final String VOLUMES = "/sandrift/volumes";
+  public static final String VOLUMES = ZnodeTree.VOLUMES.path();
 
   /** The name of the znode beneath a volume's that holds its partition map, or points to it. */
   public static final String PARTITIONS = "partitions";
 
   /** The parent znode of partition maps that have znodes of their own. */
-  public static final String MAPS = "/sandrift/maps";
+  public static final String MAPS = ZnodeTree.MAPS.path();
 
   /** The parent znode of the snapshot schedules, which are named by their volumes' ids. */
-  public static final String SCHEDULES = "/sandrift/schedules";
+  public static final String SCHEDULES = ZnodeTree.SCHEDULES.path();
 
   /** Retry limit for a change that conflicts with a concurrent one. */
   private static final int ATTEMPTS = 20;

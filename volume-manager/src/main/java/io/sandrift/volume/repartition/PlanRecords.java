@@ -1,6 +1,7 @@
 package io.sandrift.volume.repartition;
 
 import io.sandrift.load.ensemble.ZnodeTable;
+import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.VolumeId;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PlanRecords implements AutoCloseable {
 
-  private static final String ROOT = "/sandrift/repartition";
+  private static final String ROOT = ZnodeTree.REPARTITION.path();
 
   /** How many finished plans are kept. */
   static final int HISTORY = 50;

@@ -1,7 +1,7 @@
 package io.sandrift.load.ensemble.roster;
 
-import io.sandrift.load.ensemble.Ensemble;
 import io.sandrift.load.ensemble.ZnodeTable;
+import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.json.Json;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -22,7 +22,7 @@ import org.apache.zookeeper.data.Stat;
  */
 public final class RosterZnodes {
 
-  public static final String PARENT = Ensemble.ROOT + "/ensemble";
+  public static final String PARENT = ZnodeTree.ENSEMBLE.path();
 
   private static final String ROSTER = "roster";
   private static final String RUNNING = PARENT + "/running";

@@ -1,9 +1,9 @@
 package io.sandrift.server.admin.cluster;
 
+import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.server.admin.http.Tokens;
 import io.sandrift.server.admin.http.User;
 import io.sandrift.server.admin.http.Users;
-import io.sandrift.server.recovery.CatalogPaths;
 import io.sandrift.server.recovery.SavedCatalog;
 import io.sandrift.server.recovery.SavedZnode;
 import io.sandrift.volume.catalog.CatalogException;
@@ -22,7 +22,7 @@ public final class SavedUsers implements Users {
   private final List<User> users = new ArrayList<>();
 
   public SavedUsers(SavedCatalog catalog) {
-    for (SavedZnode znode : catalog.beneath(CatalogPaths.USERS)) {
+    for (SavedZnode znode : catalog.beneath(ZnodeTree.USERS.path())) {
       Optional.ofNullable(
               ZooKeeperUsers.decode(new ChildData(znode.path(), new Stat(), znode.data())))
           .ifPresent(users::add);

@@ -2,6 +2,7 @@ package io.sandrift.server.admin.cluster;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sandrift.load.ensemble.ZnodeTable;
+import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.json.Json;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.Role;
@@ -56,7 +57,7 @@ public final class ZooKeeperUsers implements Users, AutoCloseable {
     this.table =
         ZnodeTable.beneath(
             zookeeper,
-            "/sandrift/users",
+            ZnodeTree.USERS.path(),
             new ZnodeTable.Format<>(
                 ZooKeeperUsers::encode, ZooKeeperUsers::decode, CatalogException::new));
   }

@@ -1,6 +1,7 @@
 package io.sandrift.server.admin.monitoring;
 
 import io.sandrift.load.ensemble.Ensemble;
+import io.sandrift.load.ensemble.ZnodeTree;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -26,19 +27,19 @@ public final class ChangeStamps {
   /** By the name of a tree beneath the root. */
   private static final Map<String, String> SUBJECTS =
       Map.ofEntries(
-          Map.entry("volumes", "volumes"),
-          Map.entry("imports", "volumes"),
-          Map.entry("maps", "maps"),
-          Map.entry("lineages", "snapshots"),
-          Map.entry("schedules", "schedules"),
-          Map.entry("access", "access"),
-          Map.entry("servers", "servers"),
-          Map.entry("draining", "servers"),
-          Map.entry("policies", "policies"),
-          Map.entry("intakes", "policies"),
-          Map.entry("repartition", "plans"),
-          Map.entry("limits", "limits"),
-          Map.entry("alerts", "alerts"));
+          Map.entry(ZnodeTree.VOLUMES.path(), "volumes"),
+          Map.entry(ZnodeTree.IMPORTS.path(), "volumes"),
+          Map.entry(ZnodeTree.MAPS.path(), "maps"),
+          Map.entry(ZnodeTree.LINEAGES.path(), "snapshots"),
+          Map.entry(ZnodeTree.SCHEDULES.path(), "schedules"),
+          Map.entry(ZnodeTree.ACCESS.path(), "access"),
+          Map.entry(ZnodeTree.SERVERS.path(), "servers"),
+          Map.entry(ZnodeTree.DRAINING.path(), "servers"),
+          Map.entry(ZnodeTree.POLICIES.path(), "policies"),
+          Map.entry(ZnodeTree.INTAKES.path(), "policies"),
+          Map.entry(ZnodeTree.REPARTITION.path(), "plans"),
+          Map.entry(ZnodeTree.LIMITS.path(), "limits"),
+          Map.entry(ZnodeTree.ALERTS.path(), "alerts"));
 
   private final CuratorFramework zookeeper;
   private final Supplier<CompletableFuture<Long>> sessions;
@@ -78,7 +79,7 @@ public final class ChangeStamps {
         countAll();
         for (String tree : SUBJECTS.keySet()) {
           session.addWatch(
-              Ensemble.ROOT + "/" + tree,
+              tree,
               watcher,
               AddWatchMode.PERSISTENT_RECURSIVE,
               (code, path, context) -> added(KeeperException.Code.get(code)),
@@ -102,8 +103,8 @@ public final class ChangeStamps {
       countAll();
       return;
     }
-    String subject =
-        SUBJECTS.get(event.getPath().substring(Ensemble.ROOT.length() + 1).split("/", 2)[0]);
+    int end = event.getPath().indexOf('/', Ensemble.ROOT.length() + 1);
+    String subject = SUBJECTS.get(end < 0 ? event.getPath() : event.getPath().substring(0, end));
     if (subject != null) {
       counts.merge(subject, 1L, Long::sum);
     }

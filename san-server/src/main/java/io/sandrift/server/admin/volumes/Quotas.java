@@ -1,5 +1,6 @@
 package io.sandrift.server.admin.volumes;
 
+import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.server.admin.http.Caller;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.Scope;
@@ -19,7 +20,7 @@ import org.apache.curator.framework.recipes.locks.InterProcessMutex;
 /** Holds users to their scopes' quotas, across all servers. Blocks on ZooKeeper. */
 public final class Quotas {
 
-  private static final String LOCKS = "/sandrift/quota-locks/";
+  private static final String LOCKS = ZnodeTree.QUOTA_LOCKS.path() + "/";
   private static final Duration LOCK_LIMIT = Duration.ofSeconds(30);
 
   private final CuratorFramework zookeeper;

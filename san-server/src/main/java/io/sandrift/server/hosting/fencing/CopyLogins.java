@@ -2,6 +2,7 @@ package io.sandrift.server.hosting.fencing;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.net.peer.NexusLogin;
@@ -33,7 +34,7 @@ import org.apache.zookeeper.KeeperException.Code;
  */
 public final class CopyLogins {
 
-  static final String TIES = "/sandrift/copies";
+  static final String TIES = ZnodeTree.COPIES.path();
 
   private static final Duration ZOOKEEPER_LIMIT = Duration.ofSeconds(5);
   private static final String SEPARATOR = "_";

@@ -1,5 +1,6 @@
 package io.sandrift.server.hosting.fencing;
 
+import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.NexusEpochs;
 import io.sandrift.server.block.OwedNotices;
@@ -37,7 +38,7 @@ import org.slf4j.LoggerFactory;
 public final class NexusEpochZnodes implements NexusEpochs {
 
   private static final Logger log = LoggerFactory.getLogger(NexusEpochZnodes.class);
-  private static final String NEXUSES = "/sandrift/nexuses";
+  private static final String NEXUSES = ZnodeTree.NEXUSES.path();
 
   /** How long the nexus of a lost login is expected back, at least. */
   static final Duration LOST_KEPT = Duration.ofHours(1);

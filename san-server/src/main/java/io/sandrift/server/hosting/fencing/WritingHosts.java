@@ -2,8 +2,8 @@ package io.sandrift.server.hosting.fencing;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.json.Json;
-import io.sandrift.server.recovery.CatalogPaths;
 import io.sandrift.volume.catalog.VolumeId;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -63,7 +63,7 @@ final class WritingHosts {
   }
 
   static String path(VolumeId lineage) {
-    return CatalogPaths.WRITERS + "/" + lineage;
+    return ZnodeTree.WRITERS.path() + "/" + lineage;
   }
 
   /** Whether the nexus's host has written, and knows of fewer losses. The caller has synced. */

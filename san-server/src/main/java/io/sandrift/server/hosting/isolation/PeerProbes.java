@@ -1,5 +1,6 @@
 package io.sandrift.server.hosting.isolation;
 
+import io.sandrift.load.ensemble.Ensemble;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.hosting.isolation.Isolation.Heard;
 import io.sandrift.server.net.peer.PeerCalls;
@@ -70,7 +71,7 @@ final class PeerProbes {
           .getZookeeperClient()
           .getZooKeeper()
           .exists(
-              "/sandrift",
+              Ensemble.ROOT,
               false,
               (code, path, context, stat) -> {
                 if (code == Code.OK.intValue() || code == Code.NONODE.intValue()) {

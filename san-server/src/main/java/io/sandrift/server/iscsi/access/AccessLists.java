@@ -5,6 +5,7 @@ import io.sandrift.iscsi.text.ChapSecret;
 import io.sandrift.iscsi.text.InitiatorPattern;
 import io.sandrift.iscsi.text.IscsiName;
 import io.sandrift.load.ensemble.ZnodeTable;
+import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.server.iscsi.login.Authentication;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.VolumeId;
@@ -41,7 +42,7 @@ import org.slf4j.LoggerFactory;
 public final class AccessLists implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(AccessLists.class);
-  private static final String ROOT = "/sandrift/access";
+  private static final String ROOT = ZnodeTree.ACCESS.path();
 
   private static final Duration CATCH_UP_LIMIT = Duration.ofSeconds(10);
 

@@ -2,6 +2,7 @@ package io.sandrift.server.iscsi.access;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.load.ensemble.ZnodeTable;
+import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.json.Json;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.VolumeId;
@@ -23,7 +24,7 @@ import org.apache.curator.framework.recipes.cache.ChildData;
  */
 public final class ImportMarks implements AutoCloseable {
 
-  private static final String ROOT = "/sandrift/imports";
+  private static final String ROOT = ZnodeTree.IMPORTS.path();
   private static final int FORMAT = 1;
   private static final Duration LOAD_LIMIT = Duration.ofSeconds(60);
 

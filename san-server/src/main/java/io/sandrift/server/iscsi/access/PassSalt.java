@@ -1,5 +1,6 @@
 package io.sandrift.server.iscsi.access;
 
+import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.volume.catalog.CatalogException;
 import java.security.SecureRandom;
 import org.apache.curator.framework.CuratorFramework;
@@ -11,7 +12,7 @@ import org.apache.curator.framework.CuratorFramework;
 public final class PassSalt {
 
   /** Exists from the first replacement on. */
-  public static final String PATH = "/sandrift/pass-salt";
+  public static final String PATH = ZnodeTree.PASS_SALT.path();
 
   private static final SecureRandom RANDOM = new SecureRandom();
   private static final int BYTES = 32;

@@ -2,6 +2,7 @@ package io.sandrift.server.iscsi.qos;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.ensemble.ZnodeTable;
+import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.json.NewerFormatException;
 import io.sandrift.volume.catalog.CatalogException;
@@ -33,7 +34,7 @@ public final class ClassLimits implements AutoCloseable {
     this.table =
         ZnodeTable.beneath(
             zookeeper,
-            "/sandrift/limits",
+            ZnodeTree.LIMITS.path(),
             new ZnodeTable.Format<>(
                 stored -> Json.stored(FORMAT, stored.fields()),
                 ClassLimits::decode,

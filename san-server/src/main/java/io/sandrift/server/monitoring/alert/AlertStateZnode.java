@@ -1,6 +1,8 @@
 package io.sandrift.server.monitoring.alert;
 
+import io.sandrift.load.ensemble.Ensemble;
 import io.sandrift.load.ensemble.ZnodeTable;
+import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.json.NewerFormatException;
 import io.sandrift.volume.catalog.CatalogException;
@@ -19,7 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 final class AlertStateZnode implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(AlertStateZnode.class);
-  private static final String KEY = "alerts";
+  private static final String KEY = ZnodeTree.ALERTS.znodeName();
   private static final int FORMAT = 1;
 
   private final ZnodeTable<AlertState> table;
@@ -28,7 +30,7 @@ final class AlertStateZnode implements AutoCloseable {
     this.table =
         ZnodeTable.single(
             zookeeper,
-            "/sandrift",
+            Ensemble.ROOT,
             KEY,
             new ZnodeTable.Format<>(
                 state -> Json.stored(FORMAT, state),

@@ -1,7 +1,7 @@
 package io.sandrift.server.monitoring.notify;
 
-import io.sandrift.load.ensemble.Ensemble;
 import io.sandrift.load.ensemble.ZnodeTable;
+import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.json.Json;
 import io.sandrift.server.monitoring.notify.policy.Channel;
 import io.sandrift.server.monitoring.notify.policy.Outbox;
@@ -31,15 +31,16 @@ public final class NotifyTables implements AutoCloseable {
   private final ZnodeTable<Outbox> outboxes;
 
   NotifyTables(CuratorFramework zookeeper) {
-    channels = table(zookeeper, "/channels", Channel.class);
-    silences = table(zookeeper, "/silences", Silence.class);
-    outboxes = table(zookeeper, "/outboxes", Outbox.class);
+    channels = table(zookeeper, ZnodeTree.CHANNELS, Channel.class);
+    silences = table(zookeeper, ZnodeTree.SILENCES, Silence.class);
+    outboxes = table(zookeeper, ZnodeTree.OUTBOXES, Outbox.class);
   }
 
-  private static <T> ZnodeTable<T> table(CuratorFramework zookeeper, String path, Class<T> type) {
+  private static <T> ZnodeTable<T> table(
+      CuratorFramework zookeeper, ZnodeTree tree, Class<T> type) {
     return ZnodeTable.beneath(
         zookeeper,
-        Ensemble.ROOT + path,
+        tree.path(),
         new ZnodeTable.Format<>(
             value -> Json.stored(FORMAT, value),
             znode -> Json.readStored(znode.getData(), FORMAT, type),

@@ -1,5 +1,6 @@
 package io.sandrift.server.node.member;
 
+import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.ensemble.roster.EnsembleState;
 import io.sandrift.load.ensemble.roster.JoinRefusedException;
 import io.sandrift.load.ensemble.roster.Machine;
@@ -7,7 +8,6 @@ import io.sandrift.load.ensemble.roster.Roster;
 import io.sandrift.load.ensemble.roster.RosterZnodes;
 import io.sandrift.load.json.Json;
 import io.sandrift.server.node.setup.MachineState;
-import io.sandrift.server.recovery.CatalogPaths;
 import io.sandrift.server.recovery.ClusterIdentity;
 import io.sandrift.volume.catalog.DeletionMarks;
 import io.sandrift.volume.catalog.Znodes;
@@ -121,7 +121,7 @@ final class Admission {
 
   /** A server that is still marked as removed would leave again at once. */
   private void endRemoval(String name) throws Exception {
-    String path = CatalogPaths.DRAINING + "/" + name;
+    String path = ZnodeTree.DRAINING.path() + "/" + name;
     Optional<ChildData> drain = Znodes.find(zookeeper, path);
     if (drain.isPresent()
         && Json.MAPPER.readTree(drain.get().getData()).path("removal").asBoolean()) {

@@ -1,5 +1,6 @@
 package io.sandrift.server.node.setup;
 
+import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.volume.files.TextFile;
@@ -18,7 +19,7 @@ import org.apache.zookeeper.KeeperException;
  */
 public final class ClusterSecret {
 
-  private static final String PATH = "/sandrift/secret";
+  private static final String PATH = ZnodeTree.SECRET.path();
   private static final int BYTES = 32;
   private static final int MIN_BYTES = 16;
 

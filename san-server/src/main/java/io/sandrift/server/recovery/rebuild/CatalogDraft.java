@@ -2,9 +2,9 @@ package io.sandrift.server.recovery.rebuild;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.recovery.CatalogPaths;
 import io.sandrift.server.recovery.SavedCatalog;
 import io.sandrift.server.recovery.SavedZnode;
 import io.sandrift.volume.catalog.CatalogException;
@@ -127,8 +127,8 @@ final class CatalogDraft {
       paths.addAll(
           List.of(
               record,
-              CatalogPaths.ACCESS + "/" + volume.id(),
-              CatalogPaths.IMPORTS + "/" + volume.id(),
+              ZnodeTree.ACCESS.path() + "/" + volume.id(),
+              ZnodeTree.IMPORTS.path() + "/" + volume.id(),
               ZooKeeperVolumeCatalog.SCHEDULES + "/" + volume.id()));
       beneath(record).forEach(child -> paths.add(child.path()));
     }

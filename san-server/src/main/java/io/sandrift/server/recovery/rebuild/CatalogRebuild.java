@@ -1,6 +1,6 @@
 package io.sandrift.server.recovery.rebuild;
 
-import io.sandrift.load.ensemble.Ensemble;
+import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.recovery.CatalogFile;
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 /** The recovery at a server that waits because ZooKeeper is empty or old. */
 public final class CatalogRebuild implements CatalogRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(CatalogRebuild.class);
-  private static final String LOCKS = Ensemble.ROOT + "/recovery-lock";
+  private static final String LOCKS = ZnodeTree.RECOVERY_LOCK.path();
 
   private final CuratorFramework zookeeper;
   private final DiskReport own;

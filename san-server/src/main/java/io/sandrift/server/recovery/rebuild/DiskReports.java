@@ -1,6 +1,6 @@
 package io.sandrift.server.recovery.rebuild;
 
-import io.sandrift.load.ensemble.Ensemble;
+import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.recovery.SavedCatalog;
 import io.sandrift.server.recovery.ZnodeTrees;
@@ -27,7 +27,7 @@ import org.apache.zookeeper.KeeperException;
  * {@code <server>.<number>}. The znode {@code <server>} comes last, and holds their count. Blocks.
  */
 final class DiskReports {
-  private static final String ROOT = Ensemble.ROOT + "/recovery";
+  private static final String ROOT = ZnodeTree.RECOVERY.path();
   private static final int PART_BYTES = 512 << 10;
 
   private final CuratorFramework zookeeper;

@@ -1,7 +1,7 @@
 package io.sandrift.server.recovery.rebuild;
 
+import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.recovery.CatalogPaths;
 import io.sandrift.server.recovery.SavedCatalog;
 import io.sandrift.server.recovery.SavedZnode;
 import io.sandrift.volume.catalog.LineageMembers;
@@ -90,8 +90,8 @@ final class NewestCatalog {
   private void takeOwnDisks(DiskReport report) {
     SavedCatalog copy = report.catalog();
     Stream.concat(
-            copy.beneath(CatalogPaths.HOMES + "/" + report.server()).stream(),
-            Stream.ofNullable(copy.znodes().get(CatalogPaths.DISKS + "/" + report.server())))
+            copy.beneath(ZnodeTree.HOMES.path() + "/" + report.server()).stream(),
+            Stream.ofNullable(copy.znodes().get(ZnodeTree.DISKS.path() + "/" + report.server())))
         .filter(znode -> znode.changedMillis() > endMillis)
         .forEach(draft::put);
   }

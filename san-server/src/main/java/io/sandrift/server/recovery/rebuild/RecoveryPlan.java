@@ -1,7 +1,7 @@
 package io.sandrift.server.recovery.rebuild;
 
+import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.recovery.CatalogPaths;
 import io.sandrift.server.recovery.ClusterIdentity;
 import io.sandrift.server.recovery.SavedCatalog;
 import io.sandrift.server.recovery.SavedZnode;
@@ -156,7 +156,7 @@ record RecoveryPlan(
   /** All servers, except drained ones without data. Any of them may know the newest change. */
   private static Set<ServerId> expected(CatalogDraft draft) {
     Set<String> names = new TreeSet<>(draft.children(DeletionMarks.SERVERS));
-    draft.children(CatalogPaths.DRAINING).forEach(names::remove);
+    draft.children(ZnodeTree.DRAINING.path()).forEach(names::remove);
     Set<ServerId> servers =
         names.stream().map(ServerId::new).collect(Collectors.toCollection(TreeSet::new));
     draft.lineages().forEach(lineage -> servers.addAll(draft.holders(lineage)));

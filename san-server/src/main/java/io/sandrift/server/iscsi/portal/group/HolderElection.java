@@ -1,5 +1,6 @@
 package io.sandrift.server.iscsi.portal.group;
 
+import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.membership.ServerId;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -31,7 +32,7 @@ final class HolderElection {
   /** The shorter limit for a holder that also accepts no connections, as after a kill. */
   static final Duration MISSED_BEAT = Duration.ofMillis(300);
 
-  private static final String PORTALS = "/sandrift/group-portals";
+  private static final String PORTALS = ZnodeTree.GROUP_PORTALS.path();
 
   private final CuratorFramework zookeeper;
   private final String path;
