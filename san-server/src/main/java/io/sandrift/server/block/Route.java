@@ -37,6 +37,13 @@ public final class Route implements Stage, AutoCloseable {
   /** For how long a primary's answer allows reads of this server's secondary replicas. */
   private static final long READS_HERE_NANOS = Duration.ofSeconds(1).toNanos();
 
+  /**
+   * The data that a route leads to.
+   *
+   * @param viewNumber the branch or the point that the nexus has logged in to
+   */
+  public record Destination(StripeLayout layout, MapSource maps, long viewNumber) {}
+
   /** What is known of another server, as a primary. */
   private static final class Contact {
     private final LongAdder operations = new LongAdder();
@@ -66,7 +73,6 @@ public final class Route implements Stage, AutoCloseable {
   private volatile long lastCutOffDeadline = BlockRequest.NO_DEADLINE;
 
   /**
-   * @param viewNumber the branch or the point that the nexus has logged in to
    * @param local the stage that leads to this server's own partitions; the caller closes it
    * @param owners creates the links to remote primaries
    * @param loop the nexus's thread, on which remote primaries are called
@@ -75,9 +81,7 @@ public final class Route implements Stage, AutoCloseable {
    * @param onFenced told once, on any thread, when the nexus has been fenced
    */
   public Route(
-      StripeLayout layout,
-      MapSource maps,
-      long viewNumber,
+      Destination destination,
       ServerId self,
       Stage local,
       PrimaryLocator owners,
@@ -85,9 +89,9 @@ public final class Route implements Stage, AutoCloseable {
       Duration patience,
       WriteLease lease,
       Runnable onFenced) {
-    this.layout = layout;
-    this.maps = maps;
-    this.viewNumber = viewNumber;
+    this.layout = destination.layout();
+    this.maps = destination.maps();
+    this.viewNumber = destination.viewNumber();
     this.self = self;
     this.local = local;
     this.owners = owners;

@@ -49,19 +49,17 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
    */
   public Hosting(
       VolumeOpener opener,
-      Disks disks,
       VolumeCatalog catalog,
       CatalogMirror mirror,
       VolumeTargets targets,
       OnlineVolumes online,
       Consumer<Volume> onOnline,
       int keptOpen) {
-    this(opener, disks, catalog, mirror, targets, online, onOnline, LOOK_EVERY, keptOpen);
+    this(opener, catalog, mirror, targets, online, onOnline, LOOK_EVERY, keptOpen);
   }
 
   Hosting(
       VolumeOpener opener,
-      Disks disks,
       VolumeCatalog catalog,
       CatalogMirror mirror,
       LunPresenter presentation,
@@ -70,7 +68,7 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
       Duration lookEvery,
       int keptOpen) {
     this.opener = opener;
-    this.disks = disks;
+    this.disks = opener.disks();
     this.presentation = presentation;
     this.online = online;
     DeletedVolumes deleted = new DeletedVolumes(disks, catalog);

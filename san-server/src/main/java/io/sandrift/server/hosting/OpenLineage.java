@@ -64,6 +64,9 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
     }
   }
 
+  /** What the routes of all lineages at this server have in common. */
+  record Routing(ServerId self, PeerLinks links, Duration patience) {}
+
   private final ServerId self;
   private final StripeLayout layout;
   private final LineageGates owned;
@@ -83,26 +86,24 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
 
   OpenLineage(
       LineageSpec volume,
-      ServerId self,
       StripeLayout layout,
       LineageGates owned,
       LineageReplicas replicas,
       ExtentUsage extents,
       PartitionMapFollower follower,
-      PeerLinks links,
       NexusEpochs epochs,
-      Duration patience) {
+      Routing routing) {
     this.volume = volume;
-    this.self = self;
+    this.self = routing.self();
     this.layout = layout;
     this.owned = owned;
     this.replicas = replicas;
     this.extents = extents;
     this.follower = follower;
     this.maps = replicas.maps();
-    this.links = links;
+    this.links = routing.links();
     this.epochs = epochs;
-    this.patience = patience;
+    this.patience = routing.patience();
   }
 
   /** Follows the map and the logins from now on. */
@@ -286,9 +287,7 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
       NexusLogin login, NexusGate gate, WriteLease lease, EventLoop loop, Runnable onFenced) {
     Route routed =
         new Route(
-            layout,
-            maps,
-            login.viewNumber(),
+            new Route.Destination(layout, maps, login.viewNumber()),
             self,
             gate,
             server -> new PeerPrimary(links, loop, server, volume, login, epochs),

@@ -39,6 +39,14 @@ import org.apache.curator.utils.ZKPaths;
 /** Opens lineages and their disks at this server, on {@link CatalogFollower}'s thread. */
 public final class VolumeOpener {
 
+  /**
+   * How requests travel between this server and the others.
+   *
+   * @param loop the event loop for this server's own I/O to volumes
+   * @param patience how long a request may wait for a primary that can't be reached
+   */
+  public record Network(PeerServer peers, PeerLinks links, EventLoop loop, Duration patience) {}
+
   private final ServerId self;
   private final Disks disks;
   private final CuratorFramework zookeeper;
@@ -60,21 +68,16 @@ public final class VolumeOpener {
   private final Map<VolumeId, LineageGates> owned = new HashMap<>();
 
   /**
-   * @param loop the event loop for this server's own I/O to volumes
    * @param guard runs before a lineage is opened, and throws to refuse it
-   * @param patience how long a request may wait for a primary that can't be reached
    */
   public VolumeOpener(
       ServerId self,
       Disks disks,
       CuratorFramework zookeeper,
-      PeerServer peers,
-      PeerLinks links,
+      Network network,
       Replication replication,
-      EventLoop loop,
       VolumePlacer placer,
-      Consumer<Lineage> guard,
-      Duration patience) {
+      Consumer<Lineage> guard) {
     this.guard = guard;
     this.self = self;
     this.disks = disks;
@@ -82,12 +85,16 @@ public final class VolumeOpener {
     this.maps = new PartitionMaps(zookeeper);
     this.lineages = new Lineages(zookeeper, InstantSource.system());
     this.epochs = new NexusEpochZnodes(zookeeper, self.value());
-    this.peers = peers;
-    this.links = links;
+    this.peers = network.peers();
+    this.links = network.links();
     this.replication = replication;
-    this.loop = loop;
+    this.loop = network.loop();
     this.placer = placer;
-    this.patience = patience;
+    this.patience = network.patience();
+  }
+
+  Disks disks() {
+    return disks;
   }
 
   /**
@@ -115,7 +122,14 @@ public final class VolumeOpener {
     replicas.use(follower);
     OpenLineage opened =
         new OpenLineage(
-            volume, self, layout, share, replicas, replica, follower, links, epochs, patience);
+            volume,
+            layout,
+            share,
+            replicas,
+            replica,
+            follower,
+            epochs,
+            new OpenLineage.Routing(self, links, patience));
     forgetEarlierLogins(volume.id());
     // Reload the valid logins: only the gates of an earlier opening knew which ones were fenced.
     share.admitOnly(opened.await(epochs.logins(volume)));

@@ -66,6 +66,9 @@ public final class VolumeTargets implements LunPresenter {
    */
   static final Duration UNIT_LIMIT = Duration.ofSeconds(5);
 
+  /** The records of logins that are lost, abandoned, or used by a copy between volumes. */
+  public record Logins(LostLogins lost, AbandonedLogins abandoned, CopyLogins copies) {}
+
   private record Presented(
       PublishedLun online, Function<PublishedLun, CompletableFuture<?>> opener) {
 
@@ -109,9 +112,7 @@ public final class VolumeTargets implements LunPresenter {
       PresentedTargets targets,
       Authentication authentication,
       ClusterUnits units,
-      LostLogins lost,
-      AbandonedLogins abandoned,
-      CopyLogins copies,
+      Logins logins,
       AccessLists access,
       Supplier<List<String>> portals,
       Executor work) {
@@ -119,9 +120,9 @@ public final class VolumeTargets implements LunPresenter {
     this.targets = targets;
     this.authentication = authentication;
     this.units = units;
-    this.lost = lost;
-    this.abandoned = abandoned;
-    this.copies = copies;
+    this.lost = logins.lost();
+    this.abandoned = logins.abandoned();
+    this.copies = logins.copies();
     this.access = access;
     this.portals = portals;
     this.work = work;

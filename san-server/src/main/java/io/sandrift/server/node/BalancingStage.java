@@ -4,6 +4,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.distribution.DistributionLimits;
 import io.sandrift.server.hosting.isolation.IsolationWatch;
+import io.sandrift.server.hosting.isolation.PeerProbes;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerException;
 import io.sandrift.server.net.peer.PeerRpc;
@@ -39,7 +40,7 @@ record BalancingStage(
       VolumeStage volumes,
       Clock clock,
       OpenParts parts) {
-    NodeLoad load = volumes.load();
+    NodeLoad load = volumes.data().load();
     Distribution distribution =
         parts.add(
             new Distribution(
@@ -47,22 +48,23 @@ record BalancingStage(
                     storage.self(),
                     cluster.membership(),
                     load,
-                    volumes.targets(),
-                    volumes.online(),
-                    volumes.qos()),
+                    volumes.access().targets(),
+                    volumes.data().online(),
+                    volumes.access().qos()),
                 cluster.portals().targets(),
                 storage.zookeeper(),
                 cluster.peers().calls(),
                 limits(settings),
                 clock));
     NodeClusterView view = NodeClusterView.of(storage, cluster, volumes, distribution);
-    NodeStoreRoom store = new NodeStoreRoom(volumes.disks().open(), volumes.online()::trashBytes);
+    NodeStoreRoom store =
+        new NodeStoreRoom(volumes.data().disks().open(), volumes.data().online()::trashBytes);
     Repartitioner repartitioner =
         parts.add(
             new Repartitioner(
                 storage.self(),
                 volumes.catalog(),
-                volumes.online(),
+                volumes.data().online(),
                 cluster.peers().bulk(),
                 new PartitionMaps(storage.zookeeper()),
                 new PlanRecords(storage.zookeeper(), clock),
@@ -74,15 +76,15 @@ record BalancingStage(
                 load::slowdown,
                 volumes.mirror(),
                 clock));
-    volumes.replication().paceBy(repartitioner.joinPace());
+    volumes.data().replication().paceBy(repartitioner.joinPace());
 
     Reconciler reconciler =
         parts.add(
             new Reconciler(
                 storage.self(),
-                volumes.online(),
+                volumes.data().online(),
                 view,
-                volumes.replication(),
+                volumes.data().replication(),
                 cluster.peers().calls(),
                 repartitioner.orders(),
                 () -> storage.store().health().isWorking() ? store.forReplicas() : Room.NONE,
@@ -98,11 +100,10 @@ record BalancingStage(
             new IsolationWatch(
                 storage.self(),
                 cluster::servers,
-                cluster.peers().calls(),
-                storage.zookeeper(),
-                volumes.online(),
+                new PeerProbes(storage.self(), cluster.peers().calls(), storage.zookeeper()),
+                volumes.data().online(),
                 cluster.portals().server(),
-                volumes.splits(),
+                volumes.data().splits(),
                 storage.store().health(),
                 () ->
                     cluster.membership().members().size() <= 1

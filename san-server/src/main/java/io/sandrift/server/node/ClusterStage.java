@@ -86,7 +86,9 @@ record ClusterStage(
   /** Takes part in the agreement on logical units; this server is a member already. */
   void agreeOnUnits(VolumeStage volumes, OpenParts parts) {
     onMembersChanged(units::membersChanged);
-    parts.add(units).start(volume -> volumes.hosting().shutOutRevoked(volume, volumes.lost()));
+    parts
+        .add(units)
+        .start(volume -> volumes.hosting().shutOutRevoked(volume, volumes.access().lost()));
     units.awaitKnown(UNITS_LIMIT);
   }
 }

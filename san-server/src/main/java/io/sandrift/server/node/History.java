@@ -62,14 +62,14 @@ record History(
     Capacity capacity =
         new Capacity(
             self,
-            volumes.load(),
+            volumes.data().load(),
             promises,
             trends.own(),
             alerts::open,
             settings.get(ServerSettings.STORE_OVERCOMMIT),
             clock);
 
-    Measurements metrics = volumes.load().measurements();
+    Measurements metrics = volumes.data().load().measurements();
     metrics.tell(ServerMetrics.STORE_PROMISED, () -> promises.bytesAt(self));
     metrics.tell(ServerMetrics.STORE_FULL_IN, () -> capacity.fullIn().toSeconds());
     metrics.tell(ServerMetrics.ZOOKEEPER_CONNECTED, () -> link.awaySince().isEmpty() ? 1 : 0);

@@ -6,18 +6,12 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.sample.Sample;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
-import io.sandrift.server.backup.BackupHealth;
 import io.sandrift.server.monitoring.alert.AlertType;
 import io.sandrift.server.monitoring.alert.Alerts;
-import io.sandrift.server.monitoring.alert.Finding;
-import io.sandrift.server.monitoring.alert.LoadFindings;
-import io.sandrift.server.monitoring.alert.VolumeFindings;
 import io.sandrift.server.monitoring.audit.AuditTrail;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -36,20 +30,13 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
   /** How long a stop waits to be recorded as one. */
   private static final Duration STOP_LIMIT = Duration.ofSeconds(2);
 
-  /** How long an alert tells of a restored disk or catalog. */
-  private static final Duration RESTORE_TOLD = Duration.ofHours(1);
-
-  private final Clock clock;
-  private final Instant startedAt;
   private final History history;
   private final HistorySaving saving;
   private final StorageStage storage;
   private final VolumeStage volumes;
   private final NodeStatus status;
   private final ZooKeeperStatus zookeeper;
-  private final VolumeFindings volumeFindings;
-  private final BackupHealth backups;
-  private final MachineRounds machine;
+  private final NodeFindings findings;
   private final Worker thread = new Worker("history");
 
   private volatile boolean isStarted;
@@ -68,42 +55,36 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
       AuditTrail trail,
       StorageStage storage,
       VolumeStage volumes,
-      NodeStatus status,
-      ZooKeeperStatus zookeeper,
-      VolumeFindings volumeFindings,
-      BackupHealth backups,
-      MachineRounds machine,
+      NodeQueries queries,
+      NodeFindings findings,
       Clock clock) {
-    this.clock = clock;
-    this.startedAt = clock.instant();
+
     this.history = history;
     this.saving = new HistorySaving(history, trail, clock);
     this.storage = storage;
     this.volumes = volumes;
-    this.status = status;
-    this.zookeeper = zookeeper;
-    this.volumeFindings = volumeFindings;
-    this.backups = backups;
-    this.machine = machine;
+    this.status = queries.status();
+    this.zookeeper = queries.link();
+    this.findings = findings;
   }
 
   /** Called once this server is a member. */
   void start() {
     isStarted = true;
     saving.start();
-    volumes.load().monitor().addListener(this::sampled);
-    volumes.mirror().watchMaps(map -> volumeFindings.changed());
+    volumes.data().load().monitor().addListener(this::sampled);
+    volumes.mirror().watchMaps(map -> findings.volumesChanged());
     history
         .alerts()
         .start(
             () -> {
-              volumeFindings.changed();
+              findings.volumesChanged();
               saving.copyEvents();
             });
     history.membership().addListener(this);
     membersChanged();
     thread.every(
-        Duration.ofSeconds(catalogFindings().isEmpty() ? PAUSE.toSeconds() : 0),
+        Duration.ofSeconds(findings.ofCatalog().isEmpty() ? PAUSE.toSeconds() : 0),
         PAUSE,
         guarded(this::round));
   }
@@ -116,7 +97,11 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
     long promised = history.promises().totalBytes();
     history
         .trends()
-        .add(sample, volumes.load().get(), history.promises().bytesAt(storage.self()), promised);
+        .add(
+            sample,
+            volumes.data().load().get(),
+            history.promises().bytesAt(storage.self()),
+            promised);
     if (promised != lastPromisedBytes
         && history.capacity().overcommit(0).isPresent()
         && history.alerts().open().stream().noneMatch(alert -> alert.is(AlertType.OVERCOMMITTED))) {
@@ -149,7 +134,7 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
     Optional<Instant> away = zookeeper.awaySince();
     if (away.isPresent()) {
       unreportedOutage = away.get();
-      history.alerts().noteOwn(ownFindings());
+      history.alerts().noteOwn(findings.ofServer());
       return;
     }
     Alerts alerts = history.alerts();
@@ -157,85 +142,15 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
       alerts.reportOutage(unreportedOutage);
       unreportedOutage = null;
     }
-    alerts.reportOwn(ownFindings());
+    alerts.reportOwn(findings.ofServer());
     if (speaksForCluster()) {
       alerts.reportMembers();
-      alerts.reportCluster(clusterFindings());
+      alerts.reportCluster(findings.ofCluster());
     }
   }
 
   private boolean speaksForCluster() {
     return zookeeper.awaySince().isEmpty() && history.keepers().indexOf(storage.self()) == 0;
-  }
-
-  private List<Finding> catalogFindings() {
-    List<Finding> findings = new ArrayList<>();
-    List<String> obstacles = volumes.guard().obstacles();
-    if (!obstacles.isEmpty()) {
-      findings.add(
-          new Finding(
-              AlertType.CATALOG_OUTDATED,
-              "server "
-                  + storage.self()
-                  + " refuses to open volumes: "
-                  + obstacles.get(0)
-                  + (obstacles.size() > 1 ? "; its log names more" : "")));
-    }
-    Instant recently = clock.instant().minus(RESTORE_TOLD);
-    volumes
-        .guard()
-        .restoredSince(recently)
-        .ifPresent(words -> findings.add(new Finding(AlertType.CATALOG_RESTORED, words)));
-    storage
-        .catalog()
-        .oldDisk()
-        .filter(words -> startedAt.isAfter(recently))
-        .ifPresent(words -> findings.add(new Finding(AlertType.DISK_RESTORED, words)));
-    return findings;
-  }
-
-  private List<Finding> ownFindings() {
-    ServerId self = storage.self();
-    List<Finding> findings = new ArrayList<>(history.capacity().ownFindings());
-    Optional.ofNullable(volumes.load().get().find(self))
-        .map(LoadFindings::of)
-        .ifPresent(findings::addAll);
-    findings.addAll(catalogFindings());
-    machine.ownFinding().ifPresent(findings::add);
-    findings.addAll(volumes.disks().findings(clock.instant().minus(RESTORE_TOLD)));
-    volumes
-        .comparer()
-        .report()
-        .problem()
-        .ifPresent(
-            problem ->
-                findings.add(
-                    new Finding(AlertType.COPIES_DIFFERED, "server " + self + " " + problem)));
-    status
-        .damage()
-        .ifPresent(
-            damage ->
-                findings.add(
-                    new Finding(AlertType.BLOCKS_DAMAGED, "server " + self + " " + damage)));
-    if (storage.store().health().hasFailed()) {
-      findings.add(
-          new Finding(
-              AlertType.DISK_FAILED,
-              "the disk of server " + self + " has failed; check it, then restart"));
-    } else if (storage.store().health().isHung()) {
-      findings.add(
-          new Finding(
-              AlertType.DISK_HUNG, "the disk of server " + self + " doesn't answer; check it"));
-    }
-    return findings;
-  }
-
-  private List<Finding> clusterFindings() {
-    List<Finding> findings = new ArrayList<>(volumeFindings.next());
-    history.capacity().overcommit(0).ifPresent(findings::add);
-    findings.addAll(NodeBackups.findings(backups));
-    findings.addAll(machine.clusterFindings());
-    return findings;
   }
 
   private Runnable guarded(Step step) {

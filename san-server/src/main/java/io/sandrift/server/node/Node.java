@@ -3,6 +3,7 @@ package io.sandrift.server.node;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.MembershipException;
+import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.backup.Backups;
 import io.sandrift.server.disks.DiskService;
 import io.sandrift.server.distribution.Distribution;
@@ -17,6 +18,7 @@ import io.sandrift.volume.catalog.Volume;
 import java.net.InetSocketAddress;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -33,6 +35,7 @@ import org.slf4j.LoggerFactory;
  *           {@link ClusterStage}    finds the other servers, and listens for them
  *           {@link VolumeStage}     brings the volumes online, and opens the portals
  *           {@link BalancingStage}  prepares replica placement and client distribution
+ *           {@link JobsStage}       starts backups, alerts and the other background jobs
  *           {@link AdminStage}      opens the admin API
  *           join                    makes this server a member, and starts the background work
  *   close:  hands over what other servers wait for, then closes the stages in reverse order
@@ -100,44 +103,48 @@ public final class Node implements AutoCloseable {
   private Optional<Running> attempt(OpenParts parts, CompletableFuture<String> outdated)
       throws SetupException {
     InetSocketAddress address = AdminSetup.address(settings);
-    StorageStage ground = StorageStage.open(settings, parts);
-    if (ground.catalog().outdated().isPresent()) {
+    StorageStage storage = StorageStage.open(settings, parts);
+    if (storage.catalog().outdated().isPresent()) {
       isAwaitingRecovery = true;
-      RecoveryWait.await(settings, ground, stopping, clock, parts);
+      RecoveryWait.await(settings, storage, stopping, clock, parts);
       isAwaitingRecovery = false;
       return Optional.empty();
     }
-    ground.catalog().check().contradiction().thenAccept(outdated::complete);
-    return Optional.of(open(address, ground, parts));
+    storage.catalog().check().contradiction().thenAccept(outdated::complete);
+    return Optional.of(open(address, storage, parts));
   }
 
-  private Running open(InetSocketAddress address, StorageStage ground, OpenParts parts)
+  private Running open(InetSocketAddress address, StorageStage storage, OpenParts parts)
       throws SetupException {
-    ClusterStage cluster = ClusterStage.open(settings, ground, parts);
-    VolumeStage volumes = VolumeStage.open(settings, ground, cluster, onOnline, clock, parts);
+    ClusterStage cluster = ClusterStage.open(settings, storage, parts);
+    VolumeStage volumes = VolumeStage.open(settings, storage, cluster, onOnline, clock, parts);
     BalancingStage balancing =
-        BalancingStage.open(settings, ground, cluster, volumes, clock, parts);
+        BalancingStage.open(settings, storage, cluster, volumes, clock, parts);
+    JobsStage jobs = JobsStage.open(settings, storage, cluster, volumes, balancing, clock, parts);
+    List<AdminResource> resources =
+        new AdminResources(settings, storage, cluster, volumes, balancing, jobs, clock, parts)
+            .all();
     AdminStage admin =
-        AdminStage.open(settings, address, ground, cluster, volumes, balancing, clock, parts);
-    Member self = self(ground, cluster, admin);
-    join(self, ground, cluster, volumes, balancing, admin, parts);
-    admin.status().registered(self, cluster.membership());
-    admin.history().start();
+        AdminStage.open(settings, address, storage, cluster, volumes, jobs, resources, parts);
+    Member self = self(storage, cluster, admin);
+    join(self, storage, cluster, volumes, balancing, jobs.queries(), parts);
+    jobs.queries().status().registered(self, cluster.membership());
+    jobs.rounds().start();
     return new Running(
         self,
         cluster.peers().address(),
         cluster.membership()::members,
-        ground.ensemble().connectString(),
+        storage.ensemble().connectString(),
         volumes.catalog(),
         volumes.hosting(),
         balancing.distribution());
   }
 
-  private Member self(StorageStage ground, ClusterStage cluster, AdminStage admin) {
+  private Member self(StorageStage storage, ClusterStage cluster, AdminStage admin) {
     String services = settings.get(ServerSettings.SERVER_SERVICES);
     return new Member(
-        ground.self(),
-        ground.directory().dataId(),
+        storage.self(),
+        storage.directory().dataId(),
         cluster.portals().told().stream().map(HostPort::toString).toList(),
         cluster.peers().advertised().toString(),
         admin.address().toString(),
@@ -163,42 +170,43 @@ public final class Node implements AutoCloseable {
     return named.isEmpty() ? cluster.peers().advertised().host() : named;
   }
 
-  /** The last stage. */
+  /** Makes this server a member, and starts what only members do. */
   private void join(
       Member self,
-      StorageStage ground,
+      StorageStage storage,
       ClusterStage cluster,
       VolumeStage volumes,
       BalancingStage balancing,
-      AdminStage admin,
+      NodeQueries queries,
       OpenParts parts)
       throws SetupException {
-    NodeLoad load = volumes.load();
+    NodeLoad load = volumes.data().load();
     Distribution distribution = balancing.distribution();
-    load.open(ground.zookeeper(), cluster.membership());
+    load.open(storage.zookeeper(), cluster.membership());
     register(cluster.membership(), self);
     balancing.isolation().start();
     cluster.agreeOnUnits(volumes, parts);
     load.start(distribution, distribution::announcedIntakes);
     balancing.startDistribution();
     volumes.forgetDeleted(
-        ground, cluster, distribution::isDraining, distribution::isRemoved, clock, parts);
-    parts.add(new MapUpgrade(ground, cluster, volumes, balancing.view().versions())).start();
+        storage, cluster, distribution::isDraining, distribution::isRemoved, clock, parts);
+    parts.add(new MapUpgrade(storage, cluster, volumes, balancing.view().versions())).start();
     cluster.portals().server().distributeBy(distribution);
     balancing.startRepartition(settings);
     volumes
+        .data()
         .disks()
         .service()
         .start(
-            admin.redundancies()::copiesOf,
-            () -> distribution.maintenance().ends().containsKey(ground.self()));
-    parts.add(new ScheduleRounds(ground, cluster, volumes, admin.snapshotRoom(), clock)).start();
+            queries.redundancies()::copiesOf,
+            () -> distribution.maintenance().ends().containsKey(storage.self()));
+    parts.add(new ScheduleRounds(storage, cluster, volumes, queries.snapshotRoom(), clock)).start();
     // Added last, so that a shutdown runs these first, while everything else still works.
     AutoCloseable sessions = cluster.portals().server()::endSessions;
     parts.add(sessions);
     AutoCloseable leaving = distribution::leave;
     parts.add(leaving);
-    cluster.portals().group().start(ground, cluster, balancing.isolation()::standsAside, parts);
+    cluster.portals().group().start(storage, cluster, balancing.isolation()::standsAside, parts);
   }
 
   private static void register(Membership membership, Member self) throws SetupException {

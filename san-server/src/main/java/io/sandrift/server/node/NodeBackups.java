@@ -51,18 +51,18 @@ final class NodeBackups {
                     cluster.peers().calls(),
                     volumes.catalog(),
                     volumes.mirror(),
-                    volumes.snapshots(),
+                    volumes.upkeep().snapshots(),
                     new InternalDisks(
                         volumes.hosting(),
-                        volumes.online(),
+                        volumes.data().online(),
                         () -> cluster.portals().server().eventLoops().next()),
-                    volumes.access(),
-                    volumes.imports(),
+                    volumes.access().lists(),
+                    volumes.access().imports(),
                     room::require,
                     spec -> withPossibleCopies(spec, admission),
                     () ->
                         cluster.servers().stream()
-                            .mapToDouble(volumes.load()::slowdown)
+                            .mapToDouble(volumes.data().load()::slowdown)
                             .max()
                             .orElse(1),
                     clock)));
@@ -71,7 +71,7 @@ final class NodeBackups {
     } catch (CatalogException e) {
       throw new SetupException(String.valueOf(e.getMessage()), e);
     }
-    Measurements metrics = volumes.load().measurements();
+    Measurements metrics = volumes.data().load().measurements();
     BackupHealth health = backups.health();
     metrics.tell(ServerMetrics.BACKUP_READ, backups::readBytes);
     metrics.tell(ServerMetrics.BACKUP_WRITTEN, backups::writtenBytes);

@@ -22,7 +22,7 @@ record NodeClusterView(
 
   static NodeClusterView of(
       StorageStage storage, ClusterStage cluster, VolumeStage volumes, Distribution distribution) {
-    NodeLoad load = volumes.load();
+    NodeLoad load = volumes.data().load();
     Predicate<ServerId> hasLeft =
         id -> distribution.isDraining(id) && volumes.mirror().replicasAt(id) == 0;
     return new NodeClusterView(
@@ -30,7 +30,7 @@ record NodeClusterView(
         load,
         distribution,
         new KnownVersions(storage.zookeeper(), hasLeft, System::nanoTime),
-        volumes.mender());
+        volumes.upkeep().scrubs());
   }
 
   @Override

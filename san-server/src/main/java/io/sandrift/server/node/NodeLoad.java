@@ -17,7 +17,6 @@ import io.sandrift.load.view.ServerLoad;
 import io.sandrift.load.view.SystemLoad;
 import io.sandrift.load.view.TrendPoint;
 import io.sandrift.server.block.HostedLineages;
-import io.sandrift.server.hosting.VolumeTargets;
 import io.sandrift.server.iscsi.qos.Qos;
 import io.sandrift.server.monitoring.metrics.CommandMeasure;
 import io.sandrift.server.monitoring.metrics.LoadGauges;
@@ -25,7 +24,6 @@ import io.sandrift.server.monitoring.metrics.MeasuredServer;
 import io.sandrift.server.monitoring.metrics.Measurements;
 import io.sandrift.server.monitoring.metrics.SamplerOptions;
 import io.sandrift.server.monitoring.metrics.ServerSampler;
-import io.sandrift.server.net.peer.PeerLinks;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.settings.NodeSettings;
@@ -76,18 +74,19 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
       NodeSettings settings,
       ServerId self,
       Disks disks,
-      TargetPortals portals,
-      VolumeTargets targets,
+      ClusterStage cluster,
+      NodeAccess access,
       HostedLineages volumes,
-      Qos qos,
-      PeerLinks peers,
       Clock clock)
       throws SetupException {
     this.self = self;
     this.clock = clock;
     this.store = disks.first().store();
-    this.qos = qos;
-    this.server = new MeasuredNode(self, disks, portals, targets, volumes, qos, peers, this);
+    this.qos = access.qos();
+    TargetPortals portals = cluster.portals();
+    this.server =
+        new MeasuredNode(
+            self, disks, portals, access.targets(), volumes, qos, cluster.peers().links(), this);
     this.reporter = reporter(settings);
     long linkBits = settings.get(ServerSettings.LOAD_SIMULATED_LINK) * BITS_PER_MEGABIT;
     this.link =

@@ -17,13 +17,13 @@ import java.util.Optional;
 record NodeScrub(DiskScrubs scrubs, CopyComparer comparer) {
 
   static NodeScrub start(NodeSettings settings, VolumeStage volumes) {
-    DiskScrubs scrubs = volumes.mender();
-    CopyComparer comparer = volumes.comparer();
+    DiskScrubs scrubs = volumes.upkeep().scrubs();
+    CopyComparer comparer = volumes.upkeep().comparer();
     scrubs.start(
         settings.get(ServerSettings.STORE_SCRUB_INTERVAL),
         settings.get(ServerSettings.STORE_SCRUB_RATE),
         comparer::begin);
-    Measurements metrics = volumes.load().measurements();
+    Measurements metrics = volumes.data().load().measurements();
     metrics.tell(ServerMetrics.STORE_DAMAGE_FOUND, () -> scrubs.report().foundBlocks());
     metrics.tell(ServerMetrics.STORE_DAMAGED, () -> scrubs.report().damagedBlocks());
     metrics.tell(ServerMetrics.SCRUB_DIFFERING, comparer::foundBytes);

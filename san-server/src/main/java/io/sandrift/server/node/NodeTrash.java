@@ -1,12 +1,10 @@
 package io.sandrift.server.node;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.hosting.OnlineVolumes;
 import io.sandrift.server.hosting.SpaceRequests;
 import io.sandrift.server.hosting.trash.DiskFill;
 import io.sandrift.server.hosting.trash.Trash;
 import io.sandrift.server.hosting.trash.TrashPurger;
-import io.sandrift.server.iscsi.access.AccessLists;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.recovery.CatalogGuard;
 import io.sandrift.server.replication.disks.Disk;
@@ -28,10 +26,8 @@ final class NodeTrash {
       NodeSettings settings,
       StorageStage storage,
       ClusterStage cluster,
-      OnlineVolumes online,
-      NodeDisks disks,
-      CatalogGuard guard,
-      AccessLists access,
+      NodeData data,
+      NodeAccess access,
       Clock clock,
       OpenParts parts) {
     Trash trash =
@@ -40,21 +36,22 @@ final class NodeTrash {
             new Lineages(storage.zookeeper(), clock),
             storage.mirror(),
             settings.get(ServerSettings.VOLUME_TRASH),
-            () -> requireChecked(guard),
-            access::remove);
+            () -> requireChecked(data.guard()),
+            access.lists()::remove,
+            access::prefixes);
     TrashPurger purger =
         parts.add(
             new TrashPurger(
                 trash,
-                online.trash(),
+                data.online().trash(),
                 storage.mirror(),
-                () -> disks.open().working().stream().map(NodeTrash::fill).toList(),
+                () -> data.disks().open().working().stream().map(NodeTrash::fill).toList(),
                 () -> cluster.membership().isFirst(storage.self()),
                 clock));
     purger.start();
     SpaceRequests.serve(
         new PeerRpc(cluster.peers().calls()),
-        List.of(purger::mayMakeRoom, disks.service()::makeRoom));
+        List.of(purger::mayMakeRoom, data.disks().service()::makeRoom));
     return trash;
   }
 

@@ -42,14 +42,14 @@ final class ScheduleRounds implements ScheduleRunner.Actions, AutoCloseable {
       SnapshotRoom room,
       Clock clock) {
     this.room = room;
-    this.imports = volumes.imports();
+    this.imports = volumes.access().imports();
     this.self = storage.self();
     this.membership = cluster.membership();
-    this.snapshots = volumes.snapshots();
-    this.schedules = volumes.schedules();
+    this.snapshots = volumes.upkeep().snapshots();
+    this.schedules = volumes.upkeep().schedules();
     this.runner =
         new ScheduleRunner(
-            volumes.schedules(), volumes.catalog(), snapshots.lineages(), this, clock);
+            volumes.upkeep().schedules(), volumes.catalog(), snapshots.lineages(), this, clock);
   }
 
   void start() {

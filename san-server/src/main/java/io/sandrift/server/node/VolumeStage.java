@@ -4,42 +4,17 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.hosting.DeletionSweep;
 import io.sandrift.server.hosting.Disconnects;
 import io.sandrift.server.hosting.Hosting;
-import io.sandrift.server.hosting.ImportGuard;
 import io.sandrift.server.hosting.NewVolumeIds;
-import io.sandrift.server.hosting.OnlineVolumes;
-import io.sandrift.server.hosting.SpaceRequests;
 import io.sandrift.server.hosting.TargetSearch;
-import io.sandrift.server.hosting.VolumeGuard;
 import io.sandrift.server.hosting.VolumeOpener;
 import io.sandrift.server.hosting.VolumePlacer;
-import io.sandrift.server.hosting.VolumeTargets;
-import io.sandrift.server.hosting.fencing.AbandonedLogins;
-import io.sandrift.server.hosting.fencing.CopyLogins;
-import io.sandrift.server.hosting.fencing.LostLogins;
 import io.sandrift.server.hosting.idle.IdleVolumes;
-import io.sandrift.server.hosting.isolation.SplitWatch;
 import io.sandrift.server.hosting.isolation.UnresponsiveServers;
-import io.sandrift.server.hosting.snapshot.Snapshots;
-import io.sandrift.server.hosting.trash.Trash;
-import io.sandrift.server.iscsi.TargetGuard;
 import io.sandrift.server.iscsi.access.AccessLists;
-import io.sandrift.server.iscsi.access.ImportMarks;
-import io.sandrift.server.iscsi.login.Authentication;
 import io.sandrift.server.iscsi.portal.PortalGroup;
-import io.sandrift.server.iscsi.qos.Qos;
 import io.sandrift.server.monitoring.metrics.ServerMetrics;
-import io.sandrift.server.net.peer.PeerRpc;
-import io.sandrift.server.node.setup.ChapFiles;
-import io.sandrift.server.node.setup.ClusterSecret;
 import io.sandrift.server.node.setup.SetupException;
-import io.sandrift.server.recovery.CatalogGuard;
-import io.sandrift.server.recovery.LineageFiles;
-import io.sandrift.server.replication.LeaseSetting;
-import io.sandrift.server.replication.Replication;
 import io.sandrift.server.replication.reconcile.KnownVersions;
-import io.sandrift.server.replication.repair.BlockRepairer;
-import io.sandrift.server.replication.repair.CopyComparer;
-import io.sandrift.server.replication.repair.DiskScrubs;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.volume.catalog.CatalogException;
@@ -47,11 +22,8 @@ import io.sandrift.volume.catalog.DeletionMarks;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
-import io.sandrift.volume.lineage.Lineages;
 import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.mirror.MirroredCatalog;
-import io.sandrift.volume.partition.EntryChanges;
-import io.sandrift.volume.schedule.Schedules;
 import java.time.Clock;
 import java.util.HashMap;
 import java.util.Map;
@@ -62,31 +34,16 @@ import java.util.stream.Collectors;
 /**
  * The third stage of startup: the volumes come online, and then the portals open. The order
  * matters, because an initiator that reconnects after a restart gives up on "target not found".
- *
- * @param load measured from this stage on, since it counts the volumes' I/O
  */
 record VolumeStage(
     VolumeCatalog catalog,
     CatalogMirror mirror,
-    AccessLists access,
-    ImportMarks imports,
-    Schedules schedules,
-    NodeLoad load,
-    OnlineVolumes online,
-    VolumeTargets targets,
+    NodeAccess access,
+    NodeData data,
     Hosting hosting,
     IdleVolumes idle,
-    Replication replication,
-    Snapshots snapshots,
-    CatalogGuard guard,
-    NodeDisks disks,
-    DiskScrubs mender,
-    CopyComparer comparer,
-    Qos qos,
-    LostLogins lost,
-    Disconnects disconnects,
-    SplitWatch splits,
-    Trash trash) {
+    NodeUpkeep upkeep,
+    Disconnects disconnects) {
 
   static VolumeStage open(
       NodeSettings settings,
@@ -104,128 +61,18 @@ record VolumeStage(
                 clock,
                 () -> NewVolumeIds.next(cluster.membership().members())),
             mirror);
-    TargetPortals portals = cluster.portals();
-    Authentication authentication = ChapFiles.authentication(settings);
-    LostLogins lost =
-        new LostLogins(
-            storage.self(),
-            storage.zookeeper(),
-            cluster.peers().calls(),
-            storage.store().health()::hasHungForLong);
-    AbandonedLogins abandoned =
-        new AbandonedLogins(storage.zookeeper(), cluster.peers().calls(), lost);
-    AccessLists access =
-        parts.add(
-            new AccessLists(
-                storage.zookeeper(),
-                ClusterSecret.find(settings, storage.zookeeper()),
-                settings.get(ServerSettings.ACCESS_OPEN)));
-    VolumeTargets targets =
-        new VolumeTargets(
-            portals.server(),
-            portals.targets(),
-            authentication,
-            cluster.units(),
-            lost,
-            abandoned,
-            new CopyLogins(storage.zookeeper(), cluster.peers().calls()),
-            access,
-            portals::addresses,
-            cluster.longWork());
-    Qos qos =
-        parts.add(
-            new Qos(
-                mirror::volumeOfTarget,
-                mirror::volume,
-                storage.zookeeper(),
-                cluster.peers().calls(),
-                () ->
-                    cluster.servers().stream().filter(id -> !id.equals(storage.self())).toList()));
-
-    CatalogGuard guard =
-        parts.add(
-            new CatalogGuard(
-                storage.catalog().check(),
-                mirror,
-                new LineageFiles(
-                    storage.directory().lineages(), storage.zookeeper(), catalog, mirror, clock),
-                storage.store()::activity));
-    NodeDisks disks = new NodeDisks(settings, storage, guard::saveChanges, parts);
-    OnlineVolumes online =
-        new OnlineVolumes(
-            mirror, disks.open(), new SpaceRequests(new PeerRpc(cluster.peers().calls())));
-    SplitWatch splits =
-        new SplitWatch(
-            storage.self(),
-            cluster::servers,
-            cluster.peers().calls(),
-            storage.zookeeper().getZookeeperClient()::isConnected);
-    Replication replication =
-        new Replication(
-            storage.self(),
-            disks.open(),
-            new EntryChanges(storage.zookeeper(), cluster.peers().replicas().loop()),
-            disks.counters().addedTo(guard),
-            cluster.peers().replicas(),
-            cluster.peers().calls(),
-            cluster::servers,
-            cluster.peers().links()::suspect,
-            LeaseSetting.isOn(settings.get(ServerSettings.REPLICATION_LEASE)),
-            settings.get(ServerSettings.REPLICATION_UNSURE_WAIT),
-            splits);
-    NodeLoad load =
-        parts.add(
-            new NodeLoad(
-                settings,
-                storage.self(),
-                disks.open(),
-                portals,
-                targets,
-                online,
-                qos,
-                cluster.peers().links(),
-                clock));
-
-    parts.add(replication).start();
-    UnresponsiveServers unresponsive =
-        new UnresponsiveServers(storage.self(), cluster.peers().calls(), System::nanoTime);
-    KnownVersions versions =
-        new KnownVersions(
-            storage.zookeeper(),
-            VolumePlacer.PROTOCOL,
-            "maps of format 3",
-            id -> load.isDraining(id) && mirror.replicasAt(id) == 0,
-            System::nanoTime);
-    VolumePlacer placer =
-        new VolumePlacer(
-            storage.zookeeper(),
-            cluster.membership()::members,
-            () ->
-                disks.bySpace(weights(settings, storage.self(), cluster, load, unresponsive), load),
-            versions::areAllNew,
-            guard);
-    VolumeOpener opener =
-        new VolumeOpener(
-            storage.self(),
-            disks.open(),
-            storage.zookeeper(),
-            cluster.peers().server(),
-            cluster.peers().links(),
-            replication,
-            portals.server().eventLoops().next(),
-            placer,
-            guard::beforeOpening,
-            settings.get(ServerSettings.PEER_PATIENCE));
-
+    NodeAccess access = NodeAccess.open(settings, storage, cluster, parts);
+    NodeData data = NodeData.open(settings, storage, cluster, catalog, access, clock, parts);
+    VolumePlacer placer = placer(settings, storage, cluster, data);
+    VolumeOpener opener = opener(settings, storage, cluster, data, placer);
     Hosting hosting =
         parts.add(
             new Hosting(
                 opener,
-                disks.open(),
                 catalog,
                 mirror,
-                targets,
-                online,
+                access.targets(),
+                data.online(),
                 onOnline,
                 settings.get(ServerSettings.VOLUME_KEEP_OPEN)));
     IdleVolumes idle =
@@ -234,98 +81,118 @@ record VolumeStage(
                 storage.self(),
                 hosting,
                 placer,
-                online,
-                disks.open(),
+                data.online(),
+                data.disks().open(),
                 cluster.peers().calls(),
                 cluster::servers,
-                storage.store().health()::hasFailed,
                 settings.get(ServerSettings.VOLUME_CLOSE_AFTER)));
-    load.measurements().tell(ServerMetrics.VOLUMES_OPEN, () -> online.allHosted().size());
-    load.measurements().tell(ServerMetrics.VOLUMES_BACKLOG, idle::backlog);
-    ImportMarks imports = parts.add(new ImportMarks(storage.zookeeper()));
-    try {
-      mirror.start();
-      access.start();
-      imports.start();
-      guard.start(clone -> access.change(clone.id(), list -> list.opened(false)));
-      disks.start(hosting, online, parts);
-      // A clone has data at once, so it must not be served before its access list is known.
-      hosting.start(
-          () -> {
-            access.catchUp();
-            guard.saveChanges();
-          });
-      access.catchUp();
-      idle.start();
-      lost.start();
-      abandoned.start(online::hosted);
-      portals.targets().searchBy(new TargetSearch(access, hosting)::search);
-    } catch (CatalogException e) {
-      throw new SetupException(String.valueOf(e.getMessage()), e);
-    }
-    Trash trash =
-        NodeTrash.start(settings, storage, cluster, online, disks, guard, access, clock, parts);
-    Snapshots snapshots =
-        parts.add(
-            new Snapshots(
-                storage.zookeeper(),
-                catalog,
-                new Lineages(storage.zookeeper(), clock),
-                online,
-                disks.open(),
-                lineage -> guard.save(lineage).thenCompose(saved -> hosting.flush(lineage)),
-                cluster.peers().calls(),
-                trash::giveWayIn));
-    snapshots.start(guard::beforeCollecting);
-    DiskScrubs mender =
-        parts.add(
-            new DiskScrubs(
-                disks.open(), store -> new BlockRepairer(store, online, replication, catalog)));
+    data.load()
+        .measurements()
+        .tell(ServerMetrics.VOLUMES_OPEN, () -> data.online().allHosted().size());
+    data.load().measurements().tell(ServerMetrics.VOLUMES_BACKLOG, idle::backlog);
+    bringOnline(mirror, access, data, hosting, idle, parts);
+    TargetPortals portals = cluster.portals();
+    portals.targets().searchBy(new TargetSearch(access.lists(), hosting)::search);
+    NodeUpkeep upkeep =
+        NodeUpkeep.start(settings, storage, cluster, catalog, access, data, hosting, clock, parts);
 
-    qos.start();
-    mirror.watch(qos);
-    TargetGuard targetGuard =
-        new ImportGuard(
-            new VolumeGuard(access, targets::idOf, authentication), imports, access, targets::idOf);
+    access.qos().start();
+    mirror.watch(access.qos());
     portals
         .server()
         .start(
-            targetGuard,
+            access.guard(),
             PortalGroup.of(storage.self()),
-            qos,
-            load.commands(),
+            access.qos(),
+            data.load().commands(),
             cluster.resets()::tell);
     portals.listen();
-    Schedules schedules = parts.add(new Schedules(storage.zookeeper()));
-    schedules.start();
-    load.measurements()
-        .tell(ServerMetrics.SCHEDULES_FAILING, () -> schedules.failing(clock.instant()));
     Disconnects disconnects =
         new Disconnects(
-            targets, mirror, storage.zookeeper(), cluster.peers().calls(), cluster::servers, lost);
-    disconnects.start(access, cluster.longWork());
-    return new VolumeStage(
-        catalog,
-        mirror,
-        access,
-        imports,
-        schedules,
-        load,
-        online,
-        targets,
-        hosting,
-        idle,
-        replication,
-        snapshots,
-        guard,
-        disks,
-        mender,
-        parts.add(new CopyComparer(storage.self(), disks.open(), online, replication, catalog)),
-        qos,
-        lost,
-        disconnects,
-        splits,
-        trash);
+            access.targets(),
+            mirror,
+            storage.zookeeper(),
+            cluster.peers().calls(),
+            cluster::servers,
+            access.lost());
+    disconnects.start(access.lists(), cluster.longWork());
+    return new VolumeStage(catalog, mirror, access, data, hosting, idle, upkeep, disconnects);
+  }
+
+  private static VolumePlacer placer(
+      NodeSettings settings, StorageStage storage, ClusterStage cluster, NodeData data) {
+    NodeLoad load = data.load();
+    UnresponsiveServers unresponsive =
+        new UnresponsiveServers(storage.self(), cluster.peers().calls(), System::nanoTime);
+    KnownVersions versions =
+        new KnownVersions(
+            storage.zookeeper(),
+            VolumePlacer.PROTOCOL,
+            "maps of format 3",
+            id -> load.isDraining(id) && storage.mirror().replicasAt(id) == 0,
+            System::nanoTime);
+    return new VolumePlacer(
+        storage.zookeeper(),
+        cluster.membership()::members,
+        () ->
+            data.disks()
+                .bySpace(weights(settings, storage.self(), cluster, load, unresponsive), load),
+        versions::areAllNew,
+        data.guard());
+  }
+
+  private static VolumeOpener opener(
+      NodeSettings settings,
+      StorageStage storage,
+      ClusterStage cluster,
+      NodeData data,
+      VolumePlacer placer) {
+    VolumeOpener.Network network =
+        new VolumeOpener.Network(
+            cluster.peers().server(),
+            cluster.peers().links(),
+            cluster.portals().server().eventLoops().next(),
+            settings.get(ServerSettings.PEER_PATIENCE));
+    return new VolumeOpener(
+        storage.self(),
+        data.disks().open(),
+        storage.zookeeper(),
+        network,
+        data.replication(),
+        placer,
+        data.guard()::beforeOpening);
+  }
+
+  private static void bringOnline(
+      CatalogMirror mirror,
+      NodeAccess access,
+      NodeData data,
+      Hosting hosting,
+      IdleVolumes idle,
+      OpenParts parts)
+      throws SetupException {
+    AccessLists lists = access.lists();
+    try {
+      mirror.start();
+      lists.start();
+      access.imports().start();
+      access.users().start();
+      data.guard().start(clone -> lists.change(clone.id(), list -> list.opened(false)));
+      data.disks().start(hosting, data.online(), parts);
+      // A clone has data at once, so it must not be served before its access list is known.
+      hosting.start(
+          () -> {
+            lists.catchUp();
+            data.guard().saveChanges();
+          });
+      lists.catchUp();
+      idle.start();
+      access.lost().start();
+      access.abandoned().start(data.online()::hosted);
+
+    } catch (CatalogException e) {
+      throw new SetupException(String.valueOf(e.getMessage()), e);
+    }
   }
 
   /**
@@ -367,17 +234,19 @@ record VolumeStage(
       Clock clock,
       OpenParts parts) {
     DeletionMarks marks = new DeletionMarks(storage.zookeeper(), clock);
-    Predicate<ServerId> hasLeft = id -> isDraining.test(id) && online.areAllAwayFrom(id);
+    Predicate<ServerId> hasLeft = id -> isDraining.test(id) && data.online().areAllAwayFrom(id);
     parts
         .add(
             new DeletionSweep(
                 storage.self(), hosting, marks, cluster::servers, isRemoved.and(hasLeft)))
         .start();
-    snapshots.startFolding(
-        storage.self(),
-        () ->
-            marks.knownServers().stream()
-                .filter(id -> cluster.servers().contains(id) || !hasLeft.test(id))
-                .collect(Collectors.toSet()));
+    upkeep
+        .snapshots()
+        .startFolding(
+            storage.self(),
+            () ->
+                marks.knownServers().stream()
+                    .filter(id -> cluster.servers().contains(id) || !hasLeft.test(id))
+                    .collect(Collectors.toSet()));
   }
 }

@@ -20,12 +20,12 @@ import java.util.Objects;
 import java.util.Optional;
 
 /** Gives diagnosis access to this server's sessions, store and volumes. */
-record WatchedNode(StorageStage ground, ClusterStage cluster, VolumeStage volumes)
+record WatchedNode(StorageStage storage, ClusterStage cluster, VolumeStage volumes)
     implements WatchedServer {
 
   @Override
   public ServerId self() {
-    return ground.self();
+    return storage.self();
   }
 
   @Override
@@ -39,6 +39,7 @@ record WatchedNode(StorageStage ground, ClusterStage cluster, VolumeStage volume
   public Map<ServerId, Long> requestsByOwner(Session session) {
     SessionIdentity identity = session.identity();
     return volumes
+        .access()
         .targets()
         .operations(
             Objects.requireNonNull(identity.targetName()), identity.nexusId().name(), self());
@@ -46,7 +47,7 @@ record WatchedNode(StorageStage ground, ClusterStage cluster, VolumeStage volume
 
   @Override
   public DiskTimes diskTimes() {
-    return ground.store().times();
+    return storage.store().times();
   }
 
   @Override
@@ -79,11 +80,11 @@ record WatchedNode(StorageStage ground, ClusterStage cluster, VolumeStage volume
 
   @Override
   public Optional<Sample> sample() {
-    return Optional.ofNullable(volumes.load().get().find(self())).map(ServerLoad::sample);
+    return Optional.ofNullable(volumes.data().load().get().find(self())).map(ServerLoad::sample);
   }
 
   @Override
   public String volumeOf(Session session) {
-    return volumes.qos().nameOf(Qos.volumeOf(session));
+    return volumes.access().qos().nameOf(Qos.volumeOf(session));
   }
 }

@@ -60,6 +60,19 @@ public final class Replication implements ReplicaControl, AutoCloseable {
    */
   private static final Duration HAND_OVER_LIMIT = Duration.ofMillis(1300);
 
+  /**
+   * The other servers.
+   *
+   * @param servers supplies the servers that are registered now
+   * @param suspect is told of each server that has dropped out of an in-sync set
+   */
+  public record Peers(
+      PeerMessages messages,
+      PeerCalls calls,
+      Supplier<Set<ServerId>> servers,
+      Consumer<ServerId> suspect,
+      Splits splits) {}
+
   private final Disks disks;
 
   /** The first disk, whose health is the server's. */
@@ -84,8 +97,6 @@ public final class Replication implements ReplicaControl, AutoCloseable {
   private boolean isPublishing;
 
   /**
-   * @param servers supplies the servers that are registered now
-   * @param suspect is told of each server that has dropped out of an in-sync set
    * @param hasLeases whether this machine's clock can be relied on
    * @param unsureWait how long a replica that lost power waits for members that may still have all
    *     writes
@@ -95,17 +106,13 @@ public final class Replication implements ReplicaControl, AutoCloseable {
       Disks disks,
       EntryChanges entries,
       CatalogChecks checks,
-      PeerMessages messages,
-      PeerCalls calls,
-      Supplier<Set<ServerId>> servers,
-      Consumer<ServerId> suspect,
+      Peers peers,
       boolean hasLeases,
-      Duration unsureWait,
-      Splits splits) {
+      Duration unsureWait) {
     this.disks = disks;
     this.store = disks.first().store();
-    this.messages = messages;
-    this.splits = splits;
+    this.messages = peers.messages();
+    this.splits = peers.splits();
     this.loop = new ReplicaLoop(messages.loop(), messages::sessionLoop);
     this.turns = new JoinScheduler(loop);
     this.environment =
@@ -115,7 +122,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
             volumes,
             turns,
             checks,
-            new ConnectivityCheck(self, servers, this::ping, loop),
+            new ConnectivityCheck(self, peers.servers(), this::ping, loop),
             splits);
     this.context =
         new ReplicationContext(
@@ -124,8 +131,8 @@ public final class Replication implements ReplicaControl, AutoCloseable {
             new Replicas(self, new SecureRandom().nextLong(), environment, hasLeases, unsureWait),
             entries,
             checks,
-            new PeerRpc(calls),
-            suspect,
+            new PeerRpc(peers.calls()),
+            peers.suspect(),
             this::changed,
             partition -> heldBack.contains(partition));
   }

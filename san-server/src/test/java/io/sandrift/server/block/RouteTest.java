@@ -114,9 +114,7 @@ class RouteTest {
     try {
       Route routed =
           new Route(
-              new StripeLayout(StripeLayout.MIN_UNIT_BYTES, 3),
-              maps,
-              0,
+              new Route.Destination(new StripeLayout(StripeLayout.MIN_UNIT_BYTES, 3), maps, 0),
               HERE,
               owner(HERE),
               this::owner,
@@ -532,9 +530,7 @@ class RouteTest {
 
   private Route routed(Duration patience) {
     return new Route(
-        new StripeLayout(StripeLayout.MIN_UNIT_BYTES, 3),
-        maps,
-        0,
+        new Route.Destination(new StripeLayout(StripeLayout.MIN_UNIT_BYTES, 3), maps, 0),
         HERE,
         owner(HERE),
         this::owner,

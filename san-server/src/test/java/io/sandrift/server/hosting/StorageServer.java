@@ -95,31 +95,30 @@ public final class StorageServer implements AutoCloseable {
             disks,
             new EntryChanges(zookeeper),
             new TrustedCatalog(),
-            new PeerMessages(peers, links, replicaLoop.next(), "replica", ReplicaControl.PROTOCOL),
-            new CallLinks(peers, links, io.next()),
-            addresses::keySet,
-            links::suspect,
+            new Replication.Peers(
+                new PeerMessages(
+                    peers, links, replicaLoop.next(), "replica", ReplicaControl.PROTOCOL),
+                new CallLinks(peers, links, io.next()),
+                addresses::keySet,
+                links::suspect,
+                Splits.NONE),
             hasLeases,
-            Duration.ofMinutes(5),
-            Splits.NONE);
+            Duration.ofMinutes(5));
     replication.start();
     opener =
         new VolumeOpener(
             id,
             disks,
             zookeeper,
-            peers,
-            links,
+            new VolumeOpener.Network(peers, links, io.next(), Duration.ofSeconds(30)),
             replication,
-            io.next(),
             new VolumePlacer(
                 zookeeper,
                 List::of,
                 () -> new VolumePlacer.Weights(Map.of(first, 1.0), false),
                 members -> true,
                 new TrustedCatalog()),
-            lineage -> {},
-            Duration.ofSeconds(30));
+            lineage -> {});
   }
 
   public void open(Volume opened) throws Exception {

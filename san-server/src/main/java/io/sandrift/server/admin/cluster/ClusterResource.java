@@ -43,27 +43,26 @@ public final class ClusterResource implements AdminResource {
   private final ZooKeeperStatus coordination;
   private final ClusterRoles roles;
   private final Supplier<Optional<UUID>> id;
-  private Supplier<List<String>> warnings = List::of;
+  private final Supplier<List<String>> warnings;
 
+  /**
+   * @param warnings are added to the answer, and don't count against the health
+   */
   public ClusterResource(
       ServerStatus status,
       UsageQuery usageQuery,
       RedundancyQuery redundancies,
       ZooKeeperStatus coordination,
       ClusterRoles roles,
-      Supplier<Optional<UUID>> id) {
+      Supplier<Optional<UUID>> id,
+      Supplier<List<String>> warnings) {
+    this.warnings = warnings;
     this.id = id;
     this.status = Objects.requireNonNull(status);
     this.usageQuery = Objects.requireNonNull(usageQuery);
     this.redundancies = Objects.requireNonNull(redundancies);
     this.coordination = Objects.requireNonNull(coordination);
     this.roles = Objects.requireNonNull(roles);
-  }
-
-  /** Adds these warnings to the answer; they don't count against the health. */
-  public ClusterResource warningOf(Supplier<List<String>> source) {
-    warnings = source;
-    return this;
   }
 
   @Override

@@ -42,14 +42,15 @@ public final class SnapshotsResource implements AdminResource {
   /** How long a request waits for this server to present a target, or take it away. */
   private static final Duration SETTLE_LIMIT = Duration.ofSeconds(10);
 
+  /** Who has a volume or its snapshots in use: sessions, attached hosts, imports and restores. */
+  public record Consumers(Mounts mounts, Detachments detachments, ImportMarks imports) {}
+
   private final Snapshots snapshots;
   private final SnapshotRoom room;
   private final LineageLookup lineageLookup;
   private final SnapshotSizes sizes;
   private final ServedVolumes served;
-  private final Mounts mounts;
-  private final Detachments detachments;
-  private final ImportMarks imports;
+  private final Consumers consumers;
   private final ZooKeeperStatus coordination;
 
   public SnapshotsResource(
@@ -58,18 +59,14 @@ public final class SnapshotsResource implements AdminResource {
       LineageLookup lineageLookup,
       SnapshotSizes sizes,
       ServedVolumes served,
-      Mounts mounts,
-      Detachments detachments,
-      ImportMarks imports,
+      Consumers consumers,
       ZooKeeperStatus coordination) {
     this.room = room;
     this.snapshots = snapshots;
     this.lineageLookup = lineageLookup;
     this.sizes = sizes;
     this.served = served;
-    this.mounts = mounts;
-    this.detachments = detachments;
-    this.imports = imports;
+    this.consumers = consumers;
     this.coordination = coordination;
   }
 
@@ -124,7 +121,7 @@ public final class SnapshotsResource implements AdminResource {
         "",
         LabelRequests.given(body),
         volume -> {
-          Restores.requireRestored(volume.name(), imports.read(volume.id()));
+          Restores.requireRestored(volume.name(), consumers.imports().read(volume.id()));
           room.require(volume);
         });
     ObjectNode answer = JsonNodeFactory.instance.objectNode();
@@ -136,7 +133,7 @@ public final class SnapshotsResource implements AdminResource {
     Snapshot snapshot = find(exchange);
     ObjectNode view = view(snapshot, views(exchange));
     if (snapshot.point().isPublished()) {
-      view.put("sessions", mounts.count(snapshot.targetName()));
+      view.put("sessions", consumers.mounts().count(snapshot.targetName()));
     }
     exchange.answer(view);
   }
@@ -220,16 +217,20 @@ public final class SnapshotsResource implements AdminResource {
     exchange.expectNoFields();
     boolean keeps = exchange.parameter("keep").isEmpty() || exchange.flag("keep");
     snapshot.volume().requireLive().requireUnprotected("rolled back");
-    ImportResource.requireNoRestore(snapshot.volume(), imports.read(snapshot.volume().id()));
+    ImportResource.requireNoRestore(
+        snapshot.volume(), consumers.imports().read(snapshot.volume().id()));
     if (exchange.flag("force")) {
-      detachments.detachAll(snapshot.volume());
+      consumers.detachments().detachAll(snapshot.volume());
     } else {
-      detachments.requireNone(
-          snapshot.volume(), "detach it first, or repeat with --force (force=true in a request)");
-      mounts.requireNone(snapshot.volume());
+      consumers
+          .detachments()
+          .requireNone(
+              snapshot.volume(),
+              "detach it first, or repeat with --force (force=true in a request)");
+      consumers.mounts().requireNone(snapshot.volume());
     }
     Optional<Point> before = snapshots.rollBack(to, keeps);
-    imports.rolledBack(snapshot.volume().id(), snapshot.point().number());
+    consumers.imports().rolledBack(snapshot.volume().id(), snapshot.point().number());
     ObjectNode answer =
         JsonNodeFactory.instance
             .objectNode()
@@ -254,7 +255,7 @@ public final class SnapshotsResource implements AdminResource {
   private Snapshot findUnmounted(Exchange exchange) {
     Snapshot snapshot = find(exchange);
     if (!exchange.flag("force") && snapshot.point().isPublished()) {
-      mounts.requireNone(snapshot);
+      consumers.mounts().requireNone(snapshot);
     }
     return snapshot;
   }

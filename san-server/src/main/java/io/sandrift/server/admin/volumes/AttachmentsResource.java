@@ -32,14 +32,24 @@ import java.util.Optional;
 /** {@code /v1/volumes/{name}/attachments}: the hosts that a platform has given a volume to. */
 public final class AttachmentsResource implements AdminResource {
 
+  /** Where an attached host logs in: at the group portals, or at those of the running servers. */
+  public record Portals(List<String> group, ServerStatus status) {
+    void addTo(ObjectNode view) {
+      group.forEach(view.putArray("groupPortals")::add);
+      status.members().stream()
+          .flatMap(member -> member.portals().stream())
+          .forEach(view.putArray("portals")::add);
+    }
+  }
+
   private final VolumeCatalog catalog;
   private final AccessLists lists;
   private final AttachedHosts hosts;
+
   private final SessionEnding ending;
   private final Detachments detachments;
   private final OlderServers older;
-  private final ServerStatus status;
-  private final List<String> groupPortals;
+  private final Portals portals;
   private final ZooKeeperStatus coordination;
   private final InstantSource clock;
 
@@ -48,20 +58,18 @@ public final class AttachmentsResource implements AdminResource {
       AccessLists lists,
       AttachedHosts hosts,
       SessionEnding ending,
-      Detachments detachments,
       OlderServers older,
-      ServerStatus status,
-      List<String> groupPortals,
+      Portals portals,
       ZooKeeperStatus coordination,
       InstantSource clock) {
     this.catalog = catalog;
     this.lists = lists;
     this.hosts = hosts;
+
     this.ending = ending;
-    this.detachments = detachments;
+    this.detachments = new Detachments(lists, ending::fence);
     this.older = older;
-    this.status = status;
-    this.groupPortals = List.copyOf(groupPortals);
+    this.portals = portals;
     this.coordination = coordination;
     this.clock = clock;
   }
@@ -193,10 +201,7 @@ public final class AttachmentsResource implements AdminResource {
     if (attachment.sealedSecret() != null) {
       view.put("chapUser", attachment.chapUser());
     }
-    groupPortals.forEach(view.putArray("groupPortals")::add);
-    status.members().stream()
-        .flatMap(member -> member.portals().stream())
-        .forEach(view.putArray("portals")::add);
+    portals.addTo(view);
     return view;
   }
 

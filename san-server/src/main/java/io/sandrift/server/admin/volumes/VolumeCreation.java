@@ -53,7 +53,7 @@ public final class VolumeCreation {
   private final Cloning clones;
   private final Quotas quotas;
 
-  VolumeCreation(
+  public VolumeCreation(
       VolumeCatalog catalog,
       ReplicaAdmission admission,
       VolumeAccess access,

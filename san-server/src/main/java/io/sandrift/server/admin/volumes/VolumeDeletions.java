@@ -9,7 +9,7 @@ import io.sandrift.volume.catalog.Volume;
 import java.time.Duration;
 
 /** Deletes volumes into the trash, as far as the cluster has one. Blocks. */
-public final class VolumeDeletions implements VolumesResource.Deletions {
+public final class VolumeDeletions implements DeletionRequests.Deletions {
   private static final Duration SETTLE_LIMIT = Duration.ofSeconds(10);
 
   private final Trash trash;

@@ -108,14 +108,13 @@ public final class IdleVolumes implements AutoCloseable {
       Disks disks,
       PeerCalls calls,
       Supplier<Set<ServerId>> members,
-      BooleanSupplier hasDiskFailed,
       Duration closeAfter) {
     this.self = self;
     this.hosting = hosting;
     this.placer = placer;
     this.volumes = volumes;
     this.members = members;
-    this.hasDiskFailed = hasDiskFailed;
+    this.hasDiskFailed = disks.first().store().health()::hasFailed;
     this.closeAfter = closeAfter;
     this.opening = new PeerRpc(calls);
     this.closing = new LineageClosing(hosting, volumes, new PeerRpc(calls, thread), this::isIdle);

@@ -9,7 +9,6 @@ import io.sandrift.server.hosting.isolation.Isolation.Heard;
 import io.sandrift.server.hosting.isolation.Isolation.Verdict;
 import io.sandrift.server.iscsi.TargetServer;
 import io.sandrift.server.iscsi.session.Session;
-import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.store.DiskHealth;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionEntry;
@@ -21,7 +20,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.curator.framework.CuratorFramework;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,8 +59,7 @@ public final class IsolationWatch implements AutoCloseable {
   public IsolationWatch(
       ServerId self,
       Supplier<Set<ServerId>> servers,
-      PeerCalls peers,
-      CuratorFramework zookeeper,
+      PeerProbes probes,
       OnlineVolumes volumes,
       TargetServer targets,
       SplitWatch splits,
@@ -71,7 +68,7 @@ public final class IsolationWatch implements AutoCloseable {
     this.disk = disk;
     this.isAlone = isAlone;
     this.rule = new Isolation(self);
-    this.probes = new PeerProbes(self, peers, zookeeper);
+    this.probes = probes;
     this.servers = servers;
     this.volumes = volumes;
     this.targets = targets;

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * hangs, or when the few servers that share partitions with this one die. Safe for all threads;
  * never blocks.
  */
-final class PeerProbes {
+public final class PeerProbes {
 
   private static final Logger LOG = LoggerFactory.getLogger(PeerProbes.class);
   static final Topic<byte[], byte[]> PING = Topic.binary("isolation.ping");
@@ -36,7 +36,7 @@ final class PeerProbes {
   private final AtomicReference<@Nullable ServerId> answered = new AtomicReference<>();
   private final AtomicBoolean hasZooKeeperAnswered = new AtomicBoolean();
 
-  PeerProbes(ServerId self, PeerCalls peers, CuratorFramework zookeeper) {
+  public PeerProbes(ServerId self, PeerCalls peers, CuratorFramework zookeeper) {
     this.self = self;
     this.peers = new PeerRpc(peers);
     this.zookeeper = zookeeper;

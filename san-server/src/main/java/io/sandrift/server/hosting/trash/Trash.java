@@ -33,13 +33,14 @@ public final class Trash {
   private final Duration retention;
   private final Runnable requireCurrentCatalog;
   private final Consumer<VolumeId> onPurged;
-  private volatile Supplier<List<String>> prefixes = List::of;
+  private final Supplier<List<String>> prefixes;
 
   /**
    * @param retention zero turns the trash off
    * @param requireCurrentCatalog throws while ZooKeeper may have been restored from a backup, which
    *     could list a volume as trashed that was restored since
    * @param onPurged removes what is kept under a volume's id
+   * @param prefixes the volumes of each count as one platform's; must not block
    */
   public Trash(
       VolumeTransitions transitions,
@@ -47,20 +48,15 @@ public final class Trash {
       CatalogMirror mirror,
       Duration retention,
       Runnable requireCurrentCatalog,
-      Consumer<VolumeId> onPurged) {
+      Consumer<VolumeId> onPurged,
+      Supplier<List<String>> prefixes) {
     this.transitions = transitions;
     this.lineages = lineages;
     this.mirror = mirror;
     this.retention = retention;
     this.requireCurrentCatalog = requireCurrentCatalog;
     this.onPurged = onPurged;
-  }
-
-  /**
-   * Has the volumes of each of these prefixes count as one platform's. The source must not block.
-   */
-  public void shareAmong(Supplier<List<String>> source) {
-    prefixes = source;
+    this.prefixes = prefixes;
   }
 
   /** The prefix of the volume's platform; empty if it has none. */

@@ -11,11 +11,14 @@ import io.sandrift.server.admin.cluster.ServerResource;
 import io.sandrift.server.admin.query.PeerQuestions;
 import io.sandrift.server.admin.query.RedundancyQuery;
 import io.sandrift.server.admin.query.UsageQuery;
+import io.sandrift.server.admin.volumes.DeletionRequests;
 import io.sandrift.server.admin.volumes.LineageLookup;
 import io.sandrift.server.admin.volumes.Quotas;
 import io.sandrift.server.admin.volumes.ReplicaAdmission;
 import io.sandrift.server.admin.volumes.ServiceClasses;
 import io.sandrift.server.admin.volumes.VolumeAccess;
+import io.sandrift.server.admin.volumes.VolumeCreation;
+import io.sandrift.server.admin.volumes.VolumeViews;
 import io.sandrift.server.admin.volumes.VolumesResource;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.lineage.Lineage;
@@ -494,32 +497,51 @@ class AdminServerTest {
     FakeServer status = new FakeServer();
     UsageQuery usageQuery =
         new UsageQuery(status, volumes, volumes::list, new PeerQuestions(peers));
+    ReplicaAdmission admission =
+        new ReplicaAdmission(status, volumes, server -> false, List::of, "auto");
+    RedundancyQuery redundancies =
+        new RedundancyQuery(
+            status,
+            mirror,
+            volumes,
+            Map::of,
+            server -> false,
+            Map::of,
+            new PeerQuestions(peers),
+            Duration.ofMinutes(15));
+    LineageLookup lineages = new LineageLookup(volumes, Lineage::plain, List::of);
+    Quotas quotas =
+        new Quotas(CuratorFrameworkFactory.newClient("127.0.0.1:1", new RetryOneTime(1)), volumes);
     return List.of(
         new VolumesResource(
             volumes,
-            volumes,
-            usageQuery,
-            ZooKeeperStatus.ALWAYS,
-            VolumeAccess.NONE,
-            new ReplicaAdmission(status, volumes, server -> false, List::of, "auto"),
-            new RedundancyQuery(
-                status,
-                mirror,
+            new VolumeViews(
                 volumes,
-                Map::of,
-                server -> false,
-                Map::of,
-                new PeerQuestions(peers),
-                Duration.ofMinutes(15)),
-            new LineageLookup(volumes, Lineage::plain, List::of),
-            (from, spec, id, isIndependent) -> {
-              throw new AssertionError("there is no snapshot to clone");
-            },
-            (snapshot, override) -> {},
-            new ServiceClasses(volumes::list, List.of(() -> List.of("gold"))),
-            new Quotas(
-                CuratorFrameworkFactory.newClient("127.0.0.1:1", new RetryOneTime(1)), volumes),
-            (volume, isFinal, keepsSnapshots, mayDisconnect) -> volumes.delete(volume.name())),
+                usageQuery,
+                redundancies,
+                lineages,
+                new ServiceClasses(volumes::list, List.of(() -> List.of("gold"))),
+                all -> volume -> JSON.createObjectNode(),
+                List::of),
+            new VolumeCreation(
+                volumes,
+                admission,
+                VolumeAccess.NONE,
+                lineages,
+                (from, spec, id, isIndependent) -> {
+                  throw new AssertionError("there is no snapshot to clone");
+                },
+                quotas),
+            admission,
+            lineages,
+            quotas,
+            new DeletionRequests(
+                usageQuery,
+                lineages,
+                (snapshot, override) -> {},
+                quotas,
+                (volume, isFinal, keepsSnapshots, mayDisconnect) -> volumes.delete(volume.name())),
+            ZooKeeperStatus.ALWAYS),
         new ServerResource(status));
   }
 

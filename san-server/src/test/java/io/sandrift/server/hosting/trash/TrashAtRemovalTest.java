@@ -51,7 +51,8 @@ class TrashAtRemovalTest {
             mirror,
             Duration.ofDays(1),
             () -> {},
-            id -> {});
+            id -> {},
+            List::of);
   }
 
   @AfterEach

@@ -52,7 +52,13 @@ class TrashTest {
     VolumeTransitions transitions = new VolumeTransitions(zookeeper, CLOCK);
     trash =
         new Trash(
-            transitions, lineages, mirror, Duration.ofDays(1), this::requireCurrent, id -> {});
+            transitions,
+            lineages,
+            mirror,
+            Duration.ofDays(1),
+            this::requireCurrent,
+            id -> {},
+            List::of);
     space = new TrashSpace(mirror, id -> 100, () -> nanos);
     db = trash.delete(placed("db"), false, false).orElseThrow();
     placed("origin");

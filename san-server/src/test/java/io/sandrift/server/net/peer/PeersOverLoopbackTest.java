@@ -594,19 +594,20 @@ class PeersOverLoopbackTest {
 
   private Route routed(PeerPrimary remote) {
     return new Route(
-        layout,
-        new MapSource() {
-          @Override
-          public PartitionMap current() {
-            return map;
-          }
+        new Route.Destination(
+            layout,
+            new MapSource() {
+              @Override
+              public PartitionMap current() {
+                return map;
+              }
 
-          @Override
-          public CompletableFuture<PartitionMap> refresh(PartitionMap known) {
-            return CompletableFuture.completedFuture(map);
-          }
-        },
-        0,
+              @Override
+              public CompletableFuture<PartitionMap> refresh(PartitionMap known) {
+                return CompletableFuture.completedFuture(map);
+              }
+            },
+            0),
         A,
         new Nowhere(),
         server -> remote,

@@ -1,0 +1,154 @@
+package io.sandrift.server.admin.volumes;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.server.admin.http.Exchange;
+import io.sandrift.server.admin.http.ListRequest;
+import io.sandrift.server.admin.http.RequestBody;
+import io.sandrift.server.admin.query.NamedLineage;
+import io.sandrift.server.admin.query.RedundancyQuery;
+import io.sandrift.server.admin.query.UsageQuery;
+import io.sandrift.server.admin.query.Views;
+import io.sandrift.server.hosting.ServedVolumes;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.listing.Slice;
+import io.sandrift.volume.redundancy.Redundancy;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/** Volumes as the API shows them. */
+public final class VolumeViews {
+
+  /** How long a request waits for this server to serve, or forget, what it changed. */
+  private static final Duration SETTLE_LIMIT = Duration.ofSeconds(10);
+
+  /** How long a creation waits for the further copies; they are made all the same. */
+  private static final Duration COPIES_LIMIT = Duration.ofSeconds(15);
+
+  /** After so long a new volume is opened, so that it doesn't wait behind a rebuild of others. */
+  private static final Duration TURN_LIMIT = Duration.ofSeconds(2);
+
+  /** Fields that another feature adds to the views of volumes. */
+  @FunctionalInterface
+  public interface MoreFields {
+    /** Called once for all volumes of an answer; may ask other servers. */
+    Function<Volume, ObjectNode> of(List<Volume> volumes);
+  }
+
+  private final ServedVolumes served;
+  private final UsageQuery usageQuery;
+  private final RedundancyQuery redundancies;
+  private final LineageLookup lineageLookup;
+  private final ServiceClasses classes;
+  private final MoreFields more;
+  private final Supplier<List<String>> warnings;
+
+  /**
+   * @param warnings for the answers to requests that promise more space
+   */
+  public VolumeViews(
+      ServedVolumes served,
+      UsageQuery usageQuery,
+      RedundancyQuery redundancies,
+      LineageLookup lineageLookup,
+      ServiceClasses classes,
+      MoreFields more,
+      Supplier<List<String>> warnings) {
+    this.served = served;
+    this.usageQuery = usageQuery;
+    this.redundancies = redundancies;
+    this.lineageLookup = lineageLookup;
+    this.classes = classes;
+    this.more = more;
+    this.warnings = warnings;
+  }
+
+  /** The page of volumes that the request selects. */
+  ObjectNode page(Exchange exchange, Supplier<List<Volume>> all) {
+    VolumeSelection selection =
+        ListRequest.checked(() -> new VolumeSelection(exchange, usageQuery, redundancies));
+    List<Volume> volumes = all.get();
+    Function<Volume, NamedLineage> familyOf = lineageLookup.ofAll(volumes);
+    List<Volume> matching =
+        selection.matching(volumes.stream().filter(each -> !each.isDeleted()).toList());
+    Slice<Volume> page = selection.page(matching, familyOf);
+    RedundancyQuery.Survey survey = redundancies.survey(page.elements());
+    Function<Volume, ObjectNode> moreOf = more.of(page.elements());
+    Map<VolumeId, UsageQuery.Share> totals =
+        usageQuery.totals(page.elements().stream().map(Volume::id).toList());
+    return ListRequest.answer(
+        "volumes",
+        page,
+        matching.size(),
+        volume ->
+            view(
+                    volume,
+                    familyOf.apply(volume),
+                    survey,
+                    Objects.requireNonNull(totals.get(volume.id())))
+                .setAll(moreOf.apply(volume)));
+  }
+
+  /** Waits until this server has taken up the volume's last change. */
+  void settle(Volume volume) {
+    served.awaitOnline(volume, SETTLE_LIMIT);
+  }
+
+  void awaitCopies(Volume volume) {
+    Predicate<Redundancy> areMade = now -> now.isComplete() || !now.hasEnoughServers();
+    if (!redundancies.await(volume, areMade, TURN_LIMIT)) {
+      redundancies.open(volume);
+      redundancies.await(volume, areMade, COPIES_LIMIT.minus(TURN_LIMIT));
+    }
+  }
+
+  ObjectNode warned(ObjectNode view) {
+    warnings.get().forEach(warning -> view.withArray("warnings").add(warning));
+    return view;
+  }
+
+  ObjectNode warnedOfClass(ObjectNode view, Volume volume, RequestBody asked) {
+    if (asked.has("serviceClass")) {
+      classes.warningFor(volume).ifPresent(warning -> view.withArray("warnings").add(warning));
+    }
+    return view;
+  }
+
+  /** A volume's view, once this server has taken up its last change. */
+  public ObjectNode settledView(Volume volume) {
+    settle(volume);
+    return view(volume);
+  }
+
+  ObjectNode view(Volume volume) {
+    return view(
+            volume,
+            lineageLookup.of(volume),
+            redundancies.survey(List.of(volume)),
+            UsageQuery.total(usageQuery.of(volume.id()).values()))
+        .setAll(more.of(List.of(volume)).apply(volume));
+  }
+
+  private ObjectNode view(
+      Volume volume, NamedLineage family, RedundancyQuery.Survey survey, UsageQuery.Share total) {
+    ServedVolumes.Served here = served.served(volume.id());
+    ObjectNode view = Views.volume(volume, here, total);
+    long most = family.lineage().points().isEmpty() ? volume.sizeBytes() : Long.MAX_VALUE;
+    survey
+        .of(volume)
+        .ifPresent(
+            redundancy ->
+                view.put("online", here.online() && redundancy.isServed())
+                    .put("dataBytes", Math.min(most, redundancy.dataBytes(total.allocatedBytes())))
+                    .<ObjectNode>set("servers", Views.primaries(redundancy))
+                    .set(
+                        "redundancy",
+                        Views.redundancy(redundancy, redundancies.advice(redundancy))));
+    return Views.withFamily(view, volume, family);
+  }
+}

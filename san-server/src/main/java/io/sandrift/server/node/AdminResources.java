@@ -1,0 +1,399 @@
+package io.sandrift.server.node;
+
+import io.sandrift.load.ensemble.roster.RosterZnodes;
+import io.sandrift.server.admin.backups.BackupOperations;
+import io.sandrift.server.admin.backups.BackupsResource;
+import io.sandrift.server.admin.cluster.CatalogRecoveryResource;
+import io.sandrift.server.admin.cluster.ClusterResource;
+import io.sandrift.server.admin.cluster.DisksResource;
+import io.sandrift.server.admin.cluster.EnsembleResource;
+import io.sandrift.server.admin.cluster.GoneServers;
+import io.sandrift.server.admin.cluster.OperationsResource;
+import io.sandrift.server.admin.cluster.RepartitionResource;
+import io.sandrift.server.admin.cluster.ServerRemoval;
+import io.sandrift.server.admin.cluster.ServerResource;
+import io.sandrift.server.admin.cluster.ServersResource;
+import io.sandrift.server.admin.cluster.UsersResource;
+import io.sandrift.server.admin.http.AdminResource;
+import io.sandrift.server.admin.monitoring.AlertsResource;
+import io.sandrift.server.admin.monitoring.AuditResource;
+import io.sandrift.server.admin.monitoring.CapacityResource;
+import io.sandrift.server.admin.monitoring.ChangeStamps;
+import io.sandrift.server.admin.monitoring.DashboardResource;
+import io.sandrift.server.admin.monitoring.EventsResource;
+import io.sandrift.server.admin.monitoring.HealthResource;
+import io.sandrift.server.admin.monitoring.LoadResource;
+import io.sandrift.server.admin.monitoring.MetricsResource;
+import io.sandrift.server.admin.monitoring.SupportResource;
+import io.sandrift.server.admin.monitoring.TrendsResource;
+import io.sandrift.server.admin.notify.ChannelsResource;
+import io.sandrift.server.admin.notify.SilencesResource;
+import io.sandrift.server.admin.query.PeerQuestions;
+import io.sandrift.server.admin.query.Readiness;
+import io.sandrift.server.admin.query.RedundancyQuery;
+import io.sandrift.server.admin.query.UsageQuery;
+import io.sandrift.server.admin.sessions.Detachments;
+import io.sandrift.server.admin.sessions.DisconnectResource;
+import io.sandrift.server.admin.sessions.MoveOperations;
+import io.sandrift.server.admin.sessions.PoliciesResource;
+import io.sandrift.server.admin.sessions.SessionEnding;
+import io.sandrift.server.admin.sessions.SessionsResource;
+import io.sandrift.server.admin.snapshots.Mounts;
+import io.sandrift.server.admin.snapshots.SchedulesResource;
+import io.sandrift.server.admin.snapshots.SnapshotSizes;
+import io.sandrift.server.admin.snapshots.SnapshotsResource;
+import io.sandrift.server.admin.volumes.AccessResource;
+import io.sandrift.server.admin.volumes.AttachmentsResource;
+import io.sandrift.server.admin.volumes.Clones;
+import io.sandrift.server.admin.volumes.DeletionRequests;
+import io.sandrift.server.admin.volumes.ImportResource;
+import io.sandrift.server.admin.volumes.LimitsResource;
+import io.sandrift.server.admin.volumes.LineageLookup;
+import io.sandrift.server.admin.volumes.OlderServers;
+import io.sandrift.server.admin.volumes.ParseResource;
+import io.sandrift.server.admin.volumes.QuotaResource;
+import io.sandrift.server.admin.volumes.Quotas;
+import io.sandrift.server.admin.volumes.RecoveryResource;
+import io.sandrift.server.admin.volumes.ReplicaAdmission;
+import io.sandrift.server.admin.volumes.ServiceClasses;
+import io.sandrift.server.admin.volumes.TrashResource;
+import io.sandrift.server.admin.volumes.VolumeCreation;
+import io.sandrift.server.admin.volumes.VolumeDefaultsResource;
+import io.sandrift.server.admin.volumes.VolumeDeletions;
+import io.sandrift.server.admin.volumes.VolumeMapResource;
+import io.sandrift.server.admin.volumes.VolumeStatusResource;
+import io.sandrift.server.admin.volumes.VolumeUse;
+import io.sandrift.server.admin.volumes.VolumeViews;
+import io.sandrift.server.admin.volumes.VolumesResource;
+import io.sandrift.server.admin.volumes.WhyResource;
+import io.sandrift.server.distribution.Distribution;
+import io.sandrift.server.hosting.AttachedHosts;
+import io.sandrift.server.hosting.snapshot.Snapshots;
+import io.sandrift.server.iscsi.qos.Qos;
+import io.sandrift.server.monitoring.diagnosis.VolumeWatches;
+import io.sandrift.server.monitoring.metrics.PrometheusPage;
+import io.sandrift.server.monitoring.metrics.QosGauges;
+import io.sandrift.server.monitoring.metrics.RedundancyGauges;
+import io.sandrift.server.recovery.ClusterIdentity;
+import io.sandrift.server.recovery.rebuild.CheckWaiver;
+import io.sandrift.server.replication.repartition.Repartitioner;
+import io.sandrift.server.settings.NodeSettings;
+import io.sandrift.server.settings.ServerSettings;
+import io.sandrift.volume.catalog.VolumeCatalog;
+import io.sandrift.volume.catalog.VolumeTransitions;
+import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
+import io.sandrift.volume.mirror.CatalogMirror;
+import io.sandrift.volume.partition.PackedMap;
+import io.sandrift.volume.partition.PartitionMaps;
+import java.time.Clock;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/** Builds the resources of the admin API, in one method for each subject. */
+final class AdminResources {
+
+  private final NodeSettings settings;
+  private final StorageStage storage;
+  private final ClusterStage cluster;
+  private final VolumeStage volumes;
+  private final JobsStage jobs;
+  private final Clock clock;
+  private final OpenParts parts;
+
+  // What several subjects use.
+  private final NodeStatus status;
+  private final ZooKeeperLink link;
+  private final PeerQuestions questions;
+  private final UsageQuery usageQuery;
+  private final RedundancyQuery redundancies;
+  private final VolumeCatalog catalog;
+  private final CatalogMirror mirror;
+  private final History history;
+  private final Repartitioner repartitioner;
+  private final Distribution distribution;
+  private final SessionEnding ending;
+  private final Detachments detachments;
+  private final MoveOperations moves;
+  private final LineageLookup lineageLookup;
+  private final Mounts mounts;
+  private final VolumeUse use;
+  private final OlderServers older;
+  private final Clones clones;
+  private final ImportResource imports;
+  private final DisksResource disks;
+
+  AdminResources(
+      NodeSettings settings,
+      StorageStage storage,
+      ClusterStage cluster,
+      VolumeStage volumes,
+      BalancingStage balancing,
+      JobsStage jobs,
+      Clock clock,
+      OpenParts parts) {
+    this.settings = settings;
+    this.storage = storage;
+    this.cluster = cluster;
+    this.volumes = volumes;
+    this.jobs = jobs;
+    this.clock = clock;
+    this.parts = parts;
+    status = jobs.queries().status();
+    link = jobs.queries().link();
+    questions = jobs.queries().questions();
+    usageQuery = jobs.queries().usage();
+    redundancies = jobs.queries().redundancies();
+    catalog = volumes.catalog();
+    mirror = volumes.mirror();
+    history = jobs.history();
+    repartitioner = balancing.repartitioner();
+    distribution = balancing.distribution();
+    ending = new SessionEnding(distribution, volumes.disconnects());
+    detachments = new Detachments(volumes.access().lists(), ending::fence);
+    moves = new MoveOperations(distribution, status, questions, clock);
+    lineageLookup = new LineageLookup(catalog, mirror);
+    mounts = new Mounts(distribution.lists());
+    use = new VolumeUse(volumes.access().qos(), cluster::servers, questions);
+    older =
+        new OlderServers(
+            storage.zookeeper(),
+            status::members,
+            id -> distribution.isDraining(id) && volumes.data().online().areAllAwayFrom(id));
+    clones =
+        new Clones(
+            volumes.upkeep().snapshots(),
+            new ZooKeeperVolumeCatalog(storage.zookeeper(), clock),
+            mirror,
+            older,
+            volumes.access().imports(),
+            jobs.queries().snapshotRoom()::require,
+            clock);
+    imports =
+        new ImportResource(
+            catalog,
+            mirror::volume,
+            volumes.upkeep().snapshots().lineages(),
+            volumes.access().imports(),
+            link,
+            clock);
+    disks =
+        new DisksResource(
+            status,
+            questions,
+            volumes.data().disks().service(),
+            distribution::isRemoved,
+            older::find);
+  }
+
+  List<AdminResource> all() {
+    return Stream.of(
+            volumes(),
+            placement(),
+            snapshots(),
+            sessions(),
+            limits(),
+            servers(),
+            monitoring(),
+            notifications())
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  private List<AdminResource> volumes() {
+    AccessResource access =
+        new AccessResource(catalog, volumes.access().lists(), link, distribution, ending);
+    ReplicaAdmission admission = jobs.queries().admission();
+    Quotas quotas = new Quotas(storage.zookeeper(), catalog);
+    VolumeTransitions transitions = new VolumeTransitions(storage.zookeeper(), clock);
+    VolumeViews views = views();
+    VolumeDeletions deletions =
+        new VolumeDeletions(
+            volumes.upkeep().trash(),
+            older,
+            volumes.hosting(),
+            volumes.access().lists(),
+            detachments);
+    return List.of(
+        access,
+        imports,
+        new VolumesResource(
+            catalog,
+            views,
+            new VolumeCreation(catalog, admission, access, lineageLookup, clones, quotas),
+            admission,
+            lineageLookup,
+            quotas,
+            new DeletionRequests(usageQuery, lineageLookup, mounts::requireNone, quotas, deletions),
+            link),
+        new VolumeStatusResource(
+            catalog, transitions, older, detachments, views::settledView, link),
+        new TrashResource(
+            volumes.upkeep().trash(),
+            transitions,
+            older,
+            volumes.access().lists(),
+            lineageLookup,
+            usageQuery,
+            views::settledView,
+            link),
+        new VolumeDefaultsResource(admission),
+        new ParseResource(),
+        new QuotaResource(quotas, history.capacity(), this::clusterId, link));
+  }
+
+  private VolumeViews views() {
+    ServiceClasses classes =
+        new ServiceClasses(
+            mirror::volumes,
+            List.of(
+                volumes.access().qos().classes()::names,
+                () -> distribution.policies().keySet(),
+                () ->
+                    status.members().stream()
+                        .flatMap(member -> member.services().stream())
+                        .toList()));
+    return new VolumeViews(
+        volumes.hosting(),
+        usageQuery,
+        redundancies,
+        lineageLookup,
+        classes,
+        all -> clones.addedTo(imports.addedTo(use.fieldsOf(all))),
+        history::warnings);
+  }
+
+  private List<AdminResource> placement() {
+    PartitionMaps maps = new PartitionMaps(storage.zookeeper());
+    return List.of(
+        new VolumeMapResource(catalog, maps, usageQuery, link, redundancies),
+        new RecoveryResource(catalog, maps, redundancies, status, link, lineageLookup),
+        new RepartitionResource(repartitioner, catalog));
+  }
+
+  private List<AdminResource> snapshots() {
+    Snapshots snapshots = volumes.upkeep().snapshots();
+    return List.of(
+        new SnapshotsResource(
+            snapshots,
+            jobs.queries().snapshotRoom(),
+            lineageLookup,
+            parts.add(new SnapshotSizes(snapshots::usage)),
+            volumes.hosting(),
+            new SnapshotsResource.Consumers(mounts, detachments, volumes.access().imports()),
+            link),
+        new SchedulesResource(catalog, volumes.upkeep().schedules(), link, clock),
+        new BackupsResource(jobs.backups(), catalog, older, link, clock));
+  }
+
+  private List<AdminResource> sessions() {
+    List<String> groupPortals =
+        settings.get(ServerSettings.PORTALS_GROUP).stream().map(Object::toString).toList();
+    return List.of(
+        new AttachmentsResource(
+            catalog,
+            volumes.access().lists(),
+            new AttachedHosts(
+                volumes.access().targets(), cluster.peers().calls(), cluster::servers),
+            ending,
+            older,
+            new AttachmentsResource.Portals(groupPortals, status),
+            link,
+            clock),
+        new SessionsResource(distribution, moves, catalog, status),
+        new DisconnectResource(distribution, ending),
+        new PoliciesResource(distribution, cluster.portals().targets()));
+  }
+
+  private List<AdminResource> limits() {
+    Qos qos = volumes.access().qos();
+    VolumeWatches watches =
+        parts.add(
+            new VolumeWatches(new WatchedNode(storage, cluster, volumes), cluster.peers().calls()));
+    watches.start();
+    return List.of(
+        new LimitsResource(catalog, qos.classes(), use, link),
+        new WhyResource(
+            catalog,
+            qos.classes(),
+            watches,
+            cluster::servers,
+            link,
+            volume ->
+                disks.troubles(
+                    mirror.map(volume.lineage()).map(PackedMap::servers).orElse(List.of()))));
+  }
+
+  private List<AdminResource> servers() {
+    GoneServers gone = new GoneServers(storage.zookeeper(), status, redundancies, usageQuery);
+    ServerRemoval removal =
+        new ServerRemoval(repartitioner, distribution, gone, volumes.upkeep().trash());
+    return List.of(
+        new CatalogRecoveryResource(new CheckWaiver(volumes.data().guard(), cluster::servers)),
+        new ServerResource(status),
+        new EnsembleResource(new RosterZnodes(storage.zookeeper()), gone, link),
+        jobs.scrub().resource(status, questions),
+        disks,
+        new OperationsResource(
+            repartitioner,
+            distribution,
+            removal,
+            moves,
+            clones,
+            new BackupOperations(jobs.backups())),
+        new ServersResource(distribution, status, removal, gone, redundancies, clock),
+        new ClusterResource(
+            status,
+            usageQuery,
+            redundancies,
+            link,
+            new NodeRoles(distribution, cluster.portals().group()),
+            this::clusterId,
+            () -> imports.warningsAfter(jobs.reporting().warningsAfter(history.warnings()))),
+        new UsersResource(volumes.access().users(), clock));
+  }
+
+  private List<AdminResource> monitoring() {
+    NodeLoad load = volumes.data().load();
+    Qos qos = volumes.access().qos();
+    return List.of(
+        new AuditResource(jobs.audit(), status, questions, history.alerts()::goneSince),
+        new TrendsResource(history.trends(), storage.self(), history::keepers, questions, clock),
+        new CapacityResource(history.capacity(), history::keepers, questions),
+        new LoadResource(load, load::trend, load::nodeReports),
+        parts.add(
+            new EventsResource(
+                () -> LoadResource.view(load.get(), false),
+                new ChangeStamps(storage.zookeeper(), distribution.lists()::stamp)::now)),
+        new DashboardResource(),
+        new MetricsResource(
+            new PrometheusPage(
+                load.measurements(),
+                () ->
+                    QosGauges.addTo(
+                        volumes
+                            .data()
+                            .disks()
+                            .addTo(
+                                RedundancyGauges.of(
+                                    redundancies.all(), redundancies.maintenance())),
+                        qos))),
+        new HealthResource(new Readiness(status, redundancies)));
+  }
+
+  private List<AdminResource> notifications() {
+    Reporting reporting = jobs.reporting();
+    return List.of(
+        new AlertsResource(history.alerts()),
+        new ChannelsResource(reporting.notifications(), link, storage.self(), clock),
+        new SilencesResource(reporting.notifications().tables(), link, clock),
+        new SupportResource(reporting.report(), status::members, questions, link, clock));
+  }
+
+  private Optional<UUID> clusterId() {
+    return Optional.of(storage.catalog().check().identity())
+        .filter(known -> !known.equals(ClusterIdentity.NONE))
+        .map(ClusterIdentity::id);
+  }
+}

@@ -1,0 +1,101 @@
+package io.sandrift.server.node;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.admin.http.AuditLog;
+import io.sandrift.server.backup.Backups;
+import io.sandrift.server.distribution.Distribution;
+import io.sandrift.server.hosting.VolumeCopies;
+import io.sandrift.server.monitoring.audit.AuditJson;
+import io.sandrift.server.monitoring.audit.AuditKind;
+import io.sandrift.server.node.setup.SetupException;
+import io.sandrift.server.settings.NodeSettings;
+import io.sandrift.volume.catalog.VolumeTransitions;
+import java.time.Clock;
+
+/**
+ * The fifth stage of startup: the background jobs. They scrub, keep trends and alerts, follow the
+ * machines, make backups, notify, and fill independent clones.
+ */
+record JobsStage(
+    NodeQueries queries,
+    NodeScrub scrub,
+    AuditLog audit,
+    History history,
+    Backups backups,
+    Reporting reporting,
+    HistoryRounds rounds) {
+
+  static JobsStage open(
+      NodeSettings settings,
+      StorageStage storage,
+      ClusterStage cluster,
+      VolumeStage volumes,
+      BalancingStage balancing,
+      Clock clock,
+      OpenParts parts)
+      throws SetupException {
+    NodeScrub scrub = NodeScrub.start(settings, volumes);
+    NodeQueries queries =
+        NodeQueries.open(settings, storage, cluster, volumes, balancing, scrub, clock, parts);
+    Distribution distribution = balancing.distribution();
+    AuditLog audit = AdminSetup.audit(storage.directory().audit());
+    storage
+        .catalog()
+        .replacement()
+        .ifPresent(words -> audit.trail().record(replaced(storage.self(), words, clock)));
+    History history =
+        History.open(
+            settings,
+            storage,
+            cluster,
+            volumes,
+            queries.link(),
+            distribution,
+            audit.trail(),
+            clock,
+            parts);
+    MachineRounds machine =
+        parts.add(
+            new MachineRounds(
+                settings, storage, cluster, distribution, queries.redundancies(), clock));
+    machine.start(volumes.data().load().measurements());
+
+    Backups backups =
+        NodeBackups.start(
+            settings,
+            storage,
+            cluster,
+            volumes,
+            queries.snapshotRoom(),
+            queries.admission(),
+            clock,
+            parts);
+    Reporting reporting =
+        Reporting.open(
+            settings, storage, cluster, history.alerts(), backups.targets(), clock, parts);
+
+    NodeFindings findings =
+        new NodeFindings(history, storage, volumes, queries, backups.health(), machine, clock);
+    HistoryRounds rounds =
+        parts.add(
+            new HistoryRounds(history, audit.trail(), storage, volumes, queries, findings, clock));
+    parts
+        .add(
+            new VolumeCopies(
+                volumes.hosting(),
+                volumes.mirror(),
+                volumes.upkeep().snapshots(),
+                new VolumeTransitions(storage.zookeeper(), clock),
+                cluster.portals().server().eventLoops().next(),
+                () -> cluster.membership().isFirst(storage.self())))
+        .start();
+
+    return new JobsStage(queries, scrub, audit, history, backups, reporting, rounds);
+  }
+
+  private static JsonNode replaced(ServerId self, String words, Clock clock) {
+    return AuditJson.event(
+        AuditKind.SERVER, clock.instant(), self.value(), "server replaced", self.value(), words);
+  }
+}

@@ -1,0 +1,101 @@
+package io.sandrift.server.node;
+
+import io.sandrift.server.admin.cluster.ZooKeeperUsers;
+import io.sandrift.server.admin.http.Scope;
+import io.sandrift.server.admin.http.User;
+import io.sandrift.server.hosting.ImportGuard;
+import io.sandrift.server.hosting.VolumeGuard;
+import io.sandrift.server.hosting.VolumeTargets;
+import io.sandrift.server.hosting.fencing.AbandonedLogins;
+import io.sandrift.server.hosting.fencing.CopyLogins;
+import io.sandrift.server.hosting.fencing.LostLogins;
+import io.sandrift.server.iscsi.TargetGuard;
+import io.sandrift.server.iscsi.access.AccessLists;
+import io.sandrift.server.iscsi.access.ImportMarks;
+import io.sandrift.server.iscsi.login.Authentication;
+import io.sandrift.server.iscsi.qos.Qos;
+import io.sandrift.server.node.setup.ChapFiles;
+import io.sandrift.server.node.setup.ClusterSecret;
+import io.sandrift.server.node.setup.SetupException;
+import io.sandrift.server.settings.NodeSettings;
+import io.sandrift.server.settings.ServerSettings;
+import io.sandrift.volume.mirror.CatalogMirror;
+import java.util.List;
+import java.util.Objects;
+
+/** Who may log in to the volumes and the API, and the targets that hosts log in to. */
+record NodeAccess(
+    Authentication authentication,
+    LostLogins lost,
+    AbandonedLogins abandoned,
+    AccessLists lists,
+    ImportMarks imports,
+    ZooKeeperUsers users,
+    VolumeTargets targets,
+    Qos qos) {
+
+  static NodeAccess open(
+      NodeSettings settings, StorageStage storage, ClusterStage cluster, OpenParts parts)
+      throws SetupException {
+    CatalogMirror mirror = storage.mirror();
+    TargetPortals portals = cluster.portals();
+    Authentication authentication = ChapFiles.authentication(settings);
+    LostLogins lost =
+        new LostLogins(
+            storage.self(),
+            storage.zookeeper(),
+            cluster.peers().calls(),
+            storage.store().health()::hasHungForLong);
+    AbandonedLogins abandoned =
+        new AbandonedLogins(storage.zookeeper(), cluster.peers().calls(), lost);
+    AccessLists access =
+        parts.add(
+            new AccessLists(
+                storage.zookeeper(),
+                ClusterSecret.find(settings, storage.zookeeper()),
+                settings.get(ServerSettings.ACCESS_OPEN)));
+    CopyLogins copies = new CopyLogins(storage.zookeeper(), cluster.peers().calls());
+    VolumeTargets targets =
+        new VolumeTargets(
+            portals.server(),
+            portals.targets(),
+            authentication,
+            cluster.units(),
+            new VolumeTargets.Logins(lost, abandoned, copies),
+            access,
+            portals::addresses,
+            cluster.longWork());
+    Qos qos =
+        parts.add(
+            new Qos(
+                mirror::volumeOfTarget,
+                mirror::volume,
+                storage.zookeeper(),
+                cluster.peers().calls(),
+                () ->
+                    cluster.servers().stream().filter(id -> !id.equals(storage.self())).toList()));
+    return new NodeAccess(
+        authentication,
+        lost,
+        abandoned,
+        access,
+        parts.add(new ImportMarks(storage.zookeeper())),
+        parts.add(new ZooKeeperUsers(storage.zookeeper())),
+        targets,
+        qos);
+  }
+
+  TargetGuard guard() {
+    return new ImportGuard(
+        new VolumeGuard(lists, targets::idOf, authentication), imports, lists, targets::idOf);
+  }
+
+  /** The prefixes of the users that are confined to one. */
+  List<String> prefixes() {
+    return users.list().stream()
+        .map(User::scope)
+        .filter(Objects::nonNull)
+        .map(Scope::prefix)
+        .toList();
+  }
+}

@@ -1,0 +1,80 @@
+package io.sandrift.server.node;
+
+import io.sandrift.server.hosting.OnlineVolumes;
+import io.sandrift.server.hosting.SpaceRequests;
+import io.sandrift.server.hosting.isolation.SplitWatch;
+import io.sandrift.server.net.peer.PeerRpc;
+import io.sandrift.server.node.setup.SetupException;
+import io.sandrift.server.recovery.CatalogGuard;
+import io.sandrift.server.recovery.LineageFiles;
+import io.sandrift.server.replication.LeaseSetting;
+import io.sandrift.server.replication.Replication;
+import io.sandrift.server.settings.NodeSettings;
+import io.sandrift.server.settings.ServerSettings;
+import io.sandrift.volume.catalog.VolumeCatalog;
+import io.sandrift.volume.mirror.CatalogMirror;
+import io.sandrift.volume.partition.EntryChanges;
+import java.time.Clock;
+
+/**
+ * This server's disks, the replicas on them, and the guard that checks both against the catalog.
+ *
+ * @param load measured from here on, since it counts the volumes' I/O
+ */
+record NodeData(
+    CatalogGuard guard,
+    NodeDisks disks,
+    OnlineVolumes online,
+    SplitWatch splits,
+    Replication replication,
+    NodeLoad load) {
+
+  static NodeData open(
+      NodeSettings settings,
+      StorageStage storage,
+      ClusterStage cluster,
+      VolumeCatalog catalog,
+      NodeAccess access,
+      Clock clock,
+      OpenParts parts)
+      throws SetupException {
+    CatalogMirror mirror = storage.mirror();
+    CatalogGuard guard =
+        parts.add(
+            new CatalogGuard(
+                storage.catalog().check(),
+                mirror,
+                new LineageFiles(
+                    storage.directory().lineages(), storage.zookeeper(), catalog, mirror, clock),
+                storage.store()::activity));
+    NodeDisks disks = new NodeDisks(settings, storage, guard::saveChanges, parts);
+    OnlineVolumes online =
+        new OnlineVolumes(
+            mirror, disks.open(), new SpaceRequests(new PeerRpc(cluster.peers().calls())));
+    SplitWatch splits =
+        new SplitWatch(
+            storage.self(),
+            cluster::servers,
+            cluster.peers().calls(),
+            storage.zookeeper().getZookeeperClient()::isConnected);
+    Replication replication =
+        new Replication(
+            storage.self(),
+            disks.open(),
+            new EntryChanges(storage.zookeeper(), cluster.peers().replicas().loop()),
+            disks.counters().addedTo(guard),
+            new Replication.Peers(
+                cluster.peers().replicas(),
+                cluster.peers().calls(),
+                cluster::servers,
+                cluster.peers().links()::suspect,
+                splits),
+            LeaseSetting.isOn(settings.get(ServerSettings.REPLICATION_LEASE)),
+            settings.get(ServerSettings.REPLICATION_UNSURE_WAIT));
+    NodeLoad load =
+        parts.add(
+            new NodeLoad(settings, storage.self(), disks.open(), cluster, access, online, clock));
+    parts.add(replication).start();
+    return new NodeData(guard, disks, online, splits, replication, load);
+  }
+}

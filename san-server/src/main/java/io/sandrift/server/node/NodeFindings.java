@@ -1,0 +1,128 @@
+package io.sandrift.server.node;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.backup.BackupHealth;
+import io.sandrift.server.monitoring.alert.AlertType;
+import io.sandrift.server.monitoring.alert.Finding;
+import io.sandrift.server.monitoring.alert.LoadFindings;
+import io.sandrift.server.monitoring.alert.VolumeFindings;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Collects what is wrong, from the parts that know it. Called on {@code history}. */
+final class NodeFindings {
+
+  /** How long an alert tells of a restored disk or catalog. */
+  private static final Duration RESTORE_TOLD = Duration.ofHours(1);
+
+  private final Clock clock;
+  private final Instant startedAt;
+  private final History history;
+  private final StorageStage storage;
+  private final VolumeStage volumes;
+  private final NodeStatus status;
+  private final VolumeFindings volumeFindings;
+  private final BackupHealth backups;
+  private final MachineRounds machine;
+
+  NodeFindings(
+      History history,
+      StorageStage storage,
+      VolumeStage volumes,
+      NodeQueries queries,
+      BackupHealth backups,
+      MachineRounds machine,
+      Clock clock) {
+    this.clock = clock;
+    this.startedAt = clock.instant();
+    this.history = history;
+    this.storage = storage;
+    this.volumes = volumes;
+    this.status = queries.status();
+    this.volumeFindings =
+        new VolumeFindings(queries.redundancies()::all, queries.redundancies()::maintenance);
+    this.backups = backups;
+    this.machine = machine;
+  }
+
+  /** Has the next round look at the volumes anew. Any thread. */
+  void volumesChanged() {
+    volumeFindings.changed();
+  }
+
+  List<Finding> ofCatalog() {
+    List<Finding> findings = new ArrayList<>();
+    List<String> obstacles = volumes.data().guard().obstacles();
+    if (!obstacles.isEmpty()) {
+      findings.add(
+          new Finding(
+              AlertType.CATALOG_OUTDATED,
+              "server "
+                  + storage.self()
+                  + " refuses to open volumes: "
+                  + obstacles.get(0)
+                  + (obstacles.size() > 1 ? "; its log names more" : "")));
+    }
+    Instant recently = clock.instant().minus(RESTORE_TOLD);
+    volumes
+        .data()
+        .guard()
+        .restoredSince(recently)
+        .ifPresent(words -> findings.add(new Finding(AlertType.CATALOG_RESTORED, words)));
+    storage
+        .catalog()
+        .oldDisk()
+        .filter(words -> startedAt.isAfter(recently))
+        .ifPresent(words -> findings.add(new Finding(AlertType.DISK_RESTORED, words)));
+    return findings;
+  }
+
+  List<Finding> ofServer() {
+    ServerId self = storage.self();
+    List<Finding> findings = new ArrayList<>(history.capacity().ownFindings());
+    Optional.ofNullable(volumes.data().load().get().find(self))
+        .map(LoadFindings::of)
+        .ifPresent(findings::addAll);
+    findings.addAll(ofCatalog());
+    machine.ownFinding().ifPresent(findings::add);
+    findings.addAll(volumes.data().disks().findings(clock.instant().minus(RESTORE_TOLD)));
+    volumes
+        .upkeep()
+        .comparer()
+        .report()
+        .problem()
+        .ifPresent(
+            problem ->
+                findings.add(
+                    new Finding(AlertType.COPIES_DIFFERED, "server " + self + " " + problem)));
+    status
+        .damage()
+        .ifPresent(
+            damage ->
+                findings.add(
+                    new Finding(AlertType.BLOCKS_DAMAGED, "server " + self + " " + damage)));
+    if (storage.store().health().hasFailed()) {
+      findings.add(
+          new Finding(
+              AlertType.DISK_FAILED,
+              "the disk of server " + self + " has failed; check it, then restart"));
+    } else if (storage.store().health().isHung()) {
+      findings.add(
+          new Finding(
+              AlertType.DISK_HUNG, "the disk of server " + self + " doesn't answer; check it"));
+    }
+    return findings;
+  }
+
+  List<Finding> ofCluster() {
+    List<Finding> findings = new ArrayList<>(volumeFindings.next());
+    history.capacity().overcommit(0).ifPresent(findings::add);
+    findings.addAll(NodeBackups.findings(backups));
+    findings.addAll(machine.clusterFindings());
+    return findings;
+  }
+}

@@ -1,0 +1,101 @@
+package io.sandrift.server.node;
+
+import io.sandrift.server.admin.query.LocalReplicaReports;
+import io.sandrift.server.admin.query.PeerQuestions;
+import io.sandrift.server.admin.query.RedundancyQuery;
+import io.sandrift.server.admin.query.UsageQuery;
+import io.sandrift.server.admin.snapshots.SnapshotRoom;
+import io.sandrift.server.admin.volumes.ReplicaAdmission;
+import io.sandrift.server.distribution.Distribution;
+import io.sandrift.server.monitoring.metrics.Measurements;
+import io.sandrift.server.monitoring.metrics.ServerMetrics;
+import io.sandrift.server.settings.NodeSettings;
+import io.sandrift.server.settings.ServerSettings;
+import io.sandrift.volume.mirror.CatalogMirror;
+import io.sandrift.volume.partition.MissingDisk;
+import java.time.Clock;
+
+/** What the admin API and the background jobs ask about this server and the cluster. */
+record NodeQueries(
+    NodeStatus status,
+    ZooKeeperLink link,
+    PeerQuestions questions,
+    UsageQuery usage,
+    RedundancyQuery redundancies,
+    ReplicaAdmission admission,
+    SnapshotRoom snapshotRoom) {
+
+  static NodeQueries open(
+      NodeSettings settings,
+      StorageStage storage,
+      ClusterStage cluster,
+      VolumeStage volumes,
+      BalancingStage balancing,
+      NodeScrub scrub,
+      Clock clock,
+      OpenParts parts) {
+    NodeStatus status =
+        new NodeStatus(
+            volumes.data().disks().open(),
+            volumes.data().online()::trashBytes,
+            cluster.portals()::sessions,
+            balancing.isolation()::obstacle,
+            scrub::problem);
+    ZooKeeperLink link =
+        parts.add(
+            new ZooKeeperLink(storage.zookeeper(), storage.ensemble().connectString(), clock));
+    PeerQuestions questions = parts.add(new PeerQuestions(cluster.peers().calls()));
+    CatalogMirror mirror = volumes.mirror();
+    UsageQuery usageQuery = new UsageQuery(status, volumes.hosting(), mirror::volumes, questions);
+    Distribution distribution = balancing.distribution();
+    ReplicaAdmission admission =
+        new ReplicaAdmission(
+            status,
+            () -> MissingDisk.without(mirror.holders()),
+            distribution::isDraining,
+            balancing.view()::absentAndOlder,
+            settings.get(ServerSettings.VOLUME_REPLICAS));
+    RedundancyQuery redundancies =
+        new RedundancyQuery(
+            status,
+            mirror,
+            volumes.data().online(),
+            new LocalReplicaReports(
+                storage.self(),
+                volumes.data().online(),
+                volumes.hosting(),
+                volumes.data().replication(),
+                () -> {
+                  storage.store().checkFileSystem();
+                  return !storage.store().health().isWorking();
+                },
+                volumes.data().disks().open()),
+            distribution::isRemoved,
+            distribution.maintenance()::ends,
+            questions,
+            settings.get(ServerSettings.REPLICATION_REBUILD_AFTER));
+
+    measure(volumes, cluster, redundancies);
+    return new NodeQueries(
+        status,
+        link,
+        questions,
+        usageQuery,
+        redundancies,
+        admission,
+        new SnapshotRoom(volumes.data().online(), usageQuery));
+  }
+
+  private static void measure(
+      VolumeStage volumes, ClusterStage cluster, RedundancyQuery redundancies) {
+    Measurements metrics = volumes.data().load().measurements();
+    metrics.tell(ServerMetrics.REPLICA_COPIED, volumes.data().replication()::copiedBytes);
+    metrics.tell(ServerMetrics.TAKEOVERS, volumes.data().replication()::takeovers);
+    metrics.tell(
+        ServerMetrics.SERVERS_OFF_FOR_MAINTENANCE,
+        () ->
+            redundancies.maintenance().servers().stream()
+                .filter(server -> !cluster.servers().contains(server))
+                .count());
+  }
+}

@@ -1,0 +1,70 @@
+package io.sandrift.server.node;
+
+import io.sandrift.server.hosting.Hosting;
+import io.sandrift.server.hosting.OnlineVolumes;
+import io.sandrift.server.hosting.snapshot.Snapshots;
+import io.sandrift.server.hosting.trash.Trash;
+import io.sandrift.server.monitoring.metrics.ServerMetrics;
+import io.sandrift.server.recovery.CatalogGuard;
+import io.sandrift.server.replication.Replication;
+import io.sandrift.server.replication.repair.BlockRepairer;
+import io.sandrift.server.replication.repair.CopyComparer;
+import io.sandrift.server.replication.repair.DiskScrubs;
+import io.sandrift.server.settings.NodeSettings;
+import io.sandrift.volume.catalog.VolumeCatalog;
+import io.sandrift.volume.lineage.Lineages;
+import io.sandrift.volume.schedule.Schedules;
+import java.time.Clock;
+
+/**
+ * What looks after the volumes that are online: the trash, snapshots, their schedules, and repairs.
+ */
+record NodeUpkeep(
+    Trash trash,
+    Snapshots snapshots,
+    Schedules schedules,
+    DiskScrubs scrubs,
+    CopyComparer comparer) {
+
+  static NodeUpkeep start(
+      NodeSettings settings,
+      StorageStage storage,
+      ClusterStage cluster,
+      VolumeCatalog catalog,
+      NodeAccess access,
+      NodeData data,
+      Hosting hosting,
+      Clock clock,
+      OpenParts parts) {
+    NodeDisks disks = data.disks();
+    OnlineVolumes online = data.online();
+    CatalogGuard guard = data.guard();
+    Replication replication = data.replication();
+    Trash trash = NodeTrash.start(settings, storage, cluster, data, access, clock, parts);
+    Snapshots snapshots =
+        parts.add(
+            new Snapshots(
+                storage.zookeeper(),
+                catalog,
+                new Lineages(storage.zookeeper(), clock),
+                online,
+                disks.open(),
+                lineage -> guard.save(lineage).thenCompose(saved -> hosting.flush(lineage)),
+                cluster.peers().calls(),
+                trash::giveWayIn));
+    snapshots.start(guard::beforeCollecting);
+    DiskScrubs scrubs =
+        parts.add(
+            new DiskScrubs(
+                disks.open(), store -> new BlockRepairer(store, online, replication, catalog)));
+    Schedules schedules = parts.add(new Schedules(storage.zookeeper()));
+    schedules.start();
+    data.load()
+        .measurements()
+        .tell(ServerMetrics.SCHEDULES_FAILING, () -> schedules.failing(clock.instant()));
+
+    CopyComparer comparer =
+        parts.add(new CopyComparer(storage.self(), disks.open(), online, replication, catalog));
+    return new NodeUpkeep(trash, snapshots, schedules, scrubs, comparer);
+  }
+}
