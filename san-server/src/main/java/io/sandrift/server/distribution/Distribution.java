@@ -139,20 +139,16 @@ public final class Distribution
     ServerSelector selection =
         new ServerSelector(environment, allocator, rpc, thread, limits, clock);
     this.slave =
-        new SlaveRole(
-            environment, election, intakes::review, allocator, selection, rpc, thread, limits, log);
+        new SlaveRole(environment, election, intakes::review, selection, rpc, thread, limits, log);
     MasterRole master = new MasterRole(environment, election, allocator, selection, thread, clock);
     this.handover = new Handover(environment, rpc, thread, limits, log, clock);
     this.moves = new SessionMover(environment, served, allocator, handover, rpc);
     this.balancer = new Balancer(allocator, election, environment, thread, moves::order);
     this.draining =
         new Drainer(
-            environment.self(),
             drains,
             served,
-            allocator,
-            handover,
-            moves,
+            new Drainer.Departures(environment.self(), allocator, handover, moves),
             links,
             rpc,
             waiting,

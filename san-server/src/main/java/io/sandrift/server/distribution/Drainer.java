@@ -25,6 +25,9 @@ final class Drainer {
 
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(3);
 
+  /** How sessions leave this server: where each goes, and the two steps that take it there. */
+  record Departures(ServerId self, Allocator allocator, Handover handover, SessionMover moves) {}
+
   private final ServerId self;
   private final DrainFlags flags;
   private final ServedSessions served;
@@ -43,22 +46,19 @@ final class Drainer {
    * @param waiting runs blocking ZooKeeper requests
    */
   Drainer(
-      ServerId self,
       DrainFlags flags,
       ServedSessions served,
-      Allocator allocator,
-      Handover handover,
-      SessionMover moves,
+      Departures departures,
       ClientLinks links,
       PeerRpc rpc,
       Executor waiting,
       Clock clock) {
-    this.self = self;
+    this.self = departures.self();
     this.flags = flags;
     this.served = served;
-    this.allocator = allocator;
-    this.handover = handover;
-    this.moves = moves;
+    this.allocator = departures.allocator();
+    this.handover = departures.handover();
+    this.moves = departures.moves();
     this.links = links;
     this.rpc = rpc;
     this.waiting = waiting;

@@ -45,6 +45,10 @@ final class ServerSelector {
     this.clock = clock;
   }
 
+  Allocator allocator() {
+    return allocator;
+  }
+
   /**
    * Selects a server by the policy of the request's service.
    *

@@ -49,7 +49,6 @@ final class SlaveRole {
       DistributionEnvironment environment,
       KnownMaster election,
       Consumer<String> reviewIntake,
-      Allocator allocator,
       ServerSelector selection,
       PeerRpc rpc,
       Executor thread,
@@ -58,7 +57,7 @@ final class SlaveRole {
     this.environment = environment;
     this.election = election;
     this.reviewIntake = reviewIntake;
-    this.allocator = allocator;
+    this.allocator = selection.allocator();
     this.selection = selection;
     this.rpc = rpc;
     this.thread = thread;

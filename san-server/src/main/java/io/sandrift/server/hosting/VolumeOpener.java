@@ -155,7 +155,6 @@ public final class VolumeOpener {
   /** Sets how lineages are opened when other servers request them. */
   void serveBy(Function<VolumeId, CompletableFuture<?>> opener) {
     peers.openBy(opener);
-    replication.openBy(opener);
   }
 
   /** Selects the lineages that have logins at any server, or lost logins. Blocks on ZooKeeper. */

@@ -24,6 +24,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class PortalEnvironment implements LoginEnvironment {
 
+  /**
+   * How a connection has arrived.
+   *
+   * @param from where the connection comes from
+   * @param reached the portal of this server that it has reached, as it knows it
+   * @param isGroupPortal whether that is one from which logins are only redirected
+   * @param portalGroup this server's own portal group
+   */
+  record Arrival(
+      InetSocketAddress from, TargetAddress reached, boolean isGroupPortal, int portalGroup) {}
+
   private final PresentedTargets directory;
   private final ClientDistribution distribution;
   private final TargetGuard guard;
@@ -39,29 +50,20 @@ final class PortalEnvironment implements LoginEnvironment {
   private volatile Authentication required = Authentication.NOT_REQUIRED;
   private volatile Trace trace = Trace.NONE;
 
-  /**
-   * @param from where the connection comes from
-   * @param reached the portal of this server that it has reached, as it knows it
-   * @param isGroupPortal whether that is one from which logins are only redirected
-   * @param portalGroup this server's own portal group
-   */
   PortalEnvironment(
       PresentedTargets directory,
       ClientDistribution distribution,
       TargetGuard guard,
-      InetSocketAddress from,
-      TargetAddress reached,
-      boolean isGroupPortal,
-      int portalGroup,
+      Arrival arrival,
       Channel channel,
       LoginQueue queue) {
     this.channel = channel;
     this.queue = queue;
-    this.isGroupPortal = isGroupPortal;
-    this.portalGroup = portalGroup;
-    this.reached = reached;
+    this.isGroupPortal = arrival.isGroupPortal();
+    this.portalGroup = arrival.portalGroup();
+    this.reached = arrival.reached();
     this.guard = guard;
-    this.from = from;
+    this.from = arrival.from();
     this.directory = directory;
     this.distribution = distribution;
   }

@@ -406,8 +406,7 @@ public final class TargetServer implements AutoCloseable {
                 outcome,
                 initiator -> listing(channel, from, initiator),
                 loginSettings.textLimits()),
-            outcome.expCmdSn(),
-            outcome.nextStatSn(),
+            new Session.FirstNumbers(outcome.expCmdSn(), outcome.nextStatSn()),
             owner);
     if (!from.equals(((InetSocketAddress) channel.remoteAddress()).getAddress())) {
       session.carriedFor(from);
@@ -464,10 +463,11 @@ public final class TargetServer implements AutoCloseable {
             directory,
             distribution,
             guard,
-            channel.remoteAddress(),
-            openPortals.reached(channel.parent().localAddress(), channel.localAddress()),
-            openPortals.isGroup(channel.localAddress()),
-            portalGroup,
+            new PortalEnvironment.Arrival(
+                channel.remoteAddress(),
+                openPortals.reached(channel.parent().localAddress(), channel.localAddress()),
+                openPortals.isGroup(channel.localAddress()),
+                portalGroup),
             channel,
             loginQueue);
     LoginPhase login = new LoginPhase(environment, loginSettings);

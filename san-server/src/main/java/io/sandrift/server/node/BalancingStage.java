@@ -62,18 +62,17 @@ record BalancingStage(
     Repartitioner repartitioner =
         parts.add(
             new Repartitioner(
-                storage.self(),
+                new Repartitioner.Local(storage.self(), volumes.data().online(), store),
                 volumes.catalog(),
-                volumes.data().online(),
-                cluster.peers().bulk(),
                 new PartitionMaps(storage.zookeeper()),
                 new PlanRecords(storage.zookeeper(), clock),
-                store,
-                cluster.membership()::members,
-                view::absentAndOlder,
-                load,
-                load::isDraining,
-                load::slowdown,
+                new Repartitioner.Servers(
+                    cluster.peers().bulk(),
+                    cluster.membership()::members,
+                    view::absentAndOlder,
+                    load,
+                    load::isDraining,
+                    load::slowdown),
                 volumes.mirror(),
                 clock));
     volumes.data().replication().paceBy(repartitioner.joinPace());
@@ -81,14 +80,15 @@ record BalancingStage(
     Reconciler reconciler =
         parts.add(
             new Reconciler(
-                storage.self(),
+                new Reconciler.Local(
+                    storage.self(),
+                    () -> storage.store().health().isWorking() ? store.forReplicas() : Room.NONE,
+                    volumes.idle()::follow),
                 volumes.data().online(),
                 view,
                 volumes.data().replication(),
                 cluster.peers().calls(),
                 repartitioner.orders(),
-                () -> storage.store().health().isWorking() ? store.forReplicas() : Room.NONE,
-                volumes.idle()::follow,
                 settings.get(ServerSettings.REPLICATION_REBUILD_AFTER)));
     reconciler.listen();
 

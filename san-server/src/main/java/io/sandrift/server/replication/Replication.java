@@ -35,7 +35,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -89,8 +88,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
   private volatile Runnable listener = () -> {};
   private volatile Map<VolumeId, Set<ServerId>> withoutRoom = Map.of();
-  private volatile Function<VolumeId, CompletableFuture<?>> opener =
-      id -> CompletableFuture.completedFuture(null);
+
   private volatile Set<PartitionId> heldBack = Set.of();
   private boolean wasWell = true;
   private boolean isTicking;
@@ -143,15 +141,6 @@ public final class Replication implements ReplicaControl, AutoCloseable {
     LineageMaps.serve(
         context.calls(),
         id -> Objects.requireNonNull(volumes.get(id), "the volume isn't open here").volumeMaps());
-  }
-
-  /**
-   * Sets how a closed volume is opened when another server asks for its replicas.
-   *
-   * @param byId doesn't block; completes soon, once the volume is open or can't be opened
-   */
-  public void openBy(Function<VolumeId, CompletableFuture<?>> byId) {
-    opener = byId;
   }
 
   /** Returns a lineage's replicas, and opens them if necessary. Blocks on the disk. */
@@ -270,7 +259,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
   private void openAndHandle(ServerId from, Message message, Consumer<Answer> reply) {
     if (message instanceof Message.Open || message instanceof Message.AskStanding) {
       CompletableFuture<?> opened =
-          opener.apply(((Message.OfPartition) message).partition().volume());
+          messages.open(((Message.OfPartition) message).partition().volume());
       opened.whenComplete((volume, failure) -> loop.run(() -> handle(from, message, reply)));
     } else {
       loop.run(() -> handle(from, message, reply));

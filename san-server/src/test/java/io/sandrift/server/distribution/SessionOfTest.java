@@ -51,8 +51,7 @@ final class SessionOfTest implements AutoCloseable {
             new DataInFlight(1 << 20),
             channel,
             new TextPhase(outcome, name -> List.of(), TextLimits.DEFAULT),
-            1,
-            1,
+            new Session.FirstNumbers(1, 1),
             new SessionOwner() {
               @Override
               public void ended(Session ended) {}

@@ -79,7 +79,6 @@ class SlaveRoleTest {
             environment,
             new Master(),
             reviewed::add,
-            allocator,
             new ServerSelector(environment, allocator, rpc, Runnable::run, LIMITS, clock),
             rpc,
             Runnable::run,

@@ -186,13 +186,8 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
                     name,
                     new SharedUnit(self.value(), process, this, lease::current),
                     fence,
-                    register,
-                    broadcast,
-                    power,
-                    lease,
-                    thread,
-                    nanoClock,
-                    changeLimit));
+                    new UnitAgreement.Context(
+                        register, broadcast, power, lease, thread, nanoClock, changeLimit)));
     thread.execute(agreement::refresh);
     return agreement.unit();
   }

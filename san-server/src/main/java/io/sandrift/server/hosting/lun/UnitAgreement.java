@@ -82,31 +82,32 @@ final class UnitAgreement {
   private record Waiting<R>(UnitChange<R> change, Listener<R> listener) {}
 
   /**
+   * What the agreements of all volumes at this server share.
+   *
    * @param limit how long a change may take to reach all servers before it is answered with BUSY
    */
-  UnitAgreement(
-      VolumeId volume,
-      UnitName name,
-      SharedUnit unit,
-      LoginFence fence,
+  record Context(
       UnitRegister register,
       UnitBroadcast broadcast,
       ClusterUptime power,
       MembershipLease lease,
       Worker thread,
       LongSupplier nanoClock,
-      Duration limit) {
+      Duration limit) {}
+
+  UnitAgreement(
+      VolumeId volume, UnitName name, SharedUnit unit, LoginFence fence, Context context) {
     this.volume = volume;
     this.name = name;
     this.unit = unit;
     this.fence = fence;
-    this.register = register;
-    this.broadcast = broadcast;
-    this.power = power;
-    this.lease = lease;
-    this.thread = thread;
-    this.nanoClock = nanoClock;
-    this.limitNanos = limit.toNanos();
+    this.register = context.register();
+    this.broadcast = context.broadcast();
+    this.power = context.power();
+    this.lease = context.lease();
+    this.thread = context.thread();
+    this.nanoClock = context.nanoClock();
+    this.limitNanos = context.limit().toNanos();
   }
 
   SharedUnit unit() {

@@ -108,9 +108,13 @@ public final class Session {
   private boolean isLogoutRequested;
 
   /**
+   * The sequence numbers at the end of the login.
+   *
    * @param expCmdSn the CmdSN of the first command of the full feature phase
    * @param statSn the StatSN of the first status after the login
    */
+  public record FirstNumbers(int expCmdSn, int statSn) {}
+
   public Session(
       SessionIdentity identity,
       SessionParameters parameters,
@@ -118,8 +122,7 @@ public final class Session {
       DataInFlight dataInFlight,
       Channel channel,
       TextPhase text,
-      int expCmdSn,
-      int statSn,
+      FirstNumbers first,
       SessionOwner owner) {
     this.identity = identity;
     this.parameters = parameters;
@@ -131,8 +134,8 @@ public final class Session {
     this.owner = owner;
     this.counters = new SessionCounters(owner.meter());
     this.echo = new AnswerEcho(lastHeardNanos);
-    this.statSn = statSn;
-    this.window = new CommandWindow(expCmdSn, limits.commands());
+    this.statSn = first.statSn();
+    this.window = new CommandWindow(first.expCmdSn(), limits.commands());
     Digests digests = new Digests(parameters.headerDigest(), parameters.dataDigest());
     this.flow = new DataFlow(channel, dataInFlight.share(), digests, limits.commands());
     this.transmitter = flow.transmitter();

@@ -5,8 +5,10 @@ import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.FastThreadLocal;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.catalog.VolumeId;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
@@ -61,6 +63,11 @@ public final class PeerMessages {
       }
     }
     return Optional.empty();
+  }
+
+  /** Opens a volume that a message is about; see {@link PeerServer#openBy}. */
+  public CompletableFuture<?> open(VolumeId id) {
+    return server.open(id);
   }
 
   /** The protocol version of the lane's last message to a server; 0 if it has sent none. */

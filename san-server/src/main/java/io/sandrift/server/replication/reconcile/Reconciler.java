@@ -53,25 +53,33 @@ public final class Reconciler implements AutoCloseable {
   private volatile boolean maySweep;
 
   private volatile boolean isClosed;
+
   private final Consumer<ReconcileInputs> onInputs;
 
   /**
+   * The server that reconciles.
+   *
    * @param room may block
+   * @param onInputs told after each poll what it went by
+   */
+  public record Local(ServerId self, Supplier<Room> room, Consumer<ReconcileInputs> onInputs) {}
+
+  /**
    * @param rebuildAfter for how long a replica is waited for
    */
   public Reconciler(
-      ServerId self,
+      Local local,
       HostedLineages volumes,
       ClusterView cluster,
       ReplicaControl control,
       PeerCalls calls,
       MoveOrders orders,
-      Supplier<Room> room,
-      Consumer<ReconcileInputs> onInputs,
       Duration rebuildAfter) {
-    this.onInputs = onInputs;
+    ServerId self = local.self();
+    this.onInputs = local.onInputs();
+
     this.calls = new PeerRpc(calls);
-    this.room = room;
+    this.room = local.room();
     this.resyncs = new ResyncAdmission(self, volumes, control, this.calls, room);
     ReplicaBuilder builds = new ReplicaBuilder(control, calls, System::nanoTime);
     this.reconciliation =

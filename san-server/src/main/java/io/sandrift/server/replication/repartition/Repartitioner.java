@@ -93,39 +93,54 @@ public final class Repartitioner implements AutoCloseable {
   private final Supplier<Optional<String>> upgrade;
   private final Worker automatic = new Worker("auto-rebalance");
 
+  /** This server, and the data that it holds. */
+  public record Local(ServerId self, HostedLineages volumes, StoreRoom room) {}
+
   /**
+   * What is known of all servers, and the way to them.
+   *
    * @param members the servers that are registered now
    * @param absentAndOlder the absent servers that may return with an older version
    * @param isDraining whether a server is being emptied, so that nothing is to move there
    * @param slowdown a server's current client latency relative to light load; 1 if unknown
    */
-  public Repartitioner(
-      ServerId self,
-      VolumeCatalog catalog,
-      HostedLineages volumes,
+  public record Servers(
       PeerCalls calls,
-      PartitionMaps maps,
-      PlanRecords records,
-      StoreRoom room,
       Supplier<List<Member>> members,
       Supplier<List<ServerId>> absentAndOlder,
       Supplier<SystemLoad> load,
       Predicate<ServerId> isDraining,
-      RepartitionAgent.Slowdown slowdown,
+      RepartitionAgent.Slowdown slowdown) {}
+
+  public Repartitioner(
+      Local local,
+      VolumeCatalog catalog,
+      PartitionMaps maps,
+      PlanRecords records,
+      Servers servers,
       CatalogMirror mirror,
       InstantSource clock) {
     this.mirror = mirror;
-    this.self = self;
-    this.members = members;
-    this.upgrade = () -> UpgradeUnderWay.obstacle(members.get(), absentAndOlder.get());
+    this.self = local.self();
+    this.members = servers.members();
+    this.upgrade = () -> UpgradeUnderWay.obstacle(members.get(), servers.absentAndOlder().get());
     this.catalog = catalog;
     this.maps = maps;
     this.records = records;
     this.clock = clock;
-    this.agent = new RepartitionAgent(self, volumes, maps, records, upgrade, slowdown, clock);
+    this.agent =
+        new RepartitionAgent(
+            self, local.volumes(), maps, records, upgrade, servers.slowdown(), clock);
     this.survey =
         new PlanInputs(
-            self, volumes, calls, room, members, load, isDraining, PartitionRates.INTERVAL);
+            self,
+            local.volumes(),
+            servers.calls(),
+            local.room(),
+            members,
+            servers.load(),
+            servers.isDraining(),
+            PartitionRates.INTERVAL);
   }
 
   /** Sets the number of this server's attempts at one move after which a plan fails. */

@@ -153,8 +153,7 @@ abstract class SessionOnAWire {
             dataInFlight,
             channel,
             new TextPhase(outcome, initiator -> List.of(), TextLimits.DEFAULT),
-            1,
-            1,
+            new Session.FirstNumbers(1, 1),
             new SessionOwner() {
               @Override
               public void ended(Session session) {

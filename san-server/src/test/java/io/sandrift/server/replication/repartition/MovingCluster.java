@@ -166,31 +166,31 @@ final class MovingCluster implements ClusterView, AutoCloseable {
       mirror.start();
       repartitioner =
           new Repartitioner(
-              id,
+              new Repartitioner.Local(id, this, this),
               catalog,
-              this,
-              calls,
               maps,
               new PlanRecords(zookeeper, InstantSource.system()),
-              this,
-              cluster::members,
-              List::of,
-              cluster::load,
-              cluster::isDraining,
-              server -> 1,
+              new Repartitioner.Servers(
+                  calls,
+                  cluster::members,
+                  List::of,
+                  cluster::load,
+                  cluster::isDraining,
+                  server -> 1),
               mirror,
               InstantSource.system());
       storage.replication.paceBy(repartitioner.joinPace());
       reconciler =
           new Reconciler(
-              id,
+              new Reconciler.Local(
+                  id,
+                  () -> new Room(freeBytes(), freeBytes() - capacityBytes / 50, freeBytes()),
+                  inputs -> {}),
               this,
               cluster,
               storage.replication,
               calls,
               repartitioner.orders(),
-              () -> new Room(freeBytes(), freeBytes() - capacityBytes / 50, freeBytes()),
-              inputs -> {},
               Duration.ofHours(1));
     }
 
