@@ -4,6 +4,8 @@ import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
+import static com.tngtech.archunit.lang.conditions.ArchConditions.have;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.constructors;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
@@ -13,6 +15,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaConstructor;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -141,7 +144,7 @@ class ArchitectureTest {
           .whereLayer("backup")
           .mayOnlyAccessLayers("hosting", "recovery", "iscsi", "replication", "net", "block")
           .whereLayer("disks")
-          .mayOnlyAccessLayers("hosting", "recovery", "replication", "store", "block")
+          .mayOnlyAccessLayers("hosting", "recovery", "monitoring", "replication", "store", "block")
           .whereLayer("hosting")
           .mayOnlyAccessLayers("recovery", "iscsi", "replication", "scsi", "store", "net", "block")
           .whereLayer("distribution")
@@ -269,6 +272,19 @@ class ArchitectureTest {
           .should()
           .declareThrowableOfType("com.sun.jna.LastErrorException")
           .because("JNA then goes by errno alone, which a call that succeeds may change");
+
+  /** Records are values, and may have more components. */
+  @ArchTest
+  static final ArchRule constructorsTakeAtMostEightArguments =
+      constructors()
+          .that()
+          .areDeclaredInClassesThat()
+          .areNotRecords()
+          .should(
+              have(
+                  DescribedPredicate.<JavaConstructor>describe(
+                      "at most eight parameters",
+                      each -> each.getRawParameterTypes().size() <= 8)));
 
   @ArchTest
   static final ArchRule packagesAreNamedForAFeature =

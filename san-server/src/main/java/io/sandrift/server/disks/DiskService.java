@@ -2,6 +2,7 @@ package io.sandrift.server.disks;
 
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.KnownLineage;
+import io.sandrift.server.disks.DiskStatus.State;
 import io.sandrift.server.hosting.Hosting;
 import io.sandrift.server.hosting.OnlineVolumes;
 import io.sandrift.server.replication.FaultPoint;
@@ -451,22 +452,22 @@ public final class DiskService implements AutoCloseable {
             ? setup.dataDirectory().toString()
             : watcher.mountOf(number).map(Path::toString).orElse(entry.path());
     int lineages = mover.lineagesOn(number).size();
-    String state;
+    State state;
     String advice = mover.problem(number).orElse("");
     if (entry.use().isGivenUp()) {
-      state = "removing";
+      state = State.REMOVING;
     } else if (watcher.isClosing(number) || (disk != null && disk.state() == Disk.State.GONE)) {
-      state = "missing";
+      state = State.MISSING;
       advice = "its files are being closed; if that doesn't end, restart the server";
     } else if (disk == null) {
-      state = "missing";
+      state = State.MISSING;
       advice = watcher.refusal(number).orElse("is " + path + " mounted?");
     } else if (disk.state() == Disk.State.HUNG
         || (disk.isFirst() && disk.store().health().isHung())) {
-      state = "hung";
+      state = State.HUNG;
       advice = "it doesn't answer; check it";
     } else if (disk.store().health().hasFailed()) {
-      state = "failed";
+      state = State.FAILED;
       advice =
           disk.isFirst()
               ? "see dmesg; mend it, and restart the server"
@@ -474,9 +475,9 @@ public final class DiskService implements AutoCloseable {
     } else {
       state =
           switch (entry.use()) {
-            case ACTIVE -> "ok";
-            case DRAINING -> lineages == 0 ? "drained" : "draining";
-            default -> "removing";
+            case ACTIVE -> State.OK;
+            case DRAINING -> lineages == 0 ? State.DRAINED : State.DRAINING;
+            default -> State.REMOVING;
           };
     }
     StoreUsage usage = disk == null ? new StoreUsage(0, 0, 0) : disk.usage();

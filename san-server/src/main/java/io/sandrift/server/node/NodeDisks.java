@@ -3,7 +3,6 @@ package io.sandrift.server.node;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.disks.DiskArrivals;
 import io.sandrift.server.disks.DiskCounters;
-import io.sandrift.server.disks.DiskList;
 import io.sandrift.server.disks.DiskRegistry;
 import io.sandrift.server.disks.DiskService;
 import io.sandrift.server.disks.DiskSetup;
@@ -11,8 +10,6 @@ import io.sandrift.server.disks.DiskStatus;
 import io.sandrift.server.hosting.Hosting;
 import io.sandrift.server.hosting.OnlineVolumes;
 import io.sandrift.server.hosting.VolumePlacer;
-import io.sandrift.server.monitoring.alert.AlertType;
-import io.sandrift.server.monitoring.alert.Finding;
 import io.sandrift.server.monitoring.metrics.Measurements;
 import io.sandrift.server.monitoring.metrics.ServerMetrics;
 import io.sandrift.server.node.setup.SetupException;
@@ -21,10 +18,6 @@ import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.volume.catalog.CatalogException;
 import java.nio.file.Path;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.EnumMap;
-import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.concurrent.CompletableFuture;
@@ -34,7 +27,6 @@ import java.util.stream.Collectors;
  * Wires this server's disks: their records and counters come first, their service with the volumes.
  */
 final class NodeDisks {
-  private static final double FULL = 0.97;
 
   private final DiskSetup setup;
   private final StorageStage storage;
@@ -135,35 +127,6 @@ final class NodeDisks {
                             1.0,
                             (double) load.freeBytes(server).orElse((long) mean.getAsDouble()))));
     return new VolumePlacer.Weights(free, true);
-  }
-
-  /** The troubles of added disks. Those of the data directory are the server's own. */
-  List<Finding> findings(Instant restoredSince) {
-    List<Finding> findings = new ArrayList<>();
-    service()
-        .restoredSince(restoredSince)
-        .forEach(words -> findings.add(new Finding(AlertType.DISK_RESTORED, words)));
-    Map<AlertType, List<String>> troubles = new EnumMap<>(AlertType.class);
-    for (DiskStatus disk : open.hasAdded() ? service().statuses() : List.<DiskStatus>of()) {
-      String name = "disk " + disk.server() + ":" + disk.name();
-      if (disk.lacksCopies()
-          && !service().isInMaintenance()
-          && !disk.name().equals(DiskList.DATA_DIRECTORY)) {
-        AlertType type =
-            switch (disk.state()) {
-              case "missing" -> AlertType.DISK_MISSING;
-              case "hung" -> AlertType.DISK_HUNG;
-              default -> AlertType.DISK_FAILED;
-            };
-        troubles.computeIfAbsent(type, first -> new ArrayList<>()).add(disk.trouble());
-      } else if (disk.state().equals("ok") && disk.usedBytes() > FULL * disk.capacityBytes()) {
-        troubles
-            .computeIfAbsent(AlertType.DISK_FULL, first -> new ArrayList<>())
-            .add(name + " is full; add a disk, or free space");
-      }
-    }
-    troubles.forEach((type, words) -> findings.add(new Finding(type, String.join(". ", words))));
-    return findings;
   }
 
   /** Adds the gauges of each disk. */

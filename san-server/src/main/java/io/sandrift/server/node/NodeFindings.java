@@ -2,6 +2,7 @@ package io.sandrift.server.node;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.backup.BackupHealth;
+import io.sandrift.server.disks.DiskFindings;
 import io.sandrift.server.monitoring.alert.AlertType;
 import io.sandrift.server.monitoring.alert.Finding;
 import io.sandrift.server.monitoring.alert.LoadFindings;
@@ -89,7 +90,9 @@ final class NodeFindings {
         .ifPresent(findings::addAll);
     findings.addAll(ofCatalog());
     machine.ownFinding().ifPresent(findings::add);
-    findings.addAll(volumes.data().disks().findings(clock.instant().minus(RESTORE_TOLD)));
+    NodeDisks disks = volumes.data().disks();
+    findings.addAll(
+        DiskFindings.of(disks.service(), disks.open(), clock.instant().minus(RESTORE_TOLD)));
     volumes
         .upkeep()
         .comparer()

@@ -143,7 +143,7 @@ public final class DisksResource implements AdminResource {
                         server,
                         disk.name(),
                         disk.path(),
-                        "unknown",
+                        DiskStatus.State.UNKNOWN,
                         "its server doesn't answer",
                         0,
                         0,
