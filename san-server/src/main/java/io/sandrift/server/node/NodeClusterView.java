@@ -59,8 +59,8 @@ record NodeClusterView(
   }
 
   @Override
-  public boolean isMending() {
-    return mender.report().isMending();
+  public boolean isRepairing() {
+    return mender.report().isRepairing();
   }
 
   List<ServerId> absentAndOlder() {

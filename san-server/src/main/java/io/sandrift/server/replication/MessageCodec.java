@@ -31,7 +31,7 @@ final class MessageCodec {
   private static final int COPY = 10;
 
   /** A write whose content is {@link SalvagedSectors}. */
-  private static final int MEND = 11;
+  private static final int REPAIR = 11;
 
   private static final int ASK_SALVAGE = 12;
   private static final int ASK_MENDING = 13;
@@ -98,7 +98,7 @@ final class MessageCodec {
     } else if (message instanceof Message.AskSalvage ask) {
       WireFields.putRange(begin(out, ASK_SALVAGE, ask, ask.link()), ask.range());
       out.writeLong(ask.view());
-    } else if (message instanceof Message.AskMending ask) {
+    } else if (message instanceof Message.AskRepair ask) {
       WireFields.putRange(begin(out, ASK_MENDING, ask), ask.range());
       out.writeLong(ask.view());
     } else if (message instanceof Message.AskHistoryDigest ask) {
@@ -120,7 +120,7 @@ final class MessageCodec {
           beginWrite(COPY, write, 0).writeShort(part.piece()), part.history().retainedSlice());
     }
     if (write.content() instanceof SalvagedSectors good) {
-      return good.writeTo(beginWrite(MEND, write, good.length()));
+      return good.writeTo(beginWrite(REPAIR, write, good.length()));
     }
     Payload data = (Payload) write.content();
     boolean isCopied = data.length() <= COPIED_BYTES;
@@ -161,7 +161,7 @@ final class MessageCodec {
     }
     PartitionId partition = WireFields.partition(in);
     return switch (kind) {
-      case WRITE, COPY, MEND -> decodeWrite(kind, partition, in);
+      case WRITE, COPY, REPAIR -> decodeWrite(kind, partition, in);
       case CONFIRM -> new Message.Confirm(partition, WireFields.link(in));
       case ASK_READ_LEASE ->
           new Message.AskReadLease(partition, WireFields.link(in), in.readBoolean());
@@ -191,7 +191,7 @@ final class MessageCodec {
       case ASK_SALVAGE ->
           new Message.AskSalvage(
               partition, WireFields.link(in), WireFields.range(in), in.readLong());
-      case ASK_MENDING -> new Message.AskMending(partition, WireFields.range(in), in.readLong());
+      case ASK_MENDING -> new Message.AskRepair(partition, WireFields.range(in), in.readLong());
       case ASK_HISTORY_DIGEST ->
           new Message.AskHistoryDigest(partition, WireFields.link(in), WireFields.range(in));
       case ASK_CHECKSUM_DIGEST ->
@@ -215,7 +215,7 @@ final class MessageCodec {
     Content content =
         switch (kind) {
           case COPY -> CopiedPart.received(in.readUnsignedShort(), in);
-          case MEND -> SalvagedSectors.read(in);
+          case REPAIR -> SalvagedSectors.read(in);
           default -> payload(range, in);
         };
     return new Message.Write(partition, link, number, finished, range, content, id);

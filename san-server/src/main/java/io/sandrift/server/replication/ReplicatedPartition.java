@@ -137,10 +137,10 @@ final class ReplicatedPartition implements Stage {
     disk.read(store.extents(), request);
   }
 
-  private void read(PrimaryRole primaryRole, BlockRequest request, boolean isMended) {
+  private void read(PrimaryRole primaryRole, BlockRequest request, boolean isRepaired) {
     request.onEnd(
         (same, status) -> {
-          if (status == IoStatus.MEDIUM_ERROR && !isMended) {
+          if (status == IoStatus.MEDIUM_ERROR && !isRepaired) {
             onLoop(same, () -> mendAndRead(primaryRole, same));
           } else {
             answerRead(primaryRole, same, status);
@@ -151,7 +151,7 @@ final class ReplicatedPartition implements Stage {
 
   private void mendAndRead(PrimaryRole primaryRole, BlockRequest request) {
     request.leaveThread();
-    primaryRole.mend(
+    primaryRole.repair(
         copy.rangeOf(request),
         request.viewNumber(),
         outcome -> {

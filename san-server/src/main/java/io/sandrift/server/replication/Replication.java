@@ -352,7 +352,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
    *
    * @return completes when that was tried; never, if this server stops meanwhile
    */
-  public CompletableFuture<Void> mend(VolumeId id, DamagedRange damage) {
+  public CompletableFuture<Void> repair(VolumeId id, DamagedRange damage) {
     LineageReplicas volume = volumes.get(id);
     List<ReplicaLifecycle> all = volume == null ? List.of() : volume.lifecycles();
     ReplicatedPartition kept =
@@ -362,7 +362,8 @@ public final class Replication implements ReplicaControl, AutoCloseable {
     }
     CompletableFuture<Void> tried = new CompletableFuture<>();
     Range range = kept.copy().rangeOf(damage.unit(), damage.offset(), damage.length());
-    loop.soon(() -> mend(kept.replica(), range, damage.views().get(0), () -> tried.complete(null)));
+    loop.soon(
+        () -> repair(kept.replica(), range, damage.views().get(0), () -> tried.complete(null)));
     return tried;
   }
 
@@ -370,11 +371,11 @@ public final class Replication implements ReplicaControl, AutoCloseable {
    * Waits while the replica is starting: the volume may have been opened just for this repair, and
    * have no links yet.
    */
-  private void mend(Replica replica, Range range, long view, Runnable then) {
+  private void repair(Replica replica, Range range, long view, Runnable then) {
     if (replica.isStarting()) {
-      loop.after(TICK, () -> mend(replica, range, view, then));
+      loop.after(TICK, () -> repair(replica, range, view, then));
     } else {
-      replica.mend(range, view, then);
+      replica.repair(range, view, then);
     }
   }
 

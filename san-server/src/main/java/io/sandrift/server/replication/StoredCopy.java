@@ -211,7 +211,7 @@ final class StoredCopy implements LocalCopy {
   }
 
   /** Rewrites lost sectors. This needs no mark, since it changes no readable data. */
-  private void mend(Range range, SalvagedSectors good, Consumer<Written> then) {
+  private void repair(Range range, SalvagedSectors good, Consumer<Written> then) {
     if (!isWholeSectors(range) || good.length() != range.length()) {
       then.accept(Written.FAILED);
       return;
@@ -222,11 +222,11 @@ final class StoredCopy implements LocalCopy {
         store
             .watch()
             .syncs
-            .around(
+            .watching(
                 done ->
                     store
                         .extents()
-                        .mend(() -> views.view(good.view()), unit, offset, good.sectors(), done)),
+                        .repair(() -> views.view(good.view()), unit, offset, good.sectors(), done)),
         Unpooled.EMPTY_BUFFER,
         status -> then.accept(written(status)));
   }
@@ -248,7 +248,7 @@ final class StoredCopy implements LocalCopy {
       change(
           range, store.watch().writes, request(operation, range, payload.view(), data), data, then);
     } else if (content instanceof SalvagedSectors good) {
-      mend(range, good, then);
+      repair(range, good, then);
     } else {
       restore(range, (CopiedPart) content, then);
     }
@@ -287,14 +287,14 @@ final class StoredCopy implements LocalCopy {
       Consumer<Written> then) {
     IoCompletion ended = status -> then.accept(written(status));
     if (mark(range)) {
-      submit(progress.around(work), data, ended);
+      submit(progress.watching(work), data, ended);
       return;
     }
     store.watch().syncs.begin();
     ledger.whenDurable(
         isDurable -> {
           store.watch().syncs.end();
-          if (!isDurable || !loop.soon(() -> submit(progress.around(work), data, ended))) {
+          if (!isDurable || !loop.soon(() -> submit(progress.watching(work), data, ended))) {
             data.release();
             loop.soon(() -> then.accept(store.hasRoom() ? Written.FAILED : Written.FULL));
           }

@@ -50,7 +50,7 @@ public final class DiskWatch {
     }
 
     /** The same work, counted until it completes. */
-    public Consumer<IoCompletion> around(Consumer<IoCompletion> work) {
+    public Consumer<IoCompletion> watching(Consumer<IoCompletion> work) {
       return completion -> {
         begin();
         work.accept(

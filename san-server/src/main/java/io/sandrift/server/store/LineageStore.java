@@ -413,7 +413,7 @@ public final class LineageStore implements Stage, ExtentUsage {
    *
    * @param view gives null once the view is gone; then nothing is done
    */
-  public void mend(
+  public void repair(
       Supplier<@Nullable View> view,
       long unit,
       int offset,
@@ -423,7 +423,9 @@ public final class LineageStore implements Stage, ExtentUsage {
         store.ioThreads(),
         () ->
             io.alone(
-                unit, "mended", () -> new UnitDamage(records, unit).mend(view.get(), offset, good)),
+                unit,
+                "mended",
+                () -> new UnitDamage(records, unit).repair(view.get(), offset, good)),
         status -> completion.done(written(unit, 0, records.unitBytes(), status)));
   }
 

@@ -102,7 +102,7 @@ final class UnitDamage {
   }
 
   /** The caller holds the unit's lock exclusively. */
-  void mend(@Nullable View view, int offset, ReadableSectors good)
+  void repair(@Nullable View view, int offset, ReadableSectors good)
       throws IOException, RocksDBException {
     if (view == null) {
       return;

@@ -69,7 +69,7 @@ class CodecTest {
         new Message.AskChecksumDigest(PARTITION, LINK, new Range(0, 1 << 20), List.of(0L, 7L)),
         new Message.AskComparison(PARTITION, new Range(0, 1 << 20)),
         new Message.AskSalvage(PARTITION, LINK, new Range(512, 1024), 16),
-        new Message.AskMending(PARTITION, new Range(512, 1024), 17),
+        new Message.AskRepair(PARTITION, new Range(512, 1024), 17),
         new Message.Write(PARTITION, LINK, 14, 13, new Range(512, 1024), SALVAGE, null),
         new Message.Clear(PARTITION, LINK, Message.Clear.Step.DROP, 15),
         new Message.Release(PARTITION, LINK, ENTRY, true, false),

@@ -130,7 +130,7 @@ public final class ScrubResource implements AdminResource {
                 "state",
                 progress.isRunning()
                     ? "running"
-                    : isComparing ? "comparing" : report.isMending() ? "mending" : "idle")
+                    : isComparing ? "comparing" : report.isRepairing() ? "mending" : "idle")
             .put("doneBytes", progress.doneBytes())
             .put("totalBytes", progress.totalBytes())
             .put("bytesPerSecond", progress.bytesPerSecond())

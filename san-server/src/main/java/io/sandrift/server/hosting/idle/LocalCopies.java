@@ -67,11 +67,11 @@ final class LocalCopies {
       } else if ((isDoubtful || isMarked) && entry.inSync().contains(self)) {
         boolean areAllPresent = entry.inSync().stream().allMatch(isPresent);
         isUsable &= !record.isNone() && (areAllPresent || !record.isUnsure());
-        boolean canBeMended =
+        boolean canBeRepaired =
             isDoubtful
                 ? entry.inSync().size() > 1
                 : entry.inSync().size() == entry.replicas().size();
-        needsWork |= areAllPresent && canBeMended;
+        needsWork |= areAllPresent && canBeRepaired;
       }
     }
     return new Finding(isUsable, needsWork);

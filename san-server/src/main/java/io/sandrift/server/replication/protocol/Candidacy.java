@@ -89,7 +89,7 @@ final class Candidacy {
   private void ask(ServerId server, PartitionEntry entry) {
     long asked = entry.epoch();
     replica
-        .around()
+        .environment()
         .send(
             server,
             new Message.AskStanding(replica.partition(), entry),

@@ -81,7 +81,7 @@ final class MarkClearing {
     }
     if (newStep == Step.SYNC && replica.rules().has(SafetyRule.CLEARINGS_RAISE_THE_COUNTER)) {
       awaited++;
-      replica.around().raiseCounter(this::ended);
+      replica.environment().raiseCounter(this::ended);
     }
     replica.copy().clear(newStep, epoch, this::doneHere);
   }

@@ -69,7 +69,7 @@ public sealed interface Message {
       implements OfPartition {}
 
   /** The sender has found damage in its replica, and asks the primary to repair the range. */
-  record AskMending(PartitionId partition, Range range, long view) implements OfPartition {}
+  record AskRepair(PartitionId partition, Range range, long view) implements OfPartition {}
 
   /** Asks for the receiver's {@link LocalCopy#digestHistory}. The primary has locked the piece. */
   record AskHistoryDigest(PartitionId partition, LinkId link, Range piece) implements OfPartition {}

@@ -193,7 +193,7 @@ public final class PrimaryRole {
     if (member == null
         || !member.link.equals(ask.link())
         || !mayLead(reader)
-        || replica.around().hasAbandonedWrites(replica.partition())) {
+        || replica.environment().hasAbandonedWrites(replica.partition())) {
       return Answer.Plain.REFUSED;
     }
     long now = replica.now();
@@ -209,13 +209,13 @@ public final class PrimaryRole {
   }
 
   /** See {@link RangeRepair}. */
-  public void mend(Range range, long view, Reply reply) {
+  public void repair(Range range, long view, Reply reply) {
     Request request = admit(since, reply);
     if (request != null) {
       ranges.take(
           range,
           hold ->
-              mend(
+              repair(
                   hold,
                   view,
                   outcome -> {
@@ -225,7 +225,7 @@ public final class PrimaryRole {
     }
   }
 
-  private void mend(RangeLocks.Hold hold, long view, Reply reply) {
+  private void repair(RangeLocks.Hold hold, long view, Reply reply) {
     if (!isOver) {
       new RangeRepair(replica, this, writes, hold.range, view, reply).begin();
     }
@@ -334,7 +334,7 @@ public final class PrimaryRole {
               if (there != null) {
                 then.accept(there);
               } else {
-                mend(hold, view.branch(), mended);
+                repair(hold, view.branch(), mended);
               }
             });
   }
@@ -665,7 +665,7 @@ public final class PrimaryRole {
               entry,
               isWhole && entry.inSync().contains(next),
               hasReaders);
-      replica.around().send(next, release, answer -> {});
+      replica.environment().send(next, release, answer -> {});
     }
   }
 

@@ -100,7 +100,7 @@ final class RangeComparison {
                     member.step == SecondaryLink.Step.COMPLETE
                         && !member.isLost
                         && !member.isClosed()
-                        && replica.around().knowsDigests(member.server));
+                        && replica.environment().knowsDigests(member.server));
   }
 
   private void judge() {

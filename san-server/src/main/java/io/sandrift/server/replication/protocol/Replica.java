@@ -156,7 +156,7 @@ public final class Replica {
       adopt(newer);
     } else if (newer.epoch() > savingEpoch) {
       savingEpoch = newer.epoch();
-      around().saveEntry(partition, () -> adopt(newer));
+      environment().saveEntry(partition, () -> adopt(newer));
     }
   }
 
@@ -287,7 +287,7 @@ public final class Replica {
    * complete, and then starts serving.
    */
   private void prepare(Takeover mine) {
-    secondary.reigns(entry.epoch());
+    secondary.becamePrimary(entry.epoch());
     copy.whenQuiet(step(mine, () -> recordLead(mine)));
   }
 
@@ -300,12 +300,12 @@ public final class Replica {
         step(
             mine,
             () ->
-                around()
+                environment()
                     .fence(partition, step(mine, () -> lead(mine.settled(), mine.isResumed()))));
     if (copy.record().isUnsure()) {
       // The entry records the possible loss of writes, so it is saved before the record's unsure
       // flag is cleared.
-      around().saveEntry(partition, step(mine, () -> copy.inSync(entry.epoch(), 0, open)));
+      environment().saveEntry(partition, step(mine, () -> copy.inSync(entry.epoch(), 0, open)));
     } else {
       copy.inSync(entry.epoch(), 0, () -> {});
       open.run();
@@ -323,7 +323,7 @@ public final class Replica {
 
   private void lead(Map<ServerId, List<Range>> settled, boolean isResumed) {
     takeover = null;
-    secondary.reigns(entry.epoch());
+    secondary.becamePrimary(entry.epoch());
     if (!knowsIds) {
       ids.beginAt(entry.epoch());
     }
@@ -402,7 +402,7 @@ public final class Replica {
   }
 
   private void become(Role role, String reason) {
-    around().changed(partition, role, entry.epoch(), reason);
+    environment().changed(partition, role, entry.epoch(), reason);
   }
 
   /** Handles a message from another server. */
@@ -411,8 +411,8 @@ public final class Replica {
       primaryRole.vouchFor(from, ask, reply);
     } else if (primaryRole != null && message instanceof Message.AskComparison ask) {
       primaryRole.compare(ask.range(), reply);
-    } else if (primaryRole != null && message instanceof Message.AskMending ask) {
-      primaryRole.mend(ask.range(), ask.view(), outcome -> reply.accept(Answer.Plain.DONE));
+    } else if (primaryRole != null && message instanceof Message.AskRepair ask) {
+      primaryRole.repair(ask.range(), ask.view(), outcome -> reply.accept(Answer.Plain.DONE));
     } else {
       secondary.handle(from, message, reply);
     }
@@ -446,15 +446,15 @@ public final class Replica {
    *
    * @param then run when that was tried
    */
-  public void mend(Range range, long view, Runnable then) {
+  public void repair(Range range, long view, Runnable then) {
     FollowedPrimary following = secondary.following();
     if (primaryRole != null) {
-      primaryRole.mend(range, view, outcome -> then.run());
+      primaryRole.repair(range, view, outcome -> then.run());
     } else if (following != null) {
-      around()
+      environment()
           .send(
               following.primary.server(),
-              new Message.AskMending(partition, range, view),
+              new Message.AskRepair(partition, range, view),
               answer -> then.run());
     } else {
       then.run();
@@ -472,8 +472,9 @@ public final class Replica {
       primaryRole.compare(range, then);
     } else if (following != null
         && following.isWhole
-        && around().knowsDigests(following.primary.server())) {
-      around().send(following.primary.server(), new Message.AskComparison(partition, range), then);
+        && environment().knowsDigests(following.primary.server())) {
+      environment()
+          .send(following.primary.server(), new Message.AskComparison(partition, range), then);
     } else {
       then.accept(Answer.Plain.REFUSED);
     }
@@ -537,8 +538,8 @@ public final class Replica {
     return host.process();
   }
 
-  ReplicaEnvironment around() {
-    return host.around();
+  ReplicaEnvironment environment() {
+    return host.environment();
   }
 
   Leases leases() {
@@ -566,6 +567,6 @@ public final class Replica {
   }
 
   long now() {
-    return host.around().now();
+    return host.environment().now();
   }
 }

@@ -17,7 +17,7 @@ import io.sandrift.volume.partition.PartitionEntry;
 record ReplicaHost(
     ServerId self,
     long process,
-    ReplicaEnvironment around,
+    ReplicaEnvironment environment,
     Leases leases,
     LeaseRenewals renewals,
     ReadPromises readPromises,
@@ -29,7 +29,7 @@ record ReplicaHost(
 
   /** Whether a secondary may still hold a read lease that this server has given. */
   boolean hasPromisedReads(PartitionId partition, ServerId server) {
-    long now = around.now();
+    long now = environment.now();
     return readPromises.isPromised(partition, server, now)
         || (now - startedAt < Leases.PROMISE
             && rules.has(SafetyRule.A_NEW_PROCESS_KEEPS_ITS_READERS));

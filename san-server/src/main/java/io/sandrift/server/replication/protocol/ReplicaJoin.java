@@ -87,7 +87,7 @@ final class ReplicaJoin {
     } else {
       member.backlog.begin(
           differing(opened),
-          replica.around().knowsDigests(member.server)
+          replica.environment().knowsDigests(member.server)
               ? (BitSet) opened.marks().clone()
               : new BitSet(),
           opened.record().isNone());
@@ -129,7 +129,7 @@ final class ReplicaJoin {
         copy(member, next, sent -> {});
       } else {
         replica
-            .around()
+            .environment()
             .inTurn(
                 replica.partition(),
                 member.server,

@@ -99,7 +99,7 @@ final class ReplicaSet {
     return isComplete()
         && (changeWantedAt != replica.entry().epoch()
             || !replica.rules().has(SafetyRule.READ_LEASES_STOP_BEFORE_A_CHANGE))
-        && members.keySet().stream().allMatch(replica.around()::knowsReadLeases);
+        && members.keySet().stream().allMatch(replica.environment()::knowsReadLeases);
   }
 
   /** Creates a link to an in-sync member, or to a replica that is to join. */
@@ -193,7 +193,7 @@ final class ReplicaSet {
     isChanging = true;
     primaryRole.publishLease();
     replica
-        .around()
+        .environment()
         .change(
             replica.partition(),
             replica.entry(),

@@ -125,7 +125,7 @@ public final class Replicas {
     host.renewals().tick(isWell);
     if (isWell) {
       replicas.values().forEach(Replica::tick);
-      long now = host.around().now();
+      long now = host.environment().now();
       syncs.forEach(sync -> sync.tick(now, host.rules()));
       host.readPromises().dropExpired(now);
     }
@@ -137,7 +137,7 @@ public final class Replicas {
    * @param entry names this server as the primary
    */
   public void release(PartitionId partition, PartitionEntry entry, ServerId member) {
-    host.around()
+    host.environment()
         .send(
             member,
             new Message.Release(
@@ -159,7 +159,7 @@ public final class Replicas {
     if (message instanceof Message.AskLease ask) {
       reply.accept(
           host.renewals().isWell()
-              ? host.leases().answer(from, ask, host.around().now())
+              ? host.leases().answer(from, ask, host.environment().now())
               : Answer.Plain.FAILED);
     } else if (message instanceof Message.ReturnReadLease returned) {
       host.readPromises().returned(returned.partition(), from, returned.link());

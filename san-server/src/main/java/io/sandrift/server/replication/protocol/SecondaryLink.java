@@ -102,7 +102,7 @@ final class SecondaryLink {
     this.server = server;
     this.link = link;
     this.isCounted = isCounted;
-    this.environment = primary.around();
+    this.environment = primary.environment();
     this.backlog = new JoinBacklog(primary.store());
   }
 

@@ -45,7 +45,7 @@ public final class SecondaryReads {
         List<Waiting> batch = new ArrayList<>(List.of(new Waiting(this, reply)));
         unasked = batch;
         batches.add(batch);
-        replica.around().afterBatch(() -> ask(batch));
+        replica.environment().afterBatch(() -> ask(batch));
       } else {
         unasked.add(new Waiting(this, reply));
       }
@@ -96,7 +96,7 @@ public final class SecondaryReads {
    * Called before the store is read, on any thread. Returns null if only the primary can answer.
    */
   @Nullable Read begin(Range range) {
-    if (restUntil - replica.now() > 0 || !replica.around().knowsReadLeases(primary)) {
+    if (restUntil - replica.now() > 0 || !replica.environment().knowsReadLeases(primary)) {
       return null;
     }
     Read read = new Read(unfinished.watch(range));
@@ -121,7 +121,7 @@ public final class SecondaryReads {
       promisedUntil = askedAt + Leases.PROMISE;
     }
     replica
-        .around()
+        .environment()
         .send(
             primary,
             new Message.AskReadLease(replica.partition(), link, wantsLeases),
@@ -157,7 +157,7 @@ public final class SecondaryReads {
     if (promisedUntil - now > 0) {
       promisedUntil = now;
       replica
-          .around()
+          .environment()
           .send(primary, new Message.ReturnReadLease(replica.partition(), link), answer -> {});
     }
   }

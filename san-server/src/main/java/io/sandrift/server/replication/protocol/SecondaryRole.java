@@ -205,7 +205,7 @@ final class SecondaryRole {
               && replica.rules().has(SafetyRule.CLEARINGS_RAISE_THE_COUNTER)) {
             // A join drops no marks, so it continues even if the counter can't be raised.
             replica
-                .around()
+                .environment()
                 .raiseCounter(
                     isRaised ->
                         reply.accept(
@@ -300,7 +300,7 @@ final class SecondaryRole {
   /**
    * Notes that this server has become primary, so later messages of other primaries are outdated.
    */
-  void reigns(long since) {
+  void becamePrimary(long since) {
     newest = new LinkId(since, 0);
   }
 

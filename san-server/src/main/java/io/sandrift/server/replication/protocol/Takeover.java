@@ -100,7 +100,7 @@ final class Takeover {
 
   private void askForRecord(ServerId server) {
     replica
-        .around()
+        .environment()
         .send(
             server,
             new Message.AskStanding(replica.partition(), replica.entry()),
@@ -132,7 +132,7 @@ final class Takeover {
     }
     for (ServerId server : List.copyOf(asked)) {
       replica
-          .around()
+          .environment()
           .send(
               server,
               new Message.Settle(replica.partition(), entry),
@@ -176,7 +176,7 @@ final class Takeover {
     }
     isChanging = true;
     replica
-        .around()
+        .environment()
         .change(
             replica.partition(),
             entry,

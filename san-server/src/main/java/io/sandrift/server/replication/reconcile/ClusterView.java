@@ -26,7 +26,7 @@ public interface ClusterView {
   boolean isUpgraded();
 
   /** Whether this server has found damaged blocks, and is still asking other copies for them. */
-  default boolean isMending() {
+  default boolean isRepairing() {
     return false;
   }
 }

@@ -244,7 +244,7 @@ final class Reconciliation {
         led.isChanging()
             ? new PlacementStep.Wait()
             : ReplicaPolicy.next(situation, servers, shares);
-    if (mayDropACopy(step, entry) && cluster.isMending()) {
+    if (mayDropACopy(step, entry) && cluster.isRepairing()) {
       // A join may just have copied the damage, and that copy be the only good one.
       step = new PlacementStep.Wait();
     }

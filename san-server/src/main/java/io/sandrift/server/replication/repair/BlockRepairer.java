@@ -134,7 +134,7 @@ public final class BlockRepairer implements AutoCloseable {
         if (thread.isClosed()) {
           return last;
         }
-        for (DamagedRange left : mend(lineage, unit)) {
+        for (DamagedRange left : repair(lineage, unit)) {
           blocks += left.length() / BlockMasks.BYTES;
           if (losses.size() < MOST_LOSSES) {
             losses.add(
@@ -150,11 +150,11 @@ public final class BlockRepairer implements AutoCloseable {
   }
 
   /** Returns the ranges that are still damaged. */
-  private List<DamagedRange> mend(Lineage lineage, long unit) {
+  private List<DamagedRange> repair(Lineage lineage, long unit) {
     Map<Long, View> views = lineage.views();
     for (DamagedRange range : damage.ranges(lineage.id(), unit, views)) {
       replication
-          .mend(lineage.id(), range)
+          .repair(lineage.id(), range)
           .completeOnTimeout(null, PATIENCE_SECONDS, TimeUnit.SECONDS)
           .join();
     }

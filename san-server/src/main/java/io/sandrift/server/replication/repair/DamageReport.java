@@ -11,11 +11,11 @@ import java.util.stream.Collectors;
  *
  * @param foundBlocks how many were found damaged since the server's start
  * @param damagedBlocks how many were still damaged after the last repair attempt
- * @param isMending whether some have been found or rewritten since that attempt
+ * @param isRepairing whether some have been found or rewritten since that attempt
  * @param losses the first of the remaining damaged ranges
  */
 public record DamageReport(
-    long foundBlocks, long damagedBlocks, boolean isMending, List<Loss> losses) {
+    long foundBlocks, long damagedBlocks, boolean isRepairing, List<Loss> losses) {
 
   private static final int LOSSES_TOLD = 5;
 

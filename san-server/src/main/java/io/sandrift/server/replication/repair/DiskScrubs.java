@@ -88,7 +88,7 @@ public final class DiskScrubs implements AutoCloseable {
     return new DamageReport(
         all.stream().mapToLong(DamageReport::foundBlocks).sum(),
         all.stream().mapToLong(DamageReport::damagedBlocks).sum(),
-        all.stream().anyMatch(DamageReport::isMending),
+        all.stream().anyMatch(DamageReport::isRepairing),
         all.stream().flatMap(its -> its.losses().stream()).toList());
   }
 

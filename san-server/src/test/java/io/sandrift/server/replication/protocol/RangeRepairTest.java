@@ -22,7 +22,7 @@ class RangeRepairTest {
     scene.write(a);
     rot(a, b);
 
-    assertThat(mend()).isCompletedWithValue(RequestOutcome.DONE);
+    assertThat(repair()).isCompletedWithValue(RequestOutcome.DONE);
 
     assertThat(List.of(a, b)).allMatch(server -> scene.disk(server).rotten.isEmpty());
     assertThat(scene.entry()).isEqualTo(entry);
@@ -32,7 +32,7 @@ class RangeRepairTest {
   void rangeLostInAllReplicasFailsWithoutATakeover() {
     rot(a, b, c);
 
-    assertThat(mend()).isCompletedWithValue(RequestOutcome.FAILED);
+    assertThat(repair()).isCompletedWithValue(RequestOutcome.FAILED);
     assertThat(scene.entry()).isEqualTo(entry);
   }
 
@@ -41,7 +41,7 @@ class RangeRepairTest {
     rot(a, b);
     scene.disk(c).failsReads = true;
 
-    assertThat(mend()).isCompletedWithValue(RequestOutcome.BUSY);
+    assertThat(repair()).isCompletedWithValue(RequestOutcome.BUSY);
   }
 
   @Test
@@ -49,7 +49,7 @@ class RangeRepairTest {
     rot(a);
     scene.writeAtAllBut(c);
 
-    assertThat(mend()).isNotDone();
+    assertThat(repair()).isNotDone();
     assertThat(scene.disk(a).value(0)).isZero();
   }
 
@@ -64,9 +64,9 @@ class RangeRepairTest {
     List.of(servers).forEach(server -> scene.disk(server).rotten.set(0));
   }
 
-  private CompletableFuture<RequestOutcome> mend() {
+  private CompletableFuture<RequestOutcome> repair() {
     CompletableFuture<RequestOutcome> outcome = new CompletableFuture<>();
-    scene.leading(a).mend(SimulatedCopy.range(0, 1), 0, outcome::complete);
+    scene.leading(a).repair(SimulatedCopy.range(0, 1), 0, outcome::complete);
     scene.pass(100);
     return outcome;
   }

@@ -215,7 +215,7 @@ final class SimulatedCopy implements LocalCopy {
             then.accept(failsReads ? null : new Remains(rotten.get(piece) ? null : cache[piece])));
   }
 
-  private void mend(int piece, Remains good, Consumer<Written> then) {
+  private void repair(int piece, Remains good, Consumer<Written> then) {
     if (rotten.get(piece) && good.isWhole()) {
       cache[piece] = good.value();
       rotten.clear(piece);
@@ -226,7 +226,7 @@ final class SimulatedCopy implements LocalCopy {
   @Override
   public void write(Range range, Content content, Consumer<Written> then) {
     if (content instanceof Remains good) {
-      later(() -> mend(pieceAt(range.offset()), good, then));
+      later(() -> repair(pieceAt(range.offset()), good, then));
       return;
     }
     int first = (int) (range.offset() / PIECE_BYTES);

@@ -52,7 +52,7 @@ final class ModelPrimary implements ReplicaControl, ClusterView, PeerCalls {
   long roomBytes = 1L << 30;
   Map<VolumeId, Set<ServerId>> withoutRoom = Map.of();
   boolean isUpgraded = true;
-  boolean isMending;
+  boolean isRepairing;
   Set<ServerId> inMaintenance = Set.of();
   boolean isHeldBack;
   int questions;
@@ -225,7 +225,7 @@ final class ModelPrimary implements ReplicaControl, ClusterView, PeerCalls {
   public void serve(String topic, PeerCalls.Handler handler) {}
 
   @Override
-  public boolean isMending() {
-    return isMending;
+  public boolean isRepairing() {
+    return isRepairing;
   }
 }

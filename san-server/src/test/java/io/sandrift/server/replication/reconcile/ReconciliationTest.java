@@ -35,9 +35,9 @@ class ReconciliationTest {
   @Test
   void noReplicaIsDroppedWhileDamageIsBeingRepaired() {
     ModelPrimary primary = new ModelPrimary(2, 0, "acb/abc");
-    primary.isMending = true;
+    primary.isRepairing = true;
     assertThat(primary.after(3)).extracting(String::length).containsExactly(3);
-    primary.isMending = false;
+    primary.isRepairing = false;
     assertThat(primary.after(3)).extracting(String::length).containsExactly(2);
   }
 
