@@ -3,6 +3,7 @@ package io.sandrift.deploy;
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
 import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.conditions.ArchConditions.have;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.constructors;
@@ -14,6 +15,7 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaConstructor;
 import com.tngtech.archunit.core.domain.JavaModifier;
@@ -21,7 +23,9 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.sandrift.load.membership.Member;
 import io.sandrift.server.net.peer.PeerCalls;
+import io.sandrift.server.net.peer.PeerVersions;
 import java.util.List;
 import java.util.Timer;
 import java.util.concurrent.Executors;
@@ -263,6 +267,18 @@ class ArchitectureTest {
           .resideOutsideOfPackage("io.sandrift.server.net.peer")
           .should()
           .callMethodWhere(target(owner(assignableTo(PeerCalls.class))));
+
+  @ArchTest
+  static final ArchRule featureSaysWhatAServerKnows =
+      noClasses()
+          .that()
+          .resideOutsideOfPackages("io.sandrift.server.net.peer", "io.sandrift.load.membership")
+          .should()
+          .accessTargetWhere(
+              JavaAccess.Predicates.targetOwner(assignableTo(PeerVersions.class))
+                  .and(JavaAccess.Predicates.target(name("knows"))))
+          .orShould()
+          .callMethod(Member.class, "abilities");
 
   @ArchTest
   static final ArchRule nativeCallsAreJudgedByTheirResults =

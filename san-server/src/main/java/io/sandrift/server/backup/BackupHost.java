@@ -7,6 +7,7 @@ import io.sandrift.server.hosting.InternalDisks;
 import io.sandrift.server.hosting.snapshot.Snapshots;
 import io.sandrift.server.iscsi.access.AccessLists;
 import io.sandrift.server.iscsi.access.ImportMarks;
+import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
@@ -48,9 +49,7 @@ public record BackupHost(
 
   /** The running servers that know backups. */
   List<Member> ableServers() {
-    return membership.members().stream()
-        .filter(member -> member.abilities().contains(Backups.ABILITY))
-        .toList();
+    return membership.members().stream().filter(Feature.BACKUPS::isKnownTo).toList();
   }
 
   /** A volume as it is now; empty if it is deleted. Blocks. */

@@ -18,9 +18,6 @@ import java.util.stream.Collectors;
  */
 public final class Backups implements AutoCloseable {
 
-  /** The ability of a server that leads backup jobs. */
-  public static final String ABILITY = "backup-1";
-
   private static final int MOST_VOLUMES_AT_ONCE = 64;
 
   private final BackupTables tables;

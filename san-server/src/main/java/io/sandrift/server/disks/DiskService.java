@@ -44,8 +44,6 @@ import org.slf4j.LoggerFactory;
  * first and carried out in the background, so it goes on after a restart. Safe for all threads.
  */
 public final class DiskService implements AutoCloseable {
-  /** Announced by the servers that understand a primary which has lost one disk. */
-  public static final String ABILITY = "disks";
 
   private static final Logger LOG = LoggerFactory.getLogger(DiskService.class);
   private static final Duration OPEN_LIMIT = Duration.ofSeconds(15);

@@ -1,7 +1,7 @@
 package io.sandrift.server.hosting;
 
 import io.sandrift.load.membership.Member;
-import io.sandrift.server.scsi.spc.DiskIdentity;
+import io.sandrift.server.net.peer.Feature;
 import io.sandrift.volume.catalog.VolumeId;
 import java.util.Collection;
 
@@ -16,9 +16,7 @@ public final class NewVolumeIds {
 
   /** An id whose disk all of these servers present alike. */
   public static VolumeId next(Collection<Member> servers) {
-    boolean allKnowIt =
-        !servers.isEmpty()
-            && servers.stream().allMatch(server -> server.abilities().contains(DiskIdentity.NAA_6));
+    boolean allKnowIt = !servers.isEmpty() && servers.stream().allMatch(Feature.NAA_6::isKnownTo);
     return allKnowIt ? VolumeId.randomOfSecondKind() : VolumeId.random();
   }
 }

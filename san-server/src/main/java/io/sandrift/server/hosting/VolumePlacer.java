@@ -25,9 +25,6 @@ import org.apache.curator.framework.CuratorFramework;
  */
 public final class VolumePlacer {
 
-  /** The version of the peer protocol whose servers know blank entries. */
-  public static final int PROTOCOL = 3;
-
   /**
    * The servers that partitions may be placed at; at least one.
    *
@@ -43,7 +40,7 @@ public final class VolumePlacer {
 
   /**
    * @param members the servers that are registered now
-   * @param areAllUpgraded whether these members, and all absent servers, speak {@link #PROTOCOL}
+   * @param areAllUpgraded whether these members, and all absent servers, know blank entries
    */
   public VolumePlacer(
       CuratorFramework zookeeper,

@@ -15,6 +15,7 @@ import io.sandrift.server.admin.cluster.ServerResource;
 import io.sandrift.server.admin.cluster.ServersResource;
 import io.sandrift.server.admin.cluster.UsersResource;
 import io.sandrift.server.admin.http.AdminResource;
+import io.sandrift.server.admin.http.OlderServers;
 import io.sandrift.server.admin.monitoring.AlertsResource;
 import io.sandrift.server.admin.monitoring.AuditResource;
 import io.sandrift.server.admin.monitoring.CapacityResource;
@@ -49,7 +50,6 @@ import io.sandrift.server.admin.volumes.DeletionRequests;
 import io.sandrift.server.admin.volumes.ImportResource;
 import io.sandrift.server.admin.volumes.LimitsResource;
 import io.sandrift.server.admin.volumes.LineageLookup;
-import io.sandrift.server.admin.volumes.OlderServers;
 import io.sandrift.server.admin.volumes.ParseResource;
 import io.sandrift.server.admin.volumes.QuotaResource;
 import io.sandrift.server.admin.volumes.Quotas;
@@ -74,6 +74,7 @@ import io.sandrift.server.monitoring.diagnosis.VolumeWatches;
 import io.sandrift.server.monitoring.metrics.PrometheusPage;
 import io.sandrift.server.monitoring.metrics.QosGauges;
 import io.sandrift.server.monitoring.metrics.RedundancyGauges;
+import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.recovery.ClusterIdentity;
 import io.sandrift.server.recovery.rebuild.CheckWaiver;
 import io.sandrift.server.replication.repartition.Repartitioner;
@@ -156,11 +157,7 @@ final class AdminResources {
     lineageLookup = new LineageLookup(catalog, mirror);
     mounts = new Mounts(distribution.lists());
     use = new VolumeUse(volumes.access().qos(), cluster::servers, questions);
-    older =
-        new OlderServers(
-            storage.zookeeper(),
-            status::members,
-            id -> distribution.isDraining(id) && volumes.data().online().areAllAwayFrom(id));
+    older = feature -> volumes.data().versions().lacking(feature, status.members());
     clones =
         new Clones(
             volumes.upkeep().snapshots(),
@@ -184,7 +181,7 @@ final class AdminResources {
             questions,
             volumes.data().disks().service(),
             distribution::isRemoved,
-            older::find);
+            () -> older.lacking(Feature.DISKS));
   }
 
   List<AdminResource> all() {

@@ -5,12 +5,12 @@ import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.distribution.DistributionLimits;
 import io.sandrift.server.hosting.isolation.IsolationWatch;
 import io.sandrift.server.hosting.isolation.PeerProbes;
+import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerException;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.peer.Topic;
 import io.sandrift.server.node.setup.SetupException;
-import io.sandrift.server.replication.ReplicaControl;
 import io.sandrift.server.replication.reconcile.Reconciler;
 import io.sandrift.server.replication.reconcile.Room;
 import io.sandrift.server.replication.repartition.Repartitioner;
@@ -56,7 +56,7 @@ record BalancingStage(
                 cluster.peers().calls(),
                 limits(settings),
                 clock));
-    NodeClusterView view = NodeClusterView.of(storage, cluster, volumes, distribution);
+    NodeClusterView view = NodeClusterView.of(cluster, volumes, distribution);
     NodeStoreRoom store =
         new NodeStoreRoom(volumes.data().disks().open(), volumes.data().online()::trashBytes);
     Repartitioner repartitioner =
@@ -117,7 +117,7 @@ record BalancingStage(
   private static void refuseOlderMoves(PeerCalls calls) {
     new PeerRpc(calls)
         .serve(
-            Topic.binary("repartition.begin").since(ReplicaControl.PROTOCOL),
+            Topic.binary("repartition.begin").since(Feature.REPLICAS),
             (from, request) ->
                 CompletableFuture.failedFuture(
                     new PeerException(PeerException.Reason.REFUSED, "partitions move by joins")));

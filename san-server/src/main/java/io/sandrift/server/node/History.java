@@ -16,6 +16,7 @@ import io.sandrift.server.monitoring.metrics.ServerMetrics;
 import io.sandrift.server.monitoring.trend.Capacity;
 import io.sandrift.server.monitoring.trend.ProvisionedSpace;
 import io.sandrift.server.monitoring.trend.Trends;
+import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import java.time.Clock;
@@ -30,8 +31,6 @@ record History(
     Capacity capacity,
     Alerts alerts,
     Membership membership) {
-  /** The ability of a server that keeps trends and raises alerts. */
-  static final String ABILITY = "history-1";
 
   static History open(
       NodeSettings settings,
@@ -98,10 +97,10 @@ record History(
     return new History(trends, promises, capacity, alerts, cluster.membership());
   }
 
-  /** The running servers that have the {@link #ABILITY}, the one that has run longest first. */
+  /** The running servers that keep trends and raise alerts, the one that has run longest first. */
   List<ServerId> keepers() {
     return membership.members().stream()
-        .filter(member -> member.abilities().contains(ABILITY))
+        .filter(Feature.HISTORY::isKnownTo)
         .sorted(Comparator.comparing(Member::started))
         .map(Member::id)
         .toList();

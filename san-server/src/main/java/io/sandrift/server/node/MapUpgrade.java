@@ -4,9 +4,8 @@ import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Rounds;
 import io.sandrift.load.task.Worker;
-import io.sandrift.server.net.peer.PeerVersions;
-import io.sandrift.server.replication.ReplicaControl;
-import io.sandrift.server.replication.reconcile.KnownVersions;
+import io.sandrift.server.net.peer.Feature;
+import io.sandrift.server.net.versions.ClusterVersions;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.MapMigration;
@@ -28,18 +27,17 @@ final class MapUpgrade implements AutoCloseable {
   private final Membership membership;
   private final MapMigration migration;
   private final CatalogMirror mirror;
-  private final KnownVersions versions;
+  private final ClusterVersions versions;
   private final AtomicBoolean isRoundAsked = new AtomicBoolean();
   private final Worker thread = new Worker("maps");
   private final Rounds retries;
 
-  MapUpgrade(
-      StorageStage storage, ClusterStage cluster, VolumeStage volumes, KnownVersions versions) {
+  MapUpgrade(StorageStage storage, ClusterStage cluster, VolumeStage volumes) {
     this.self = storage.self();
     this.membership = cluster.membership();
     this.migration = new MapMigration(storage.zookeeper(), volumes.catalog());
     this.mirror = volumes.mirror();
-    this.versions = versions;
+    this.versions = volumes.data().versions();
     this.retries =
         thread.whileNeeded(
             PAUSE,
@@ -89,7 +87,7 @@ final class MapUpgrade implements AutoCloseable {
   private boolean isReady(ServerId server) {
     return membership
         .find(server)
-        .map(member -> PeerVersions.knows(member, ReplicaControl.PROTOCOL))
-        .orElseGet(() -> !versions.mayReturnOlder(server));
+        .map(Feature.REPLICAS::isKnownTo)
+        .orElseGet(() -> !versions.mayReturnWithout(Feature.REPLICAS, server));
   }
 }

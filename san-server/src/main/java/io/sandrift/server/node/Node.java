@@ -4,13 +4,9 @@ import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.MembershipException;
 import io.sandrift.server.admin.http.AdminResource;
-import io.sandrift.server.backup.Backups;
-import io.sandrift.server.disks.DiskService;
 import io.sandrift.server.distribution.Distribution;
-import io.sandrift.server.monitoring.notify.Notifications;
-import io.sandrift.server.net.peer.PeerVersions;
+import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.node.setup.SetupException;
-import io.sandrift.server.scsi.spc.DiskIdentity;
 import io.sandrift.server.settings.HostPort;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
@@ -152,12 +148,7 @@ public final class Node implements AutoCloseable {
         services.isEmpty() ? Set.of() : Set.of(services.split(",", -1)),
         version,
         clock.instant(),
-        PeerVersions.OURS.abilities(
-            DiskIdentity.NAA_6,
-            History.ABILITY,
-            Backups.ABILITY,
-            DiskService.ABILITY,
-            Notifications.ABILITY),
+        Feature.abilities(),
         zone(cluster));
   }
 
@@ -190,7 +181,7 @@ public final class Node implements AutoCloseable {
     balancing.startDistribution();
     volumes.forgetDeleted(
         storage, cluster, distribution::isDraining, distribution::isRemoved, clock, parts);
-    parts.add(new MapUpgrade(storage, cluster, volumes, balancing.view().versions())).start();
+    parts.add(new MapUpgrade(storage, cluster, volumes)).start();
     cluster.portals().server().distributeBy(distribution);
     balancing.startRepartition(settings);
     volumes

@@ -4,32 +4,28 @@ import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.distribution.Distribution;
+import io.sandrift.server.net.peer.Feature;
+import io.sandrift.server.net.versions.ClusterVersions;
 import io.sandrift.server.replication.reconcile.ClusterView;
-import io.sandrift.server.replication.reconcile.KnownVersions;
 import io.sandrift.server.replication.repair.DiskScrubs;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Predicate;
 
 /** What the reconciler knows of the servers. */
 record NodeClusterView(
     Membership membership,
     NodeLoad load,
     Distribution distribution,
-    KnownVersions versions,
+    ClusterVersions versions,
     DiskScrubs mender)
     implements ClusterView {
 
-  static NodeClusterView of(
-      StorageStage storage, ClusterStage cluster, VolumeStage volumes, Distribution distribution) {
-    NodeLoad load = volumes.data().load();
-    Predicate<ServerId> hasLeft =
-        id -> distribution.isDraining(id) && volumes.mirror().replicasAt(id) == 0;
+  static NodeClusterView of(ClusterStage cluster, VolumeStage volumes, Distribution distribution) {
     return new NodeClusterView(
         cluster.membership(),
-        load,
+        volumes.data().load(),
         distribution,
-        new KnownVersions(storage.zookeeper(), hasLeft, System::nanoTime),
+        volumes.data().versions(),
         volumes.upkeep().scrubs());
   }
 
@@ -55,7 +51,7 @@ record NodeClusterView(
 
   @Override
   public boolean isUpgraded() {
-    return versions.areAllNew(members());
+    return versions.isEverywhere(Feature.REPLICAS, members());
   }
 
   @Override
@@ -64,6 +60,6 @@ record NodeClusterView(
   }
 
   List<ServerId> absentAndOlder() {
-    return versions.absentAndOlder(members());
+    return versions.absentAndLacking(Feature.REPLICAS, members());
   }
 }

@@ -4,6 +4,7 @@ import io.sandrift.server.hosting.OnlineVolumes;
 import io.sandrift.server.hosting.SpaceRequests;
 import io.sandrift.server.hosting.isolation.SplitWatch;
 import io.sandrift.server.net.peer.PeerRpc;
+import io.sandrift.server.net.versions.ClusterVersions;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.recovery.CatalogGuard;
 import io.sandrift.server.recovery.LineageFiles;
@@ -27,7 +28,8 @@ record NodeData(
     OnlineVolumes online,
     SplitWatch splits,
     Replication replication,
-    NodeLoad load) {
+    NodeLoad load,
+    ClusterVersions versions) {
 
   static NodeData open(
       NodeSettings settings,
@@ -75,6 +77,11 @@ record NodeData(
         parts.add(
             new NodeLoad(settings, storage.self(), disks.open(), cluster, access, online, clock));
     parts.add(replication).start();
-    return new NodeData(guard, disks, online, splits, replication, load);
+    ClusterVersions versions =
+        new ClusterVersions(
+            storage.zookeeper(),
+            id -> load.isDraining(id) && online.areAllAwayFrom(id),
+            System::nanoTime);
+    return new NodeData(guard, disks, online, splits, replication, load, versions);
   }
 }

@@ -15,6 +15,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.iscsi.TargetServer;
 import io.sandrift.server.net.peer.CallLinks;
 import io.sandrift.server.net.peer.CongestionControl;
+import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.net.peer.Lanes;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerLimits;
@@ -25,7 +26,6 @@ import io.sandrift.server.net.peer.PeerServer;
 import io.sandrift.server.node.setup.ClusterSecret;
 import io.sandrift.server.node.setup.PeerTls;
 import io.sandrift.server.node.setup.SetupException;
-import io.sandrift.server.replication.ReplicaControl;
 import io.sandrift.server.settings.HostPort;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
@@ -138,7 +138,7 @@ final class Peers implements AutoCloseable {
         links,
         new CallLinks(server, links, callLoop.next()),
         new CallLinks(server, links, bulkLoop.next()),
-        new PeerMessages(server, links, replicaLoop.next(), "replica", ReplicaControl.PROTOCOL),
+        new PeerMessages(server, links, replicaLoop.next(), "replica", Feature.REPLICAS.version()),
         loops,
         address,
         advertised.orElse(address));

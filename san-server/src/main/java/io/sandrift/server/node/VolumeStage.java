@@ -13,8 +13,8 @@ import io.sandrift.server.hosting.isolation.UnresponsiveServers;
 import io.sandrift.server.iscsi.access.AccessLists;
 import io.sandrift.server.iscsi.portal.PortalGroup;
 import io.sandrift.server.monitoring.metrics.ServerMetrics;
+import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.node.setup.SetupException;
-import io.sandrift.server.replication.reconcile.KnownVersions;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.volume.catalog.CatalogException;
@@ -124,20 +124,13 @@ record VolumeStage(
     NodeLoad load = data.load();
     UnresponsiveServers unresponsive =
         new UnresponsiveServers(storage.self(), cluster.peers().calls(), System::nanoTime);
-    KnownVersions versions =
-        new KnownVersions(
-            storage.zookeeper(),
-            VolumePlacer.PROTOCOL,
-            "maps of format 3",
-            id -> load.isDraining(id) && storage.mirror().replicasAt(id) == 0,
-            System::nanoTime);
     return new VolumePlacer(
         storage.zookeeper(),
         cluster.membership()::members,
         () ->
             data.disks()
                 .bySpace(weights(settings, storage.self(), cluster, load, unresponsive), load),
-        versions::areAllNew,
+        members -> data.versions().isEverywhere(Feature.MAPS_OF_FORMAT_3, members),
         data.guard());
   }
 

@@ -36,16 +36,12 @@ final class MessageCodec {
   private static final int ASK_SALVAGE = 12;
   private static final int ASK_MENDING = 13;
 
-  /** The version of the peer protocol that brought the three kinds below. */
-  static final int DIGESTS_SINCE = 3;
-
+  // Feature.DIGESTS brought these three kinds.
   private static final int ASK_HISTORY_DIGEST = 24;
   private static final int ASK_CHECKSUM_DIGEST = 25;
   private static final int ASK_COMPARISON = 26;
 
-  /** The version of the peer protocol that brought the two kinds below. */
-  static final int READ_LEASES_SINCE = 3;
-
+  // Feature.READ_LEASES brought these two kinds.
   private static final int ASK_READ_LEASE = 27;
   private static final int RETURN_READ_LEASE = 28;
 

@@ -13,9 +13,6 @@ import java.util.Set;
  */
 public interface ReplicaControl {
 
-  /** The version of the peer protocol that all servers must speak before there are replicas. */
-  int PROTOCOL = 2;
-
   /**
    * Changes which servers hold a partition whose primary is this server. New replicas join by
    * themselves, and dropped ones free their data.

@@ -3,6 +3,7 @@ package io.sandrift.server.replication;
 import io.netty.buffer.ByteBuf;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.BootClock;
+import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.net.peer.PeerMessages;
 import io.sandrift.server.replication.protocol.Answer;
 import io.sandrift.server.replication.protocol.Content;
@@ -74,12 +75,12 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
 
   @Override
   public boolean knowsDigests(ServerId server) {
-    return messages.versionOf(server) >= MessageCodec.DIGESTS_SINCE;
+    return messages.versionOf(server) >= Feature.DIGESTS.version();
   }
 
   @Override
   public boolean knowsReadLeases(ServerId server) {
-    return messages.versionOf(server) >= MessageCodec.READ_LEASES_SINCE;
+    return messages.versionOf(server) >= Feature.READ_LEASES.version();
   }
 
   @Override

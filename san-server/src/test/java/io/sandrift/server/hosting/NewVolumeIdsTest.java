@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.scsi.spc.DiskIdentity;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
@@ -15,7 +14,7 @@ import org.junit.jupiter.api.Test;
 @Tag("S11")
 class NewVolumeIdsTest {
 
-  private static final Member NEW = member("new", Set.of(DiskIdentity.NAA_6));
+  private static final Member NEW = member("new", Set.of("naa-6"));
   private static final Member OLD = member("old", Set.of());
 
   private static Member member(String id, Set<String> abilities) {

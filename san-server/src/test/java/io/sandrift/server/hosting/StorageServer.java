@@ -11,13 +11,13 @@ import io.sandrift.server.block.StripedDevice;
 import io.sandrift.server.block.WriteLease;
 import io.sandrift.server.net.Trace;
 import io.sandrift.server.net.peer.CallLinks;
+import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.net.peer.Lanes;
 import io.sandrift.server.net.peer.PeerLimits;
 import io.sandrift.server.net.peer.PeerLinks;
 import io.sandrift.server.net.peer.PeerMessages;
 import io.sandrift.server.net.peer.PeerSecurity;
 import io.sandrift.server.net.peer.PeerServer;
-import io.sandrift.server.replication.ReplicaControl;
 import io.sandrift.server.replication.Replication;
 import io.sandrift.server.replication.Splits;
 import io.sandrift.server.replication.TrustedCatalog;
@@ -97,7 +97,7 @@ public final class StorageServer implements AutoCloseable {
             new TrustedCatalog(),
             new Replication.Peers(
                 new PeerMessages(
-                    peers, links, replicaLoop.next(), "replica", ReplicaControl.PROTOCOL),
+                    peers, links, replicaLoop.next(), "replica", Feature.REPLICAS.version()),
                 new CallLinks(peers, links, io.next()),
                 addresses::keySet,
                 links::suspect,

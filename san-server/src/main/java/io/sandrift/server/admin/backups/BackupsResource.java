@@ -6,11 +6,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Exchange;
+import io.sandrift.server.admin.http.OlderServers;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
-import io.sandrift.server.admin.volumes.OlderServers;
 import io.sandrift.server.backup.BackupException;
 import io.sandrift.server.backup.BackupIndex;
 import io.sandrift.server.backup.BackupJob;
@@ -18,6 +18,7 @@ import io.sandrift.server.backup.BackupSchedule;
 import io.sandrift.server.backup.Backups;
 import io.sandrift.server.backup.Restores;
 import io.sandrift.server.backup.Targets;
+import io.sandrift.server.net.peer.Feature;
 import io.sandrift.volume.backup.format.DamageException;
 import io.sandrift.volume.backup.format.Root;
 import io.sandrift.volume.backup.format.WrongKeyException;
@@ -134,7 +135,7 @@ public final class BackupsResource implements AdminResource {
     if (isReadOnly && takesOver) {
       throw new Problem(422, "a target that is taken over isn't read-only; choose one");
     }
-    older.requireNone("backup targets can't be added");
+    older.requireNone(Feature.BACKUPS, "backup targets can't be added");
     Targets.Use writing = takesOver ? Targets.Use.TAKE_OVER : Targets.Use.WRITE_IF_FREE;
     exchange.answer(
         BackupViews.target(

@@ -22,6 +22,7 @@ import io.sandrift.server.disks.DiskList;
 import io.sandrift.server.disks.DiskRefusal;
 import io.sandrift.server.disks.DiskService;
 import io.sandrift.server.disks.DiskStatus;
+import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.text.Words;
@@ -205,7 +206,7 @@ public final class DisksResource implements AdminResource {
   }
 
   private static boolean isAble(Member member) {
-    return member.abilities().contains(DiskService.ABILITY);
+    return Feature.DISKS.isKnownTo(member);
   }
 
   private JsonNode answer(JsonNode order) {

@@ -17,8 +17,7 @@ import io.sandrift.server.admin.query.PeerQuestions;
 import io.sandrift.server.admin.query.ServerStatus;
 import io.sandrift.server.admin.query.UsageQuery;
 import io.sandrift.server.admin.query.Views;
-import io.sandrift.server.net.peer.PeerVersions;
-import io.sandrift.server.replication.ReplicaControl;
+import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.replication.repair.ComparisonReport;
 import io.sandrift.server.replication.repair.CopyComparer;
 import io.sandrift.server.replication.repair.DamageReport;
@@ -96,10 +95,7 @@ public final class ScrubResource implements AdminResource {
           404, "no server '" + server + "' is running; 'sandrift server list' shows them");
     }
     List<ServerId> able =
-        members.stream()
-            .filter(member -> PeerVersions.knows(member, ReplicaControl.PROTOCOL))
-            .map(Member::id)
-            .toList();
+        members.stream().filter(Feature.CHECKSUMS::isKnownTo).map(Member::id).toList();
     Map<ServerId, PeerQuestions.Reply> replies =
         new LinkedHashMap<>(peers.askAll(able, TOPIC, question, UsageQuery.PATIENCE));
     for (Member member : members) {

@@ -17,7 +17,7 @@ import io.sandrift.server.admin.query.ServerStatus;
 import io.sandrift.server.admin.query.Views;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.distribution.DistributionException;
-import io.sandrift.server.net.peer.PeerVersions;
+import io.sandrift.server.net.peer.Feature;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.redundancy.Redundancy;
 import io.sandrift.volume.text.Words;
@@ -37,9 +37,6 @@ public final class ServersResource implements AdminResource {
 
   private static final Duration QUESTION_LIMIT = Duration.ofSeconds(5);
   private static final Duration LONGEST_MAINTENANCE = Duration.ofDays(7);
-
-  /** The peer protocol of the first version that knows maintenance. */
-  private static final int MAINTENANCE_SINCE = 3;
 
   private final InstantSource clock;
   private final Distribution distribution;
@@ -127,11 +124,7 @@ public final class ServersResource implements AdminResource {
           "a maintenance lasts from 1 s to %d days, not %d s; for longer, remove the server"
               .formatted(LONGEST_MAINTENANCE.toDays(), seconds));
     }
-    List<ServerId> older =
-        status.members().stream()
-            .filter(member -> !PeerVersions.knows(member, MAINTENANCE_SINCE))
-            .map(Member::id)
-            .toList();
+    List<ServerId> older = Feature.MAINTENANCE.lackingAmong(status.members());
     if (!older.isEmpty()) {
       throw new Problem(
           409,

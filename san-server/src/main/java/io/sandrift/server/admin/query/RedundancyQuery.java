@@ -8,8 +8,7 @@ import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.HostedLineages;
-import io.sandrift.server.net.peer.PeerVersions;
-import io.sandrift.server.replication.ReplicaControl;
+import io.sandrift.server.net.peer.Feature;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.FixedProperties;
 import io.sandrift.volume.catalog.Volume;
@@ -263,7 +262,7 @@ public final class RedundancyQuery {
         if (!member.zone().isEmpty()) {
           zones.put(member.id(), member.zone());
         }
-        if (!PeerVersions.knows(member, ReplicaControl.PROTOCOL)) {
+        if (!Feature.REPLICAS.isKnownTo(member)) {
           // An older server has no replicas, and wouldn't understand the question.
           answers.put(member.id(), Map.of());
         } else if (!member.id().equals(self)) {

@@ -6,6 +6,7 @@ import io.sandrift.load.json.Json;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Exchange;
+import io.sandrift.server.admin.http.OlderServers;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
@@ -20,6 +21,7 @@ import io.sandrift.server.iscsi.access.AccessLists;
 import io.sandrift.server.iscsi.access.Attachment;
 import io.sandrift.server.iscsi.access.AttachmentConflict;
 import io.sandrift.server.iscsi.access.AttachmentName;
+import io.sandrift.server.net.peer.Feature;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.text.Words;
@@ -100,7 +102,7 @@ public final class AttachmentsResource implements AdminResource {
   private void attach(Exchange exchange) {
     Volume volume = volume(exchange);
     RequestBody body = exchange.body("exclusive", "readOnly", "secret");
-    older.requireNone("hosts can't be attached");
+    older.requireNone(Feature.ATTACHMENTS, "hosts can't be attached");
     requireNoOtherHosts(volume);
     try {
       Attachment wanted =

@@ -1,12 +1,14 @@
 package io.sandrift.server.admin.volumes;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.server.admin.http.OlderServers;
 import io.sandrift.server.admin.http.Operation;
 import io.sandrift.server.admin.http.OperationSource;
 import io.sandrift.server.admin.query.Views;
 import io.sandrift.server.hosting.VolumeCopies;
 import io.sandrift.server.hosting.snapshot.Snapshots;
 import io.sandrift.server.iscsi.access.ImportMarks;
+import io.sandrift.server.net.peer.Feature;
 import io.sandrift.volume.catalog.PendingCopy;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
@@ -73,7 +75,7 @@ public final class Clones implements VolumeCreation.Cloning, OperationSource {
     if (!isIndependent) {
       return snapshots.clone(parent, snapshot == null ? null : snapshot.name(), spec, id);
     }
-    older.requireNone("clones can't be independent");
+    older.requireNone(Feature.INDEPENDENT_CLONES, "clones can't be independent");
     if (snapshot != null) {
       return catalog.create(
           spec, id, new SnapshotName(parent, snapshot.name()).toString(), copyOf(from, snapshot));

@@ -6,8 +6,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.query.ServerStatus;
 import io.sandrift.server.block.HostedLineages;
-import io.sandrift.server.net.peer.PeerVersions;
-import io.sandrift.server.replication.ReplicaControl;
+import io.sandrift.server.net.peer.Feature;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.catalog.VolumeSpec;
@@ -135,10 +134,7 @@ public final class ReplicaAdmission {
     members.stream().map(Member::id).filter(isDraining.negate()).forEach(servers::add);
     servers.addAll(holders.get());
     List<ServerId> older = new ArrayList<>(absentAndOlder.get());
-    members.stream()
-        .filter(member -> !PeerVersions.knows(member, ReplicaControl.PROTOCOL))
-        .map(Member::id)
-        .forEach(older::add);
+    older.addAll(Feature.REPLICAS.lackingAmong(members));
     return new ReplicaLimits(servers.size(), older);
   }
 }

@@ -1,10 +1,12 @@
 package io.sandrift.server.admin.volumes;
 
+import io.sandrift.server.admin.http.OlderServers;
 import io.sandrift.server.admin.sessions.Detachments;
 import io.sandrift.server.hosting.ServedVolumes;
 import io.sandrift.server.hosting.trash.Trash;
 import io.sandrift.server.iscsi.access.AccessLists;
 import io.sandrift.server.iscsi.access.Attachment;
+import io.sandrift.server.net.peer.Feature;
 import io.sandrift.volume.catalog.Volume;
 import java.time.Duration;
 
@@ -39,9 +41,9 @@ public final class VolumeDeletions implements DeletionRequests.Deletions {
           volume, "detach it first, or repeat with --disconnect (disconnect=true in a request)");
     }
     if (keepsSnapshots) {
-      older.requireNone("snapshots can't outlive their volume");
+      older.requireNone(Feature.TRASH, "snapshots can't outlive their volume");
     }
-    boolean skipsTrash = isFinal || !older.find().isEmpty();
+    boolean skipsTrash = isFinal || !older.lacking(Feature.TRASH).isEmpty();
     if (!skipsTrash) {
       // A late write of an attached host could land after the volume is restored.
       detachments.detachAll(volume);

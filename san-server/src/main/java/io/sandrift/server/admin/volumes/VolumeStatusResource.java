@@ -5,9 +5,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Exchange;
+import io.sandrift.server.admin.http.OlderServers;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.admin.sessions.Detachments;
+import io.sandrift.server.net.peer.Feature;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeName;
@@ -55,7 +57,7 @@ public final class VolumeStatusResource implements AdminResource {
     coordination.require();
     VolumeName name = VolumesResource.newName(exchange.body("name").text("name"));
     Volume before = VolumesResource.find(exchange, catalog);
-    older.requireNone("volumes can't be renamed");
+    older.requireNone(Feature.RENAMING, "volumes can't be renamed");
     // A platform would ask for its fence under the old name, and take the 404 for success.
     detachments.requireNone(before, "its platform knows it by this name, so detach it first");
     exchange.context().header("Location", "/v1/volumes/" + name);
@@ -67,7 +69,7 @@ public final class VolumeStatusResource implements AdminResource {
     exchange.expectNoFields();
     Volume before = VolumesResource.find(exchange, catalog);
     if (isOn) {
-      older.requireNone("volumes can't be protected");
+      older.requireNone(Feature.PROTECTION, "volumes can't be protected");
     }
     answer(exchange, before, transitions.protect(before, isOn));
   }

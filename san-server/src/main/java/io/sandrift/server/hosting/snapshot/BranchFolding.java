@@ -1,6 +1,7 @@
 package io.sandrift.server.hosting.snapshot;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.peer.Topic;
 import io.sandrift.volume.catalog.VolumeId;
@@ -42,7 +43,7 @@ final class BranchFolding {
 
   /** Servers of older versions don't answer it, so nothing is folded before all are upgraded. */
   static final Topic<Question, Boolean> EMPTY_BRANCHES =
-      Topic.json("lineage.fold", Question.class, Boolean.class).since(Snapshots.PROTOCOL);
+      Topic.json("lineage.fold", Question.class, Boolean.class).since(Feature.SNAPSHOTS);
 
   private final Function<VolumeId, PartitionMap> maps;
   private final Supplier<Set<ServerId>> servers;

@@ -2,6 +2,7 @@ package io.sandrift.server.hosting.snapshot;
 
 import io.sandrift.server.block.LineageGates;
 import io.sandrift.server.block.SnapshotGate;
+import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.net.peer.PeerException;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.peer.Topic;
@@ -31,10 +32,9 @@ import org.jspecify.annotations.Nullable;
 final class IndexSurvey {
 
   static final Topic<AskChanges, ChangedRanges> CHANGES =
-      Topic.json("lineage.changes", AskChanges.class, ChangedRanges.class)
-          .since(Snapshots.PROTOCOL);
+      Topic.json("lineage.changes", AskChanges.class, ChangedRanges.class).since(Feature.SNAPSHOTS);
   static final Topic<Share, Usage> USAGE =
-      Topic.json("lineage.usage", Share.class, Usage.class).since(Snapshots.PROTOCOL);
+      Topic.json("lineage.usage", Share.class, Usage.class).since(Feature.SNAPSHOTS);
 
   /** So much of a volume is looked at in one step; its ranges fit into one answer. */
   private static final long STEP_BYTES = 256L << 20;

@@ -56,9 +56,6 @@ public final class Snapshots implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(Snapshots.class);
 
-  /** The version of the peer protocol that has snapshots. */
-  static final int PROTOCOL = 2;
-
   /**
    * How long an operation is retried: longer than a takeover, and than the ZooKeeper session of a
    * coordinator that has died.

@@ -2,6 +2,7 @@ package io.sandrift.server.hosting.snapshot;
 
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.SnapshotGate;
+import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.peer.Topic;
 import io.sandrift.volume.catalog.VolumeId;
@@ -17,14 +18,14 @@ final class WriteHolds {
 
   /** Makes a server load lineages, at least up to those numbers. */
   static final Topic<Numbers, Boolean> LEARN =
-      Topic.json("lineage.learn", Numbers.class, Boolean.class).since(Snapshots.PROTOCOL);
+      Topic.json("lineage.learn", Numbers.class, Boolean.class).since(Feature.SNAPSHOTS);
 
   static final Topic<Hold, Boolean> HOLD =
-      Topic.json("cut.hold", Hold.class, Boolean.class).since(Snapshots.PROTOCOL);
+      Topic.json("cut.hold", Hold.class, Boolean.class).since(Feature.SNAPSHOTS);
   static final Topic<Numbers, Boolean> RELEASE =
-      Topic.json("cut.release", Numbers.class, Boolean.class).since(Snapshots.PROTOCOL);
+      Topic.json("cut.release", Numbers.class, Boolean.class).since(Feature.SNAPSHOTS);
   static final Topic<Numbers, Boolean> CONFIRM =
-      Topic.json("cut.confirm", Numbers.class, Boolean.class).since(Snapshots.PROTOCOL);
+      Topic.json("cut.confirm", Numbers.class, Boolean.class).since(Feature.SNAPSHOTS);
 
   /** The longest that one attempt holds writes, whatever the coordinator asks for. */
   static final Duration LONGEST = Duration.ofSeconds(1);

@@ -14,6 +14,7 @@ import io.sandrift.server.monitoring.notify.policy.NotifierEnvironment;
 import io.sandrift.server.monitoring.notify.policy.Outbox;
 import io.sandrift.server.monitoring.notify.policy.Silence;
 import io.sandrift.server.monitoring.notify.policy.Standing;
+import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.peer.Topic;
@@ -33,8 +34,6 @@ import org.slf4j.LoggerFactory;
 
 /** Runs this server's {@link Notifier} on the real cluster. Safe for all threads. */
 public final class Notifications implements AutoCloseable {
-  /** The ability of a server that sends notifications. */
-  public static final String ABILITY = "notify-1";
 
   private static final Logger LOG = LoggerFactory.getLogger(Notifications.class);
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(2);
@@ -151,7 +150,7 @@ public final class Notifications implements AutoCloseable {
     @Override
     public List<ServerId> servers() {
       return membership.members().stream()
-          .filter(member -> member.abilities().contains(ABILITY))
+          .filter(Feature.NOTIFICATIONS::isKnownTo)
           .sorted(Comparator.comparingLong(member -> member.started().toEpochMilli()))
           .map(Member::id)
           .toList();

@@ -57,7 +57,8 @@ final class FrameHeader {
       throw new MalformedFrameException("a header doesn't match its digest");
     }
     boolean hasDeadline =
-        version >= PeerClock.SINCE && in.getUnsignedByte(index) == FrameKind.IO.wireValue();
+        version >= Feature.DEADLINES.version()
+            && in.getUnsignedByte(index) == FrameKind.IO.wireValue();
     if (in.getShort(index + 2) != 0 || (!hasDeadline && in.getInt(index + 12) != 0)) {
       throw new MalformedFrameException("a header has something where zeros belong");
     }

@@ -17,7 +17,7 @@ enum FrameKind {
   ANSWER(9, 1, AnswerFrame::read),
   REFUSED(10, 1, RefusedFrame::read),
   CALL_FAILED(11, 2, CallFailedFrame::read),
-  CLOCK(12, PeerClock.SINCE, ClockFrame::read);
+  CLOCK(12, Feature.DEADLINES.version(), ClockFrame::read);
 
   /** Decodes a frame from its bytes. */
   private interface Reader {

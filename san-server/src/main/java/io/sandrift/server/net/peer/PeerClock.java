@@ -18,9 +18,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class PeerClock {
 
-  /** The version of the protocol that has readings and deadlines. */
-  static final int SINCE = 3;
-
   /** On the wire: no deadline. */
   static final int NONE = 0;
 

@@ -211,7 +211,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
    * @param opening grows with each time that this is asked of the peer for the same epoch
    */
   void open(VolumeId volume, NexusLogin login, int opening, PendingOpen.Listener listener) {
-    if (idleReadings == null && version >= PeerClock.SINCE) {
+    if (idleReadings == null && version >= Feature.DEADLINES.version()) {
       idleReadings = worker.every(PeerClock.IDLE_INTERVAL, this::wake);
     }
     int id = enter(new PendingOpen(listener));
@@ -295,7 +295,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
    * Goes ahead of further requests, so that a peer that was paused knows it before it serves them.
    */
   private void askForClock() {
-    ClockFrame question = version >= PeerClock.SINCE ? clock.askIfDue(underWay) : null;
+    ClockFrame question = version >= Feature.DEADLINES.version() ? clock.askIfDue(underWay) : null;
     if (question != null) {
       sender.send(question);
     }

@@ -1,10 +1,6 @@
 package io.sandrift.server.net.peer;
 
 import io.sandrift.load.membership.Member;
-import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * Versions of the peer protocol that a server speaks. Each connection uses the highest that both
@@ -16,12 +12,10 @@ import java.util.stream.Stream;
 public record PeerVersions(int oldest, int newest) {
 
   /** The versions that this server speaks, including those of the neighbouring releases. */
-  public static final PeerVersions OURS = new PeerVersions(1, 3);
+  public static final PeerVersions OURS = new PeerVersions(1, Feature.newestVersion());
 
   /** The version of the {@link Handshake}'s own frames. */
   static final int BEFORE_AGREEMENT = 1;
-
-  private static final String ABILITY = "peer-";
 
   public PeerVersions {
     if (newest < oldest) {
@@ -39,21 +33,14 @@ public record PeerVersions(int oldest, int newest) {
     return oldest <= version && version <= newest;
   }
 
-  /**
-   * The abilities that a {@link Member} announces; version 1 is implied.
-   *
-   * @param more what else it is able to do
-   */
-  public Set<String> abilities(String... more) {
-    return Stream.concat(
-            IntStream.rangeClosed(2, newest).mapToObj(version -> ABILITY + version),
-            Stream.of(more))
-        .collect(Collectors.toSet());
+  /** The name by which a {@link Member} announces a version. */
+  static String ability(int version) {
+    return "peer-" + version;
   }
 
   /** Whether a member knows what that version brought. */
-  public static boolean knows(Member member, int version) {
-    return version <= 1 || member.abilities().contains(ABILITY + version);
+  static boolean knows(Member member, int version) {
+    return version <= 1 || member.abilities().contains(ability(version));
   }
 
   /** As in "version 1" or "versions 1 to 2". */

@@ -32,11 +32,11 @@ public record Topic<Q, A>(String name, int version, Codec<Q> question, Codec<A> 
   }
 
   /**
-   * This topic, for servers that speak a version of the protocol. Calls to older ones fail with
-   * {@link PeerException.Reason#OLDER_VERSION}.
+   * This topic, for servers that have a feature. Calls to older ones fail with {@link
+   * PeerException.Reason#OLDER_VERSION}.
    */
-  public Topic<Q, A> since(int version) {
-    return new Topic<>(name, version, question, answer);
+  public Topic<Q, A> since(Feature feature) {
+    return new Topic<>(name, feature.version(), question, answer);
   }
 
   @Override

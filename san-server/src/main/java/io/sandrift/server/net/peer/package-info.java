@@ -9,7 +9,7 @@
  * </pre>
  *
  * <p>The protocol is extended only by new versions: see {@link
- * io.sandrift.server.net.peer.PeerVersions}. A new kind of frame is a record, a constant of {@code
+ * io.sandrift.server.net.peer.Feature}. A new kind of frame is a record, a constant of {@code
  * FrameKind}, and a branch where it is received.
  *
  * <p>Used by the node's wiring, {@code block} (through its port {@code RemotePrimary}) and any code

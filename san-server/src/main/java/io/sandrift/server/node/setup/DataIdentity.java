@@ -2,7 +2,7 @@ package io.sandrift.server.node.setup;
 
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.replication.reconcile.KnownVersions;
+import io.sandrift.server.net.versions.ClusterVersions;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.volume.catalog.DeletionMarks;
@@ -121,7 +121,7 @@ public final class DataIdentity {
   public static void noteVersion(CuratorFramework zookeeper, ServerId server)
       throws SetupException {
     try {
-      KnownVersions.note(zookeeper, server);
+      ClusterVersions.note(zookeeper, server);
     } catch (Exception e) {
       throw new SetupException(
           "this server's version can't be noted (" + e + "); check that ZooKeeper runs", e);

@@ -1,7 +1,7 @@
 package io.sandrift.server.replication.reconcile;
 
+import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.net.peer.Topic;
-import io.sandrift.server.replication.ReplicaControl;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -10,8 +10,7 @@ import java.util.List;
 /** The messages between a primary and a server that is to get a new replica. */
 final class AdmissionMessages {
 
-  static final Topic<byte[], byte[]> TOPIC =
-      Topic.binary("replicas.admit").since(ReplicaControl.PROTOCOL);
+  static final Topic<byte[], byte[]> TOPIC = Topic.binary("replicas.admit").since(Feature.REPLICAS);
 
   private static final int TRANSFER_BYTES = Long.BYTES + 2;
 

@@ -2,8 +2,7 @@ package io.sandrift.server.replication.repartition;
 
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.net.peer.PeerVersions;
-import io.sandrift.server.replication.ReplicaControl;
+import io.sandrift.server.net.peer.Feature;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -26,9 +25,7 @@ final class UpgradeUnderWay {
   static Optional<String> obstacle(Collection<Member> members, Collection<ServerId> absent) {
     String older =
         Stream.concat(
-                members.stream()
-                    .filter(member -> !PeerVersions.knows(member, ReplicaControl.PROTOCOL))
-                    .map(member -> member.id().value()),
+                Feature.REPLICAS.lackingAmong(members).stream().map(ServerId::value),
                 absent.stream().map(server -> server + " (not running)"))
             .sorted()
             .collect(Collectors.joining(", "));

@@ -15,12 +15,6 @@ import java.util.UUID;
 public record DiskIdentity(
     UUID volume, String vendor, String product, String revision, String targetName) {
 
-  /**
-   * The ability that a server needs to present volumes with an NAA 6h designator; see {@link
-   * #naaDesignator}.
-   */
-  public static final String NAA_6 = "naa-6";
-
   private static final long NAA_LOCALLY_ASSIGNED = 0x3L << 60;
 
   /**

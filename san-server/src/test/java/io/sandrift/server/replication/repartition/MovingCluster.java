@@ -17,8 +17,8 @@ import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.MemoryPeers;
 import io.sandrift.server.block.StripedDevice;
 import io.sandrift.server.hosting.StorageServer;
+import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.net.peer.PeerCalls;
-import io.sandrift.server.net.peer.PeerVersions;
 import io.sandrift.server.replication.reconcile.ClusterView;
 import io.sandrift.server.replication.reconcile.Reconciler;
 import io.sandrift.server.replication.reconcile.Room;
@@ -250,7 +250,7 @@ final class MovingCluster implements ClusterView, AutoCloseable {
           Set.of(),
           "",
           Instant.EPOCH,
-          isOlder ? Set.of() : PeerVersions.OURS.abilities());
+          isOlder ? Set.of() : Feature.abilities());
     }
 
     private ServerLoad load() {

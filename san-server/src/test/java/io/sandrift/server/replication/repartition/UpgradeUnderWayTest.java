@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.net.peer.PeerVersions;
+import io.sandrift.server.net.peer.Feature;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
@@ -31,7 +31,7 @@ class UpgradeUnderWayTest {
 
   @Test
   void partitionsMoveOnceAllServersAreNew() {
-    Member latest = member("c", PeerVersions.OURS.abilities());
+    Member latest = member("c", Feature.abilities());
     assertThat(UpgradeUnderWay.obstacle(List.of(latest), List.of())).isEmpty();
     assertThat(
             UpgradeUnderWay.obstacle(
