@@ -65,8 +65,12 @@
     <nullaway.version>0.12.12</nullaway.version>
     <google-java-format.version>1.28.0</google-java-format.version>
 
-    <!-- The tags of the system tests that are left out; the profile "long" clears this. -->
-    <it.excludedTags>long</it.excludedTags>
+    <!-- The tags of the unit tests and system tests that are left out; the profile "long" clears them. -->
+    <test.excludedTags>long</test.excludedTags>
+    <it.excludedTags>long &amp; !main-path</it.excludedTags>
+    <!-- The console gets failures and totals. Stack traces, and what a test prints, go to target/*-reports. -->
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
+    <test.quiet>true</test.quiet>
     <!-- A test that is chosen by name is in one module only, so the others must not fail for its lack. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
@@ -75,7 +79,8 @@
     <!-- Test classes that run side by side, each in a process of its own: much of their time they wait. -->
     <test.forks>2</test.forks>
     <!-- Without the optimizing compiler, as Maven itself: on few cores it takes more than it gives. No test cuts the power of a ZooKeeper in its own process. -->
-    <test.jvm.flags>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+EnableDynamicAgentLoading -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=20 -Djava.net.preferIPv4Stack=true -Dzookeeper.forceSync=no</test.jvm.flags>
+    <!-- Every buffer is watched for leaks. A report says where the buffer was made; targetRecords would add its last uses, at a stack trace each. -->
+    <test.jvm.flags>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseParallelGC -XX:+EnableDynamicAgentLoading -Dio.netty.jfr.enabled=false -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0 -Djava.net.preferIPv4Stack=true -Dzookeeper.forceSync=no</test.jvm.flags>
   </properties>
 
   <dependencyManagement>
@@ -362,6 +367,11 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
       <scope>test</scope>
@@ -443,43 +453,8 @@
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.16.0</version>
           <configuration>
-            <showWarnings>true</showWarnings>
             <parameters>true</parameters>
-            <compilerArgs>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-              <arg>-Xlint:all,-processing,-serial,-classfile,-options,-try</arg>
-              <arg>-Werror</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:MissingSummary:OFF -Xep:UnusedVariable:ERROR -Xep:StringSplitter:OFF -Xep:ArrayRecordComponent:OFF -Xep:FutureReturnValueIgnored:OFF</arg>
-            </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${error-prone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
-          <executions>
-            <execution>
-              <id>default-testCompile</id>
-              <configuration>
-                <!-- Tests may be terser: no NullAway, Error Prone's warnings do not stop the build. -->
-                <compilerArgs combine.self="override">
-                  <arg>-XDcompilePolicy=simple</arg>
-                  <arg>--should-stop=ifError=FLOW</arg>
-                  <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                  <arg>-Xplugin:ErrorProne -XepDisableAllWarnings -Xep:NullAway:OFF</arg>
-                </compilerArgs>
-              </configuration>
-            </execution>
-          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -487,6 +462,10 @@
           <version>3.5.4</version>
           <configuration>
             <forkCount>${test.forks}</forkCount>
+            <excludedGroups>${test.excludedTags}</excludedGroups>
+            <statelessTestsetInfoReporter>
+              <disable>${test.quiet}</disable>
+            </statelessTestsetInfoReporter>
             <argLine>@{argLine} ${test.jvm.flags}</argLine>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
@@ -500,6 +479,9 @@
             <!-- The same on all machines, so that no long test begins last by chance. -->
             <runOrder>alphabetical</runOrder>
             <excludedGroups>${it.excludedTags}</excludedGroups>
+            <statelessTestsetInfoReporter>
+              <disable>${test.quiet}</disable>
+            </statelessTestsetInfoReporter>
             <argLine>@{argLine} ${test.jvm.flags}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables>
@@ -561,14 +543,6 @@
               <endWithNewline/>
             </pom>
           </configuration>
-          <executions>
-            <execution>
-              <goals>
-                <goal>check</goal>
-              </goals>
-              <phase>verify</phase>
-            </execution>
-          </executions>
         </plugin>
         <plugin>
           <groupId>org.jacoco</groupId>
@@ -604,10 +578,6 @@
         <artifactId>maven-enforcer-plugin</artifactId>
       </plugin>
       <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
-      </plugin>
-      <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
       </plugin>
@@ -616,31 +586,61 @@
 
   <profiles>
     <profile>
-      <!-- Runs a unit test soon after an edit: no static checks, and only changed files are compiled. -->
-      <id>quick</id>
-      <properties>
-        <enforcer.skip>true</enforcer.skip>
-        <spotless.check.skip>true</spotless.check.skip>
-        <test.forks>1</test.forks>
-      </properties>
+      <!-- mvn -Pchecks test-compile: the format, the compiler's warnings, Error Prone and NullAway. -->
+      <id>checks</id>
       <build>
-        <!-- Its own directory, or the next full build would take unchecked classes for up to date. -->
-        <directory>${project.basedir}/target/quick</directory>
+        <!-- Its own directory, or classes that were compiled without the checks would pass for up to date. -->
+        <directory>${project.basedir}/target/checks</directory>
         <plugins>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+                <phase>validate</phase>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
-              <useIncrementalCompilation>false</useIncrementalCompilation>
-              <proc>none</proc>
-              <annotationProcessorPaths combine.self="override"/>
-              <compilerArgs combine.self="override"/>
+              <showWarnings>true</showWarnings>
+              <compilerArgs>
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                <arg>-Xlint:all,-processing,-serial,-classfile,-options,-try</arg>
+                <arg>-Werror</arg>
+                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:MissingSummary:OFF -Xep:UnusedVariable:ERROR -Xep:StringSplitter:OFF -Xep:ArrayRecordComponent:OFF -Xep:FutureReturnValueIgnored:OFF</arg>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${error-prone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
             </configuration>
             <executions>
               <execution>
                 <id>default-testCompile</id>
                 <configuration>
-                  <compilerArgs combine.self="override"/>
+                  <!-- Tests may be terser: no NullAway, Error Prone's warnings do not stop the build. -->
+                  <compilerArgs combine.self="override">
+                    <arg>-XDcompilePolicy=simple</arg>
+                    <arg>--should-stop=ifError=FLOW</arg>
+                    <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                    <arg>-Xplugin:ErrorProne -XepDisableAllWarnings -Xep:NullAway:OFF</arg>
+                  </compilerArgs>
                 </configuration>
               </execution>
             </executions>
@@ -649,7 +649,20 @@
       </build>
     </profile>
     <profile>
-      <!-- Adds the system tests that are tagged "long". A system test that is chosen by name runs whatever its tags. -->
+      <!-- Runs a unit test soon after an edit: only changed files are compiled. -->
+      <id>quick</id>
+      <properties>
+        <enforcer.skip>true</enforcer.skip>
+        <maven.compiler.useIncrementalCompilation>false</maven.compiler.useIncrementalCompilation>
+        <test.forks>1</test.forks>
+      </properties>
+      <build>
+        <!-- Its own directory, or the next full build would take the users of a changed class for up to date. -->
+        <directory>${project.basedir}/target/quick</directory>
+      </build>
+    </profile>
+    <profile>
+      <!-- Adds the tests that are tagged "long". A system test that is chosen by name runs whatever its tags. -->
       <id>long</id>
       <activation>
         <property>
@@ -657,7 +670,20 @@
         </property>
       </activation>
       <properties>
+        <test.excludedTags/>
         <it.excludedTags/>
+      </properties>
+    </profile>
+    <profile>
+      <!-- So does a unit test. -->
+      <id>named-test</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <test.excludedTags/>
       </properties>
     </profile>
     <profile>
@@ -678,7 +704,6 @@
       <properties>
         <mutate>io.sandrift</mutate>
         <mutate.tests>${mutate}</mutate.tests>
-        <spotless.check.skip>true</spotless.check.skip>
       </properties>
       <build>
         <plugins>

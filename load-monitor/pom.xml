@@ -37,7 +37,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- Offers FreshZooKeeper to the tests of the other modules. -->
+        <!-- Offers FreshZooKeeper and QuickPolling to the tests of the other modules. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
@@ -50,6 +50,8 @@
               <skip>false</skip>
               <includes>
                 <include>**/FreshZooKeeper*</include>
+                <include>**/QuickPolling*</include>
+                <include>META-INF/services/*</include>
               </includes>
             </configuration>
           </execution>

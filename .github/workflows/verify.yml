@@ -27,7 +27,7 @@ jobs:
         with:
           node-version: "22"
           cache: npm
-      # ESLint, and mvn verify with the long tests. It installs the programs that the tests drive.
+      # ESLint, the static checks, and mvn verify with the long tests. It installs the programs that the tests drive.
       - run: .ci/run
       - uses: actions/upload-artifact@v4
         with:

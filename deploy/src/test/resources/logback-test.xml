@@ -1,4 +1,6 @@
 <configuration>
+  <!-- Logback would otherwise report that the tests of load-monitor have such a file too. -->
+  <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
   <!-- Tests show warnings of our own only; ZooKeeper says a lot when servers come and go. -->
   <appender name="console" class="ch.qos.logback.core.ConsoleAppender">
     <encoder>

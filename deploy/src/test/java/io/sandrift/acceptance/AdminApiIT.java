@@ -49,6 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Timeout(value = 240, unit = TimeUnit.SECONDS)
+@Tag("long")
 class AdminApiIT {
 
   private static final Duration PATIENCE = Duration.ofSeconds(90);

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A server that asks for CHAP, as its settings say, against libiscsi's initiator and ours. */
 @Tag("S11")
+@Tag("long")
 class ChapIT {
 
   private static final Duration DEADLINE = Duration.ofSeconds(60);
@@ -60,6 +61,7 @@ class ChapIT {
   }
 
   @Test
+  @Tag("main-path")
   void ourClientAndTheTargetProveThemselvesToEachOther() throws Exception {
     Sandrift.run(
             "client",

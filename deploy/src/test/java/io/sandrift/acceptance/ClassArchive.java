@@ -23,6 +23,9 @@ import java.util.zip.ZipOutputStream;
  */
 public final class ClassArchive {
 
+  /** As in the launcher: Netty would load Java's flight recorder at each start. */
+  private static final String NO_RECORDER = "-Dio.netty.jfr.enabled=false";
+
   private static final List<String> OPTIONS = make();
 
   private ClassArchive() {}
@@ -38,16 +41,17 @@ public final class ClassArchive {
       Runtime.getRuntime().addShutdownHook(new Thread(() -> delete(directory)));
       String classPath = jarsOnly(directory);
       Path archive = directory.resolve("sandrift.jsa");
-      List<String> making = List.of("-XX:ArchiveClassesAtExit=" + archive, "-cp", classPath);
+      List<String> making =
+          List.of(NO_RECORDER, "-XX:ArchiveClassesAtExit=" + archive, "-cp", classPath);
       try (RunningServer server = RunningServer.startWith(making, directory.resolve("data"))) {
         server.stop();
         if (!Files.exists(archive)) {
           throw new IOException("the first server left none:\n" + server.output());
         }
-        return List.of("-XX:SharedArchiveFile=" + archive, "-cp", classPath);
+        return List.of(NO_RECORDER, "-XX:SharedArchiveFile=" + archive, "-cp", classPath);
       } catch (Exception | AssertionError e) {
         System.err.println("No archive of classes, so servers start slowly: " + e);
-        return List.of("-cp", classPath);
+        return List.of(NO_RECORDER, "-cp", classPath);
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code sandrift client}, with both engines, against a demo server. */
 @Tag("S11")
+@Tag("long")
 class ClientIT {
 
   @TempDir static Path data;
@@ -33,6 +34,7 @@ class ClientIT {
 
   @Test
   @Tag("S4")
+  @Tag("main-path")
   void lsNamesTheTargetAndItsPortal() throws Exception {
     assertThat(Sandrift.run("client", "ls", server.portal()).expectSuccess().output())
         .contains(server.targetName())
@@ -47,6 +49,7 @@ class ClientIT {
   }
 
   @Test
+  @Tag("main-path")
   void aFileThatIsWrittenAnywhereIsReadBack() throws Exception {
     copyThereAndBack("sandrift", "12345");
   }

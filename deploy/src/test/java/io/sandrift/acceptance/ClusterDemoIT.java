@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("S12")
 @Timeout(180)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("long")
 class ClusterDemoIT {
 
   private static final Duration DEADLINE = Duration.ofSeconds(90);
@@ -54,6 +55,7 @@ class ClusterDemoIT {
 
   @Test
   @Order(1)
+  @Tag("main-path")
   void discoveryNamesTheGroupPortal() throws Exception {
     Tool.require("iscsi-ls", "libiscsi-bin");
     assertThat(Tool.run(DEADLINE, "iscsi-ls", "iscsi://" + demo.portal()).expectSuccess().output())
@@ -63,6 +65,7 @@ class ClusterDemoIT {
   @Test
   @Order(2)
   @Tag("S7")
+  @Tag("main-path")
   void theGroupPortalRedirectsByThePolicyAndNeverServesOrRelays() throws Exception {
     Sandrift.run("policy", "set", "default", "round-robin", "--link", "relay", "--admin", admin())
         .expectSuccess();

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * skipped that docs/conformance.md doesn't list.
  */
 @Tag("S11")
+@Tag("long")
 class ConformanceIT {
 
   private static final Duration DEADLINE = Duration.ofMinutes(3);

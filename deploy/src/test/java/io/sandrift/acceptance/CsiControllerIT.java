@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The CSI controller, called over its socket, against a real server. */
+@Tag("long")
 class CsiControllerIT {
 
   private static final long MIB = 1 << 20;
@@ -53,6 +54,7 @@ class CsiControllerIT {
   }
 
   @Test
+  @Tag("main-path")
   void aClaimBecomesAClosedVolumeWithItsClassAndLabels() throws Exception {
     String id =
         csi.create(
@@ -130,6 +132,7 @@ class CsiControllerIT {
   }
 
   @Test
+  @Tag("main-path")
   void aSnapshotIsRestoredAfterItsVolumeIsDeleted() throws Exception {
     String id = csi.create(claim("origin", 4 * MIB, block(WRITER)));
     write(id, MIB);
@@ -241,14 +244,12 @@ class CsiControllerIT {
   }
 
   @Test
-  @Tag("long")
   void claimsThatAKillInterruptsAreMadeOnce() throws Exception {
     killDuring(40, i -> csi.create(claim("burst-" + i, MIB, block(WRITER))));
     assertThat(cluster.get("/v1/volumes?search=k8s-burst-").path("volumes")).hasSize(40);
   }
 
   @Test
-  @Tag("long")
   void aKillAtEachLaterStepLeavesNothingBehind() throws Exception {
     int count = 12;
     List<String> ids =

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * last, so that it has no partitions at first, and asks everybody for a token.
  */
 @Timeout(300)
+@Tag("long")
 class DashboardIT {
 
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -119,6 +120,7 @@ class DashboardIT {
   @Test
   @Tag("S1")
   @Tag("S10")
+  @Tag("main-path")
   void theDashboardShowsEveryServersLoadLive() throws Exception {
     dashboard.open("/servers");
     dashboard.awaitCount(".card .pressure", 3);

@@ -21,6 +21,7 @@ import java.util.regex.Pattern;
 import org.apache.curator.framework.CuratorFramework;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the pages. The test moves their paths into a temporary directory, and runs one node on loopback.
  */
 @Timeout(180)
+@Tag("long")
 class DebianZooKeeperIT {
 
   private static final Pattern CODE_BLOCK = Pattern.compile("(?m)(^ {4}.*\n)+");

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What a host has given up, or has no right to, changes nothing. Three servers. */
 @Tag("S12")
+@Tag("long")
 class FencingIT {
 
   private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -73,7 +74,6 @@ class FencingIT {
   }
 
   @Test
-  @Tag("long")
   void aWriteThatAMultipathHostGaveUpDoesNotLand() throws Exception {
     Server hung = cluster.server(3);
     List<RawLogin> lost = new ArrayList<>();
@@ -106,7 +106,6 @@ class FencingIT {
   }
 
   @Test
-  @Tag("long")
   void aWriteThatWasGivenUpDoesNotLandAfterAPauseThatTheServersClockMissed() throws Exception {
     Duration pause = HostLease.TERM.plusSeconds(4);
     StoppedClock clock = new StoppedClock(directory);
@@ -153,7 +152,6 @@ class FencingIT {
   }
 
   @Test
-  @Tag("long")
   void hostsWriteAgainAfterASilence() throws Exception {
     create("idle", 1, true);
     DeviceUrl url = DeviceUrl.parse(cluster.server(1).url("idle"));
@@ -192,7 +190,6 @@ class FencingIT {
   }
 
   @Test
-  @Tag("long")
   void aDisconnectFailsWhileTheOnlyCopyOfAPartitionHangs() throws Exception {
     create("single", 1, true);
     Server hung =
@@ -234,7 +231,6 @@ class FencingIT {
   }
 
   @Test
-  @Tag("long")
   void aCopyOfAReplacedSessionDoesNotWriteToAnotherVolume() throws Exception {
     create("from", 2, false);
     create("to", 2, true);
@@ -261,7 +257,6 @@ class FencingIT {
   }
 
   @Test
-  @Tag("long")
   void detachingFencesASessionAtAHungServer() throws Exception {
     create("moved", 2, true);
     cluster.sandrift("access", "close", "moved");
@@ -282,7 +277,6 @@ class FencingIT {
   }
 
   @Test
-  @Tag("long")
   void anUnconfirmedFenceKeepsOtherHostsOut() throws Exception {
     create("stuck", 1, true);
     cluster.sandrift("access", "close", "stuck");
@@ -325,7 +319,6 @@ class FencingIT {
   }
 
   @Test
-  @Tag("long")
   void onlyAnEndedAttachmentIsToldThatItIsNotAllowed() throws Exception {
     create("ended", 1, true);
     String initiator = attach("ended", "host1");
@@ -337,7 +330,6 @@ class FencingIT {
   }
 
   @Test
-  @Tag("long")
   void aDelayedDetachmentSparesALaterAttachment() throws Exception {
     create("again", 1, true);
     String delayed = "host1?initiator=" + attach("again", "host1");
@@ -350,6 +342,7 @@ class FencingIT {
   }
 
   @Test
+  @Tag("main-path")
   void aReadOnlyAttachmentSeesWritesAndMakesNone() throws Exception {
     create("shared", 1, true);
     RawLogin writer = login(cluster.server(1), "shared", attach("shared", "host1", "--shared"));
@@ -367,7 +360,6 @@ class FencingIT {
   }
 
   @Test
-  @Tag("long")
   void aReadOnlyAttachmentCopiesNothingFromASnapshotIntoItsVolume() throws Exception {
     create("viewed", 1, true);
     cluster.sandrift("snapshot", "create", "viewed:old");
@@ -380,7 +372,6 @@ class FencingIT {
   }
 
   @Test
-  @Tag("long")
   void anAttachedHostWithoutASessionIsNotOverlooked() throws Exception {
     create("away", 1, true);
     cluster.sandrift("snapshot", "create", "away:old");

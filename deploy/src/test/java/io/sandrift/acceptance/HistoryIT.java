@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Capacity, trends, alerts and the audit log, through an administrator's commands. */
 @Tag("S11")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("long")
 class HistoryIT {
   @TempDir private static Path directory;
   private static NodeHere server;

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Imports of files that aren't plain images, imports that are cut off, and damage. */
 @Tag("S11")
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("long")
 class ImportIT {
 
   private static final int MIB = 1 << 20;
@@ -85,6 +86,7 @@ class ImportIT {
   }
 
   @Test
+  @Tag("main-path")
   void formatRawTakesBytesAsTheyAre() throws Exception {
     byte[] tar = with(GUEST, 257, "ustar");
     Files.write(files.resolve("tar"), tar);

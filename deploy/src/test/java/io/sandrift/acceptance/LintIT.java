@@ -4,9 +4,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks the deployment and monitoring files with the tools that they are written for. */
+@Tag("long")
 class LintIT {
 
   private static final Duration LIMIT = Duration.ofMinutes(2);

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests every way in which a user sees a running server's load. About 25 s. */
 @Timeout(240)
+@Tag("long")
 class LoadIT {
 
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -158,6 +159,7 @@ class LoadIT {
   }
 
   @Test
+  @Tag("main-path")
   void exactlyTheDeclaredMetricsAreExported() throws Exception {
     Set<String> declared = new TreeSet<>();
     for (Metric metric : ServerMetrics.all()) {
@@ -189,6 +191,7 @@ class LoadIT {
   }
 
   @Test
+  @Tag("main-path")
   void aServerThatServesIsLiveAndReady() throws Exception {
     assertThat(get("/health/live").statusCode()).isEqualTo(200);
     await()

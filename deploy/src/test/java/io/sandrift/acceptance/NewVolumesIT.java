@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A new volume has all its copies from its first write. Three servers, two copies. */
 @Tag("S12")
+@Tag("long")
 class NewVolumesIT {
   private static final Duration LIMIT = Duration.ofMinutes(1);
 
@@ -70,7 +71,6 @@ class NewVolumesIT {
   }
 
   @Test
-  @Tag("long")
   void aServerThatIsAwayAtTheCreationOrAtTheFirstLoginGetsNoCopy() throws Exception {
     closeNewVolumes();
     create("before");
@@ -90,7 +90,6 @@ class NewVolumesIT {
   }
 
   @Test
-  @Tag("long")
   void unusedVolumesLeaveARemovedServerWithoutBeingOpened() throws Exception {
     for (int i = 0; i < KEPT_OPEN; i++) {
       create("filler-" + i);
@@ -107,7 +106,6 @@ class NewVolumesIT {
   }
 
   @Test
-  @Tag("long")
   void clonesAndImportsBeginWithAllCopies() throws Exception {
     closeNewVolumes();
     create("unused");
@@ -130,7 +128,6 @@ class NewVolumesIT {
   }
 
   @Test
-  @Tag("long")
   void aVolumeThatWasNeverUsedWorksAfterTheCatalogIsRecovered() throws Exception {
     closeNewVolumes();
     create("db");

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** QEMU's block layer as the initiator. */
 @Tag("S11")
+@Tag("long")
 class QemuIT {
 
   private static final Duration DEADLINE = Duration.ofMinutes(2);

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("S11")
 @Timeout(value = 240, unit = TimeUnit.SECONDS)
+@Tag("long")
 class QosIT {
 
   private static final Duration PATIENCE = Duration.ofSeconds(90);
@@ -138,6 +139,7 @@ class QosIT {
   }
 
   @Test
+  @Tag("main-path")
   void aClassLimitsItsVolumesAtEveryServer() throws Exception {
     volume("bronze");
     read("bronze", 2, 16, 0);
@@ -182,7 +184,6 @@ class QosIT {
   }
 
   @Test
-  @Tag("long")
   void aHostThatSendsLittleIsNamed() throws Exception {
     read("db", 1, 1, 100);
 
@@ -190,7 +191,6 @@ class QosIT {
   }
 
   @Test
-  @Tag("long")
   void aSlowDiskIsNamed() throws Exception {
     disks.get("server-2").slowDown();
     read("db", 1, 8, 0);
@@ -199,7 +199,6 @@ class QosIT {
   }
 
   @Test
-  @Tag("long")
   void aBusyNeighbourIsNamed() throws Exception {
     disks.get("server-2").slowDown();
     read("batch", 2, 16, 0);
@@ -209,7 +208,6 @@ class QosIT {
   }
 
   @Test
-  @Tag("long")
   void aSlowNetworkIsNamed() throws Exception {
     read("db", 1, 1, 0);
     cluster.delayLinks(Duration.ofMillis(25));

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** An administrator's commands, while a cluster loses one server after the other. */
 @Tag("S11")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("long")
 class RedundancyCommandsIT {
 
   private static final Duration SOON = Duration.ofSeconds(40);
@@ -42,6 +43,7 @@ class RedundancyCommandsIT {
 
   @Test
   @Order(1)
+  @Tag("main-path")
   void aNewVolumeHasTwoCopies() throws Exception {
     assertThat(run(0, "volume create db --size 6MiB --partitions 6"))
         .containsPattern("Copies +2/2");

@@ -1,6 +1,7 @@
 package io.sandrift.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.BufferedReader;
@@ -520,15 +521,10 @@ final class RunningCluster implements AutoCloseable {
     return Objects.requireNonNull(zookeeper, "it isn't this cluster's");
   }
 
-  /** Runs {@code sandrift} with these arguments, asking the first server; it must succeed. */
+  /** Runs {@code sandrift} in this process, asking the first server; it must succeed. */
   String sandrift(String... arguments) throws Exception {
-    List<String> all = new ArrayList<>(List.of(arguments));
-    all.addAll(List.of("--admin", servers().get(0).admin()));
-    Tool.Result result = Sandrift.run(all.toArray(new String[0]));
-    if (result.exitCode() != 0) {
-      throw new AssertionError(String.join(" ", arguments) + ":\n" + result.output());
-    }
-    return result.output();
+    return assertTimeoutPreemptively(
+        Sandrift.DEADLINE, () -> Sandrift.runHere(servers().get(0).admin(), 0, List.of(arguments)));
   }
 
   /** Repeats a command, which must succeed, until its output has the pattern. */

@@ -10,10 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** The {@code sandrift} command as a process of its own. */
+/** The {@code sandrift} command, as a process of its own or inside the test. */
 final class Sandrift {
 
-  private static final Duration DEADLINE = Duration.ofSeconds(90);
+  static final Duration DEADLINE = Duration.ofSeconds(90);
 
   private Sandrift() {}
 
@@ -24,15 +24,22 @@ final class Sandrift {
 
   /** Runs a command in this process, which saves a start of Java, and returns all its output. */
   static String runHere(String admin, int exitCode, String command) {
+    return runHere(admin, exitCode, List.of(command.split(" ", -1)));
+  }
+
+  /** The same, for arguments that may hold spaces. */
+  static String runHere(String admin, int exitCode, List<String> arguments) {
+    List<String> all = new ArrayList<>(arguments);
+    all.addAll(List.of("--admin", admin));
     StringWriter said = new StringWriter();
     PrintWriter both = new PrintWriter(said);
     int ended =
         io.sandrift.deploy.Sandrift.commandLine(Map.of())
             .setOut(both)
             .setErr(both)
-            .execute((command + " --admin " + admin).split(" ", -1));
+            .execute(all.toArray(new String[0]));
 
-    assertThat(ended).as("%s:%n%s", command, said).isEqualTo(exitCode);
+    assertThat(ended).as("%s:%n%s", String.join(" ", arguments), said).isEqualTo(exitCode);
     return said.toString();
   }
 

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Schedules of snapshots, by an administrator's commands. */
 @Tag("S11")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("long")
 class SchedulesIT {
 
   private static final Duration SOON = Duration.ofSeconds(60);
@@ -41,6 +42,7 @@ class SchedulesIT {
 
   @Test
   @Order(1)
+  @Tag("main-path")
   void aNewVolumeCanHaveASnapshotAtOnce() {
     run(0, "volume create lone --size 2MiB --partitions 2 --replicas 1");
     run(0, "snapshot create lone:first");
@@ -48,6 +50,7 @@ class SchedulesIT {
 
   @Test
   @Order(2)
+  @Tag("main-path")
   void eachScheduleTakesItsFirstSnapshotAtOnce() {
     run(0, "volume create db --size 2MiB --partitions 2 --replicas 2");
     run(0, "snapshot schedule db --every 1h --keep 24 --every 1d --keep 30");

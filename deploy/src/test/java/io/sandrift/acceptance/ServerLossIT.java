@@ -116,7 +116,9 @@ class ServerLossIT {
           reader.read((long) (i % 6) << 20, read);
           assertThat(read.array()).isEqualTo(written);
         }
-        running.sandrift("snapshot", "create", "local:round-" + round);
+        Sandrift.run(
+                "snapshot", "create", "local:round-" + round, "--admin", running.server(1).admin())
+            .expectSuccess();
       }
 
       assertThat(largestLocalShare("local")).as("a third are its primaries").isGreaterThan(0.6);
@@ -276,7 +278,8 @@ class ServerLossIT {
     cluster.copies().awaitWhole();
     running.server(3).kill();
 
-    running.sandrift("volume", "create", "just-after", "--size", "1GiB", "--replicas", "2");
+    String create = "volume create just-after --size 1GiB --replicas 2 --admin ";
+    Sandrift.run((create + running.server(1).admin()).split(" ")).expectSuccess();
 
     running.awaitOutput("volume show just-after", "Copies +2/2", Duration.ofSeconds(30));
   }

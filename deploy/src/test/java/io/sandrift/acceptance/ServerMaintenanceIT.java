@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("S12")
+@Tag("long")
 class ServerMaintenanceIT {
   @TempDir private Path directory;
 
@@ -46,7 +47,6 @@ class ServerMaintenanceIT {
   }
 
   @Test
-  @Tag("long")
   void theDashboardBeginsAMaintenanceAndEndsItAfterTheServerHasCaughtUp() throws Exception {
     Tool.require("chromedriver", "chromium-driver");
     try (TestingServer zookeeper = new TestingServer();

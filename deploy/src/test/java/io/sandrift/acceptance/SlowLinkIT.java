@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests servers whose hosts wait for the link, which the kernel's pacing makes slow. */
 @Timeout(600)
 @EnabledOnOs(OS.LINUX)
+@Tag("long")
 class SlowLinkIT {
 
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -65,7 +66,6 @@ class SlowLinkIT {
   }
 
   @Test
-  @Tag("long")
   @Tag("S2")
   void theSkewedDemoShowsWhatAMoveGained() throws Exception {
     try (RunningServer demo = RunningServer.startThree(data, "--skew")) {

@@ -43,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("S11")
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("long")
 class SnapshotBackupIT {
 
   private static final int MIB = 1 << 20;

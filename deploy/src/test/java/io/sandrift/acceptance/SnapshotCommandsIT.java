@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** What an administrator does with snapshots, at two servers; then one of them fails. */
 @Tag("S11")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("long")
 class SnapshotCommandsIT {
 
   private static final Duration SOON = Duration.ofSeconds(40);

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  * turns.
  */
 @Tag("S11")
+@Tag("long")
 class SnapshotTargetsIT {
 
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -79,6 +80,7 @@ class SnapshotTargetsIT {
   }
 
   @Test
+  @Tag("main-path")
   void qemuCopiesTheVolumeAsItWasThroughEveryServer() throws Exception {
     byte[] ones = new byte[BYTES];
     Arrays.fill(ones, (byte) 1);
@@ -148,6 +150,7 @@ class SnapshotTargetsIT {
   }
 
   @Test
+  @Tag("main-path")
   void aCloneIsWrittenAtOnceThroughAnotherServerAndChangesNothingElse() throws Exception {
     send("POST", "/volumes", Map.of("name", "test", "from", "db:monday"));
 

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code sandrift demo} of one server, as a process of its own: its lines, its signals, its end.
  */
 @Timeout(300)
+@Tag("long")
 class DemoIT {
 
   @TempDir Path directory;
@@ -41,6 +42,7 @@ class DemoIT {
 
   @Test
   @Tag("S11")
+  @Tag("main-path")
   void aLineEndsInTheVolumesUrlOnceItCanBeMounted() throws Exception {
     URI url = urlOf(demo());
     assertThat(url.getScheme()).isEqualTo("iscsi");
@@ -60,7 +62,6 @@ class DemoIT {
   }
 
   @Test
-  @Tag("long")
   void theDemoRestartsWithTheDataOfAKilledDemo() throws Exception {
     Process first = demo();
     urlOf(first);
@@ -69,7 +70,6 @@ class DemoIT {
   }
 
   @Test
-  @Tag("long")
   void aSecondDemoOnTheSameDirectoryNamesTheProcessThatUsesIt() throws Exception {
     Process first = demo();
     urlOf(first);

@@ -17,6 +17,7 @@ import java.util.zip.ZipFile;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * user without rights. About 20 s, most of it for three starts of a server.
  */
 @Timeout(180)
+@Tag("long")
 class DistributionIT {
 
   private static final String VERSION = System.getProperty("sandrift.version", "0.2.0");

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A store without space left, as an initiator sees it. */
 @Tag("S11")
 @Timeout(60)
+@Tag("long")
 class FullStoreIT {
 
   private static final int MIB = 1 << 20;

@@ -43,6 +43,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("S11")
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("long")
 class ListsIT {
   private static final int VOLUMES = 24;
   private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("S11")
 @EnabledIfSystemProperty(named = "sandrift.layers.measure", matches = "true")
+@Tag("long")
 class LayerCostIT {
 
   private static final int UNIT = 1 << 20;

@@ -51,6 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("long")
 class IdleVolumesIT {
 
   private static final Duration LIMIT = Duration.ofSeconds(90);
