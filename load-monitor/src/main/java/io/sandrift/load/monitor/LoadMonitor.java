@@ -27,8 +27,6 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.curator.framework.CuratorFramework;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One server's load monitor.
@@ -56,8 +54,6 @@ public final class LoadMonitor implements AutoCloseable, Supplier<SystemLoad> {
    * set.
    */
   private static final Duration STANDSTILL = WINDOW.multipliedBy(3);
-
-  private static final Logger LOG = LoggerFactory.getLogger(LoadMonitor.class);
 
   private final ServerId self;
   private final Clock clock;
@@ -152,31 +148,26 @@ public final class LoadMonitor implements AutoCloseable, Supplier<SystemLoad> {
   }
 
   private void window() {
-    try {
-      Instant now = clock.instant();
-      if (lastWindow != null && now.isAfter(lastWindow.plus(STANDSTILL))) {
-        tracker.listenAnew();
-      }
-      lastWindow = now;
-      Sample sample = sampler.sample();
-      if (!sample.server().equals(self)) {
-        throw new IllegalStateException("a sample of " + sample.server() + " at " + self);
-      }
-      Set<ServerId> members = new HashSet<>();
-      membership.members().forEach(member -> members.add(member.id()));
-      tracker.members(members);
-      tracker.heard(sample);
-      boolean isAlone = members.equals(Set.of(self));
-      if (rule.isDue(
-          sample, formula.of(sample), isAlone ? pace().unheard() : pace(), clock.instant())) {
-        gossip.say(isAlone ? sample.totals() : sample);
-      }
-      trend.add(tracker.get());
-      listeners.forEach(listener -> listener.accept(sample));
-    } catch (RuntimeException e) {
-      // Only this window is lost. An escaping exception would stop all later windows.
-      LOG.error("Could not measure this server's load in one window", e);
+    Instant now = clock.instant();
+    if (lastWindow != null && now.isAfter(lastWindow.plus(STANDSTILL))) {
+      tracker.listenAnew();
     }
+    lastWindow = now;
+    Sample sample = sampler.sample();
+    if (!sample.server().equals(self)) {
+      throw new IllegalStateException("a sample of " + sample.server() + " at " + self);
+    }
+    Set<ServerId> members = new HashSet<>();
+    membership.members().forEach(member -> members.add(member.id()));
+    tracker.members(members);
+    tracker.heard(sample);
+    boolean isAlone = members.equals(Set.of(self));
+    if (rule.isDue(
+        sample, formula.of(sample), isAlone ? pace().unheard() : pace(), clock.instant())) {
+      gossip.say(isAlone ? sample.totals() : sample);
+    }
+    trend.add(tracker.get());
+    listeners.forEach(listener -> listener.accept(sample));
   }
 
   private GossipPace pace() {

@@ -75,9 +75,6 @@ public final class DeletionSweep implements AutoCloseable {
       Thread.currentThread().interrupt();
     } catch (CatalogException | ExecutionException e) {
       log.debug("Deleted volumes are looked at again later: {}", e.getMessage());
-    } catch (Throwable e) {
-      // An escaping exception would silently stop all further rounds.
-      log.warn("Checking deleted volumes failed", e);
     }
   }
 
