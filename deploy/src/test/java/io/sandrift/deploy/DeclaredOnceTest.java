@@ -43,6 +43,17 @@ class DeclaredOnceTest {
         .containsExactlyInAnyOrderElementsOf(listed);
   }
 
+  @Test
+  void onlyMembershipChoosesTheServerForAJob() throws IOException {
+    assertThat(sourcesWith("Member::started|comparing\\w*\\([^;]*member\\.started\\(\\)"))
+        .containsExactly("Membership.java");
+    assertThat(
+            sourcesWith(
+                "(Collections\\.min\\(\\w+\\)|\\.get\\(0\\)\\.id\\(\\)|\\.sorted\\(\\)\\s*\\.findFirst\\(\\))"
+                    + "\\s*\\.equals\\([^;{]*\\bself\\b"))
+        .isEmpty();
+  }
+
   private static List<String> sourcesWith(String regex) throws IOException {
     Pattern pattern = Pattern.compile(regex);
     List<String> names = new ArrayList<>();

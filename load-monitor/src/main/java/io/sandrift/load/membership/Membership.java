@@ -3,6 +3,9 @@ package io.sandrift.load.membership;
 import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.task.Worker;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -11,6 +14,8 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.cache.ChildData;
 import org.apache.curator.framework.recipes.cache.CuratorCache;
@@ -126,9 +131,29 @@ public final class Membership implements AutoCloseable {
     return Optional.ofNullable(members.get(id));
   }
 
-  /** Whether no member precedes that server. The first member runs the cluster-wide tasks. */
+  /** Whether that server, registered or not, runs the jobs that any member could run. */
   public boolean isFirst(ServerId id) {
-    return members().stream().allMatch(member -> id.compareTo(member.id()) <= 0);
+    return isFirst(id, Stream.concat(Stream.of(id), members.keySet().stream()).toList());
+  }
+
+  /**
+   * Whether that server is the candidate with the first id, and so runs a job of the cluster. Lists
+   * of members differ for moments, so a job must be safe when two servers run it.
+   */
+  public static boolean isFirst(ServerId id, Collection<ServerId> candidates) {
+    return candidates.contains(id) && Collections.min(candidates).equals(id);
+  }
+
+  /**
+   * The members that can do a job, the one that has run longest first, and equals by id. This order
+   * suits a job that depends on what a server has seen: a server that returns doesn't take it over.
+   */
+  public List<ServerId> longestRunning(Predicate<Member> isAble) {
+    return members().stream()
+        .filter(isAble)
+        .sorted(Comparator.comparing(Member::started))
+        .map(Member::id)
+        .toList();
   }
 
   /**

@@ -81,6 +81,43 @@ class MembershipTest {
   }
 
   @Test
+  void onlyTheCandidateWithTheFirstIdIsFirst() {
+    List<ServerId> candidates = List.of(new ServerId("c"), new ServerId("b"));
+
+    assertThat(List.of("a", "b", "c"))
+        .filteredOn(id -> Membership.isFirst(new ServerId(id), candidates))
+        .containsExactly("b");
+  }
+
+  @Test
+  void ableMembersAreOrderedByTheirStart() {
+    try (Membership young = new Membership(first);
+        Membership old = new Membership(second);
+        Membership unable = new Membership(second)) {
+      young.register(startedAt("able-1", 30));
+      old.register(startedAt("able-2", 20));
+      unable.register(startedAt("unable", 10));
+      young.watch();
+
+      assertThat(young.longestRunning(member -> member.id().value().startsWith("able")))
+          .containsExactly(new ServerId("able-2"), new ServerId("able-1"));
+    }
+  }
+
+  private static Member startedAt(String id, long second) {
+    return new Member(
+        new ServerId(id),
+        UUID.randomUUID(),
+        List.of("127.0.0.1:3260"),
+        "127.0.0.1:1",
+        "127.0.0.1:2",
+        1,
+        Set.of(),
+        "1",
+        Instant.ofEpochSecond(second));
+  }
+
+  @Test
   void aMemberReadsBackAsItWasWritten() {
     Member member = member("a", UUID.randomUUID());
     assertThat(MemberJson.decode(MemberJson.encode(member))).isEqualTo(member);

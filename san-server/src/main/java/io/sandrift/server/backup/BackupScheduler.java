@@ -1,6 +1,7 @@
 package io.sandrift.server.backup;
 
 import io.sandrift.load.membership.Member;
+import io.sandrift.load.membership.Membership;
 import io.sandrift.load.task.Rounds;
 import io.sandrift.load.task.Worker;
 import io.sandrift.volume.backup.format.WrongKeyException;
@@ -75,7 +76,7 @@ final class BackupScheduler implements AutoCloseable {
   private boolean round() {
     List<Member> servers = host.ableServers();
     boolean hasTargets = !tables.targets().cached().isEmpty();
-    if (!servers.isEmpty() && servers.get(0).id().equals(host.self())) {
+    if (Membership.isFirst(host.self(), servers.stream().map(Member::id).toList())) {
       try {
         queueDueJobs(host.clock().instant(), MOST_QUEUED * servers.size());
         if (!hasTargets || System.nanoTime() - lookedAtNanos >= LOOK_EVERY.toNanos()) {

@@ -1,11 +1,11 @@
 package io.sandrift.server.hosting;
 
+import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Worker;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.DeletionMarks;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
@@ -66,7 +66,7 @@ public final class DeletionSweep implements AutoCloseable {
       }
       Set<ServerId> present = new HashSet<>(members.get());
       present.add(self);
-      if (Collections.min(present).equals(self)) {
+      if (Membership.isFirst(self, present)) {
         marks.sweep(present, hasLeft);
       } else {
         marks.rest();

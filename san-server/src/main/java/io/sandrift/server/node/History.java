@@ -1,7 +1,6 @@
 package io.sandrift.server.node;
 
 import com.codahale.metrics.Counter;
-import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
@@ -20,7 +19,6 @@ import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import java.time.Clock;
-import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -99,11 +97,7 @@ record History(
 
   /** The running servers that keep trends and raise alerts, the one that has run longest first. */
   List<ServerId> keepers() {
-    return membership.members().stream()
-        .filter(Feature.HISTORY::isKnownTo)
-        .sorted(Comparator.comparing(Member::started))
-        .map(Member::id)
-        .toList();
+    return membership.longestRunning(Feature.HISTORY::isKnownTo);
   }
 
   /** Warnings about space, and about a restored ZooKeeper. */

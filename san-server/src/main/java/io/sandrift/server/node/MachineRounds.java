@@ -4,6 +4,7 @@ import io.sandrift.load.ensemble.roster.EnsembleState;
 import io.sandrift.load.ensemble.roster.Machine;
 import io.sandrift.load.ensemble.roster.Presence;
 import io.sandrift.load.ensemble.roster.RosterZnodes;
+import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.admin.query.RedundancyQuery;
@@ -140,7 +141,7 @@ final class MachineRounds implements AutoCloseable {
     }
     try {
       returnToLocalMember();
-      if (cluster.servers().stream().sorted().findFirst().equals(Optional.of(storage.self()))) {
+      if (Membership.isFirst(storage.self(), cluster.servers())) {
         znodes.read().ifPresent(this::followRemovals);
       } else {
         leavingSinceNanos.clear();

@@ -1,5 +1,6 @@
 package io.sandrift.server.hosting.idle;
 
+import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.HostedLineage;
@@ -17,7 +18,6 @@ import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionMap;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -289,7 +289,7 @@ public final class IdleVolumes implements AutoCloseable {
     if (map.isReplicated() && map.servers().contains(self)) {
       together.addAll(holders(map));
     }
-    if (Collections.min(together).equals(self) || hasPassed(watch.busyAt, HEAD_START)) {
+    if (Membership.isFirst(self, together) || hasPassed(watch.busyAt, HEAD_START)) {
       watch.triedAt = now;
       beingClosed.put(id, closing.attempt(map, together));
     }

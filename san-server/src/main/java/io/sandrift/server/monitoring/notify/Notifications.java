@@ -1,6 +1,5 @@
 package io.sandrift.server.monitoring.notify;
 
-import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Rounds;
@@ -23,7 +22,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -149,11 +147,7 @@ public final class Notifications implements AutoCloseable {
   private final class Environment implements NotifierEnvironment {
     @Override
     public List<ServerId> servers() {
-      return membership.members().stream()
-          .filter(Feature.NOTIFICATIONS::isKnownTo)
-          .sorted(Comparator.comparingLong(member -> member.started().toEpochMilli()))
-          .map(Member::id)
-          .toList();
+      return membership.longestRunning(Feature.NOTIFICATIONS::isKnownTo);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.sandrift.server.replication.repartition;
 
 import io.sandrift.load.membership.Member;
+import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Worker;
 import io.sandrift.load.view.SystemLoad;
@@ -176,13 +177,7 @@ public final class Repartitioner implements AutoCloseable {
         interval,
         () -> {
           try {
-            boolean isFirst =
-                members.get().stream()
-                    .map(Member::id)
-                    .sorted()
-                    .findFirst()
-                    .equals(Optional.of(self));
-            if (isFirst) {
+            if (Membership.isFirst(self, members.get().stream().map(Member::id).toList())) {
               auto.look(standing(), history(), expectedRate(), clock.instant())
                   .ifPresent(plan -> run(plan, 0, "auto-rebalance"));
             }
