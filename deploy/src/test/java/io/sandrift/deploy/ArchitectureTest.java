@@ -24,6 +24,8 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.sandrift.load.membership.Member;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.hosting.OnlineVolumes;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerVersions;
 import java.util.List;
@@ -279,6 +281,13 @@ class ArchitectureTest {
                   .and(JavaAccess.Predicates.target(name("knows"))))
           .orShould()
           .callMethod(Member.class, "abilities");
+
+  @ArchTest
+  static final ArchRule departuresSayWhetherAServerHasLeft =
+      noClasses()
+          .should()
+          .callMethod(OnlineVolumes.class, "areAllAwayFrom", ServerId.class)
+          .because("the node hands that method to Departures, which the others ask");
 
   @ArchTest
   static final ArchRule nativeCallsAreJudgedByTheirResults =

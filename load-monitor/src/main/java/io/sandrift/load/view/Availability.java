@@ -26,6 +26,11 @@ public interface Availability {
   /** Whether the server takes no new sessions. */
   boolean isDraining(ServerId server);
 
+  /** Whether the server is drained in order to leave the cluster. */
+  default boolean isRemoved(ServerId server) {
+    return false;
+  }
+
   /** The types of service that the server serves; empty means all. */
   Set<String> services(ServerId server);
 }

@@ -746,6 +746,7 @@ public final class Distribution
   }
 
   /** Whether a server was removed, and not undrained since. */
+  @Override
   public boolean isRemoved(ServerId server) {
     Drain drain = drains.find(server);
     return drain != null && drain.isRemoval();

@@ -179,8 +179,7 @@ public final class Node implements AutoCloseable {
     cluster.agreeOnUnits(volumes, parts);
     load.start(distribution, distribution::announcedIntakes);
     balancing.startDistribution();
-    volumes.forgetDeleted(
-        storage, cluster, distribution::isDraining, distribution::isRemoved, clock, parts);
+    volumes.forgetDeleted(storage, cluster, clock, parts);
     parts.add(new MapUpgrade(storage, cluster, volumes)).start();
     cluster.portals().server().distributeBy(distribution);
     balancing.startRepartition(settings);

@@ -29,6 +29,7 @@ record NodeData(
     SplitWatch splits,
     Replication replication,
     NodeLoad load,
+    Departures departures,
     ClusterVersions versions) {
 
   static NodeData open(
@@ -77,11 +78,10 @@ record NodeData(
         parts.add(
             new NodeLoad(settings, storage.self(), disks.open(), cluster, access, online, clock));
     parts.add(replication).start();
+    Departures departures =
+        new Departures(load::isDraining, load::isRemoved, online::areAllAwayFrom);
     ClusterVersions versions =
-        new ClusterVersions(
-            storage.zookeeper(),
-            id -> load.isDraining(id) && online.areAllAwayFrom(id),
-            System::nanoTime);
-    return new NodeData(guard, disks, online, splits, replication, load, versions);
+        new ClusterVersions(storage.zookeeper(), departures::isEmptied, System::nanoTime);
+    return new NodeData(guard, disks, online, splits, replication, load, departures, versions);
   }
 }

@@ -150,6 +150,11 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
               }
 
               @Override
+              public boolean isRemoved(ServerId id) {
+                return availability.isRemoved(id);
+              }
+
+              @Override
               public Set<String> services(ServerId id) {
                 return availability.services(id);
               }
@@ -228,6 +233,11 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
   /** Whether a server is being drained. */
   boolean isDraining(ServerId id) {
     return availability.isDraining(id);
+  }
+
+  /** Whether that drain is a removal. */
+  boolean isRemoved(ServerId id) {
+    return availability.isRemoved(id);
   }
 
   /** The free space that a server has last announced; empty if it hasn't yet. */

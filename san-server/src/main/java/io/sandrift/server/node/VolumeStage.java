@@ -212,26 +212,14 @@ record VolumeStage(
     return rest.isEmpty() ? weights : rest;
   }
 
-  /**
-   * Forgets deleted volumes and branches from now on, together with the other servers.
-   *
-   * @param isDraining whether a server is being emptied
-   * @param isRemoved whether it is emptied for good. One that is only drained may return, with the
-   *     data of copies that were rebuilt elsewhere
-   */
-  void forgetDeleted(
-      StorageStage storage,
-      ClusterStage cluster,
-      Predicate<ServerId> isDraining,
-      Predicate<ServerId> isRemoved,
-      Clock clock,
-      OpenParts parts) {
+  /** Forgets deleted volumes and branches from now on, together with the other servers. */
+  void forgetDeleted(StorageStage storage, ClusterStage cluster, Clock clock, OpenParts parts) {
+
     DeletionMarks marks = new DeletionMarks(storage.zookeeper(), clock);
-    Predicate<ServerId> hasLeft = id -> isDraining.test(id) && data.online().areAllAwayFrom(id);
     parts
         .add(
             new DeletionSweep(
-                storage.self(), hosting, marks, cluster::servers, isRemoved.and(hasLeft)))
+                storage.self(), hosting, marks, cluster::servers, data.departures()::isRemoved))
         .start();
     upkeep
         .snapshots()
@@ -239,7 +227,8 @@ record VolumeStage(
             storage.self(),
             () ->
                 marks.knownServers().stream()
-                    .filter(id -> cluster.servers().contains(id) || !hasLeft.test(id))
+                    .filter(
+                        id -> cluster.servers().contains(id) || !data.departures().isEmptied(id))
                     .collect(Collectors.toSet()));
   }
 }

@@ -1,0 +1,46 @@
+package io.sandrift.server.node;
+
+import io.sandrift.load.membership.ServerId;
+import java.util.function.Predicate;
+
+/**
+ * Whether a server has left the cluster, so that the others needn't wait for it while it is absent.
+ * Safe for all threads; doesn't ask ZooKeeper.
+ */
+final class Departures {
+
+  private final Predicate<ServerId> isDrained;
+  private final Predicate<ServerId> isToldToLeave;
+  private final Predicate<ServerId> holdsNothing;
+
+  /**
+   * @param isDrained whether it is drained, for whatever reason
+   * @param isToldToLeave whether that drain is a removal
+   * @param holdsNothing whether no partition map names it
+   */
+  Departures(
+      Predicate<ServerId> isDrained,
+      Predicate<ServerId> isToldToLeave,
+      Predicate<ServerId> holdsNothing) {
+    this.isDrained = isDrained;
+    this.isToldToLeave = isToldToLeave;
+    this.holdsNothing = holdsNothing;
+  }
+
+  /**
+   * Whether a server is drained and has no replica left. No volume depends on it, so neither an
+   * upgrade nor the folding of branches waits for it. It may still be undrained and return.
+   */
+  boolean isEmptied(ServerId server) {
+    return isDrained.test(server) && holdsNothing.test(server);
+  }
+
+  /**
+   * Whether a server is emptied for good, by {@code sandrift server remove}. Only then may the
+   * cluster forget what it has yet to delete there. A server that was only drained may return with
+   * the data of replicas that were rebuilt elsewhere.
+   */
+  boolean isRemoved(ServerId server) {
+    return isToldToLeave.test(server) && isEmptied(server);
+  }
+}
