@@ -224,8 +224,7 @@ final class AdminResources {
             quotas,
             new DeletionRequests(usageQuery, lineageLookup, mounts::requireNone, quotas, deletions),
             link),
-        new VolumeStatusResource(
-            catalog, transitions, older, detachments, views::settledView, link),
+        new VolumeStatusResource(catalog, transitions, detachments, views::settledView, link),
         new TrashResource(
             volumes.upkeep().trash(),
             transitions,
@@ -281,7 +280,7 @@ final class AdminResources {
             new SnapshotsResource.Consumers(mounts, detachments, volumes.access().imports()),
             link),
         new SchedulesResource(catalog, volumes.upkeep().schedules(), link, clock),
-        new BackupsResource(jobs.backups(), catalog, older, link, clock));
+        new BackupsResource(jobs.backups(), catalog, link, clock));
   }
 
   private List<AdminResource> sessions() {
@@ -294,7 +293,6 @@ final class AdminResources {
             new AttachedHosts(
                 volumes.access().targets(), cluster.peers().calls(), cluster::servers),
             ending,
-            older,
             new AttachmentsResource.Portals(groupPortals, status),
             link,
             clock),

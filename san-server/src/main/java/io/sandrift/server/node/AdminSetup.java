@@ -3,6 +3,7 @@ package io.sandrift.server.node;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminServer;
 import io.sandrift.server.admin.http.AuditLog;
+import io.sandrift.server.admin.http.OlderServers;
 import io.sandrift.server.admin.http.RequestAuthenticator;
 import io.sandrift.server.admin.http.Users;
 import io.sandrift.server.node.setup.PemFiles;
@@ -86,6 +87,7 @@ final class AdminSetup {
       AuditLog audit,
       String serverId,
       Users users,
+      OlderServers older,
       List<AdminResource> resources)
       throws SetupException {
     String tokenFile = settings.get(ServerSettings.ADMIN_TOKEN_FILE);
@@ -96,7 +98,8 @@ final class AdminSetup {
             users,
             tokenFile.isEmpty() ? null : token(tokenFile),
             InstantSource.system());
-    AdminServer server = new AdminServer(address, tls(settings), entry, audit, serverId, resources);
+    AdminServer server =
+        new AdminServer(address, tls(settings), entry, audit, serverId, older, resources);
     server.expectProxies(TargetPortals.proxies(settings.get(ServerSettings.LIMIT_PROXIES)));
     return server;
   }

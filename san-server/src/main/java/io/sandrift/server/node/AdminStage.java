@@ -2,6 +2,7 @@ package io.sandrift.server.node;
 
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminServer;
+import io.sandrift.server.admin.http.OlderServers;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.settings.HostPort;
 import io.sandrift.server.settings.NodeSettings;
@@ -28,6 +29,11 @@ record AdminStage(HostPort address) {
       List<AdminResource> resources,
       OpenParts parts)
       throws SetupException {
+    OlderServers older =
+        feature -> {
+          jobs.queries().link().require();
+          return volumes.data().versions().lacking(feature, jobs.queries().status().members());
+        };
     AdminServer server =
         parts.add(
             AdminSetup.server(
@@ -36,6 +42,7 @@ record AdminStage(HostPort address) {
                 jobs.audit(),
                 storage.self().value(),
                 volumes.access().users(),
+                older,
                 resources));
     try {
       server.start();

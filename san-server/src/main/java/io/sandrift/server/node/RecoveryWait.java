@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -69,6 +70,7 @@ final class RecoveryWait {
                   AdminSetup.audit(storage.directory().audit()),
                   storage.self().value(),
                   new SavedUsers(own.catalog()),
+                  feature -> Set.of(),
                   List.of(
                       new CatalogRecoveryResource(rebuild),
                       new DashboardResource(),

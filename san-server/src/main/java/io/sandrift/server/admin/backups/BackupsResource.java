@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Exchange;
-import io.sandrift.server.admin.http.OlderServers;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
@@ -53,20 +52,14 @@ public final class BackupsResource implements AdminResource {
   private final Backups backups;
   private final BackupViews views;
   private final VolumeCatalog catalog;
-  private final OlderServers older;
   private final ZooKeeperStatus coordination;
   private final InstantSource clock;
 
   public BackupsResource(
-      Backups backups,
-      VolumeCatalog catalog,
-      OlderServers older,
-      ZooKeeperStatus coordination,
-      InstantSource clock) {
+      Backups backups, VolumeCatalog catalog, ZooKeeperStatus coordination, InstantSource clock) {
     this.backups = backups;
     this.views = new BackupViews(backups);
     this.catalog = catalog;
-    this.older = older;
     this.coordination = coordination;
     this.clock = clock;
   }
@@ -76,7 +69,10 @@ public final class BackupsResource implements AdminResource {
     routes
         .link("backups", "/v1/backups")
         .get("/v1/backups", Role.VIEWER, exchange -> exchange.answer(views.status(clock.instant())))
-        .put(TARGET, Role.ADMIN, guarded(this::addTarget))
+        .put(
+            TARGET,
+            Role.ADMIN.needing(Feature.BACKUPS, "backup targets can't be added"),
+            guarded(this::addTarget))
         .delete(TARGET, Role.ADMIN, guarded(this::removeTarget))
         .get(TARGET + "/backups", Role.VIEWER, guarded(this::list))
         .post(TARGET + "/backups", Role.OPERATOR, guarded(this::create))
@@ -135,7 +131,6 @@ public final class BackupsResource implements AdminResource {
     if (isReadOnly && takesOver) {
       throw new Problem(422, "a target that is taken over isn't read-only; choose one");
     }
-    older.requireNone(Feature.BACKUPS, "backup targets can't be added");
     Targets.Use writing = takesOver ? Targets.Use.TAKE_OVER : Targets.Use.WRITE_IF_FREE;
     exchange.answer(
         BackupViews.target(

@@ -38,7 +38,7 @@ public final class OutdatedCatalogResource implements AdminResource {
     routes
         .page("/health/live", Role.ANYONE, exchange -> exchange.answer(status("live")))
         .page("/health/ready", Role.ANYONE, exchange -> exchange.answer(503, notReady()))
-        .page("/v1/whoami", Role.VIEWER, UsersResource::whoami)
+        .page("/v1/whoami", Role.VIEWER.orPrefix(), UsersResource::whoami)
         .page("/v1/cluster", Role.VIEWER, exchange -> exchange.answer(cluster()))
         .page("/v1/alerts", Role.VIEWER, exchange -> exchange.answer(alerts()))
         .page(

@@ -37,7 +37,7 @@ public final class UsersResource implements AdminResource {
     routes
         .link("users", "/v1/users")
         .link("whoami", "/v1/whoami")
-        .get("/v1/whoami", Role.VIEWER, UsersResource::whoami)
+        .get("/v1/whoami", Role.VIEWER.orPrefix(), UsersResource::whoami)
         .get("/v1/users", Role.ADMIN, this::list)
         .post("/v1/users", Role.ADMIN, this::create)
         .delete("/v1/users/{user}", Role.ADMIN, this::delete)

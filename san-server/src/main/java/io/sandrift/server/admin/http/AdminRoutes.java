@@ -13,7 +13,7 @@ import java.util.function.Function;
 
 /**
  * Collects the routes of all resources. A path's variables stand in braces: {@code
- * /v1/volumes/{name}}. Each route says the role that it needs; the server enforces it before the
+ * /v1/volumes/{name}}. Each route states its {@link RouteRule}; the server enforces it before the
  * endpoint is called.
  */
 public final class AdminRoutes {
@@ -42,13 +42,17 @@ public final class AdminRoutes {
   record Route(
       String method,
       String path,
-      Role role,
+      RouteRule rule,
       Endpoint endpoint,
       boolean described,
       int mostBodyBytes) {
 
-    Route(String method, String path, Role role, Endpoint endpoint, boolean described) {
-      this(method, path, role, endpoint, described, MOST_BODY_BYTES);
+    Route(String method, String path, RouteRule rule, Endpoint endpoint, boolean described) {
+      this(method, path, rule, endpoint, described, MOST_BODY_BYTES);
+    }
+
+    Role role() {
+      return rule.role();
     }
 
     boolean changes() {
@@ -61,38 +65,38 @@ public final class AdminRoutes {
   private final RouteTitles titles = new RouteTitles();
 
   /** Reads; must change nothing. */
-  public AdminRoutes get(String path, Role role, Endpoint endpoint) {
-    return add(new Route("GET", path, role, endpoint, true));
+  public AdminRoutes get(String path, RouteRule rule, Endpoint endpoint) {
+    return add(new Route("GET", path, rule, endpoint, true));
   }
 
   /** Creates something, or begins some work. */
-  public AdminRoutes post(String path, Role role, Endpoint endpoint) {
-    return add(new Route("POST", path, role, endpoint, true));
+  public AdminRoutes post(String path, RouteRule rule, Endpoint endpoint) {
+    return add(new Route("POST", path, rule, endpoint, true));
   }
 
   /** As {@link #post}, with a body of up to 16 MiB. */
-  public AdminRoutes postLong(String path, Role role, Endpoint endpoint) {
-    return add(new Route("POST", path, role, endpoint, true, MOST_LONG_BODY_BYTES));
+  public AdminRoutes postLong(String path, RouteRule rule, Endpoint endpoint) {
+    return add(new Route("POST", path, rule, endpoint, true, MOST_LONG_BODY_BYTES));
   }
 
   /** Sets something; asking twice is like asking once. */
-  public AdminRoutes put(String path, Role role, Endpoint endpoint) {
-    return add(new Route("PUT", path, role, endpoint, true));
+  public AdminRoutes put(String path, RouteRule rule, Endpoint endpoint) {
+    return add(new Route("PUT", path, rule, endpoint, true));
   }
 
   /** Changes a part of something. */
-  public AdminRoutes patch(String path, Role role, Endpoint endpoint) {
-    return add(new Route("PATCH", path, role, endpoint, true));
+  public AdminRoutes patch(String path, RouteRule rule, Endpoint endpoint) {
+    return add(new Route("PATCH", path, rule, endpoint, true));
   }
 
   /** Deletes. */
-  public AdminRoutes delete(String path, Role role, Endpoint endpoint) {
-    return add(new Route("DELETE", path, role, endpoint, true));
+  public AdminRoutes delete(String path, RouteRule rule, Endpoint endpoint) {
+    return add(new Route("DELETE", path, rule, endpoint, true));
   }
 
   /** A page or file for people's browsers; not in the OpenAPI document. */
-  public AdminRoutes page(String path, Role role, Endpoint endpoint) {
-    return add(new Route("GET", path, role, endpoint, false));
+  public AdminRoutes page(String path, RouteRule rule, Endpoint endpoint) {
+    return add(new Route("GET", path, rule, endpoint, false));
   }
 
   /**
@@ -100,9 +104,9 @@ public final class AdminRoutes {
    *
    * @param path ends in a variable in angle brackets, which may hold slashes
    */
-  public AdminRoutes otherwise(String path, Role role, Endpoint endpoint) {
+  public AdminRoutes otherwise(String path, RouteRule rule, Endpoint endpoint) {
     for (String method : List.of("GET", "POST", "PUT", "PATCH", "DELETE")) {
-      add(new Route(method, path, role, endpoint, false));
+      add(new Route(method, path, rule, endpoint, false));
     }
     return this;
   }
@@ -113,16 +117,16 @@ public final class AdminRoutes {
    *
    * @param onOpen called when somebody listens
    */
-  public AdminRoutes events(String path, Role role, Consumer<EventStream> onOpen) {
-    return eventsFor(path, role, exchange -> onOpen);
+  public AdminRoutes events(String path, RouteRule rule, Consumer<EventStream> onOpen) {
+    return eventsFor(path, rule, exchange -> onOpen);
   }
 
   /** The same where the request says which events it wants. */
   public AdminRoutes eventsFor(
-      String path, Role role, Function<Exchange, Consumer<EventStream>> subscription) {
+      String path, RouteRule rule, Function<Exchange, Consumer<EventStream>> subscription) {
     return get(
         path,
-        role,
+        rule,
         exchange -> {
           if (exchange.context().method().equals(HandlerType.HEAD)) {
             exchange.context().contentType("text/event-stream");

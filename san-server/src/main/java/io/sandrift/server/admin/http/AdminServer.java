@@ -44,6 +44,7 @@ public final class AdminServer implements AutoCloseable {
   private final @Nullable SSLContext tls;
   private final RequestAuthenticator entry;
   private final MutationHandler changes;
+  private final OlderServers older;
   private final AdminRoutes routes = new AdminRoutes();
 
   /** The query parameters that each described route takes. */
@@ -65,6 +66,7 @@ public final class AdminServer implements AutoCloseable {
         RequestAuthenticator.ofLoopback(address.getAddress()),
         new MutationHandler(entry -> {}, "", InstantSource.system()),
         RequestLimits.USUAL,
+        feature -> Set.of(),
         resources);
   }
 
@@ -81,6 +83,7 @@ public final class AdminServer implements AutoCloseable {
       RequestAuthenticator entry,
       AuditLog audit,
       String server,
+      OlderServers older,
       List<AdminResource> resources) {
     this(
         address,
@@ -88,6 +91,7 @@ public final class AdminServer implements AutoCloseable {
         entry,
         new MutationHandler(audit::record, server, InstantSource.system()),
         RequestLimits.USUAL,
+        older,
         resources);
   }
 
@@ -97,11 +101,13 @@ public final class AdminServer implements AutoCloseable {
       RequestAuthenticator entry,
       MutationHandler changes,
       RequestLimits limits,
+      OlderServers older,
       List<AdminResource> resources) {
     this.address = Objects.requireNonNull(address);
     this.tls = tls;
     this.entry = entry;
     this.changes = changes;
+    this.older = older;
     this.arrivals = new RequestLimiter(limits);
     ApiResource api = new ApiResource();
     List<AdminResource> all = new ArrayList<>(resources);
@@ -209,16 +215,17 @@ public final class AdminServer implements AutoCloseable {
   }
 
   /**
-   * Wraps the route's endpoint to refuse requests outside the caller's scope, and query parameters
-   * that its description doesn't list.
+   * Wraps the route's endpoint to refuse requests outside the caller's scope, query parameters that
+   * its description doesn't list, and what older servers can't bear.
    */
   private AdminRoutes.Endpoint strict(AdminRoutes.Route route) {
     Set<String> known = parameters.get(route);
     return exchange -> {
-      ScopeCheck.requireRoute(exchange);
+      ScopeCheck.requireRoute(exchange, route.rule());
       if (known != null) {
         exchange.expectParameters(known);
       }
+      route.rule().need().ifPresent(need -> older.requireNone(need.feature(), need.refusal()));
       route.endpoint().answer(exchange);
     };
   }

@@ -3,7 +3,7 @@ package io.sandrift.server.admin.http;
 import java.util.Locale;
 
 /** A level of permission in the admin API. Each role includes the preceding ones. */
-public enum Role {
+public enum Role implements RouteRule {
   /** Unauthenticated access: the server's health and the API description. */
   ANYONE,
   /** Look at everything but secrets. */
@@ -12,6 +12,11 @@ public enum Role {
   OPERATOR,
   /** Make irreversible changes and grant access: delete volumes, manage users and access lists. */
   ADMIN;
+
+  @Override
+  public Role role() {
+    return this;
+  }
 
   /** Whether a caller of this role may do what {@code needed} may. */
   public boolean covers(Role needed) {

@@ -4,33 +4,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Keeps a user with a {@link Scope} inside it. A route that isn't listed here is refused, so a new
- * route is closed to such users until someone has considered what it reveals.
+ * Keeps a user with a {@link Scope} inside it. A route whose {@link RouteRule} doesn't allow a
+ * prefix is refused, so a new route is closed to such users until someone has considered what it
+ * reveals.
  */
 final class ScopeCheck {
-
-  /** Routes that name no volume in their path. Their lists show only what the caller may see. */
-  private static final Set<String> GENERAL =
-      Set.of(
-          "GET /v1/whoami",
-          "GET /v1/quota",
-          "GET /v1/volume-defaults",
-          "GET /v1/parse/{kind}",
-          "GET /v1/volumes",
-          "POST /v1/volumes",
-          "GET /v1/snapshots",
-          "POST /v1/snapshots");
-
-  /** Routes about the volume or snapshot in their path. */
-  private static final Pattern NAMED =
-      Pattern.compile(
-          "[A-Z]+ /v1/(volumes/\\{name}(/(access|attachments|changes|import|labels|limits|multipath|name|properties|protection|schedules|size)(/.*)?)?"
-              + "|snapshots/\\{snapshot}(/(changes|labels|rollback|target))?)");
 
   private static final List<String> NAMING_VARIABLES = List.of("name", "snapshot");
   private static final List<String> NAMING_PARAMETERS = List.of("volume", "since");
@@ -41,12 +22,12 @@ final class ScopeCheck {
   /**
    * @throws Problem 403 unless the route, its path and its query are inside the caller's scope
    */
-  static void requireRoute(Exchange exchange) {
+  static void requireRoute(Exchange exchange, RouteRule rule) {
     Scope scope = exchange.caller().scope();
     if (scope == null) {
       return;
     }
-    if (!GENERAL.contains(exchange.action()) && !NAMED.matcher(exchange.action()).matches()) {
+    if (!rule.allowsPrefix()) {
       throw refusal(exchange.caller(), scope, "may not " + exchange.action());
     }
     Map<String, String> path = exchange.context().pathParamMap();

@@ -9,7 +9,8 @@
  *
  * <ol>
  *   <li>Implement {@link io.sandrift.server.admin.http.AdminResource} in the package of its
- *       subject, and declare its routes.
+ *       subject, and declare its routes, each with its {@link
+ *       io.sandrift.server.admin.http.RouteRule}.
  *   <li>An endpoint reads and answers its {@link io.sandrift.server.admin.http.Exchange}, and
  *       throws {@link io.sandrift.server.admin.http.Problem} to refuse.
  *   <li>Describe it in {@code <SimpleName>.openapi.json} beside the class, in {@code

@@ -62,10 +62,10 @@ public final class SchedulesResource implements AdminResource {
     routes
         .link("schedules", "/v1/schedules")
         .get("/v1/schedules", Role.VIEWER, this::listAll)
-        .get(OF_VOLUME, Role.VIEWER, this::list)
-        .put(OF_VOLUME, Role.ADMIN, this::replace)
-        .delete(OF_VOLUME, Role.ADMIN, this::removeAll)
-        .delete(OF_VOLUME + "/{every}", Role.ADMIN, this::remove);
+        .get(OF_VOLUME, Role.VIEWER.orPrefix(), this::list)
+        .put(OF_VOLUME, Role.ADMIN.orPrefix(), this::replace)
+        .delete(OF_VOLUME, Role.ADMIN.orPrefix(), this::removeAll)
+        .delete(OF_VOLUME + "/{every}", Role.ADMIN.orPrefix(), this::remove);
   }
 
   private void listAll(Exchange exchange) {

@@ -74,16 +74,16 @@ public final class SnapshotsResource implements AdminResource {
   public void routes(AdminRoutes routes) {
     routes
         .link("snapshots", ALL)
-        .get(ALL, Role.VIEWER, this::list)
-        .post(ALL, Role.OPERATOR, this::take)
-        .get(ONE, Role.VIEWER, this::show)
-        .delete(ONE, Role.ADMIN, this::delete)
-        .put(ONE + "/labels", Role.OPERATOR, this::label)
-        .get(ONE + "/changes", Role.VIEWER, this::changes)
-        .get("/v1/volumes/{name}/changes", Role.VIEWER, this::changesUntilNow)
-        .put(ONE + "/target", Role.OPERATOR, this::publish)
-        .delete(ONE + "/target", Role.OPERATOR, this::unpublish)
-        .post(ONE + "/rollback", Role.ADMIN, this::rollBack);
+        .get(ALL, Role.VIEWER.orPrefix(), this::list)
+        .post(ALL, Role.OPERATOR.orPrefix(), this::take)
+        .get(ONE, Role.VIEWER.orPrefix(), this::show)
+        .delete(ONE, Role.ADMIN.orPrefix(), this::delete)
+        .put(ONE + "/labels", Role.OPERATOR.orPrefix(), this::label)
+        .get(ONE + "/changes", Role.VIEWER.orPrefix(), this::changes)
+        .get("/v1/volumes/{name}/changes", Role.VIEWER.orPrefix(), this::changesUntilNow)
+        .put(ONE + "/target", Role.OPERATOR.orPrefix(), this::publish)
+        .delete(ONE + "/target", Role.OPERATOR.orPrefix(), this::unpublish)
+        .post(ONE + "/rollback", Role.ADMIN.orPrefix(), this::rollBack);
   }
 
   private void list(Exchange exchange) {

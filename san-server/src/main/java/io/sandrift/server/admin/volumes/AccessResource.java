@@ -60,15 +60,16 @@ public final class AccessResource implements AdminResource, VolumeAccess {
   public void routes(AdminRoutes routes) {
     String access = "/v1/volumes/{name}/access";
     routes
-        .get(access, Role.VIEWER, this::show)
-        .put(access + "/open", Role.ADMIN, this::open)
-        .post(access + "/pass", Role.ADMIN, this::pass)
-        .put(access + "/rules", Role.ADMIN, this::put)
-        .delete(access + "/rules", Role.ADMIN, this::remove)
-        .put(access + "/chap", Role.ADMIN, exchange -> chap(exchange, false))
-        .delete(access + "/chap", Role.ADMIN, exchange -> endChap(exchange, false))
-        .put(access + "/mutual-chap", Role.ADMIN, exchange -> chap(exchange, true))
-        .delete(access + "/mutual-chap", Role.ADMIN, exchange -> endChap(exchange, true));
+        .get(access, Role.VIEWER.orPrefix(), this::show)
+        .put(access + "/open", Role.ADMIN.orPrefix(), this::open)
+        .post(access + "/pass", Role.ADMIN.orPrefix(), this::pass)
+        .put(access + "/rules", Role.ADMIN.orPrefix(), this::put)
+        .delete(access + "/rules", Role.ADMIN.orPrefix(), this::remove)
+        .put(access + "/chap", Role.ADMIN.orPrefix(), exchange -> chap(exchange, false))
+        .delete(access + "/chap", Role.ADMIN.orPrefix(), exchange -> endChap(exchange, false))
+        .put(access + "/mutual-chap", Role.ADMIN.orPrefix(), exchange -> chap(exchange, true))
+        .delete(
+            access + "/mutual-chap", Role.ADMIN.orPrefix(), exchange -> endChap(exchange, true));
   }
 
   @Override

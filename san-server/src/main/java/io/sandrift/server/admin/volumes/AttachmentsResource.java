@@ -6,7 +6,6 @@ import io.sandrift.load.json.Json;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Exchange;
-import io.sandrift.server.admin.http.OlderServers;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
@@ -50,7 +49,6 @@ public final class AttachmentsResource implements AdminResource {
 
   private final SessionEnding ending;
   private final Detachments detachments;
-  private final OlderServers older;
   private final Portals portals;
   private final ZooKeeperStatus coordination;
   private final InstantSource clock;
@@ -60,7 +58,6 @@ public final class AttachmentsResource implements AdminResource {
       AccessLists lists,
       AttachedHosts hosts,
       SessionEnding ending,
-      OlderServers older,
       Portals portals,
       ZooKeeperStatus coordination,
       InstantSource clock) {
@@ -70,7 +67,6 @@ public final class AttachmentsResource implements AdminResource {
 
     this.ending = ending;
     this.detachments = new Detachments(lists, ending::fence);
-    this.older = older;
     this.portals = portals;
     this.coordination = coordination;
     this.clock = clock;
@@ -80,9 +76,12 @@ public final class AttachmentsResource implements AdminResource {
   public void routes(AdminRoutes routes) {
     String attachments = "/v1/volumes/{name}/attachments";
     routes
-        .get(attachments, Role.VIEWER, this::list)
-        .put(attachments + "/{host}", Role.ADMIN, this::attach)
-        .delete(attachments + "/{host}", Role.ADMIN, this::detach);
+        .get(attachments, Role.VIEWER.orPrefix(), this::list)
+        .put(
+            attachments + "/{host}",
+            Role.ADMIN.orPrefix().needing(Feature.ATTACHMENTS, "hosts can't be attached"),
+            this::attach)
+        .delete(attachments + "/{host}", Role.ADMIN.orPrefix(), this::detach);
   }
 
   private void list(Exchange exchange) {
@@ -102,7 +101,6 @@ public final class AttachmentsResource implements AdminResource {
   private void attach(Exchange exchange) {
     Volume volume = volume(exchange);
     RequestBody body = exchange.body("exclusive", "readOnly", "secret");
-    older.requireNone(Feature.ATTACHMENTS, "hosts can't be attached");
     requireNoOtherHosts(volume);
     try {
       Attachment wanted =

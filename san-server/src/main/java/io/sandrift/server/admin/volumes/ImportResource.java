@@ -60,10 +60,10 @@ public final class ImportResource implements AdminResource {
   @Override
   public void routes(AdminRoutes routes) {
     routes
-        .get(PATH, Role.VIEWER, this::show)
-        .put(PATH, Role.OPERATOR, this::begin)
-        .put(PATH + "/initiator", Role.OPERATOR, this::admit)
-        .delete(PATH, Role.OPERATOR, this::end);
+        .get(PATH, Role.VIEWER.orPrefix(), this::show)
+        .put(PATH, Role.OPERATOR.orPrefix(), this::begin)
+        .put(PATH + "/initiator", Role.OPERATOR.orPrefix(), this::admit)
+        .delete(PATH, Role.OPERATOR.orPrefix(), this::end);
   }
 
   /** Adds the field {@code import} to other fields of the volumes that are incomplete. */

@@ -41,9 +41,15 @@ public final class LimitsResource implements AdminResource {
   public void routes(AdminRoutes routes) {
     routes
         .link("limits", CLASSES)
-        .get(OF_VOLUME, Role.VIEWER, exchange -> exchange.answer(view(volume(exchange))))
-        .put(OF_VOLUME, Role.OPERATOR, exchange -> changeVolume(exchange, changes(exchange)))
-        .delete(OF_VOLUME, Role.OPERATOR, exchange -> changeVolume(exchange, Limits.NONE.json()))
+        .get(OF_VOLUME, Role.VIEWER.orPrefix(), exchange -> exchange.answer(view(volume(exchange))))
+        .put(
+            OF_VOLUME,
+            Role.OPERATOR.orPrefix(),
+            exchange -> changeVolume(exchange, changes(exchange)))
+        .delete(
+            OF_VOLUME,
+            Role.OPERATOR.orPrefix(),
+            exchange -> changeVolume(exchange, Limits.NONE.json()))
         .get(CLASSES, Role.VIEWER, this::listClasses)
         .get(OF_CLASS, Role.VIEWER, exchange -> exchange.answer(view(serviceClass(exchange))))
         .put(OF_CLASS, Role.OPERATOR, exchange -> changeClass(exchange, changes(exchange)))

@@ -21,7 +21,7 @@ public final class ParseResource implements AdminResource {
 
   @Override
   public void routes(AdminRoutes routes) {
-    routes.get("/v1/parse/{kind}", Role.VIEWER, ParseResource::answer);
+    routes.get("/v1/parse/{kind}", Role.VIEWER.orPrefix(), ParseResource::answer);
   }
 
   private static void answer(Exchange exchange) {

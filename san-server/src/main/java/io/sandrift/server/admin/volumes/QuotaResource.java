@@ -35,7 +35,7 @@ public final class QuotaResource implements AdminResource {
 
   @Override
   public void routes(AdminRoutes routes) {
-    routes.link("quota", "/v1/quota").get("/v1/quota", Role.VIEWER, this::show);
+    routes.link("quota", "/v1/quota").get("/v1/quota", Role.VIEWER.orPrefix(), this::show);
   }
 
   private void show(Exchange exchange) {

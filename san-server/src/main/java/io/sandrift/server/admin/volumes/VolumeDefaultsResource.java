@@ -17,7 +17,7 @@ public final class VolumeDefaultsResource implements AdminResource {
 
   @Override
   public void routes(AdminRoutes routes) {
-    routes.get("/v1/volume-defaults", Role.VIEWER, this::show);
+    routes.get("/v1/volume-defaults", Role.VIEWER.orPrefix(), this::show);
   }
 
   private void show(Exchange exchange) {

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Exchange;
-import io.sandrift.server.admin.http.OlderServers;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.admin.sessions.Detachments;
@@ -22,7 +21,6 @@ public final class VolumeStatusResource implements AdminResource {
 
   private final VolumeCatalog catalog;
   private final VolumeTransitions transitions;
-  private final OlderServers older;
   private final Detachments detachments;
   private final Function<Volume, ObjectNode> views;
   private final ZooKeeperStatus coordination;
@@ -33,13 +31,11 @@ public final class VolumeStatusResource implements AdminResource {
   public VolumeStatusResource(
       VolumeCatalog catalog,
       VolumeTransitions transitions,
-      OlderServers older,
       Detachments detachments,
       Function<Volume, ObjectNode> views,
       ZooKeeperStatus coordination) {
     this.catalog = catalog;
     this.transitions = transitions;
-    this.older = older;
     this.detachments = detachments;
     this.views = views;
     this.coordination = coordination;
@@ -48,16 +44,21 @@ public final class VolumeStatusResource implements AdminResource {
   @Override
   public void routes(AdminRoutes routes) {
     routes
-        .put("/v1/volumes/{name}/name", Role.ADMIN, this::rename)
-        .put(PROTECTION, Role.OPERATOR, exchange -> protect(exchange, true))
-        .delete(PROTECTION, Role.ADMIN, exchange -> protect(exchange, false));
+        .put(
+            "/v1/volumes/{name}/name",
+            Role.ADMIN.orPrefix().needing(Feature.RENAMING, "volumes can't be renamed"),
+            this::rename)
+        .put(
+            PROTECTION,
+            Role.OPERATOR.orPrefix().needing(Feature.PROTECTION, "volumes can't be protected"),
+            exchange -> protect(exchange, true))
+        .delete(PROTECTION, Role.ADMIN.orPrefix(), exchange -> protect(exchange, false));
   }
 
   private void rename(Exchange exchange) {
     coordination.require();
     VolumeName name = VolumesResource.newName(exchange.body("name").text("name"));
     Volume before = VolumesResource.find(exchange, catalog);
-    older.requireNone(Feature.RENAMING, "volumes can't be renamed");
     // A platform would ask for its fence under the old name, and take the 404 for success.
     detachments.requireNone(before, "its platform knows it by this name, so detach it first");
     exchange.context().header("Location", "/v1/volumes/" + name);
@@ -68,9 +69,6 @@ public final class VolumeStatusResource implements AdminResource {
     coordination.require();
     exchange.expectNoFields();
     Volume before = VolumesResource.find(exchange, catalog);
-    if (isOn) {
-      older.requireNone(Feature.PROTECTION, "volumes can't be protected");
-    }
     answer(exchange, before, transitions.protect(before, isOn));
   }
 

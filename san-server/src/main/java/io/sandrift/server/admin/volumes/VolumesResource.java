@@ -63,18 +63,27 @@ public final class VolumesResource implements AdminResource {
             .toArray(String[]::new);
     routes
         .link("volumes", "/v1/volumes")
-        .get("/v1/volumes", Role.VIEWER, this::list)
-        .post("/v1/volumes", Role.OPERATOR, this::create)
-        .get("/v1/volumes/{name}", Role.VIEWER, this::show)
-        .patch("/v1/volumes/{name}", Role.OPERATOR, exchange -> change(exchange, live))
-        .put("/v1/volumes/{name}/properties", Role.OPERATOR, exchange -> change(exchange, live))
-        .put("/v1/volumes/{name}/size", Role.OPERATOR, exchange -> change(exchange, "sizeBytes"))
+        .get("/v1/volumes", Role.VIEWER.orPrefix(), this::list)
+        .post("/v1/volumes", Role.OPERATOR.orPrefix(), this::create)
+        .get("/v1/volumes/{name}", Role.VIEWER.orPrefix(), this::show)
+        .patch("/v1/volumes/{name}", Role.OPERATOR.orPrefix(), exchange -> change(exchange, live))
+        .put(
+            "/v1/volumes/{name}/properties",
+            Role.OPERATOR.orPrefix(),
+            exchange -> change(exchange, live))
+        .put(
+            "/v1/volumes/{name}/size",
+            Role.OPERATOR.orPrefix(),
+            exchange -> change(exchange, "sizeBytes"))
         .put(
             "/v1/volumes/{name}/multipath",
-            Role.OPERATOR,
+            Role.OPERATOR.orPrefix(),
             exchange -> change(exchange, "multipath"))
-        .put("/v1/volumes/{name}/labels", Role.OPERATOR, exchange -> change(exchange, Labels.FIELD))
-        .delete("/v1/volumes/{name}", Role.ADMIN, this::delete);
+        .put(
+            "/v1/volumes/{name}/labels",
+            Role.OPERATOR.orPrefix(),
+            exchange -> change(exchange, Labels.FIELD))
+        .delete("/v1/volumes/{name}", Role.ADMIN.orPrefix(), this::delete);
   }
 
   /**

@@ -31,6 +31,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -96,6 +97,7 @@ class AdminSecurityTest {
             new RequestAuthenticator(loopback, true, users, FIRST, InstantSource.fixed(NOW)),
             new MutationHandler(audit::record, "alpha", InstantSource.fixed(NOW)),
             RequestLimits.USUAL,
+            feature -> Set.of(),
             List.of(new Thing(), new UsersResource(users, InstantSource.fixed(NOW))));
     server.start();
   }
@@ -302,6 +304,7 @@ class AdminSecurityTest {
                 new RequestAuthenticator(loopback, false, users, null, InstantSource.fixed(NOW)),
                 new MutationHandler(audit::record, "alpha", InstantSource.fixed(NOW)),
                 RequestLimits.USUAL,
+                feature -> Set.of(),
                 List.of(new Thing()));
         Socket socket = new Socket()) {
       open.start();

@@ -17,6 +17,7 @@ import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -53,6 +54,7 @@ class AdminTlsTest {
             RequestAuthenticator.ofLoopback(loopback),
             new AuditLog(directory.resolve("audit")),
             "server-1",
+            feature -> Set.of(),
             List.of())) {
       server.start();
       HttpResponse<String> response =
