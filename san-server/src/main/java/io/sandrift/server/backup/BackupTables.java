@@ -6,6 +6,7 @@ import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.json.Json;
 import io.sandrift.volume.backup.retention.TargetLedger;
 import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.UnavailableException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -47,7 +48,7 @@ record BackupTables(
         new ZnodeTable.Format<>(
             value -> Json.stored(FORMAT, value),
             znode -> Json.readStored(znode.getData(), FORMAT, type),
-            CatalogException::new));
+            CatalogException::ofTable));
   }
 
   private List<ZnodeTable<?>> all() {
@@ -73,10 +74,10 @@ record BackupTables(
       if (e instanceof InterruptedException) {
         Thread.currentThread().interrupt();
       }
-      throw new CatalogException("ZooKeeper doesn't answer; check that it runs", e);
+      throw new UnavailableException("ZooKeeper doesn't answer; check that it runs", e);
     }
     if (result != 0) {
-      throw new CatalogException("ZooKeeper doesn't answer; check that it runs");
+      throw new UnavailableException("ZooKeeper doesn't answer; check that it runs");
     }
   }
 

@@ -3,7 +3,6 @@ package io.sandrift.server.backup;
 import io.sandrift.volume.backup.format.Repository;
 import io.sandrift.volume.backup.retention.GarbageCollection;
 import io.sandrift.volume.backup.retention.TargetLedger;
-import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.text.Words;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -43,7 +42,7 @@ final class CollectTask implements JobTask {
       control.conclude(Words.counted(deleted, "unused object") + " deleted");
     } catch (GarbageCollection.OvertakenException e) {
       control.pause(ThreadLocalRandom.current().nextLong(TimeUnit.SECONDS.toNanos(5)));
-      throw new CatalogException(String.valueOf(e.getMessage()), e);
+      throw new BeginAgainException(String.valueOf(e.getMessage()), e);
     }
   }
 

@@ -14,7 +14,6 @@ import io.sandrift.volume.backup.retention.TargetLedger;
 import io.sandrift.volume.backup.transfer.PieceRanges;
 import io.sandrift.volume.backup.transfer.Pieces;
 import io.sandrift.volume.backup.transfer.Upload;
-import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeProperties;
@@ -108,7 +107,8 @@ final class CreateTask implements JobTask {
     }
     long losses = Objects.requireNonNull(current(control, part).checkpoint()).losses();
     if (host.losses(volume) != losses) {
-      throw new CatalogException("the backup begins again, because the volume may have lost data");
+      throw new BeginAgainException(
+          "the backup begins again, because the volume may have lost data");
     }
     repository.requireWriter(targets.cluster());
     registration.commit(
@@ -228,7 +228,7 @@ final class CreateTask implements JobTask {
           part.at(
               new BackupJob.Checkpoint(
                   snapshot.number(), start.losses(), false, null, 0, PieceRanges.NONE)));
-      throw new CatalogException("the whole volume is read, because " + e.getMessage(), e);
+      throw new BeginAgainException("the whole volume is read, because " + e.getMessage(), e);
     }
   }
 
@@ -264,9 +264,9 @@ final class CreateTask implements JobTask {
               return page;
             }
           } catch (LineageException e) {
-            throw new CatalogException(String.valueOf(e.getMessage()), e);
+            throw new BeginAgainException(String.valueOf(e.getMessage()), e);
           }
-          throw new CatalogException("a snapshot of '" + volume.name() + "' was deleted");
+          throw new BeginAgainException("a snapshot of '" + volume.name() + "' was deleted");
         });
   }
 

@@ -10,6 +10,7 @@ import io.sandrift.volume.backup.format.Repository;
 import io.sandrift.volume.backup.transfer.PieceRanges;
 import io.sandrift.volume.backup.transfer.Pieces;
 import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.Volume;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -105,7 +106,7 @@ final class DiskPieces implements Pieces, AutoCloseable {
               "volume '%s' has a disk error near byte %d; see 'sandrift cluster status'"
                   .formatted(volume.name(), piece * Repository.PIECE_BYTES));
       default ->
-          throw new CatalogException(
+          throw new UnavailableException(
               "volume '" + volume.name() + "' doesn't answer (" + status + ")");
     }
   }

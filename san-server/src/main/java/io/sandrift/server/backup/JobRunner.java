@@ -179,7 +179,7 @@ final class JobRunner implements AutoCloseable {
           BackupTarget target = targets.get(control.job().order().target());
           task.run(control, target, targets.open(target, control), threads);
           return "";
-        } catch (CatalogException e) {
+        } catch (CatalogException | BeginAgainException e) {
           if (control.isOutOfPatience()) {
             throw e;
           }
@@ -193,6 +193,7 @@ final class JobRunner implements AutoCloseable {
         | TargetException
         | LineageException
         | CatalogException
+        | BeginAgainException
         | WrongKeyException e) {
       return String.valueOf(e.getMessage());
     } catch (RuntimeException e) {

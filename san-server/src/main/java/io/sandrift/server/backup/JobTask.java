@@ -14,6 +14,7 @@ interface JobTask {
    *
    * @param threads for the work on pieces
    * @throws CatalogException to be called again after a pause
+   * @throws BeginAgainException likewise, if the work so far is of no use
    */
   void run(JobControl control, BackupTarget target, Repository repository, Executor threads);
 

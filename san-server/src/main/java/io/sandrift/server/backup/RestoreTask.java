@@ -7,7 +7,6 @@ import io.sandrift.volume.backup.format.Repository;
 import io.sandrift.volume.backup.format.Root;
 import io.sandrift.volume.backup.transfer.Download;
 import io.sandrift.volume.backup.transfer.PieceRanges;
-import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.SnapshotName;
@@ -142,12 +141,13 @@ final class RestoreTask implements JobTask {
                   from);
       requireClosed(control.job(), part);
       if (host.losses(volume) != start.losses()) {
-        throw new CatalogException("the whole volume is compared, because it may have lost data");
+        throw new BeginAgainException(
+            "the whole volume is compared, because it may have lost data");
       }
       control.save(at.apply(new Download.Position(0, skipped)).finished());
     } catch (Download.BaseLostException e) {
       control.save(part.at(new BackupJob.Checkpoint(0, 0, false, null, 0, PieceRanges.NONE)));
-      throw new CatalogException(
+      throw new BeginAgainException(
           "the whole volume is compared, because its last backup is gone", e);
     }
   }

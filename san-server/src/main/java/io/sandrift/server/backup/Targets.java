@@ -14,7 +14,7 @@ import io.sandrift.volume.backup.format.Repository;
 import io.sandrift.volume.backup.target.ObjectStore;
 import io.sandrift.volume.backup.target.TargetException;
 import io.sandrift.volume.backup.target.TargetLocation;
-import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.text.Words;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -281,7 +281,7 @@ public final class Targets {
   String cluster() {
     ClusterIdentity identity = ClusterIdentity.read(host.zookeeper());
     if (identity.equals(ClusterIdentity.NONE)) {
-      throw new CatalogException("the cluster has no identity yet; repeat in a moment");
+      throw new UnavailableException("the cluster has no identity yet; repeat in a moment");
     }
     return identity.id().toString();
   }

@@ -8,7 +8,7 @@ import io.sandrift.load.task.Worker;
 import io.sandrift.server.replication.CatalogChecks;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.store.file.StoreException;
-import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.files.DurableFiles;
 import io.sandrift.volume.partition.PartitionMap;
@@ -166,7 +166,7 @@ public final class DiskCounters implements AutoCloseable {
         .thenRun(
             () -> {
               if (!concerned.stream().allMatch(Disk::isWorking)) {
-                throw new CatalogException("a disk has stopped working");
+                throw new UnavailableException("a disk has stopped working");
               }
             })
         .orTimeout(RAISE_LIMIT.toMillis(), TimeUnit.MILLISECONDS);

@@ -72,7 +72,7 @@ public final class DiskRegistry implements HomeRecords, AutoCloseable {
     return new ZnodeTable.Format<>(
         value -> Json.stored(FORMAT, value),
         znode -> Json.readStored(znode.getData(), FORMAT, type),
-        CatalogException::new);
+        CatalogException::ofTable);
   }
 
   private static Homes decode(ChildData znode) {

@@ -3,6 +3,7 @@ package io.sandrift.server.hosting;
 import io.sandrift.load.task.Worker;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.DeletionMarks;
+import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.UnreadableVolumeException;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
@@ -95,9 +96,9 @@ final class CatalogFollower implements VolumeListener, AutoCloseable {
       thread.submit(() -> volumes.forEach(this::update)).get();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new CatalogException("interrupted while the volumes were presented", e);
+      throw new UnavailableException("interrupted while the volumes were presented", e);
     } catch (ExecutionException e) {
-      throw new CatalogException("the volumes can't be presented: " + e.getCause(), e);
+      throw new UnavailableException("the volumes can't be presented: " + e.getCause(), e);
     }
     deleted.freeAllBut(volumes.stream().map(Volume::lineage).collect(Collectors.toSet()));
     beforeClone = beforeLaterClones;
@@ -164,7 +165,7 @@ final class CatalogFollower implements VolumeListener, AutoCloseable {
                 .ifPresentOrElse(OpenLineage::catchUp, online.known()::catchUp);
             update(volume);
             if (failed.contains(volume.key())) {
-              throw new CatalogException("volume '" + volume.name() + "' isn't online yet");
+              throw new UnavailableException("volume '" + volume.name() + "' isn't online yet");
             }
           }
         },

@@ -10,7 +10,9 @@ import io.sandrift.server.block.WriteLease;
 import io.sandrift.server.hosting.snapshot.ChangedRanges;
 import io.sandrift.server.net.Trace;
 import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.CatalogRefusedException;
 import io.sandrift.volume.catalog.PendingCopy;
+import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeTransitions;
 import java.time.Duration;
@@ -93,7 +95,7 @@ final class CopyAttempt {
             clone,
             copy -> {
               if (copy.attempt() != expected && copy.attempt() != -number) {
-                throw new CatalogException("another server has taken the copy over");
+                throw new CatalogRefusedException("another server has taken the copy over");
               }
               return change.apply(copy);
             });
@@ -150,7 +152,7 @@ final class CopyAttempt {
     request.accept(ended::complete);
     IoStatus status = ended.join();
     if (status != IoStatus.OK) {
-      throw new CatalogException(
+      throw new UnavailableException(
           switch (status) {
             case NO_SPACE -> "a server is full; delete something, or add space";
             case MEDIUM_ERROR ->
@@ -168,7 +170,7 @@ final class CopyAttempt {
       return opening.copy().orTimeout(OPEN_LIMIT.toMillis(), TimeUnit.MILLISECONDS).join();
     } catch (CompletionException e) {
       opening.thenAccept(late -> loop.execute(release.apply(late)));
-      throw new CatalogException("the volumes can't be opened now (" + e.getCause() + ")", e);
+      throw new UnavailableException("the volumes can't be opened now (" + e.getCause() + ")", e);
     }
   }
 }

@@ -4,8 +4,8 @@ import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.hosting.ServedVolumes.Served;
 import io.sandrift.server.hosting.fencing.LostLogins;
 import io.sandrift.server.replication.disks.Disks;
-import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.DeletionMarks;
+import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeId;
@@ -108,7 +108,7 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
     if (online.hasFailedToOpen(id)) {
       // The follower tries again at its own pace.
       return CompletableFuture.failedFuture(
-          new CatalogException("the volume can't be opened; the server's log says why"));
+          new UnavailableException("the volume can't be opened; the server's log says why"));
     }
     return online
         .lineage(id)
@@ -124,7 +124,7 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
   /** Opens a volume at this server, whether it has a target or not. */
   CompletableFuture<OpenLun> openVolume(VolumeId id) {
     PublishedLun disk =
-        online.find(id).orElseThrow(() -> new CatalogException("the volume isn't online yet"));
+        online.find(id).orElseThrow(() -> new UnavailableException("the volume isn't online yet"));
     return follower.call(disk.volume().lineage(), () -> lifecycle.use(disk));
   }
 

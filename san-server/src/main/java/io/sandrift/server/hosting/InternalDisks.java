@@ -7,6 +7,7 @@ import io.sandrift.server.block.WriteLease;
 import io.sandrift.server.hosting.fencing.NexusScope;
 import io.sandrift.server.net.Trace;
 import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.lineage.Point;
 import io.sandrift.volume.stripe.StripeLayout;
@@ -79,6 +80,6 @@ public final class InternalDisks {
   }
 
   private static CatalogException closed(Volume volume) {
-    return new CatalogException("volume '" + volume.name() + "' can't be opened now");
+    return new UnavailableException("volume '" + volume.name() + "' can't be opened now");
   }
 }

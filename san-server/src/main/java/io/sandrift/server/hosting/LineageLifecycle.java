@@ -4,6 +4,7 @@ import io.sandrift.server.replication.protocol.Replica;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.LineageSpec;
+import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeId;
@@ -117,7 +118,7 @@ final class LineageLifecycle {
       return known.get();
     }
     if (!members.containsKey(id)) {
-      throw new CatalogException("this server knows no volume " + id);
+      throw new UnavailableException("this server knows no volume " + id);
     }
     try {
       OpenLineage opened = opener.open(spec(id));

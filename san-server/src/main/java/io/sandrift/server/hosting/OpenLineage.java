@@ -16,7 +16,9 @@ import io.sandrift.server.net.peer.PeerLinks;
 import io.sandrift.server.net.peer.PeerPrimary;
 import io.sandrift.server.replication.LineageReplicas;
 import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.CatalogRefusedException;
 import io.sandrift.volume.catalog.LineageSpec;
+import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.lineage.Lineage;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionMapFollower;
@@ -138,9 +140,10 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
       return answer.get(ZOOKEEPER_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new CatalogException("interrupted while volume '" + volume.name() + "' was opened", e);
+      throw new UnavailableException(
+          "interrupted while volume '" + volume.name() + "' was opened", e);
     } catch (ExecutionException | TimeoutException e) {
-      throw new CatalogException(
+      throw new UnavailableException(
           "volume '" + volume.name() + "' can't be opened now (" + e.getMessage() + ")", e);
     }
   }
@@ -275,7 +278,8 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
         onFenced,
         gate -> {
           if (gate == null) {
-            opened.completeExceptionally(new CatalogException("a newer login has overtaken it"));
+            opened.completeExceptionally(
+                new CatalogRefusedException("a newer login has overtaken it"));
           } else {
             opened.complete(gate);
           }

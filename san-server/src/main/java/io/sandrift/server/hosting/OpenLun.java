@@ -8,6 +8,7 @@ import io.sandrift.server.block.StripedDevice;
 import io.sandrift.server.block.WriteLease;
 import io.sandrift.server.net.Trace;
 import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.CatalogRefusedException;
 import io.sandrift.volume.catalog.Volume;
 import java.time.Duration;
 import java.util.Map;
@@ -75,7 +76,9 @@ final class OpenLun implements AutoCloseable {
     long view =
         disk.viewNumber(lineage.lineage())
             .orElseThrow(
-                () -> new CatalogException("volume '" + disk.name() + "' doesn't exist any more"));
+                () ->
+                    new CatalogRefusedException(
+                        "volume '" + disk.name() + "' doesn't exist any more"));
     return new OpenLun(lineage, online, lineage.openOwn(disk.nexuses(), view, loop), loop);
   }
 

@@ -4,6 +4,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.hosting.fencing.NexusEpochZnodes;
 import io.sandrift.server.hosting.fencing.OwedNoticesZnode;
 import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.Znodes;
@@ -86,7 +87,7 @@ public final class SingleCopyLosses {
         return true;
       }
     }
-    throw new CatalogException(
+    throw new UnavailableException(
         "the partition map of volume '" + volume.name() + "' changes all the time; start again");
   }
 

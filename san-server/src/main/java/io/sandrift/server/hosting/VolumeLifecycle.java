@@ -3,7 +3,7 @@ package io.sandrift.server.hosting;
 import io.sandrift.server.recovery.UnconfirmedCatalogException;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.catalog.ByteSize;
-import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.CatalogRefusedException;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.lineage.Lineage;
 import io.sandrift.volume.lineage.Point;
@@ -156,7 +156,7 @@ final class VolumeLifecycle {
   /** Returns a requested disk, and opens it if necessary. */
   OpenLun use(PublishedLun disk) throws StoreException {
     if (!online.contains(disk)) {
-      throw new CatalogException("'" + disk.disk().name() + "' doesn't exist any more");
+      throw new CatalogRefusedException("'" + disk.disk().name() + "' doesn't exist any more");
     }
     OpenLun open = disk.opened().filter(OpenLun::use).orElse(null);
     return open == null ? open(disk) : open;

@@ -24,7 +24,7 @@ import io.sandrift.server.scsi.disk.DiskDeviceServer;
 import io.sandrift.server.scsi.spc.DeviceIdentification;
 import io.sandrift.server.scsi.spc.DiskIdentity;
 import io.sandrift.server.scsi.task.AdditionalSense;
-import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.VolumeId;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -186,7 +186,8 @@ public final class VolumeTargets implements LunPresenter {
                             open.get()
                                 .orElseThrow(
                                     () ->
-                                        new CatalogException("the volume was closed meanwhile"))));
+                                        new UnavailableException(
+                                            "the volume was closed meanwhile"))));
   }
 
   private Optional<Unit> unit(LunSpec disk) {

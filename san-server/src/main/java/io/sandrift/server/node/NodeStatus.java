@@ -6,7 +6,7 @@ import io.sandrift.server.admin.query.ServerStatus;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.StoreUsage;
-import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.UnavailableException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,7 +77,7 @@ final class NodeStatus implements ServerStatus {
           (disks.hasAdded() ? disks.usage() : store.usage()).less(trashBytes.getAsLong());
       return new StoreSpace(usage.capacity(), usage.allocated());
     } catch (IOException e) {
-      throw new CatalogException("the store's file system doesn't tell its space: " + e, e);
+      throw new UnavailableException("the store's file system doesn't tell its space: " + e, e);
     }
   }
 
@@ -116,7 +116,7 @@ final class NodeStatus implements ServerStatus {
   private Registered required() {
     Registered now = registered;
     if (now == null) {
-      throw new CatalogException("the server is still starting; repeat in a moment");
+      throw new UnavailableException("the server is still starting; repeat in a moment");
     }
     return now;
   }

@@ -4,7 +4,9 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.replication.protocol.Freshness;
 import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.CatalogRefusedException;
 import io.sandrift.volume.catalog.DeletionMarks;
+import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.Znodes;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
@@ -122,7 +124,7 @@ public final class CatalogCheck implements AutoCloseable {
     Reading reading = readAndCompare();
     CatalogComparison comparison = reading.comparison();
     if (comparison.verdict() == CatalogComparison.Verdict.OTHER_CLUSTER) {
-      throw new CatalogException(
+      throw new CatalogRefusedException(
           comparison.reason() + "; nothing was changed. Correct zookeeper.connect or data-dir");
     }
     if (comparison.verdict() == CatalogComparison.Verdict.OLD_CATALOG) {
@@ -138,7 +140,7 @@ public final class CatalogCheck implements AutoCloseable {
     if (counter.state().equals(CounterFile.State.NONE)
         && hasStoredVolumes.getAsBoolean()
         && !reading.catalog().znodes().containsKey(DeletionMarks.SERVERS + "/" + self)) {
-      throw new CatalogException(
+      throw new CatalogRefusedException(
           "ZooKeeper doesn't know server '"
               + self
               + "', whose store has volumes and no copy of the catalog yet; nothing was changed. Correct zookeeper.connect, or restore ZooKeeper's data");
@@ -222,7 +224,7 @@ public final class CatalogCheck implements AutoCloseable {
   /** Blocks. */
   void raiseCounter() throws IOException {
     if (!agrees() || !zookeeper.getZookeeperClient().isConnected()) {
-      throw new CatalogException("ZooKeeper is away, or not checked yet");
+      throw new UnavailableException("ZooKeeper is away, or not checked yet");
     }
     if (counter.raise() != Freshness.Age.CURRENT) {
       contradict("this server's counters on its disk and in ZooKeeper differ");
@@ -319,7 +321,7 @@ public final class CatalogCheck implements AutoCloseable {
 
   private void requireAgreement() {
     if (contradiction.isDone()) {
-      throw new CatalogException(contradiction.join());
+      throw new UnavailableException(contradiction.join());
     }
   }
 
@@ -380,7 +382,7 @@ public final class CatalogCheck implements AutoCloseable {
     /** Reads are retried in a new session, which may be with another ZooKeeper. */
     private void requireSession(long session) {
       if (session != ZnodeTrees.session(zookeeper)) {
-        throw new CatalogException("the ZooKeeper session has changed");
+        throw new UnavailableException("the ZooKeeper session has changed");
       }
     }
 

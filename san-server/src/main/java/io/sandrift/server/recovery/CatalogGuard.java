@@ -5,6 +5,8 @@ import io.sandrift.server.replication.CatalogChecks;
 import io.sandrift.server.replication.protocol.Freshness;
 import io.sandrift.server.store.StoreActivity;
 import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.CatalogRefusedException;
+import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
@@ -100,14 +102,14 @@ public final class CatalogGuard implements CatalogChecks, AutoCloseable {
     requireMayFree(lineage.id(), membersOf(lineage.id()));
     if (mirror.map(lineage.id()).stream()
         .anyMatch(map -> map.servers().stream().anyMatch(MissingDisk::isOne))) {
-      throw new CatalogException(
+      throw new CatalogRefusedException(
           "a restored data directory is kept as it is until 'sandrift volume recover'");
     }
     check
         .saveFailure()
         .ifPresent(
             failure -> {
-              throw new CatalogException(
+              throw new UnavailableException(
                   "this server's copy of the catalog can't be written: " + failure, failure);
             });
   }
@@ -202,7 +204,7 @@ public final class CatalogGuard implements CatalogChecks, AutoCloseable {
   private void requireMayFree(VolumeId lineage, Set<ServerId> members) {
     earlier.requireNoObstacle(lineage);
     if (!unchecked(members).isEmpty()) {
-      throw new CatalogException(waitingFor(members));
+      throw new UnavailableException(waitingFor(members));
     }
   }
 
@@ -236,7 +238,7 @@ public final class CatalogGuard implements CatalogChecks, AutoCloseable {
     } catch (CompletionException e) {
       throw e.getCause() instanceof CatalogException explained
           ? explained
-          : new CatalogException(
+          : new UnavailableException(
               "the catalog can't be saved on this server's disk now (" + e.getCause() + ")", e);
     }
   }

@@ -1,6 +1,7 @@
 package io.sandrift.server.recovery;
 
 import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.DamagedCatalogException;
 import io.sandrift.volume.catalog.Znodes;
 import java.nio.ByteBuffer;
 import java.util.UUID;
@@ -34,7 +35,7 @@ public record ClusterIdentity(UUID id, long generation, long recoveredMillis) {
    */
   static ClusterIdentity decode(ByteBuffer bytes) {
     if (bytes.remaining() < BYTES || bytes.getInt() != FORMAT) {
-      throw new CatalogException(
+      throw new DamagedCatalogException(
           "the cluster's identity has an unknown format; run the version that wrote it, or a newer one");
     }
     return new ClusterIdentity(

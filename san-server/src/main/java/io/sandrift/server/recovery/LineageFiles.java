@@ -2,6 +2,7 @@ package io.sandrift.server.recovery;
 
 import io.sandrift.server.recovery.CopyFiles.Kept;
 import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.DamagedCatalogException;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeId;
@@ -87,7 +88,7 @@ public final class LineageFiles {
         }
       }
     } catch (IOException e) {
-      throw new CatalogException("the store's copies of lineages can't be read: " + e, e);
+      throw new DamagedCatalogException("the store's copies of lineages can't be read: " + e, e);
     }
   }
 
@@ -137,7 +138,7 @@ public final class LineageFiles {
   void requireNoObstacle(VolumeId id) {
     String obstacle = obstacles.get(id);
     if (obstacle != null) {
-      throw new CatalogException(obstacle);
+      throw new DamagedCatalogException(obstacle);
     }
   }
 

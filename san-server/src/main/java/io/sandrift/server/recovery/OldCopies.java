@@ -7,6 +7,8 @@ import io.sandrift.server.replication.protocol.Freshness;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.DamagedCatalogException;
+import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
@@ -75,7 +77,7 @@ public final class OldCopies {
   private String withdraw(BiPredicate<VolumeId, Integer> isOnDisk, boolean isPresent) {
     mirror.start();
     if (!mirror.unreadable().isEmpty()) {
-      throw new CatalogException(
+      throw new DamagedCatalogException(
           "the data directory is old, and can't be compared with the volumes "
               + Words.listed(mirror.unreadable().keySet())
               + ", whose records can't be read; run the version that wrote them");
@@ -131,7 +133,7 @@ public final class OldCopies {
         return after.servers().contains(MissingDisk.of(self));
       }
     }
-    throw new CatalogException(
+    throw new UnavailableException(
         "the partition map of volume '" + volume.name() + "' changes all the time; start again");
   }
 
@@ -157,7 +159,8 @@ public final class OldCopies {
           .orTimeout(SAVE_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
           .join();
     } catch (CompletionException e) {
-      throw new CatalogException("the ledger can't be written; check the data directory's disk", e);
+      throw new UnavailableException(
+          "the ledger can't be written; check the data directory's disk", e);
     }
     ledger.pack(map.volume());
   }

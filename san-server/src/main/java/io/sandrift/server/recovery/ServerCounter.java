@@ -2,7 +2,7 @@ package io.sandrift.server.recovery;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.replication.protocol.Freshness;
-import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.DamagedCatalogException;
 import io.sandrift.volume.catalog.Znodes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -60,7 +60,7 @@ public final class ServerCounter {
     try {
       return Long.parseLong(new String(znode.getData(), StandardCharsets.US_ASCII));
     } catch (NumberFormatException e) {
-      throw new CatalogException(znode.getPath() + " in ZooKeeper holds no number", e);
+      throw new DamagedCatalogException(znode.getPath() + " in ZooKeeper holds no number", e);
     }
   }
 

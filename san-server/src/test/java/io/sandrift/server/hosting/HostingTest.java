@@ -31,9 +31,9 @@ import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.replication.ledger.Ledger;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.StoreOptions;
-import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.DeletionMarks;
 import io.sandrift.volume.catalog.LineageSpec;
+import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeName;
@@ -588,7 +588,7 @@ class HostingTest {
       volumes.start(
           () -> {
             if (isFailing.get()) {
-              throw new CatalogException("try " + tries.incrementAndGet());
+              throw new UnavailableException("try " + tries.incrementAndGet());
             }
           });
       Volume clone = cloneOfMonday();

@@ -2,7 +2,7 @@ package io.sandrift.server.hosting;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.VolumeName;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -52,7 +52,7 @@ class TargetSearchTest {
     }
     assertThat(asked).hasSize(TargetSearch.MAX_UNDER_WAY);
 
-    answer.completeExceptionally(new CatalogException("ZooKeeper is away"));
+    answer.completeExceptionally(new UnavailableException("ZooKeeper is away"));
 
     assertThat(search.search(DB.targetName())).isCompletedWithValue(false);
     assertThat(asked).hasSize(TargetSearch.MAX_UNDER_WAY + 1);

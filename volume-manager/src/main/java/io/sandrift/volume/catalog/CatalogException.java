@@ -1,13 +1,30 @@
 package io.sandrift.volume.catalog;
 
-/** The catalog can't be read or changed now; the message says why and what to do. */
-public class CatalogException extends RuntimeException {
+import java.io.IOException;
 
-  public CatalogException(String message) {
+/**
+ * The catalog can't be read or changed; the message says why and what to do. The cause is an outage
+ * ({@link UnavailableException}), damage ({@link DamagedCatalogException}) or a {@link
+ * CatalogRefusedException}. Background work that tries again later in all three cases catches this
+ * type.
+ */
+public abstract sealed class CatalogException extends RuntimeException
+    permits UnavailableException, DamagedCatalogException, CatalogRefusedException {
+
+  CatalogException(String message) {
     super(message);
   }
 
-  public CatalogException(String message, Throwable cause) {
+  CatalogException(String message, Throwable cause) {
     super(message, cause);
+  }
+
+  /**
+   * The failure of a {@code ZnodeTable}, whose cause is an IOException if a znode is unreadable.
+   */
+  public static CatalogException ofTable(String message, Exception cause) {
+    return cause instanceof IOException
+        ? new DamagedCatalogException(message, cause)
+        : new UnavailableException(message, cause);
   }
 }

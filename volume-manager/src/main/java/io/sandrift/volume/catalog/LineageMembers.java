@@ -57,7 +57,7 @@ public final class LineageMembers {
       JsonNode record = Json.MAPPER.readTree(znode.getData());
       int format = record.required("format").asInt();
       if (format > FORMAT) {
-        throw new CatalogException(
+        throw new DamagedCatalogException(
             "a lineage has format "
                 + format
                 + ", this version reads up to "
@@ -67,7 +67,7 @@ public final class LineageMembers {
       record.required("volumes");
       return record;
     } catch (IOException | IllegalArgumentException e) {
-      throw new CatalogException(znode.getPath() + " in ZooKeeper can't be read: " + e, e);
+      throw new DamagedCatalogException(znode.getPath() + " in ZooKeeper can't be read: " + e, e);
     }
   }
 

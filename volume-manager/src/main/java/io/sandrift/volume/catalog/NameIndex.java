@@ -161,7 +161,7 @@ public final class NameIndex {
         try {
           znodes.put(znode.getPath(), VolumeJson.encode(volume, znode.getData()));
         } catch (IOException e) {
-          throw new CatalogException(znode.getPath() + " can't be read: " + e, e);
+          throw new DamagedCatalogException(znode.getPath() + " can't be read: " + e, e);
         }
       }
       for (Claim claim : Claim.values()) {

@@ -155,7 +155,7 @@ public final class Znodes {
     if (cause instanceof InterruptedException) {
       Thread.currentThread().interrupt();
     }
-    return new CatalogException(
+    return new UnavailableException(
         "could not " + action + " (" + cause + "); check that ZooKeeper runs, then repeat", cause);
   }
 }

@@ -369,7 +369,7 @@ public final class ZooKeeperVolumeCatalog implements VolumeCatalog, AutoCloseabl
           | KeeperException.NoNodeException
           | KeeperException.NotEmptyException e) {
         if (attempt == ATTEMPTS) {
-          throw new CatalogException(
+          throw new UnavailableException(
               "could not " + what + ": others changed it " + ATTEMPTS + " times meanwhile; repeat",
               e);
         }
@@ -377,9 +377,9 @@ public final class ZooKeeperVolumeCatalog implements VolumeCatalog, AutoCloseabl
         throw e;
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        throw new CatalogException("interrupted: could not " + what, e);
+        throw new UnavailableException("interrupted: could not " + what, e);
       } catch (Exception e) {
-        throw new CatalogException(
+        throw new UnavailableException(
             "could not " + what + " (" + e + "); check that ZooKeeper runs, then repeat", e);
       }
     }

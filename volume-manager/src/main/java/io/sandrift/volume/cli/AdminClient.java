@@ -278,19 +278,18 @@ public final class AdminClient {
     if (detail.isEmpty()) {
       detail = server + " answered HTTP " + status + "; is it a Sandrift server's admin address?";
     }
+    String type = problem.path("type").asText().replaceFirst(".*:", "");
     int code =
         switch (status) {
           case 404 -> ExitCode.NOT_FOUND;
-          case 409 -> ExitCode.CONFLICT;
+          // CONFLICT means that something exists already or is in use.
+          case 409 -> type.equals("catalog-refused") ? ExitCode.FAILURE : ExitCode.CONFLICT;
           case 401, 403, 429 -> ExitCode.DENIED;
           case 400, 422 -> ExitCode.USAGE;
           default -> ExitCode.FAILURE;
         };
     // The message may quote names or text from other users.
-    return new CommandFailure(
-        code,
-        Visible.line(detail),
-        new Refused(status, problem.path("type").asText().replaceFirst(".*:", "")));
+    return new CommandFailure(code, Visible.line(detail), new Refused(status, type));
   }
 
   /** A further query parameter; nothing for an empty value. */

@@ -2,7 +2,7 @@ package io.sandrift.volume.lineage;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.load.json.Json;
-import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.DamagedCatalogException;
 import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.Znodes;
@@ -74,7 +74,7 @@ public final class SnapshotLabels {
     try {
       return new Labels(Json.readStored(znode.getData(), FORMAT, Stored.class).labels());
     } catch (IOException | IllegalArgumentException e) {
-      throw new CatalogException(znode.getPath() + " in ZooKeeper can't be read: " + e, e);
+      throw new DamagedCatalogException(znode.getPath() + " in ZooKeeper can't be read: " + e, e);
     }
   }
 }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.DamagedCatalogException;
 import io.sandrift.volume.catalog.LineageMembers;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
@@ -141,7 +142,7 @@ record StoredLineage(Lineage lineage, Map<VolumeId, VolumeName> names, List<Long
           names,
           list(record.required("transactions"), JsonNode::asLong));
     } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
-      throw new CatalogException(znode.getPath() + " in ZooKeeper can't be read: " + e, e);
+      throw new DamagedCatalogException(znode.getPath() + " in ZooKeeper can't be read: " + e, e);
     }
   }
 

@@ -1,7 +1,7 @@
 package io.sandrift.volume.mirror;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.DamagedCatalogException;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeListener;
@@ -83,7 +83,7 @@ final class Contents {
   synchronized Lineage lineage(VolumeId id) {
     String failure = unreadableLineages.get(id);
     if (failure != null) {
-      throw new CatalogException(failure);
+      throw new DamagedCatalogException(failure);
     }
     Lineage found = lineages.get(id);
     return found == null ? Lineage.plain(id) : found;

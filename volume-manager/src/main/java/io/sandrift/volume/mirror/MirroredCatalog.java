@@ -1,7 +1,7 @@
 package io.sandrift.volume.mirror;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.DamagedCatalogException;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeCatalog.Creation;
@@ -30,7 +30,7 @@ public final class MirroredCatalog implements VolumeCatalog {
         .unreadable()
         .forEach(
             (name, reason) -> {
-              throw new CatalogException("volume '" + name + "': " + reason);
+              throw new DamagedCatalogException("volume '" + name + "': " + reason);
             });
     return mirror.volumes();
   }

@@ -1,6 +1,7 @@
 package io.sandrift.volume.partition;
 
 import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.UnavailableException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -66,7 +67,7 @@ public final class EntryChanges {
   public CompletableFuture<PartitionMap> change(
       PartitionMapFollower follower, int partition, PartitionEntry to) {
     if (zookeeper.getState() == CuratorFrameworkState.STOPPED) {
-      return CompletableFuture.failedFuture(new CatalogException("this server is stopping"));
+      return CompletableFuture.failedFuture(new UnavailableException("this server is stopping"));
     }
     EntryChange change = new EntryChange(partition, to, new CompletableFuture<>());
     enqueue(follower, change);

@@ -1,6 +1,7 @@
 package io.sandrift.volume.partition;
 
 import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.CatalogRefusedException;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.Watches;
@@ -145,7 +146,7 @@ final class MapZnodes {
   }
 
   CatalogException gone() {
-    return new CatalogException("volume '" + name + "' doesn't exist any more");
+    return new CatalogRefusedException("volume '" + name + "' doesn't exist any more");
   }
 
   /** Makes the future fail unless it completes within the limit. */

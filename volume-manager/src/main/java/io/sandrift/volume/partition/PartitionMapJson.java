@@ -8,6 +8,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.CatalogRefusedException;
+import io.sandrift.volume.catalog.DamagedCatalogException;
 import io.sandrift.volume.catalog.VolumeId;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -75,7 +77,7 @@ final class PartitionMapJson {
     }
     byte[] bytes = node.toString().getBytes(StandardCharsets.UTF_8);
     if (bytes.length >= MAX_BYTES) {
-      throw new CatalogException(
+      throw new CatalogRefusedException(
           "the partition map of volume "
               + map.volume()
               + " takes "
@@ -149,13 +151,13 @@ final class PartitionMapJson {
           node.has("firstVersion"),
           firstVersion);
     } catch (IOException | IllegalArgumentException | IndexOutOfBoundsException e) {
-      throw new CatalogException("a partition map in ZooKeeper can't be read: " + e, e);
+      throw new DamagedCatalogException("a partition map in ZooKeeper can't be read: " + e, e);
     }
   }
 
   private static void requireKnown(int format) {
     if (format > FORMAT) {
-      throw new CatalogException(
+      throw new DamagedCatalogException(
           "a partition map has format "
               + format
               + ", this version reads up to "

@@ -1,9 +1,12 @@
 package io.sandrift.volume.partition;
 
 import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.CatalogRefusedException;
+import io.sandrift.volume.catalog.DamagedCatalogException;
 import io.sandrift.volume.catalog.LineageMembers;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.NameIndex;
+import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
@@ -85,12 +88,13 @@ public final class PartitionMaps {
         // Either another server was quicker, and the next attempt finds its map; or the volume
         // is being deleted, and the next attempt finds its record gone.
       } catch (KeeperException.NoNodeException e) {
-        throw new CatalogException("volume '" + volume.name() + "' doesn't exist any more", e);
+        throw new CatalogRefusedException(
+            "volume '" + volume.name() + "' doesn't exist any more", e);
       } catch (Exception e) {
         throw unavailable(volume.name(), e);
       }
     }
-    throw new CatalogException(
+    throw new UnavailableException(
         "the partition map of volume '" + volume.name() + "' changes all the time; repeat");
   }
 
@@ -167,7 +171,7 @@ public final class PartitionMaps {
   private void requireThere(LineageSpec volume) {
     try {
       if (!ZooKeeperVolumeCatalog.has(zookeeper, volume.key(), volume.id())) {
-        throw new CatalogException("volume '" + volume.name() + "' doesn't exist any more");
+        throw new CatalogRefusedException("volume '" + volume.name() + "' doesn't exist any more");
       }
     } catch (Exception e) {
       throw unavailable(volume.name(), e);
@@ -313,7 +317,7 @@ public final class PartitionMaps {
   }
 
   private static CatalogException missing(VolumeName name, VolumeId lineage) {
-    return new CatalogException(
+    return new DamagedCatalogException(
         "the partition map of volume '"
             + name
             + "' is missing at "
@@ -344,7 +348,7 @@ public final class PartitionMaps {
     if (cause instanceof InterruptedException) {
       Thread.currentThread().interrupt();
     }
-    return new CatalogException(
+    return new UnavailableException(
         "could not reach the partition map of volume '"
             + name
             + "' ("

@@ -9,6 +9,8 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.json.Json;
 import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.CatalogRefusedException;
+import io.sandrift.volume.catalog.DamagedCatalogException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -57,7 +59,7 @@ final class PlanRecordJson {
                 record.ended()));
     byte[] bytes = compressed(node.set("plan", PlanJson.encode(record.plan())));
     if (bytes.length >= MAX_BYTES) {
-      throw new CatalogException(
+      throw new CatalogRefusedException(
           "the plan has "
               + record.plan().moves().size()
               + " moves, too many to be kept in ZooKeeper; plan for fewer volumes at a time, with"
@@ -95,7 +97,7 @@ final class PlanRecordJson {
           header.note(),
           version);
     } catch (IOException | IllegalArgumentException e) {
-      throw new CatalogException("a repartition plan in ZooKeeper can't be read: " + e, e);
+      throw new DamagedCatalogException("a repartition plan in ZooKeeper can't be read: " + e, e);
     }
   }
 
@@ -107,7 +109,7 @@ final class PlanRecordJson {
     try (InputStream in = plain(bytes)) {
       return Json.read(in.readNBytes(MAX_REPORT_BYTES), MoveReport.class);
     } catch (IOException | IllegalArgumentException e) {
-      throw new CatalogException("a repartition report in ZooKeeper can't be read: " + e, e);
+      throw new DamagedCatalogException("a repartition report in ZooKeeper can't be read: " + e, e);
     }
   }
 

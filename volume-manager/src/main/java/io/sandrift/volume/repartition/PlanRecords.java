@@ -4,6 +4,7 @@ import io.sandrift.load.ensemble.ZnodeTable;
 import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.Znodes;
 import java.nio.charset.StandardCharsets;
@@ -68,7 +69,7 @@ public final class PlanRecords implements AutoCloseable {
   }
 
   private static ZnodeTable.Format<PlanRecord> format(ZnodeTable.Decoder<PlanRecord> decoder) {
-    return new ZnodeTable.Format<>(PlanRecordJson::encode, decoder, CatalogException::new);
+    return new ZnodeTable.Format<>(PlanRecordJson::encode, decoder, CatalogException::ofTable);
   }
 
   private static PlanRecord decode(ChildData znode) {
@@ -287,7 +288,8 @@ public final class PlanRecords implements AutoCloseable {
           | KeeperException.NodeExistsException
           | KeeperException.NoNodeException e) {
         if (attempt == ATTEMPTS) {
-          throw new CatalogException("could not " + what + ": others change it all the time", e);
+          throw new UnavailableException(
+              "could not " + what + ": others change it all the time", e);
         }
       } catch (CatalogException e) {
         throw e;

@@ -34,7 +34,7 @@ public final class Schedules implements AutoCloseable {
             zookeeper,
             ROOT,
             new ZnodeTable.Format<>(
-                TimetableJson::encode, TimetableJson::decode, CatalogException::new));
+                TimetableJson::encode, TimetableJson::decode, CatalogException::ofTable));
   }
 
   /** Begins to keep the copy in memory. Doesn't block. */

@@ -2,6 +2,7 @@ package io.sandrift.volume.schedule;
 
 import io.sandrift.load.json.Json;
 import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.DamagedCatalogException;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import java.io.IOException;
@@ -56,7 +57,7 @@ final class TimetableJson {
           VolumeId.parse(stored.lineage()),
           stored.schedules().stream().map(StoredSchedule::toSchedule).toList());
     } catch (IOException | RuntimeException e) {
-      throw new CatalogException(znode.getPath() + " in ZooKeeper can't be read: " + e, e);
+      throw new DamagedCatalogException(znode.getPath() + " in ZooKeeper can't be read: " + e, e);
     }
   }
 }

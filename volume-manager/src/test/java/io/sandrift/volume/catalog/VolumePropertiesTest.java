@@ -56,7 +56,7 @@ class VolumePropertiesTest {
     ObjectNode damaged = (ObjectNode) JSON.readTree(RECORD);
     damaged.remove(field);
     assertThatThrownBy(() -> VolumeJson.decode(bytes(damaged.toString()), 0))
-        .isInstanceOf(CatalogException.class)
+        .isInstanceOf(DamagedCatalogException.class)
         .hasMessageContaining(field);
   }
 

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class AdminClientTest {
@@ -78,6 +79,27 @@ class AdminClientTest {
         });
     assertThatThrownBy(() -> client("%s").get("/v1/refused"))
         .hasMessage("'\\u001b[2J\\nall is well'");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "503, unavailable, 1",
+    "500, catalog-damaged, 1",
+    "409, catalog-refused, 1",
+    "409, volume-in-use, 4"
+  })
+  void everyFailureOfTheCatalogExitsAsAPlainFailure(int status, String type, int exitCode) {
+    server.createContext(
+        "/v1/failing",
+        exchange -> {
+          byte[] answer = ("{\"type\":\"urn:sandrift:problem:" + type + "\"}").getBytes(UTF_8);
+          exchange.sendResponseHeaders(status, answer.length);
+          exchange.getResponseBody().write(answer);
+          exchange.close();
+        });
+    assertThatThrownBy(() -> client("%s").get("/v1/failing"))
+        .isInstanceOfSatisfying(
+            CommandFailure.class, failure -> assertThat(failure.exitCode()).isEqualTo(exitCode));
   }
 
   @Test

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.DamagedCatalogException;
 import io.sandrift.volume.catalog.FixedProperties;
 import io.sandrift.volume.catalog.VolumeId;
 import java.util.ArrayList;
@@ -61,7 +61,7 @@ class PackedMapTest {
     for (int length = 0; length < whole.length; length++) {
       byte[] cut = Arrays.copyOf(whole, length);
       assertThatThrownBy(() -> PartitionMapJson.decode(cut, 0))
-          .isInstanceOf(CatalogException.class);
+          .isInstanceOf(DamagedCatalogException.class);
     }
   }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.DamagedCatalogException;
 import io.sandrift.volume.catalog.FixedProperties;
 import io.sandrift.volume.catalog.VolumeId;
 import java.nio.charset.StandardCharsets;
@@ -109,7 +109,7 @@ class PartitionMapTest {
   void garbageInZooKeeperIsACatalogException() {
     for (String garbage : List.of("", "[]", "{}", "{\"format\":1,\"servers\":[\"A!\"]}", "\0")) {
       assertThatThrownBy(() -> PartitionMapJson.decode(garbage.getBytes(StandardCharsets.UTF_8), 0))
-          .isInstanceOf(CatalogException.class);
+          .isInstanceOf(DamagedCatalogException.class);
     }
   }
 
@@ -117,7 +117,7 @@ class PartitionMapTest {
   void aMapOfANewerFormatIsRefusedWithAdvice() {
     byte[] newer = "{\"format\":4,\"zones\":[]}".getBytes(StandardCharsets.UTF_8);
     assertThatThrownBy(() -> PartitionMapJson.decode(newer, 0))
-        .isInstanceOf(CatalogException.class)
+        .isInstanceOf(DamagedCatalogException.class)
         .hasMessageContaining("format 4")
         .hasMessageContaining("reads up to 3")
         .hasMessageContaining("newer one");
@@ -129,7 +129,7 @@ class PartitionMapTest {
         "{\"format\":1,\"volume\":\"00000000-0000-0000-0000-000000000000\",\"servers\":[\"a\"],"
             + "\"entries\":[[1,[1],[1]]]}";
     assertThatThrownBy(() -> PartitionMapJson.decode(json.getBytes(StandardCharsets.UTF_8), 0))
-        .isInstanceOf(CatalogException.class);
+        .isInstanceOf(DamagedCatalogException.class);
   }
 
   @Provide

@@ -186,6 +186,8 @@ public final class Cluster {
           Status.Code.ALREADY_EXISTS;
       // The token covers all volumes that the driver makes, so this id is none of them.
       case "out-of-scope" -> Status.Code.NOT_FOUND;
+      // Kubernetes is to keep trying until the cluster's operator has removed the cause.
+      case "catalog-refused", "catalog-damaged" -> Status.Code.UNAVAILABLE;
       case "quota-exceeded" -> Status.Code.RESOURCE_EXHAUSTED;
       default ->
           switch (refused.status()) {

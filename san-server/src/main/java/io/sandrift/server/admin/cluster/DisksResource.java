@@ -238,7 +238,7 @@ public final class DisksResource implements AdminResource {
     } catch (IOException | UncheckedIOException e) {
       throw refused("a disk can't be used (" + e + "); check it and its owner, then repeat");
     } catch (CatalogException e) {
-      throw new Problem(503, String.valueOf(e.getMessage()));
+      throw Problem.of(e);
     }
     return answer.set("disks", Json.MAPPER.valueToTree(disks.statuses()));
   }

@@ -5,8 +5,8 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.query.RedundancyQuery;
 import io.sandrift.server.admin.query.ServerStatus;
 import io.sandrift.server.admin.query.UsageQuery;
-import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.DeletionMarks;
+import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.redundancy.RemovalWords;
 import java.time.Duration;
 import java.util.List;
@@ -66,7 +66,7 @@ public final class GoneServers {
       if (e instanceof InterruptedException) {
         Thread.currentThread().interrupt();
       }
-      throw new CatalogException(
+      throw new UnavailableException(
           "the cluster's servers can't be read (" + e + "); check that ZooKeeper runs", e);
     }
   }

@@ -7,6 +7,7 @@ import io.sandrift.server.admin.http.Users;
 import io.sandrift.server.recovery.SavedCatalog;
 import io.sandrift.server.recovery.SavedZnode;
 import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.UnavailableException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -61,6 +62,6 @@ public final class SavedUsers implements Users {
   public void onChange(Runnable listener) {}
 
   private static CatalogException readOnly() {
-    return new CatalogException("users can't be changed until the catalog is recovered");
+    return new UnavailableException("users can't be changed until the catalog is recovered");
   }
 }

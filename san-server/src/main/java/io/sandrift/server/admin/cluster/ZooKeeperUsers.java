@@ -59,7 +59,7 @@ public final class ZooKeeperUsers implements Users, AutoCloseable {
             zookeeper,
             ZnodeTree.USERS.path(),
             new ZnodeTable.Format<>(
-                ZooKeeperUsers::encode, ZooKeeperUsers::decode, CatalogException::new));
+                ZooKeeperUsers::encode, ZooKeeperUsers::decode, CatalogException::ofTable));
   }
 
   /** Begins to follow the list. */

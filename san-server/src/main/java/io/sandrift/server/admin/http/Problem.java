@@ -3,6 +3,9 @@ package io.sandrift.server.admin.http;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.javalin.http.HttpStatus;
+import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.CatalogRefusedException;
+import io.sandrift.volume.catalog.DamagedCatalogException;
 import io.sandrift.volume.catalog.VolumeRefusal;
 import io.sandrift.volume.lineage.LineageException;
 import java.util.Locale;
@@ -41,6 +44,17 @@ public final class Problem extends RuntimeException {
     super(CLASS_NAME.matcher(detail).replaceAll(""), null, false, false);
     this.status = status;
     this.type = type;
+  }
+
+  /** Only an outage is answered with 503, which tells programs to repeat the request. */
+  public static Problem of(CatalogException failure) {
+    String detail = String.valueOf(failure.getMessage());
+    if (failure instanceof DamagedCatalogException) {
+      return new Problem(500, "catalog-damaged", detail);
+    }
+    return failure instanceof CatalogRefusedException
+        ? new Problem(409, "catalog-refused", detail)
+        : new Problem(503, detail);
   }
 
   /** Why a snapshot, a clone or a rollback can't be had. */

@@ -23,9 +23,7 @@ final class ProblemAnswers {
   static void install(RoutesConfig routes) {
     routes.exception(Problem.class, (problem, context) -> answer(context, problem));
     routes.exception(
-        CatalogException.class,
-        (failure, context) ->
-            answer(context, new Problem(503, String.valueOf(failure.getMessage()))));
+        CatalogException.class, (failure, context) -> answer(context, Problem.of(failure)));
     routes.exception(
         LineageException.class, (refusal, context) -> answer(context, Problem.of(refusal)));
     routes.exception(

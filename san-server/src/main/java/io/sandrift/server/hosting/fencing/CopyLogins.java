@@ -8,7 +8,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.net.peer.NexusLogin;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerRpc;
-import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.CatalogRefusedException;
 import io.sandrift.volume.catalog.VolumeId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -93,7 +93,7 @@ public final class CopyLogins {
         .thenAccept(
             isValid -> {
               if (!isValid) {
-                throw new CatalogException("the session has been replaced or revoked");
+                throw new CatalogRefusedException("the session has been replaced or revoked");
               }
             })
         .orTimeout(ZOOKEEPER_LIMIT.toMillis(), TimeUnit.MILLISECONDS);

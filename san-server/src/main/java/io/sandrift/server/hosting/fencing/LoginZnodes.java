@@ -1,7 +1,7 @@
 package io.sandrift.server.hosting.fencing;
 
 import io.sandrift.server.block.ValidLogins;
-import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.UnavailableException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -122,7 +122,7 @@ public record LoginZnodes(Map<String, Long> epochs, long lastListChange) impleme
         .thenAccept(
             found -> {
               if (found.stream().anyMatch(login -> login.getStat().getMzxid() == epoch)) {
-                throw new CatalogException("ZooKeeper doesn't delete " + path);
+                throw new UnavailableException("ZooKeeper doesn't delete " + path);
               }
             });
   }

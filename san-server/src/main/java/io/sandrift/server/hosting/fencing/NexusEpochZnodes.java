@@ -8,6 +8,7 @@ import io.sandrift.server.block.ValidLogins;
 import io.sandrift.server.iscsi.access.AttachmentName;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.LineageSpec;
+import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.VolumeId;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -281,7 +282,7 @@ public final class NexusEpochZnodes implements NexusEpochs {
   }
 
   private static CatalogException failure(String path, Code code) {
-    return new CatalogException(
+    return new UnavailableException(
         "ZooKeeper doesn't answer for " + path + " (" + code + "); check that it runs");
   }
 

@@ -6,6 +6,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.VolumeId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -176,7 +177,7 @@ public final class Revocations {
     try {
       return work.orTimeout(ZOOKEEPER_LIMIT.toMillis(), TimeUnit.MILLISECONDS).join();
     } catch (CompletionException e) {
-      throw new CatalogException("ZooKeeper doesn't answer (" + e.getCause() + ")", e);
+      throw new UnavailableException("ZooKeeper doesn't answer (" + e.getCause() + ")", e);
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.sandrift.server.hosting.snapshot;
 
 import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.UnavailableException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -50,7 +51,7 @@ final class RetryableSnapshotException extends RuntimeException {
         return attempt.get();
       } catch (RetryableSnapshotException retryable) {
         if (System.nanoTime() - deadline > 0) {
-          throw new CatalogException(
+          throw new UnavailableException(
               failure + ": " + retryable.getMessage() + "; see 'sandrift cluster status'",
               retryable);
         }
@@ -65,6 +66,6 @@ final class RetryableSnapshotException extends RuntimeException {
 
   private static CatalogException stopped(InterruptedException e) {
     Thread.currentThread().interrupt();
-    return new CatalogException("this server stops; ask another one", e);
+    return new UnavailableException("this server stops; ask another one", e);
   }
 }

@@ -8,6 +8,7 @@ import io.sandrift.load.ensemble.ZnodeTable;
 import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.server.iscsi.login.Authentication;
 import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.Znodes;
 import io.sandrift.volume.mirror.ZnodeWatch;
@@ -78,7 +79,7 @@ public final class AccessLists implements AutoCloseable {
             new ZnodeTable.Format<>(
                 AccessListJson::encode,
                 znode -> AccessListJson.decode(znode.getData()),
-                CatalogException::new));
+                CatalogException::ofTable));
   }
 
   /**
@@ -292,7 +293,7 @@ public final class AccessLists implements AutoCloseable {
                   confirmed.complete(null);
                 } else {
                   confirmed.completeExceptionally(
-                      new CatalogException("its attachment has ended, or can't be read"));
+                      new UnavailableException("its attachment has ended, or can't be read"));
                 }
               })
           .forPath(ROOT + "/" + volume);

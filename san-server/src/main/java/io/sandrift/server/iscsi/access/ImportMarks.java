@@ -36,7 +36,7 @@ public final class ImportMarks implements AutoCloseable {
             zookeeper,
             ROOT,
             new ZnodeTable.Format<>(
-                ImportMarks::encode, ImportMarks::decode, CatalogException::new));
+                ImportMarks::encode, ImportMarks::decode, CatalogException::ofTable));
   }
 
   /** Returns when all marks are in memory, so that no host slips in after a restart. */

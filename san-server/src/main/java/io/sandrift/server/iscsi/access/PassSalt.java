@@ -2,6 +2,7 @@ package io.sandrift.server.iscsi.access;
 
 import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.UnavailableException;
 import java.security.SecureRandom;
 import org.apache.curator.framework.CuratorFramework;
 
@@ -33,7 +34,7 @@ public final class PassSalt {
       if (e instanceof InterruptedException) {
         Thread.currentThread().interrupt();
       }
-      throw new CatalogException("ZooKeeper doesn't answer (" + e + "); repeat the command", e);
+      throw new UnavailableException("ZooKeeper doesn't answer (" + e + "); repeat the command", e);
     }
   }
 }

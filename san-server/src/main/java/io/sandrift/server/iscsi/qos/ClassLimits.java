@@ -38,7 +38,7 @@ public final class ClassLimits implements AutoCloseable {
             new ZnodeTable.Format<>(
                 stored -> Json.stored(FORMAT, stored.fields()),
                 ClassLimits::decode,
-                CatalogException::new));
+                CatalogException::ofTable));
   }
 
   /**

@@ -35,7 +35,7 @@ final class AlertStateZnode implements AutoCloseable {
             new ZnodeTable.Format<>(
                 state -> Json.stored(FORMAT, state),
                 AlertStateZnode::decode,
-                CatalogException::new));
+                CatalogException::ofTable));
   }
 
   /**

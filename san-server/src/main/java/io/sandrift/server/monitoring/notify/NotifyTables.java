@@ -44,7 +44,7 @@ public final class NotifyTables implements AutoCloseable {
         new ZnodeTable.Format<>(
             value -> Json.stored(FORMAT, value),
             znode -> Json.readStored(znode.getData(), FORMAT, type),
-            CatalogException::new));
+            CatalogException::ofTable));
   }
 
   void start() {

@@ -4,8 +4,8 @@ import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.net.peer.PeerVersions;
-import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.DeletionMarks;
+import io.sandrift.volume.catalog.UnavailableException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,7 +66,7 @@ public final class ClusterVersions {
     try {
       return absentWithoutNote(feature, members);
     } catch (Exception e) {
-      throw new CatalogException(
+      throw new UnavailableException(
           "the servers' versions can't be read (" + e + "); check that ZooKeeper runs, then repeat",
           e);
     }

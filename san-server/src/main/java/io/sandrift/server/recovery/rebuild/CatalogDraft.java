@@ -8,6 +8,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.recovery.SavedCatalog;
 import io.sandrift.server.recovery.SavedZnode;
 import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.DamagedCatalogException;
 import io.sandrift.volume.catalog.LineageMembers;
 import io.sandrift.volume.catalog.NameIndex;
 import io.sandrift.volume.catalog.Volume;
@@ -209,7 +210,7 @@ final class CatalogDraft {
       }
       return znode.with(path, json.toString().getBytes(StandardCharsets.UTF_8));
     } catch (IOException e) {
-      throw new CatalogException(znode.path() + " can't be read: " + e, e);
+      throw new DamagedCatalogException(znode.path() + " can't be read: " + e, e);
     }
   }
 

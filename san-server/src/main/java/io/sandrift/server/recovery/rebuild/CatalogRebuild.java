@@ -10,6 +10,7 @@ import io.sandrift.server.recovery.SavedCatalog;
 import io.sandrift.server.recovery.ServerCounter;
 import io.sandrift.server.recovery.ZnodeTrees;
 import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.Znodes;
 import io.sandrift.volume.text.Words;
 import java.io.IOException;
@@ -102,7 +103,7 @@ public final class CatalogRebuild implements CatalogRecovery {
   private RecoveryPlan plan(Set<ServerId> off) {
     ZnodeTrees.sync(zookeeper);
     if (!isNeeded()) {
-      throw new CatalogException(
+      throw new UnavailableException(
           "the catalog has just been recovered, and this server is starting; repeat in a few seconds");
     }
     List<DiskReport> all = reports.all();
@@ -127,7 +128,7 @@ public final class CatalogRebuild implements CatalogRecovery {
       new CatalogFile(file).write(SavedCatalog.read(zookeeper));
       return file;
     } catch (IOException e) {
-      throw new CatalogException(
+      throw new UnavailableException(
           "ZooKeeper's contents can't be saved in " + file + " (" + e + "); ask another server", e);
     }
   }
@@ -145,7 +146,7 @@ public final class CatalogRebuild implements CatalogRecovery {
     for (String other : Znodes.children(zookeeper, LOCKS)) {
       if (!other.startsWith(own.server() + ".")) {
         unlock(lock);
-        throw new CatalogException(
+        throw new UnavailableException(
             "another server is recovering the catalog; see 'sandrift cluster status' in a moment");
       }
     }

@@ -20,7 +20,9 @@ import io.sandrift.server.admin.volumes.VolumeAccess;
 import io.sandrift.server.admin.volumes.VolumeCreation;
 import io.sandrift.server.admin.volumes.VolumeViews;
 import io.sandrift.server.admin.volumes.VolumesResource;
-import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.CatalogRefusedException;
+import io.sandrift.volume.catalog.DamagedCatalogException;
+import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.lineage.Lineage;
 import io.sandrift.volume.mirror.CatalogMirror;
 import java.io.ByteArrayInputStream;
@@ -348,16 +350,33 @@ class AdminServerTest {
 
   @Test
   void withoutZooKeeperTheAnswerIsUnavailableAndSaysSo() throws Exception {
-    volumes.failure = new CatalogException("could not list the volumes; check that ZooKeeper runs");
+    volumes.failure =
+        new UnavailableException("could not list the volumes; check that ZooKeeper runs");
     HttpResponse<String> response = send("GET", "/v1/volumes", null);
     assertThat(response.statusCode()).isEqualTo(503);
     assertThat(detail(response)).contains("ZooKeeper");
   }
 
   @Test
+  void aDamagedRecordIsAServerErrorThatNamesIt() throws Exception {
+    volumes.failure = new DamagedCatalogException("a volume's record can't be read");
+    HttpResponse<String> response = send("GET", "/v1/volumes", null);
+    assertThat(response.statusCode()).isEqualTo(500);
+    assertThat(response.body()).contains("problem:catalog-damaged", "record can't be read");
+  }
+
+  @Test
+  void aRefusalOfTheCatalogIsAConflict() throws Exception {
+    volumes.failure = new CatalogRefusedException("nothing is purged until b is back");
+    HttpResponse<String> response = send("GET", "/v1/volumes", null);
+    assertThat(response.statusCode()).isEqualTo(409);
+    assertThat(response.body()).contains("problem:catalog-refused", "until b is back");
+  }
+
+  @Test
   void aFailureIsToldWithoutTheClassThatSaysIt() throws Exception {
     volumes.failure =
-        new CatalogException(
+        new UnavailableException(
             "could not list the volumes (org.apache.zookeeper.KeeperException$ConnectionLoss"
                 + "Exception: KeeperErrorCode = ConnectionLoss); repeat");
     assertThat(detail(send("GET", "/v1/volumes", null)))

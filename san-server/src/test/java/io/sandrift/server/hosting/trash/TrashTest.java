@@ -7,6 +7,7 @@ import io.sandrift.load.ensemble.FreshZooKeeper;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.store.StoreUsage;
 import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.CatalogRefusedException;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeName;
@@ -178,7 +179,7 @@ class TrashTest {
 
   private void requireCurrent() {
     if (mayBeOutdated) {
-      throw new CatalogException("a server is unchecked");
+      throw new CatalogRefusedException("a server is unchecked");
     }
   }
 

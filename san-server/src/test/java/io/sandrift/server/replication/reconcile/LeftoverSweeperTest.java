@@ -8,7 +8,7 @@ import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.LentPartition;
 import io.sandrift.server.block.MemoryLineage;
 import io.sandrift.server.block.MemoryReplica;
-import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
@@ -101,7 +101,7 @@ class LeftoverSweeperTest {
 
   private Optional<PartitionMap> newest() {
     if (isZooKeeperAway) {
-      throw new CatalogException("no answer");
+      throw new UnavailableException("no answer");
     }
     return Optional.of(map);
   }
