@@ -10,8 +10,8 @@ import io.sandrift.deploy.csi.wire.Refusal;
 import io.sandrift.deploy.csi.wire.VolumeUse;
 import io.sandrift.load.json.Json;
 import io.sandrift.volume.catalog.VolumeProperties;
+import io.sandrift.volume.lineage.ReplicaChange;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** Creates, lists, changes and deletes volumes. */
 final class VolumeCalls {
@@ -103,12 +103,16 @@ final class VolumeCalls {
     JsonNode volume = cluster.get(path);
     ObjectNode changes =
         ClassParameters.properties(request.getAttributesMap(), VolumeProperties.CHANGEABLE);
-    if (!volume.path("relatives").isEmpty()
-        && Stream.of("replicas", "minInSync")
-            .anyMatch(
-                field ->
-                    changes.has(field)
-                        && changes.path(field).asInt() != volume.path(field).asInt())) {
+    ObjectNode after = volume.<ObjectNode>deepCopy().setAll(changes);
+    ReplicaChange change =
+        new ReplicaChange(
+            volume.path("replicas").asInt(),
+            volume.path("minInSync").asInt(),
+            after.path("replicas").asInt(),
+            after.path("minInSync").asInt());
+    // A claim speaks for its own volume alone. The server knows which volume is the oldest.
+    if (change.judge(volume.path("relatives")::isEmpty, () -> true)
+        != ReplicaChange.Verdict.ALLOWED) {
       throw Refusal.invalid(
           "volume '"
               + request.getVolumeId()

@@ -18,6 +18,7 @@ import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.catalog.VolumeProperty;
+import io.sandrift.volume.lineage.ReplicaChange;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -161,9 +162,7 @@ public final class VolumesResource implements AdminResource {
     try {
       Volume before = find(exchange, catalog);
       Volume after = before.changed(body.object());
-      requireOwnRelatives(exchange.caller(), before, after.live());
-      admission.admitChange(before, after);
-      requireOldestToLower(before, after.live());
+      admitChange(exchange.caller(), before, after);
       Supplier<Volume> change =
           () -> catalog.change(before, body.object()).orElseThrow(() -> missing(name));
       volume =
@@ -181,33 +180,31 @@ public final class VolumesResource implements AdminResource {
             promisesMore ? views.warned(views.view(volume)) : views.view(volume), volume, body));
   }
 
-  /** An administrator can clone across a prefix, and then both sides share their copies. */
-  private void requireOwnRelatives(Caller caller, Volume volume, LiveProperties to) {
-    LiveProperties from = volume.live();
-    if ((to.replicas() != from.replicas() || to.minInSync() != from.minInSync())
-        && !lineageLookup.of(volume).relativesOf(volume).stream().allMatch(caller::sees)) {
+  private void admitChange(Caller caller, Volume before, Volume after) {
+    ReplicaChange.Verdict verdict =
+        ReplicaChange.of(before.live(), after.live())
+            .judge(
+                () -> lineageLookup.of(before).relativesOf(before).stream().allMatch(caller::sees),
+                () -> lineageLookup.of(before).oldest().equals(before.name()));
+    if (verdict == ReplicaChange.Verdict.REACHES_OTHERS) {
+      // An administrator can clone across a prefix.
       throw new Problem(
           403,
           "out-of-scope",
           "volume '%s' shares its copies with volumes that user '%s' may not change; ask an administrator"
-              .formatted(volume.name(), caller.name()));
+              .formatted(before.name(), caller.name()));
+    }
+    admission.admitChange(before, after);
+    if (verdict == ReplicaChange.Verdict.WEAKENS_ORIGIN) {
+      throw lowerAtOldest(before, after.live());
     }
   }
 
-  /** Relatives share their copies, so a change to a scratch clone would weaken its origin. */
-  private void requireOldestToLower(Volume volume, LiveProperties to) {
-    LiveProperties from = volume.live();
-    if (to.replicas() >= from.replicas() && to.minInSync() >= from.minInSync()) {
-      return;
-    }
+  private Problem lowerAtOldest(Volume volume, LiveProperties to) {
     NamedLineage family = lineageLookup.of(volume);
-    VolumeName oldest = family.oldest();
-    if (oldest.equals(volume.name())) {
-      return;
-    }
     List<String> relatives = family.relativesOf(volume).stream().map(VolumeName::value).toList();
     int named = Math.min(relatives.size(), MOST_NAMED);
-    throw new Problem(
+    return new Problem(
         409,
         "volume-has-relatives",
         "volume '"
@@ -216,7 +213,7 @@ public final class VolumesResource implements AdminResource {
             + String.join(", ", relatives.subList(0, named))
             + (named < relatives.size() ? " and " + (relatives.size() - named) + " more" : "")
             + "; 'sandrift volume set %s --replicas %d --min-in-sync %d' lowers them for all"
-                .formatted(oldest, to.replicas(), to.minInSync()));
+                .formatted(family.oldest(), to.replicas(), to.minInSync()));
   }
 
   private void delete(Exchange exchange) {
