@@ -68,6 +68,8 @@
     <!-- The tags of the unit tests and system tests that are left out; the profile "long" clears them. -->
     <test.excludedTags>long</test.excludedTags>
     <it.excludedTags>long &amp; !main-path</it.excludedTags>
+    <!-- Simulations try only their first seeds; the profile "long" clears this too. -->
+    <test.fewerSeeds>-Dseeds=3 -Dsandrift.layers.seeds=1 -Dsandrift.schedules=40</test.fewerSeeds>
     <!-- The console gets failures and totals. Stack traces, and what a test prints, go to target/*-reports. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <test.quiet>true</test.quiet>
@@ -466,7 +468,7 @@
             <statelessTestsetInfoReporter>
               <disable>${test.quiet}</disable>
             </statelessTestsetInfoReporter>
-            <argLine>@{argLine} ${test.jvm.flags}</argLine>
+            <argLine>@{argLine} ${test.jvm.flags} ${test.fewerSeeds}</argLine>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
         </plugin>
@@ -671,6 +673,7 @@
       </activation>
       <properties>
         <test.excludedTags/>
+        <test.fewerSeeds/>
         <it.excludedTags/>
       </properties>
     </profile>
@@ -684,6 +687,7 @@
       </activation>
       <properties>
         <test.excludedTags/>
+        <test.fewerSeeds/>
       </properties>
     </profile>
     <profile>
@@ -704,6 +708,8 @@
       <properties>
         <mutate>io.sandrift</mutate>
         <mutate.tests>${mutate}</mutate.tests>
+        <test.excludedTags/>
+        <test.fewerSeeds/>
       </properties>
       <build>
         <plugins>

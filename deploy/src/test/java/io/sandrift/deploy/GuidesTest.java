@@ -29,6 +29,9 @@ class GuidesTest {
 
   private static final Path ROOT = Path.of("..");
 
+  /** Built once, since that takes longer than parsing; each parse begins afresh. */
+  private static final CommandLine SANDRIFT = Sandrift.commandLine(Map.of());
+
   /** What stands for a disk's address in the examples. */
   private static final String URL = "iscsi://127.0.0.1:3260/iqn.2026-11.io.sandrift:demo/0";
 
@@ -217,9 +220,8 @@ class GuidesTest {
       boolean isUrl = bare.contains("$URL") || bare.equals("URL");
       arguments.add(isUrl ? URL : bare.equals("ID") ? "1" : bare);
     }
-    CommandLine line = Sandrift.commandLine(Map.of());
     try {
-      line.parseArgs(arguments.toArray(new String[0]));
+      SANDRIFT.parseArgs(arguments.toArray(new String[0]));
       return Optional.empty();
     } catch (ParameterException e) {
       return Optional.of("sandrift " + command + ": " + e.getMessage());
@@ -228,7 +230,7 @@ class GuidesTest {
 
   /** Whether the words, up to what isn't a plain word, lead to a command or take its arguments. */
   private static boolean isCommand(String words) {
-    CommandLine at = Sandrift.commandLine(Map.of());
+    CommandLine at = SANDRIFT;
     for (String word : words.strip().split("\\s+")) {
       if (!word.matches("[a-z][a-z-]*") || at.getSubcommands().isEmpty()) {
         return true;

@@ -26,6 +26,7 @@ import org.apache.zookeeper.server.ZooKeeperServer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -165,6 +166,7 @@ class EnsembleTest {
 
   /** By default ZooKeeper's client refuses the answer that names 26,214 znodes of this length. */
   @Test
+  @Tag("long")
   void aClusterWithVeryManyZnodesInOnePlaceCanStart() throws Exception {
     int many = 27_000;
     try (CuratorFramework before = settled(ensemble(null, false))) {

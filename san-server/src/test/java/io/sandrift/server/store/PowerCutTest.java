@@ -36,7 +36,7 @@ class PowerCutTest {
   @TempDir Path temporary;
 
   static Stream<Long> seeds() {
-    return new Random(20261121).longs(40).boxed();
+    return new Random(20261121).longs(Integer.getInteger("seeds", 40)).boxed();
   }
 
   /** What a block may hold: the version of the last flush, or any that was written later. */

@@ -17,6 +17,7 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.api.transaction.CuratorOp;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -123,6 +124,7 @@ class DeletionMarksTest {
 
   /** Earlier versions left this many marks behind, and named no servers in them. */
   @Test
+  @Tag("long")
   void moreMarksThanOneAnswerOfZooKeeperHoldsAreRemoved() throws Exception {
     VolumeId one = deleted("a", ALPHA);
     for (int i = 0; i < 27; i++) {

@@ -150,6 +150,7 @@ class NexusEpochZnodesTest {
   }
 
   @Test
+  @Tag("long")
   void withoutZooKeeperNothingIsTakenAndNothingIsSaidToBeCurrent() throws Exception {
     long epoch = take(epochs);
     server.stop();

@@ -302,7 +302,7 @@ class NotifierTest {
 
   @Test
   void openingsAndEndsAlternateWhateverHappensToTheServers() throws Exception {
-    for (long seed = 0; seed < 30; seed++) {
+    for (long seed = 0; seed < Integer.getInteger("seeds", 30); seed++) {
       SimulatedCluster random = troubled(seed);
       Map<String, Integer> open = new HashMap<>();
       for (SimulatedCluster.Received each : random.received) {
