@@ -53,6 +53,7 @@ class HistoryIT {
 
   @Test
   @Order(2)
+  @Tag("main-path")
   void aChangeIsLoggedWithOldAndNewValues() {
     assertThat(server.run("audit --since Yesterday --volume DB"))
         .contains("size 100MiB -> 600MiB")

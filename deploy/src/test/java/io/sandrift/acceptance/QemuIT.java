@@ -72,6 +72,7 @@ class QemuIT {
   }
 
   @Test
+  @Tag("main-path")
   void qemuIoReadsBackThePatternThatItWroteAndDiscards() throws Exception {
     Tool.Result result =
         Tool.run(

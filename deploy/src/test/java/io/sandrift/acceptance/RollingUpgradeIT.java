@@ -170,7 +170,8 @@ class RollingUpgradeIT {
       Server older = cluster.joinFrom(previous, "server-2");
       for (int i = 0; i < 6; i++) {
         cluster.createVolume("mixed-" + i, Map.of("sizeBytes", 4 << 20, "replicas", 2));
-        cluster.awaitOutput("volume show mixed-" + i, "2 copies in sync", PATIENCE);
+        assertThat(Sandrift.run("volume", "show", "mixed-" + i, "--admin", newer.admin()).output())
+            .contains("2 copies in sync");
       }
       try (Initiator initiator = new Initiator(PATIENT);
           BlockDevice device = initiator.open(DeviceUrl.parse(older.url("mixed-0")));

@@ -96,6 +96,7 @@ class SnapshotBackupIT {
   }
 
   @Test
+  @Tag("main-path")
   void aChainRestoresEachDayThinly() throws Exception {
     succeed("volume import chain --from ./sunday");
     assertThat(get("/v1/volumes/chain").path("allocatedBytes").asLong()).isEqualTo(4 * MIB);

@@ -155,6 +155,7 @@ class SnapshotCommandsIT {
 
   @Test
   @Order(4)
+  @Tag("main-path")
   void aRollbackIsUndoneByTheSnapshotThatItNames() throws Exception {
     write("db", MIB, MIB, 3);
     JsonNode answer = json("snapshot rollback db:monday --force");

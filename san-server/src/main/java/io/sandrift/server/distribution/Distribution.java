@@ -148,7 +148,7 @@ public final class Distribution
         new Drainer(
             drains,
             served,
-            new Drainer.Departures(environment.self(), allocator, handover, moves),
+            new Drainer.Means(environment.self(), allocator, handover, moves),
             links,
             rpc,
             waiting,

@@ -26,7 +26,7 @@ final class Drainer {
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(3);
 
   /** How sessions leave this server: where each goes, and the two steps that take it there. */
-  record Departures(ServerId self, Allocator allocator, Handover handover, SessionMover moves) {}
+  record Means(ServerId self, Allocator allocator, Handover handover, SessionMover moves) {}
 
   private final ServerId self;
   private final DrainFlags flags;
@@ -48,17 +48,17 @@ final class Drainer {
   Drainer(
       DrainFlags flags,
       ServedSessions served,
-      Departures departures,
+      Means means,
       ClientLinks links,
       PeerRpc rpc,
       Executor waiting,
       Clock clock) {
-    this.self = departures.self();
+    this.self = means.self();
     this.flags = flags;
     this.served = served;
-    this.allocator = departures.allocator();
-    this.handover = departures.handover();
-    this.moves = departures.moves();
+    this.allocator = means.allocator();
+    this.handover = means.handover();
+    this.moves = means.moves();
     this.links = links;
     this.rpc = rpc;
     this.waiting = waiting;

@@ -17,7 +17,7 @@ record NodeClusterView(
     NodeLoad load,
     Distribution distribution,
     ClusterVersions versions,
-    DiskScrubs mender)
+    DiskScrubs scrubs)
     implements ClusterView {
 
   static NodeClusterView of(ClusterStage cluster, VolumeStage volumes, Distribution distribution) {
@@ -56,7 +56,7 @@ record NodeClusterView(
 
   @Override
   public boolean isRepairing() {
-    return mender.report().isRepairing();
+    return scrubs.report().isRepairing();
   }
 
   List<ServerId> absentAndOlder() {

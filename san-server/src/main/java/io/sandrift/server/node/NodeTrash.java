@@ -10,7 +10,7 @@ import io.sandrift.server.recovery.CatalogGuard;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
-import io.sandrift.volume.catalog.CatalogRefusedException;
+import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.VolumeTransitions;
 import io.sandrift.volume.lineage.Lineages;
 import io.sandrift.volume.text.Words;
@@ -65,7 +65,7 @@ final class NodeTrash {
     guard.saveChanges();
     Set<ServerId> unchecked = guard.unchecked();
     if (!unchecked.isEmpty()) {
-      throw new CatalogRefusedException(
+      throw new UnavailableException(
           "nothing is purged until %s can confirm that ZooKeeper wasn't restored from a backup; start what is missing, or see 'sandrift cluster recover --help'"
               .formatted(Words.listed(unchecked)));
     }

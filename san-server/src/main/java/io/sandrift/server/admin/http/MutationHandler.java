@@ -1,6 +1,7 @@
 package io.sandrift.server.admin.http;
 
 import io.sandrift.server.monitoring.audit.AuditJson;
+import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.lineage.LineageException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -84,7 +85,11 @@ final class MutationHandler {
       detail = String.valueOf(problem.getMessage());
       throw problem;
     } catch (Exception e) {
-      status = e instanceof LineageException refusal ? Problem.of(refusal).status() : status;
+      if (e instanceof LineageException refusal) {
+        status = Problem.of(refusal).status();
+      } else if (e instanceof CatalogException failure) {
+        status = Problem.of(failure).status();
+      }
       detail = String.valueOf(e.getMessage());
       throw e;
     } finally {

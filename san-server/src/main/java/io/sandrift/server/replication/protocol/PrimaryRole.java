@@ -316,7 +316,7 @@ public final class PrimaryRole {
    */
   private void read(
       Request request, RangeLocks.Hold hold, View view, Consumer<@Nullable Content> then) {
-    Reply mended =
+    Reply repaired =
         outcome -> {
           if (outcome == RequestOutcome.DONE) {
             replica.store().read(hold.range, view, then);
@@ -334,7 +334,7 @@ public final class PrimaryRole {
               if (there != null) {
                 then.accept(there);
               } else {
-                repair(hold, view.branch(), mended);
+                repair(hold, view.branch(), repaired);
               }
             });
   }

@@ -7,8 +7,8 @@ import io.sandrift.load.ensemble.FreshZooKeeper;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.store.StoreUsage;
 import io.sandrift.volume.catalog.CatalogException;
-import io.sandrift.volume.catalog.CatalogRefusedException;
 import io.sandrift.volume.catalog.LineageSpec;
+import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeSpec;
@@ -179,7 +179,7 @@ class TrashTest {
 
   private void requireCurrent() {
     if (mayBeOutdated) {
-      throw new CatalogRefusedException("a server is unchecked");
+      throw new UnavailableException("a server is unchecked");
     }
   }
 
