@@ -23,9 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * After this server has lost unsynced writes, counts the loss in the maps of the partitions whose
- * only copy is here. Hosts then hear of it at their next flush. Replicated partitions count their
- * losses when an unsure copy takes over.
+ * After this server has lost writes, counts the loss in the maps of the partitions whose only copy
+ * is here. Hosts then hear of it at their next flush. Replicated partitions count their losses when
+ * an unsure copy takes over.
  */
 public final class SingleCopyLosses {
 
@@ -49,14 +49,14 @@ public final class SingleCopyLosses {
   }
 
   /**
-   * To be called before the disk is used. Skips volumes that are known to be closed, as they were
-   * flushed then. A recovery of the catalog forgets which are. Blocks on ZooKeeper.
+   * Counts the loss of unsynced writes, before the disk is used. Skips volumes that are known to be
+   * closed, as they were flushed then. A recovery of the catalog forgets which are. Blocks on
+   * ZooKeeper.
    *
    * @throws CatalogException if ZooKeeper doesn't answer
    */
   public void count(List<Volume> volumes) {
-    Map<VolumeId, Volume> lineages = new HashMap<>();
-    volumes.forEach(volume -> lineages.putIfAbsent(volume.lineage(), volume));
+    Map<VolumeId, Volume> lineages = byLineage(volumes);
     List<String> paths = lineages.keySet().stream().map(NexusEpochZnodes::path).toList();
     Znodes.read(zookeeper, paths).stream()
         .filter(logins -> logins.getStat().getNumChildren() == 0)
@@ -68,6 +68,17 @@ public final class SingleCopyLosses {
           "{} volumes with a single copy may have lost unflushed writes here. Hosts that were logged in get an error at their next flush",
           affected);
     }
+  }
+
+  /** Counts the loss of the whole disk, which closed volumes suffer too. Blocks on ZooKeeper. */
+  public void countAll(List<Volume> volumes) {
+    byLineage(volumes).values().forEach(this::count);
+  }
+
+  private static Map<VolumeId, Volume> byLineage(List<Volume> volumes) {
+    Map<VolumeId, Volume> lineages = new HashMap<>();
+    volumes.forEach(volume -> lineages.putIfAbsent(volume.lineage(), volume));
+    return lineages;
   }
 
   private boolean count(Volume volume) {

@@ -87,12 +87,17 @@ public record PartitionEntry(
     return new PartitionEntry(epoch + 1, replicas, set);
   }
 
-  /** The next entry, with a set that may lack writes which were acknowledged but not flushed. */
+  /** The next entry, with a set that may lack acknowledged writes. */
   public PartitionEntry afterLoss(List<ServerId> set) {
     return new PartitionEntry(epoch + 1 + LOSS, replicas, set);
   }
 
-  /** How often the partition may have lost unflushed writes. */
+  /** The same entry, with that many more losses. */
+  public PartitionEntry withMoreLosses(long more) {
+    return new PartitionEntry(epoch + more * LOSS, replicas, inSync, isBlank);
+  }
+
+  /** How often the partition may have lost acknowledged writes. */
   public long losses() {
     return losses(epoch);
   }

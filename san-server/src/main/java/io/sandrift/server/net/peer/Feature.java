@@ -46,7 +46,9 @@ public enum Feature {
   BACKUPS(3, "backup-1"),
   /** Several disks, and primaries that have lost one of them. */
   DISKS(3, "disks"),
-  NOTIFICATIONS(3, "notify-1");
+  NOTIFICATIONS(3, "notify-1"),
+  /** Counting the loss of a data directory in the partition maps. */
+  COUNTED_LOSSES(4);
 
   private final int version;
   private final @Nullable String ability;

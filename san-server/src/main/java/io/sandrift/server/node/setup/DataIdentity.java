@@ -52,6 +52,8 @@ public final class DataIdentity {
       if (!settings.get(ServerSettings.STORE_REPLACES).equals(known)) {
         throw refusal(zookeeper, server, known, dataId.toString(), loss);
       }
+      // First, since a start that fails in between wouldn't see the replacement again.
+      DirectoryLoss.count(server, zookeeper);
       zookeeper.setData().forPath(path, ours);
       String words = "server " + server + " begins anew with another data directory: " + loss;
       LOG.warn("{}", words);

@@ -2,6 +2,7 @@ package io.sandrift.server.node.setup;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.disks.DiskRegistry;
+import io.sandrift.server.hosting.SingleCopyLosses;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeName;
@@ -14,7 +15,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.curator.framework.CuratorFramework;
 
-/** Describes the data that volumes lose with one server's data directory. */
+/** Describes and counts the data that volumes lose with one server's data directory. */
 final class DirectoryLoss {
 
   private final ServerId server;
@@ -42,6 +43,15 @@ final class DirectoryLoss {
       return catalog.unreadable().isEmpty() ? loss.words() : unknown();
     } catch (CatalogException e) {
       return unknown();
+    }
+  }
+
+  /** Counts it in the maps of the single copies. Blocks on ZooKeeper. */
+  static void count(ServerId server, CuratorFramework zookeeper) {
+    try (CatalogMirror catalog = new CatalogMirror(zookeeper);
+        DiskRegistry disks = new DiskRegistry(zookeeper, server, () -> {})) {
+      catalog.start();
+      new SingleCopyLosses(server, zookeeper, disks::mayBeOnFirstDisk).countAll(catalog.volumes());
     }
   }
 

@@ -15,6 +15,7 @@ import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import io.sandrift.volume.partition.MapRecords;
+import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.text.Words;
 import java.time.Instant;
 import java.util.Collection;
@@ -26,6 +27,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
@@ -113,15 +115,17 @@ record RecoveryPlan(
               ? VolumeState.CONFLICT
               : isDecided ? VolumeState.DECIDED : VolumeState.UNDECIDED;
       draft.volumesOf(lineage).forEach(volume -> volumes.put(volume.name(), state));
+      UnaryOperator<PartitionEntry> recovered =
+          entry ->
+              Freshness.RULES.recovered(
+                  state == VolumeState.CONFLICT
+                      ? Freshness.RULES.afterDroppedHistory(entry)
+                      : entry,
+                  current);
       draft
           .mapZnode(lineage)
           .ifPresent(
-              map ->
-                  draft.put(
-                      map.with(
-                          map.path(),
-                          MapRecords.changed(
-                              map.data(), entry -> Freshness.RULES.recovered(entry, current)))));
+              map -> draft.put(map.with(map.path(), MapRecords.changed(map.data(), recovered))));
     }
     return new RecoveryPlan(
         new RecoveryOutlook(

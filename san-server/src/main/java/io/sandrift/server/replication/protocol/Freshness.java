@@ -28,6 +28,9 @@ public final class Freshness {
    */
   public static final long JUMP = 1_000_000;
 
+  /** The same for a partition's count of losses. */
+  private static final long LOSSES_JUMP = 1000;
+
   /** The result of comparing a server's disk with ZooKeeper. */
   public enum Age {
     CURRENT,
@@ -63,7 +66,7 @@ public final class Freshness {
 
   /**
    * Returns the entry with a server's outdated replica removed from the in-sync set, if it is in
-   * it.
+   * it. If no other is left, that counts as a loss.
    */
   public PartitionEntry withoutOldCopy(PartitionEntry entry, ServerId server) {
     if (!entry.inSync().contains(server)) {
@@ -74,9 +77,10 @@ public final class Freshness {
     }
     ServerId missing = MissingDisk.of(server);
     return new PartitionEntry(
-        entry.epoch() + 1,
-        Stream.concat(entry.replicas().stream(), Stream.of(missing)).distinct().toList(),
-        List.of(missing));
+            entry.epoch() + 1,
+            Stream.concat(entry.replicas().stream(), Stream.of(missing)).distinct().toList(),
+            List.of(missing))
+        .withMoreLosses(1);
   }
 
   /**
@@ -106,16 +110,24 @@ public final class Freshness {
 
   /**
    * Returns the entry for a rebuilt catalog. Servers that didn't answer leave the in-sync set,
-   * unless that would empty it.
+   * unless that would empty it. If they may have gone on alone, that counts as a loss.
    */
   public PartitionEntry recovered(PartitionEntry newest, Set<ServerId> answering) {
     List<ServerId> set = newest.inSync().stream().filter(answering::contains).toList();
     PartitionEntry recovered =
         new PartitionEntry(
             newest.epoch() + JUMP, newest.replicas(), set.isEmpty() ? newest.inSync() : set);
+    if (!isDecided(newest, answering)) {
+      return afterDroppedHistory(recovered);
+    }
     // Only a primary must save the entry before writes. So if one server is missing, the others
     // may have data although they last saved a blank entry.
     return answering.containsAll(newest.replicas()) ? blankLike(newest, recovered) : recovered;
+  }
+
+  /** Counts the loss of a history that a recovery drops, and any losses that it may have had. */
+  public PartitionEntry afterDroppedHistory(PartitionEntry entry) {
+    return entry.withMoreLosses(LOSSES_JUMP);
   }
 
   /**

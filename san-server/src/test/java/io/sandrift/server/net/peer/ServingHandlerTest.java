@@ -129,7 +129,7 @@ class ServingHandlerTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1, 1, 1", "1, 2, 2", "2, 2, 2", "1, 9, 3"})
+  @CsvSource({"1, 1, 1", "1, 2, 2", "2, 2, 2", "1, 9, 4"})
   void theHighestVersionThatBothSpeakIsUsed(int oldest, int newest, int used) {
     EmbeddedChannel channel = channel();
     HelloFrame hello = new Handshake(PEER, SECRET, new PeerVersions(oldest, newest)).hello("");
@@ -138,14 +138,14 @@ class ServingHandlerTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"0, 0, version 0", "4, 4, version 4", "7, 9, versions 7 to 9"})
+  @CsvSource({"0, 0, version 0", "5, 5, version 5", "7, 9, versions 7 to 9"})
   void aPeerThatSpeaksNoneOfOursIsRefusedInWords(int oldest, int newest, String words) {
     EmbeddedChannel channel = channel();
     Frames.deliver(
         channel, new Handshake(PEER, SECRET, new PeerVersions(oldest, newest)).hello(""));
     assertRefused(
         channel,
-        "server b speaks versions 1 to 3 of the peer protocol, and server a speaks " + words);
+        "server b speaks versions 1 to 4 of the peer protocol, and server a speaks " + words);
   }
 
   @ParameterizedTest

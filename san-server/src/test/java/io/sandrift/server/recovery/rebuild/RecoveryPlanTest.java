@@ -24,6 +24,7 @@ import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import io.sandrift.volume.partition.MapMigration;
 import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionMaps;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -161,6 +162,42 @@ class RecoveryPlanTest {
     assertThat(plan.outlook().volumes()).containsEntry(DB, VolumeState.CONFLICT);
     assertThat(plan.current()).containsExactly(A);
     assertThat(entryOfDb().inSync()).containsExactly(A);
+  }
+
+  @Test
+  void theCountOfLossesExceedsAnyThatAMissingServerMayHaveKnown() throws Exception {
+    countLossesOfDb(3);
+
+    recover(plan(Set.of(B), ahead(A, first)));
+
+    assertThat(entryOfDb().losses()).isGreaterThan(3);
+  }
+
+  @Test
+  void theCountOfLossesExceedsThatOfADroppedHistory() throws Exception {
+    setOfDb(A);
+    SavedCatalog newest = copy();
+    countLossesOfDb(3);
+
+    recover(plan(Set.of(), ahead(A, newest), agreeing(B, after(newest))));
+
+    assertThat(entryOfDb().losses()).isGreaterThan(3);
+  }
+
+  @Test
+  void aRecoveryWithAllServersCountsNoLoss() throws Exception {
+    countLossesOfDb(1);
+
+    recover(plan(Set.of(), ahead(A, first), ahead(B, copy())));
+
+    assertThat(entryOfDb().losses()).isOne();
+  }
+
+  private void countLossesOfDb(int count) {
+    PartitionMap map = maps.find(DB).orElseThrow();
+    List<PartitionEntry> entries = List.of(map.entry(0).withMoreLosses(count));
+    assertThat(maps.replace(DB, new PartitionMap(map.volume(), map.version(), entries)))
+        .isPresent();
   }
 
   @Test

@@ -1,0 +1,150 @@
+package io.sandrift.server.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.load.ensemble.FreshZooKeeper;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.node.setup.DataIdentity;
+import io.sandrift.server.recovery.CatalogPaths;
+import io.sandrift.server.recovery.ClusterIdentity;
+import io.sandrift.server.replication.protocol.Freshness;
+import io.sandrift.server.settings.ServerSettings;
+import io.sandrift.server.settings.SettingsReader;
+import io.sandrift.volume.catalog.DeletionMarks;
+import io.sandrift.volume.catalog.LineageSpec;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.catalog.VolumeProperties;
+import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
+import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.partition.PartitionMaps;
+import java.nio.charset.StandardCharsets;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.UUID;
+import org.apache.curator.framework.CuratorFramework;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** A closed volume with one copy on server a, in a real catalog. */
+@Tag("S12")
+class LossCountTest {
+
+  @RegisterExtension static final FreshZooKeeper ENSEMBLE = new FreshZooKeeper();
+
+  private static final ServerId A = new ServerId("a");
+  private static final ServerId B = new ServerId("b");
+  private static final VolumeName DB = new VolumeName("db");
+  private static final UUID FIRST = new UUID(0, 1);
+
+  /** What version 0.2 stores for this volume. */
+  private static final long STAMP = 0xf3e7f81d0e65L;
+
+  private final CuratorFramework zookeeper = ENSEMBLE.client();
+  private final PartitionMaps maps = new PartitionMaps(zookeeper);
+
+  @BeforeEach
+  void createTheVolume() throws Exception {
+    start(A, FIRST);
+    start(B, FIRST);
+    Volume volume =
+        new ZooKeeperVolumeCatalog(zookeeper, InstantSource.system())
+            .create(
+                VolumeProperties.read(
+                    DB,
+                    JsonNodeFactory.instance
+                        .objectNode()
+                        .put("sizeBytes", 1 << 20)
+                        .put("partitions", 1)))
+            .volume();
+    maps.findOrPlace(LineageSpec.of(volume), () -> List.of(PartitionEntry.first(List.of(A))));
+  }
+
+  @Test
+  void aReplacedDirectoryCountsAlthoughTheVolumeIsClosed() throws Exception {
+    long before = read().toStore();
+
+    start(A, UUID.randomUUID());
+
+    assertThat(read().hasRisenSince(before)).isTrue();
+    assertThat(read().isUnchangedSince(before)).isFalse();
+  }
+
+  @Test
+  void theDirectoryOfAnotherServerDoesNotCount() throws Exception {
+    long before = read().toStore();
+
+    start(B, UUID.randomUUID());
+
+    assertThat(read().isUnchangedSince(before)).isTrue();
+  }
+
+  @Test
+  void aDiskWithTheOnlyCopyCountsAsSoonAsItIsGivenUp() {
+    PartitionEntry single = PartitionEntry.first(List.of(A));
+    PartitionEntry replicated = PartitionEntry.first(List.of(A, B));
+
+    assertThat(Freshness.RULES.withoutOldCopy(single, A).losses()).isOne();
+    assertThat(Freshness.RULES.withoutOldCopy(replicated, A).losses()).isZero();
+  }
+
+  @Test
+  void theStampOfAnEarlierVersionStillStandsForTheCount() {
+    assertThat(read().isUnchangedSince(STAMP)).isTrue();
+    assertThat(read().hasRisenSince(STAMP)).isFalse();
+    assertThat(read().toStore()).isZero();
+  }
+
+  @Test
+  void aStampThatHasReturnedToItsOldValueProvesNothing() throws Exception {
+    for (UUID directory : List.of(UUID.randomUUID(), FIRST)) {
+      replaceWithoutCounting(directory);
+    }
+
+    assertThat(read().isUnchangedSince(STAMP)).isFalse();
+  }
+
+  @Test
+  void aStampProvesNothingAfterARecoveryOfTheCatalog() throws Exception {
+    zookeeper
+        .create()
+        .creatingParentsIfNeeded()
+        .forPath(CatalogPaths.IDENTITY, new ClusterIdentity(FIRST, 2, 1).encode());
+
+    assertThat(read().isUnchangedSince(STAMP)).isFalse();
+  }
+
+  @Test
+  void duringAnUpgradeALossThatAnOlderServerDoesNotCountIsNoticed() throws Exception {
+    PartitionMap map = maps.find(DB).orElseThrow();
+    long before = LossCount.read(zookeeper, map, false).toStore();
+
+    replaceWithoutCounting(UUID.randomUUID());
+
+    assertThat(LossCount.read(zookeeper, map, false).isUnchangedSince(before)).isFalse();
+    assertThat(read().isUnchangedSince(before)).isFalse();
+  }
+
+  private void start(ServerId server, UUID directory) throws Exception {
+    DataIdentity.verify(
+        zookeeper,
+        server,
+        directory,
+        new SettingsReader().flag(ServerSettings.STORE_REPLACES, FIRST.toString()).conclude());
+  }
+
+  private void replaceWithoutCounting(UUID directory) throws Exception {
+    zookeeper
+        .setData()
+        .forPath(
+            DeletionMarks.SERVERS + "/a", directory.toString().getBytes(StandardCharsets.UTF_8));
+  }
+
+  private LossCount read() {
+    return LossCount.read(zookeeper, maps.find(DB).orElseThrow(), true);
+  }
+}
