@@ -1,7 +1,6 @@
 package io.sandrift.server.replication;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.LineageGates;
 import io.sandrift.server.block.NexusEpochs;
@@ -115,13 +114,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
     this.turns = new JoinScheduler(loop);
     this.environment =
         new ServerReplicaEnvironment(
-            messages,
-            loop,
-            volumes,
-            turns,
-            checks,
-            new ConnectivityCheck(self, peers.servers(), this::ping, loop),
-            splits);
+            messages, loop, volumes, turns, checks, peers.servers(), splits);
     this.context =
         new ReplicationContext(
             self,
@@ -221,18 +214,6 @@ public final class Replication implements ReplicaControl, AutoCloseable {
     }
   }
 
-  /** An empty message asks only for an answer. */
-  private void ping(ServerId server, Runnable answered) {
-    messages.send(
-        server,
-        Unpooled.EMPTY_BUFFER,
-        answer -> {
-          if (answer != null) {
-            loop.run(answered);
-          }
-        });
-  }
-
   private CompletableFuture<byte[]> receive(ServerId from, ByteBuf bytes) {
     CompletableFuture<byte[]> answered = new CompletableFuture<>();
     Consumer<Answer> reply =
@@ -244,6 +225,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
       if (bytes.isReadable()) {
         openAndHandle(from, MessageCodec.decode(bytes), reply);
       } else {
+        // Older servers send an empty message to see whether they are cut off.
         reply.accept(Answer.Plain.DONE);
       }
     } finally {

@@ -15,9 +15,11 @@ import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionEntry;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,7 +33,7 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
   private final Map<VolumeId, LineageReplicas> volumes;
   private final JoinScheduler turns;
   private final CatalogChecks checks;
-  private final ConnectivityCheck connectivity;
+  private final Supplier<Set<ServerId>> servers;
   private final Splits splits;
   private final AtomicLong takeovers = new AtomicLong();
 
@@ -41,14 +43,14 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
       Map<VolumeId, LineageReplicas> volumes,
       JoinScheduler turns,
       CatalogChecks checks,
-      ConnectivityCheck connectivity,
+      Supplier<Set<ServerId>> servers,
       Splits splits) {
     this.messages = messages;
     this.loop = loop;
     this.volumes = volumes;
     this.turns = turns;
     this.checks = checks;
-    this.connectivity = connectivity;
+    this.servers = servers;
     this.splits = splits;
   }
 
@@ -71,6 +73,11 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
           loop.run(() -> then.accept(answer));
         };
     loop.afterTurn(() -> messages.send(server, encoded, answered));
+  }
+
+  @Override
+  public Set<ServerId> runningServers() {
+    return servers.get();
   }
 
   @Override
@@ -136,7 +143,7 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
                   .filter(server -> !to.inSync().contains(server))
                   .map(splits::beforeRemoving)
                   .toArray(CompletableFuture<?>[]::new));
-      connectivity.find(() -> allowed.thenRun(() -> loop.run(change)));
+      allowed.thenRun(() -> loop.soon(change));
     }
   }
 
@@ -178,6 +185,16 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
           volume.custody(partition.number()).setLed(role == Replica.Role.LEADING);
           volume.replicasChanged();
         });
+  }
+
+  @Override
+  public void wentOutOfService(PartitionId partition, String flaw) {
+    LOG.error(
+        "This server's copy of partition {} of volume {} is out of service, because {}. That is a"
+            + " fault of Sandrift: please report it. Restarting this server brings the copy back",
+        partition.number(),
+        partition.volume(),
+        flaw);
   }
 
   /** Nothing is done for a volume that was deleted. */

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Requests {@link Leases} from other servers, and passes the answers to the local primaries.
@@ -22,9 +23,13 @@ import java.util.TreeMap;
  */
 final class LeaseRenewals {
 
+  /** If fewer servers share replicas with this one, others are asked too, for {@link #delays}. */
+  private static final int LEAST_ASKED = 4;
+
   private final ServerId self;
   private final ReplicaEnvironment environment;
   private final Leases leases;
+  private final PeerDelays delays;
   private final Map<PartitionId, Replica> replicas;
 
   /** The servers that the last periodic renewal asked, and those added since. */
@@ -44,10 +49,12 @@ final class LeaseRenewals {
       ServerId self,
       ReplicaEnvironment environment,
       Leases leases,
+      PeerDelays delays,
       Map<PartitionId, Replica> replicas) {
     this.self = self;
     this.environment = environment;
     this.leases = leases;
+    this.delays = delays;
     this.replicas = replicas;
     this.renewAt = environment.now();
   }
@@ -55,6 +62,10 @@ final class LeaseRenewals {
   /** Returns the number that the next renewal will get. */
   long next() {
     return next;
+  }
+
+  PeerDelays delays() {
+    return delays;
   }
 
   boolean isWell() {
@@ -70,9 +81,20 @@ final class LeaseRenewals {
     if (isWell && now - renewAt >= 0) {
       renewAt = now + Leases.RENEW;
       Map<ServerId, List<Replica>> shared = byPeer();
+      Set<ServerId> running = new TreeSet<>(environment.runningServers());
+      running.remove(self);
+      int lacking = shared.isEmpty() ? 0 : LEAST_ASKED;
+      lacking -= (int) running.stream().filter(shared::containsKey).count();
+      for (ServerId server : running) {
+        if (lacking > 0 && shared.putIfAbsent(server, List.of()) == null) {
+          lacking--;
+        }
+      }
+      running.retainAll(shared.keySet());
+      delays.watch(running);
       asked.clear();
       asked.addAll(shared.keySet());
-      shared.forEach(this::renew);
+      shared.forEach((server, concerned) -> renew(server, concerned, true));
     }
   }
 
@@ -99,7 +121,7 @@ final class LeaseRenewals {
   void meet(PartitionEntry entry) {
     for (ServerId server : entry.replicas()) {
       if (isWell && !server.equals(self) && asked.add(server)) {
-        renew(server, replicas.values());
+        renew(server, replicas.values(), false);
       }
     }
   }
@@ -112,12 +134,13 @@ final class LeaseRenewals {
     if (all == null) {
       all = new LinkedHashSet<>();
       due.put(server, all);
-      environment.afterBatch(() -> renew(server, Objects.requireNonNull(due.remove(server))));
+      environment.afterBatch(
+          () -> renew(server, Objects.requireNonNull(due.remove(server)), false));
     }
     all.add(waiting);
   }
 
-  private void renew(ServerId server, Collection<Replica> concerned) {
+  private void renew(ServerId server, Collection<Replica> concerned, boolean isPeriodic) {
     if (!isWell) {
       return;
     }
@@ -127,6 +150,7 @@ final class LeaseRenewals {
         server,
         leases.ask(server),
         answer -> {
+          delays.answered(server, askedAt, answer, isPeriodic);
           if (answer instanceof Answer.Granted granted) {
             granted.left().forEach((partition, link) -> heardOfLeft(server, partition, link));
             leases.granted(server, granted, number, askedAt);
@@ -148,13 +172,14 @@ final class LeaseRenewals {
     PrimaryRole primaryRole = replica.leading();
     SecondaryLink member = primaryRole == null ? null : primaryRole.membership().member(server);
     if (primaryRole != null && member != null && !member.hasGrantedAfter(askedAt)) {
+      member.isSilent = true;
       primaryRole.lost(member);
     }
   }
 
   private static void renewed(Replica replica, ServerId server, Answer.Granted granted) {
     PrimaryRole primaryRole = replica.leading();
-    if (primaryRole != null && primaryRole.membership().member(server) != null) {
+    if (primaryRole != null) {
       primaryRole.membership().heard(server, granted.process());
       primaryRole.changed();
     }

@@ -554,6 +554,12 @@ public final class PrimaryRole {
     }
   }
 
+  /** Gives up the primary role rather than remove a member that may be healthy. */
+  void stepDownFor(ServerId silent) {
+    ServerId whole = next();
+    release(whole != null && replica.renewals().delays().mayLead(whole) ? whole : silent, false);
+  }
+
   /**
    * Hands the primary role to another member once the writes in flight have ended. Returns false if
    * no member can take it.
@@ -674,6 +680,9 @@ public final class PrimaryRole {
       successor = null;
     }
     membership.tick(now);
+    if (isOver) {
+      return;
+    }
     joining.tick();
     clearing.tick(now);
     changed();

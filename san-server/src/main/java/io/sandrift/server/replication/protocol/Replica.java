@@ -7,18 +7,20 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * This server's replica of one partition, and its role in the replica set.
  *
  * <pre>
- *            link accepted              promise over, in the set
- *   OUT ───────────────────▶ FOLLOWING ───────────────────▶ TAKING_OVER ──entry written──▶ LEADING
- *    │ ▲                        │                             ▲      │                        │
- *    │ └────────────────────────┴──another leads, or failed───┼──────┴────────────────────────┘
- *    └──────────────────promise over, in the set──────────────┘
+ *   FOLLOWING ◀──link accepted── OUT ──promise over, or released──▶ TAKING_OVER ──entry written──▶ LEADING
+ *       │                        ▲                                      │                            │
+ *       └───────link left───────▶┴◀───────another leads, or failed──────┴────────────────────────────┘
  * </pre>
+ *
+ * <p>Any other transition, or a broken invariant, is a fault of the program. The replica then goes
+ * out of service until it is opened again, and the other members go on without it.
  */
 public final class Replica {
 
@@ -31,7 +33,15 @@ public final class Replica {
      */
     FOLLOWING,
     TAKING_OVER,
-    LEADING
+    LEADING;
+
+    boolean mayBecome(Role next) {
+      return switch (this) {
+        case OUT -> next == FOLLOWING || next == TAKING_OVER;
+        case TAKING_OVER -> next == OUT || next == LEADING;
+        case FOLLOWING, LEADING -> next == OUT;
+      };
+    }
   }
 
   /**
@@ -39,6 +49,8 @@ public final class Replica {
    * takeover.
    */
   private static final long STARTING = Duration.ofSeconds(5).toNanos();
+
+  private static final long OFFER_AGAIN = Duration.ofMillis(400).toNanos();
 
   private final long openedAt;
   private final PartitionId partition;
@@ -68,7 +80,11 @@ public final class Replica {
 
   private @Nullable Takeover takeover;
   private volatile @Nullable PrimaryRole primaryRole;
+  private Role role = Role.OUT;
   private boolean isClosed;
+  private boolean isOutOfService;
+  private long offerAt;
+  private int offers;
 
   /**
    * @param entry as read after this process has started
@@ -84,6 +100,7 @@ public final class Replica {
     this.blankCopy = entry.isBlank() ? new BlankCopy(this) : null;
     this.openedAt = now();
     this.promisedUntil = now();
+    this.offerAt = now();
     if (rules().has(SafetyRule.A_NEW_PROCESS_PROMISES) && !entry.inSync().equals(List.of(self()))) {
       promise();
     }
@@ -101,6 +118,7 @@ public final class Replica {
       Map<ServerId, List<Range>> others = new HashMap<>();
       entry.inSync().forEach(server -> others.put(server, List.of()));
       others.remove(self());
+      role = Role.TAKING_OVER;
       lead(others, false);
     }
   }
@@ -108,14 +126,52 @@ public final class Replica {
   /** To be called several times a second. */
   public void tick() {
     long now = now();
-    if (primaryRole != null) {
+    String flaw = isOutOfService || rules() != SafetyRule.Book.ALL ? null : flaw();
+    if (flaw != null) {
+      goOutOfService(flaw);
+    } else if (isOutOfService) {
+      offerLead(now);
+    } else if (primaryRole != null) {
       primaryRole.tick(now);
     } else if (takeover != null) {
       takeover.tick(now);
     } else if (blankCopy != null && entry.isBlank()) {
       leadFirst(blankCopy, now);
     } else if (!hasPromised(now - headStartOfOthers()) && candidacy.mayLead(now)) {
-      takeOver(null, false, "the primary is silent");
+      takeOver("the primary is silent", unfinished -> new Takeover(this, unfinished, null, false));
+    }
+  }
+
+  /** Checks the invariants that cost little. Returns the first that is broken, or null. */
+  private @Nullable String flaw() {
+    if ((role == Role.LEADING) != (primaryRole != null)
+        || (role == Role.TAKING_OVER) != (takeover != null)
+        || (role == Role.FOLLOWING) != (secondary.following() != null)) {
+      return "it is " + role + ", and has the state of another role";
+    }
+    if (primaryRole == null) {
+      return null;
+    }
+    return entry.primary().equals(self())
+        ? primaryRole.membership().flaw()
+        : "it leads, but the entry names " + entry.primary();
+  }
+
+  private void goOutOfService(String flaw) {
+    isOutOfService = true;
+    endRoles("is out of service");
+    environment().wentOutOfService(partition, flaw + "; the entry is " + entry);
+  }
+
+  /**
+   * Asks the other members in turn to take over, if the entry names this server as the primary.
+   * They don't begin by themselves, since this server goes on renewing its leases.
+   */
+  void offerLead(long now) {
+    List<ServerId> set = entry.inSync();
+    if (entry.primary().equals(self()) && set.size() > 1 && now - offerAt >= 0) {
+      offerAt = now + OFFER_AGAIN;
+      host.release(partition, entry, set.get(1 + Math.floorMod(offers++, set.size() - 1)));
     }
   }
 
@@ -129,10 +185,7 @@ public final class Replica {
       blank.record();
     } else if (entry.primary().equals(self())
         || (entry.inSync().contains(self()) && !hasPromised(now - headStartOfOthers()))) {
-      knowsIds = false;
-      become(Role.TAKING_OVER, "the partition is new");
-      takeover = Takeover.first(this);
-      takeover.tick(now);
+      takeOver("the partition is new", unfinished -> Takeover.first(this));
     }
   }
 
@@ -199,18 +252,23 @@ public final class Replica {
   }
 
   /**
-   * Begins to take over.
+   * Begins to take over, because the primary has said so.
    *
    * @param released the old primary, if it has handed over cleanly
    * @param hasReaders see {@link Message.Release}
    */
   void takeOver(@Nullable ServerId released, boolean hasReaders, String reason) {
+    takeOver(reason, unfinished -> Takeover.invited(this, unfinished, released, hasReaders));
+  }
+
+  private void takeOver(String reason, Function<@Nullable List<Range>, Takeover> begin) {
     List<Range> unfinished = secondary.unfinished();
     knowsIds = unfinished != null;
     secondary.leave(reason);
-    become(Role.TAKING_OVER, reason);
-    takeover = new Takeover(this, unfinished, released, hasReaders);
-    takeover.tick(now());
+    if (become(Role.TAKING_OVER, reason)) {
+      takeover = begin.apply(unfinished);
+      takeover.tick(now());
+    }
   }
 
   /**
@@ -226,10 +284,7 @@ public final class Replica {
         && entry.primary().equals(self())
         && isSureMember()
         && store.marks().isEmpty()) {
-      knowsIds = false;
-      become(Role.TAKING_OVER, "resumes");
-      takeover = Takeover.resuming(this);
-      takeover.tick(now());
+      takeOver("resumes", unfinished -> Takeover.resuming(this));
     }
   }
 
@@ -327,8 +382,9 @@ public final class Replica {
     if (!knowsIds) {
       ids.beginAt(entry.epoch());
     }
-    become(Role.LEADING, "");
-    primaryRole = new PrimaryRole(this, settled, isResumed);
+    if (become(Role.LEADING, "")) {
+      primaryRole = new PrimaryRole(this, settled, isResumed);
+    }
   }
 
   /** Another replica leads, or is about to. */
@@ -357,10 +413,17 @@ public final class Replica {
    */
   void close(Runnable quiet) {
     isClosed = true;
-    takeover = null;
-    leadNoMore("is closed");
-    leave("is closed");
+    endRoles("is closed");
     copy.whenQuiet(quiet);
+  }
+
+  private void endRoles(String reason) {
+    takeover = null;
+    leadNoMore(reason);
+    leave(reason);
+    if (role != Role.OUT) {
+      become(Role.OUT, reason);
+    }
   }
 
   boolean isClosed() {
@@ -368,7 +431,7 @@ public final class Replica {
   }
 
   boolean mayFollow() {
-    return !isClosed && primaryRole == null && takeover == null;
+    return !isClosed && !isOutOfService && primaryRole == null && takeover == null;
   }
 
   void follow(ServerId primary) {
@@ -401,8 +464,15 @@ public final class Replica {
     promisedUntil = now() + 2 * Leases.PROMISE;
   }
 
-  private void become(Role role, String reason) {
+  /** Returns false if the diagram lacks the transition. */
+  private boolean become(Role next, String reason) {
+    if (isOutOfService ? next != Role.OUT : !role.mayBecome(next)) {
+      goOutOfService("it is " + role + ", and was to become " + next + " (" + reason + ")");
+      return false;
+    }
+    role = next;
     environment().changed(partition, role, entry.epoch(), reason);
+    return true;
   }
 
   /** Handles a message from another server. */
@@ -502,7 +572,9 @@ public final class Replica {
    * epoch.
    */
   void tellStanding(long epoch, Consumer<Answer> reply) {
-    if (blankCopy != null && entry.isBlank() && epoch == entry.epoch()) {
+    if (isOutOfService) {
+      reply.accept(Answer.Plain.FAILED);
+    } else if (blankCopy != null && entry.isBlank() && epoch == entry.epoch()) {
       promise(); // The promise keeps this member from competing with the one that asks.
       blankCopy.answer(reply);
     } else {

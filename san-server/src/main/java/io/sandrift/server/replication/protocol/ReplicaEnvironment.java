@@ -3,6 +3,7 @@ package io.sandrift.server.replication.protocol;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.partition.PartitionEntry;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,11 @@ public interface ReplicaEnvironment {
    *     until then
    */
   void send(ServerId server, Message message, Consumer<Answer> then);
+
+  /** The servers that ZooKeeper lists as running. */
+  default Set<ServerId> runningServers() {
+    return Set.of();
+  }
 
   /** Whether a server's version understands the messages that compare copies. */
   default boolean knowsDigests(ServerId server) {
@@ -93,4 +99,9 @@ public interface ReplicaEnvironment {
 
   /** Reports that a replica's role has changed. */
   void changed(PartitionId partition, Replica.Role role, long epoch, String reason);
+
+  /** Reports that a replica has found one of its invariants broken. A simulation ends here. */
+  default void wentOutOfService(PartitionId partition, String flaw) {
+    throw new IllegalStateException("partition " + partition.number() + ": " + flaw);
+  }
 }

@@ -35,6 +35,17 @@ record ReplicaHost(
             && rules.has(SafetyRule.A_NEW_PROCESS_KEEPS_ITS_READERS));
   }
 
+  /**
+   * Tells a member to take over, whatever link it follows. This server must not lead by the entry.
+   */
+  void release(PartitionId partition, PartitionEntry entry, ServerId member) {
+    boolean hasReaders = hasReadersBesides(member, partition, entry);
+    environment.send(
+        member,
+        new Message.Release(partition, LinkId.NONE, entry, false, hasReaders),
+        answer -> {});
+  }
+
   /** Whether a secondary other than the next primary may hold one. */
   boolean hasReadersBesides(ServerId next, PartitionId partition, PartitionEntry entry) {
     return entry.inSync().stream()

@@ -39,6 +39,9 @@ final class ReplicaSet {
   /** A member counts as lost once its lease has been expired for this long. */
   private static final long GRACE = Duration.ofMillis(250).toNanos();
 
+  /** A primary that gets no prompt answer from anybody for so long hands over. */
+  private static final long DOUBT = Duration.ofSeconds(1).toNanos();
+
   private final Replica replica;
   private final PrimaryRole primaryRole;
   private final Map<ServerId, SecondaryLink> members = new TreeMap<>();
@@ -49,6 +52,9 @@ final class ReplicaSet {
 
   /** The epoch of the last entry that was to be changed. ZooKeeper may do that at any time. */
   private long changeWantedAt = -1;
+
+  /** Since when a silent member is to be removed; 0 if none is. */
+  private long doubtSince;
 
   /** The requested entry with a new placement. It is ignored once another change has come first. */
   private @Nullable PartitionEntry placed;
@@ -134,6 +140,8 @@ final class ReplicaSet {
         && !member.isLost
         && member.process != process) {
       lost(member);
+    } else if (doubtSince != 0) {
+      change();
     }
   }
 
@@ -148,11 +156,13 @@ final class ReplicaSet {
   void tick(long now) {
     for (SecondaryLink member : new ArrayList<>(members.values())) {
       if (!member.isLost && (member.isOverdue(now) || hasNoLease(member, now))) {
+        member.isSilent = true;
         lost(member);
       }
     }
     for (ServerId server : replica.entry().replicas()) {
       if (!server.equals(replica.self())
+          && !primaryRole.isOver()
           && !members.containsKey(server)
           && !replica.entry().inSync().contains(server)
           && now - restUntil.getOrDefault(server, now) >= 0) {
@@ -187,7 +197,7 @@ final class ReplicaSet {
       return;
     }
     changeWantedAt = replica.entry().epoch();
-    if (removesAReader(to)) {
+    if (isOwnLinkInDoubt() || removesAReader(to)) {
       return;
     }
     isChanging = true;
@@ -203,6 +213,34 @@ final class ReplicaSet {
               changeFrom = replica.now() + PAUSE;
               now.ifPresent(replica::learn);
             });
+  }
+
+  /**
+   * A silent member is removed only once another server has answered promptly. If most answer late,
+   * or none does, this server gives the member the lead instead, and so leaves the set itself.
+   */
+  private boolean isOwnLinkInDoubt() {
+    PeerDelays delays = replica.renewals().delays();
+    ServerId silent =
+        members.values().stream()
+            .filter(member -> member.isLost && member.isSilent && !member.hasFailed)
+            .map(member -> member.server)
+            .filter(server -> replica.entry().inSync().contains(server) && delays.mayLead(server))
+            .findFirst()
+            .orElse(null);
+    if (silent == null) {
+      return false;
+    }
+    if (doubtSince == 0 && delays.hearsNobodySince(replica.now())) {
+      doubtSince = replica.now();
+      delays.watched().forEach(server -> replica.renewals().renewSoon(server, replica));
+    }
+    boolean hearsNobody = delays.hearsNobodySince(doubtSince);
+    if (delays.isMostLate() || (hearsNobody && replica.now() - doubtSince > DOUBT)) {
+      primaryRole.stepDownFor(silent);
+      return true;
+    }
+    return hearsNobody;
   }
 
   private boolean removesAReader(PartitionEntry to) {
@@ -248,6 +286,7 @@ final class ReplicaSet {
 
   /** ZooKeeper has a newer entry, which this server has made. */
   void adopt(PartitionEntry entry) {
+    doubtSince = 0;
     List<SecondaryLink> out = new ArrayList<>();
     for (SecondaryLink member : members.values()) {
       if (entry.inSync().contains(member.server)) {
@@ -265,6 +304,19 @@ final class ReplicaSet {
       }
     }
     out.forEach(this::close);
+  }
+
+  /** Returns what is wrong with the links, or null. */
+  @Nullable String flaw() {
+    PartitionEntry entry = replica.entry();
+    int linked = 1;
+    for (SecondaryLink member : members.values()) {
+      if (member.isCounted && !entry.replicas().contains(member.server)) {
+        return "it counts " + member.server + ", which has no replica";
+      }
+      linked += member.isCounted && entry.inSync().contains(member.server) ? 1 : 0;
+    }
+    return linked == entry.inSync().size() ? null : "it doesn't count every member of the set";
   }
 
   /** Ends all links. */

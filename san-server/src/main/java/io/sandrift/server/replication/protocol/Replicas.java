@@ -54,7 +54,8 @@ public final class Replicas {
       Duration clearEvery,
       SafetyRule.Book rules) {
     Leases leases = new Leases(process, rules);
-    LeaseRenewals renewals = new LeaseRenewals(self, environment, leases, replicas);
+    LeaseRenewals renewals =
+        new LeaseRenewals(self, environment, leases, new PeerDelays(environment, rules), replicas);
     this.host =
         new ReplicaHost(
             self,
@@ -137,16 +138,7 @@ public final class Replicas {
    * @param entry names this server as the primary
    */
   public void release(PartitionId partition, PartitionEntry entry, ServerId member) {
-    host.environment()
-        .send(
-            member,
-            new Message.Release(
-                partition,
-                LinkId.NONE,
-                entry,
-                false,
-                host.hasReadersBesides(member, partition, entry)),
-            answer -> {});
+    host.release(partition, entry, member);
   }
 
   /** See {@link LeaseRenewals#meet}. */

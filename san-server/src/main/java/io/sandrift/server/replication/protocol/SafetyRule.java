@@ -75,6 +75,8 @@ enum SafetyRule {
   THE_PRIMARY_WRITES_LAST,
   /** A member that doesn't answer is out of the set before anything is acknowledged without it. */
   LOST_MEMBERS_ARE_TAKEN_OUT_FIRST,
+  /** Otherwise a server behind a slow link ends with the only current copy of all that it leads. */
+  A_SERVER_WITH_LATE_PEERS_DROPS_NOBODY,
   /**
    * A restarted primary takes over at a new epoch, since it can't know which writes it had in
    * flight.

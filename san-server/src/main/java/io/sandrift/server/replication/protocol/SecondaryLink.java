@@ -49,6 +49,7 @@ final class SecondaryLink {
     public void accept(Answer answer) {
       if (questions.remove(this)) {
         hasFailed |= answer == Answer.Plain.FAILED || answer == Answer.Plain.FULL;
+        isSilent |= answer == Answer.Plain.LOST;
         then.accept(answer);
       }
     }
@@ -73,6 +74,9 @@ final class SecondaryLink {
    * Whether a counted member has timed out or refused, and is being removed from the in-sync set.
    */
   boolean isLost;
+
+  /** Whether it was lost for want of an answer, so that this server's link may be at fault. */
+  boolean isSilent;
 
   /** The process of the other server that accepted the link. */
   long process;

@@ -34,6 +34,12 @@ final class Takeover {
   /** The pause between two attempts to write the entry. */
   private static final long PAUSE = Duration.ofMillis(100).toNanos();
 
+  /** How long a server whose link is in doubt lets the others go first; see {@link PeerDelays}. */
+  private static final long HEAD_START = Duration.ofMillis(2500).toNanos();
+
+  /** How long a primary behind a slow link waits for a late member to take the lead. */
+  private static final long HEAD_START_OF_SUCCESSOR = Duration.ofSeconds(8).toNanos();
+
   private final Replica replica;
   private final Set<Range> unfinished = new LinkedHashSet<>();
   private final Map<ServerId, List<Range>> settled = new HashMap<>();
@@ -46,6 +52,7 @@ final class Takeover {
   private final boolean hasReaders;
   private long settleUntil;
   private boolean isResumed;
+  private boolean isInvited;
   private boolean isChanging;
   private long changeFrom;
   private @Nullable PartitionEntry wanted;
@@ -73,6 +80,17 @@ final class Takeover {
       this.unfinished.addAll(unfinished);
       settle(released);
     }
+  }
+
+  /** The takeover of a member that the primary has told to; see {@link Message.Release}. */
+  static Takeover invited(
+      Replica replica,
+      @Nullable List<Range> unfinished,
+      @Nullable ServerId released,
+      boolean hasReaders) {
+    Takeover takeover = new Takeover(replica, unfinished, released, hasReaders);
+    takeover.isInvited = true;
+    return takeover;
   }
 
   /** The takeover of a primary that keeps its set; see {@link Replica#resume}. */
@@ -149,7 +167,7 @@ final class Takeover {
     if (awaitsAReader(now)) {
       return;
     }
-    if (asked.isEmpty() || now - settleUntil >= 0) {
+    if ((asked.isEmpty() || now - settleUntil >= 0) && !letsOthersGoFirst(now)) {
       asked.clear();
       change(now);
     } else {
@@ -157,6 +175,32 @@ final class Takeover {
       unready.clear();
       again.forEach(this::askForRecord);
     }
+  }
+
+  /** Whether the takeover would remove members while this server's own link is in doubt. */
+  private boolean letsOthersGoFirst(long now) {
+    PartitionEntry entry = replica.entry();
+    List<ServerId> removed =
+        entry.inSync().stream()
+            .skip(isInvited ? 1 : 0)
+            .filter(server -> !server.equals(replica.self()) && !settled.containsKey(server))
+            .toList();
+    if (removed.isEmpty() || wanted != null) {
+      return false;
+    }
+    PeerDelays delays = replica.renewals().delays();
+    boolean isLinkSlow =
+        delays.isMostLate()
+            && removed.stream().anyMatch(server -> delays.isLate(server) && delays.mayLead(server));
+    if (entry.primary().equals(replica.self()) && !entry.isBlank()) {
+      // The others have had the time of this server's promise already.
+      boolean waits = isLinkSlow && now - began < HEAD_START_OF_SUCCESSOR;
+      if (waits) {
+        replica.offerLead(now);
+      }
+      return waits;
+    }
+    return now - began < HEAD_START && (isLinkSlow || delays.hearsNobodySince(now - Leases.SERVE));
   }
 
   private void change(long now) {

@@ -153,6 +153,30 @@ final class ReplicaSimulation {
                 "seed " + seed + ": " + end + "\n" + String.join("\n", simulation.world.lines()));
   }
 
+  /** A schedule in which links are also slow, and servers judge their own. */
+  static Optional<String> violationWithSlowLinks(long seed, boolean isRecorded) {
+    ReplicaSimulation simulation = new ReplicaSimulation(seed, SafetyRule.Book.ALL, isRecorded);
+    simulation.world.listsServers = true;
+    simulation.world.readsSecondaries = seed % 4 < 2;
+    simulation.nextSlowLink();
+    return simulation
+        .run()
+        .map(
+            end ->
+                "seed " + seed + ": " + end + "\n" + String.join("\n", simulation.world.lines()));
+  }
+
+  private void nextSlowLink() {
+    SimulatedServer server = any();
+    long time = world.random(World.SECOND, 10 * World.SECOND);
+    if (world.now() + time < TROUBLE) {
+      server.linkDelay = world.random(100 * World.MILLI, 2 * World.SECOND);
+      world.say(() -> server.id + "  has a link that takes " + server.linkDelay / 1e9 + " s");
+      world.after(time, () -> server.linkDelay = 0);
+      world.after(world.random(World.SECOND, 12 * World.SECOND), this::nextSlowLink);
+    }
+  }
+
   /** A schedule in which disks and ZooKeeper are also put back from backups. */
   static Optional<String> violationWithRestores(
       long seed, SafetyRule.Book rules, boolean isRecorded) {

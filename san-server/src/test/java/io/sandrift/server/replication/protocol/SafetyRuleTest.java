@@ -66,6 +66,8 @@ class SafetyRuleTest {
       case COPIES_ARE_QUIET_FIRST -> seed(rule, 1002);
       case THE_PRIMARY_WRITES_LAST -> seed(rule, 23);
       case LOST_MEMBERS_ARE_TAKEN_OUT_FIRST -> seed(rule, 0);
+      case A_SERVER_WITH_LATE_PEERS_DROPS_NOBODY ->
+          scene(3, SlowLinkTest::aPrimaryBehindASlowLinkDies);
       case JOINS_SKIP_ONLY_EQUAL_PIECES ->
           InterruptedJoinTest::aCopiedPieceChangesBeforeTheJoinGoesOn;
       case WRITES_THAT_A_JOIN_MISSES_ARE_COPIED -> FullCopyTest::aWriteComesWhileAJoinStands;

@@ -22,6 +22,9 @@ final class SimulatedServer implements ReplicaEnvironment {
   boolean isCutFromZooKeeper;
   boolean hasAbandonedWrites;
 
+  /** What its link adds to each message, in either direction. */
+  long linkDelay;
+
   /** Changes of entries that it has sent, and that ZooKeeper will still get. */
   int changesUnderWay;
 
@@ -270,6 +273,15 @@ final class SimulatedServer implements ReplicaEnvironment {
   @Override
   public void send(ServerId server, Message message, Consumer<Answer> then) {
     world.send(this, world.server(server), message, then);
+  }
+
+  @Override
+  public Set<ServerId> runningServers() {
+    Set<ServerId> listed = new HashSet<>();
+    if (world.listsServers) {
+      world.servers().forEach(server -> listed.add(server.id));
+    }
+    return listed;
   }
 
   @Override

@@ -71,6 +71,9 @@ final class World {
   /** A server that doesn't know read leases. */
   ServerId olderVersion;
 
+  /** Whether servers know which others run, and so can judge their own links. */
+  boolean listsServers;
+
   /** Whether idle copies become clean. */
   boolean syncsIdleCopies;
 
@@ -221,11 +224,13 @@ final class World {
           if (back < 0 || isCut(from, to)) {
             lost(from, sender, then);
           } else {
-            after(back, () -> from.run(sender, () -> then.accept(answer)));
+            after(
+                back + from.linkDelay + to.linkDelay,
+                () -> from.run(sender, () -> then.accept(answer)));
           }
         };
     after(
-        there,
+        there + from.linkDelay + to.linkDelay,
         () -> {
           if (!to.isUp() || to.run() != receiver) {
             lost(from, sender, then);

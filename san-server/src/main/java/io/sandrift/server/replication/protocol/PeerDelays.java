@@ -1,0 +1,100 @@
+package io.sandrift.server.replication.protocol;
+
+import io.sandrift.load.membership.ServerId;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * How long the other servers take to answer {@link LeaseRenewals}. That tells whether a silent
+ * member is at fault, or this server's own link: a server that is cut off, or behind a slow link,
+ * must not remove healthy members from their sets.
+ *
+ * <p>Of two servers neither can tell which one is at fault, so both remove the other at once.
+ */
+final class PeerDelays {
+
+  /** An answer that takes longer is late. */
+  private static final long PROMPT = Duration.ofMillis(300).toNanos();
+
+  /** A server is late after so many late answers in a row. One pause here delays only one. */
+  private static final int LATE_ANSWERS = 3;
+
+  /** A server stays late for so long, since a slow link is fast whenever its queue is empty. */
+  private static final long MEMORY = Duration.ofSeconds(5).toNanos();
+
+  private static final class Peer {
+    int lateInARow;
+    long lateUntil;
+
+    /** Whether its last answer was a refusal, as when its disk hangs. */
+    boolean refuses;
+  }
+
+  private final ReplicaEnvironment environment;
+  private final SafetyRule.Book rules;
+  private final Map<ServerId, Peer> peers = new HashMap<>();
+
+  /** When the newest renewal that got a prompt answer was sent. */
+  private long promptAt;
+
+  PeerDelays(ReplicaEnvironment environment, SafetyRule.Book rules) {
+    this.environment = environment;
+    this.rules = rules;
+    this.promptAt = environment.now() - MEMORY;
+  }
+
+  /** Names the running servers that are asked. */
+  void watch(Set<ServerId> servers) {
+    peers.keySet().retainAll(servers);
+    servers.forEach(server -> peers.computeIfAbsent(server, first -> new Peer()));
+  }
+
+  Set<ServerId> watched() {
+    return peers.keySet();
+  }
+
+  /**
+   * @param isPeriodic only those renewals count as late, since many others may wait together
+   */
+  void answered(ServerId server, long askedAt, Answer answer, boolean isPeriodic) {
+    Peer peer = peers.get(server);
+    if (peer == null || answer == Answer.Plain.LOST) {
+      return;
+    }
+    long now = environment.now();
+    peer.refuses = !(answer instanceof Answer.Granted);
+    if (now - askedAt <= PROMPT) {
+      peer.lateInARow = 0;
+      promptAt = askedAt - promptAt > 0 ? askedAt : promptAt;
+    } else if (isPeriodic && ++peer.lateInARow >= LATE_ANSWERS) {
+      peer.lateUntil = now + MEMORY;
+    }
+  }
+
+  /** Whether this server's link is slow: most of the others answer, but late. */
+  boolean isMostLate() {
+    return canTell() && 2 * peers.keySet().stream().filter(this::isLate).count() > peers.size();
+  }
+
+  /** Whether this server may be cut off: nothing that it has asked since got a prompt answer. */
+  boolean hearsNobodySince(long time) {
+    return canTell() && promptAt - time < 0;
+  }
+
+  boolean isLate(ServerId server) {
+    Peer peer = peers.get(server);
+    return peer != null && peer.lateUntil != 0 && peer.lateUntil - environment.now() > 0;
+  }
+
+  /** Whether a server runs, and has not said that it is unfit. */
+  boolean mayLead(ServerId server) {
+    Peer peer = peers.get(server);
+    return peer != null && !peer.refuses;
+  }
+
+  private boolean canTell() {
+    return peers.size() >= 2 && rules.has(SafetyRule.A_SERVER_WITH_LATE_PEERS_DROPS_NOBODY);
+  }
+}

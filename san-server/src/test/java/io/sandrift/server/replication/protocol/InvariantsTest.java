@@ -1,0 +1,62 @@
+package io.sandrift.server.replication.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.sandrift.load.membership.ServerId;
+import java.util.Objects;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A replica that finds its own state impossible leaves the partition to the others. */
+@Tag("S12")
+class InvariantsTest {
+  private final Scene scene = new Scene(2, SafetyRule.Book.ALL);
+
+  @Test
+  void aPrimaryThatCountsAStrangerGivesUp() {
+    scene.leading(scene.a).membership().open(new ServerId("stranger"), true);
+
+    goesOutOfService(scene.a, scene.replica(scene.a)::tick, "counts stranger");
+  }
+
+  @Test
+  void aPrimaryThatDoesNotCountAMemberGivesUp() {
+    Objects.requireNonNull(scene.leading(scene.a).membership().member(scene.b.id)).isCounted =
+        false;
+
+    goesOutOfService(scene.a, scene.replica(scene.a)::tick, "doesn't count every member");
+  }
+
+  @Test
+  void aPrimaryDoesNotBecomeASecondaryAtOnce() {
+    goesOutOfService(
+        scene.a,
+        () -> scene.replica(scene.a).follow(scene.b.id),
+        "is LEADING, and was to become FOLLOWING");
+  }
+
+  @Test
+  void aSecondaryDoesNotFollowTwice() {
+    goesOutOfService(
+        scene.b,
+        () -> scene.replica(scene.b).follow(scene.a.id),
+        "is FOLLOWING, and was to become FOLLOWING");
+  }
+
+  /** The other server goes on alone, until a restart brings the replica back. */
+  private void goesOutOfService(SimulatedServer broken, ThrowingCallable step, String flaw) {
+    SimulatedServer other = broken == scene.a ? scene.b : scene.a;
+    assertThatThrownBy(step).hasMessageContaining(flaw);
+    assertThat(scene.leading(broken)).isNull();
+
+    scene.pass(10_000);
+    assertThat(scene.entry().inSync()).containsExactly(other.id);
+    scene.write(other);
+
+    broken.kill();
+    broken.start();
+    scene.awaitAllInSync();
+  }
+}

@@ -1,0 +1,187 @@
+package io.sandrift.server.replication.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sandrift.load.membership.ServerId;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Who leaves the set when a primary and a member don't hear each other in time. */
+@Tag("S12")
+class SlowLinkTest {
+
+  static void aPrimaryBehindASlowLinkDies(Scene scene) {
+    scene.world.listsServers = true;
+    scene.pass(1000);
+    scene.a.linkDelay = 600 * World.MILLI;
+    scene.pass(4000);
+    scene.a.kill();
+    scene.requireLead(scene.b);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "3, 2, 550",
+    "3, 2, 900",
+    "3, 2, 3000",
+    "3, 3, 550",
+    "3, 3, 900",
+    "4, 2, 700",
+    "4, 3, 700",
+    "7, 2, 700"
+  })
+  void aPrimaryBehindASlowLinkHandsOverAndDropsNobody(int servers, int copies, int millis) {
+    Scene scene = scene(servers, copies);
+    List<ServerId> healthy = scene.entry().inSync().subList(1, copies);
+
+    scene.a.linkDelay = millis * World.MILLI;
+
+    keepsInSync(scene, healthy);
+    assertThat(scene.entry().primary()).isEqualTo(scene.b.id);
+  }
+
+  @Test
+  void aLostReleaseIsSentAgain() {
+    Scene scene = scene(3, 2);
+    AtomicBoolean isLost = new AtomicBoolean();
+    scene.world.swallows =
+        (to, message) -> message instanceof Message.Release && !isLost.getAndSet(true);
+
+    scene.a.linkDelay = 700 * World.MILLI;
+
+    keepsInSync(scene, List.of(scene.b.id));
+    assertThat(isLost).isTrue();
+    assertThat(scene.entry().primary()).isEqualTo(scene.b.id);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {600, 1500, 3000})
+  void aSecondaryBehindASlowLinkDropsNobody(int millis) {
+    Scene scene = scene(3, 2);
+
+    scene.b.linkDelay = millis * World.MILLI;
+
+    keepsInSync(scene, List.of(scene.a.id));
+  }
+
+  @Test
+  void aServerBehindASlowLinkThatIsHandedTheLeadKeepsTheThirdCopy() {
+    Scene scene = scene(3, 3);
+    scene.b.linkDelay = 250 * World.MILLI;
+    scene.pass(2000);
+
+    scene.leading(scene.a).handOver(scene.b.id);
+
+    keepsInSync(scene, scene.entry().replicas());
+    assertThat(scene.entry().primary()).isEqualTo(scene.b.id);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void aServerThatIsCutOffLetsTheOthersGoFirst(int number) {
+    Scene scene = scene(3, 2);
+    SimulatedServer cutOff = scene.world.servers().get(number);
+
+    scene.world.servers().forEach(other -> cutOff.isCutFrom.add(other.id));
+
+    keepsInSync(scene, List.of(scene.world.servers().get(1 - number).id));
+  }
+
+  @Test
+  void oneServerGoesOnIfAllLinksAreSlow() {
+    Scene scene = scene(3, 2);
+
+    scene.world.servers().forEach(server -> server.linkDelay = 400 * World.MILLI);
+
+    assertThat(millisUntilOneLeadsAlone(scene)).isLessThan(3500);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, true", "2, false", "3, true", "3, false", "4, true", "4, false"})
+  void aDeadOrHungSecondaryIsDroppedWhenItsLeaseEnds(int servers, boolean isDead) {
+    Scene scene = scene(servers, 2);
+
+    if (isDead) {
+      scene.b.kill();
+    } else {
+      scene.b.pause();
+    }
+
+    assertThat(millisUntilOneLeadsAlone(scene)).isLessThan(1300);
+  }
+
+  @Test
+  void aPauseOfThePrimaryDoesNotDelayTheNextDrop() {
+    Scene scene = scene(3, 2);
+    scene.world.swallows =
+        (to, message) -> {
+          if (to == scene.b) {
+            scene.a.pause();
+          }
+          return false;
+        };
+    scene.await(scene.a::isPaused);
+    scene.world.swallows = (to, message) -> false;
+    scene.pass(600);
+    scene.a.resume();
+    scene.pass(100);
+
+    scene.b.pause();
+
+    assertThat(millisUntilOneLeadsAlone(scene)).isLessThan(1300);
+  }
+
+  @Test
+  void theLastOfThreeServersGoesOnAlone() {
+    Scene scene = scene(3, 3);
+
+    scene.world.servers().stream().skip(1).forEach(SimulatedServer::pause);
+
+    assertThat(millisUntilOneLeadsAlone(scene)).isLessThan(4000);
+  }
+
+  @Test
+  void aMemberWhoseDiskHangsIsNotGivenTheLead() {
+    Scene scene = scene(3, 2);
+    scene.a.linkDelay = 250 * World.MILLI;
+    scene.pass(2000);
+
+    scene.disk(scene.b).isStuck = true;
+
+    assertThat(millisUntilOneLeadsAlone(scene)).isLessThan(2000);
+    assertThat(scene.entry().primary()).isEqualTo(scene.a.id);
+  }
+
+  /** The first servers have the copies. */
+  private static Scene scene(int servers, int copies) {
+    Scene scene = new Scene(servers, SafetyRule.Book.ALL, 0.05);
+    scene.world.listsServers = true;
+    scene
+        .leading(scene.a)
+        .place(scene.entry().epoch(), scene.entry().replicas().subList(0, copies));
+    scene.pass(5000);
+    assertThat(scene.entry().inSync()).hasSize(copies).startsWith(scene.a.id, scene.b.id);
+    return scene;
+  }
+
+  private static void keepsInSync(Scene scene, List<ServerId> healthy) {
+    for (int i = 0; i < 3000; i++) {
+      scene.pass(10);
+      assertThat(scene.entry().inSync())
+          .as(() -> String.join("\n", scene.world.lines()))
+          .containsAll(healthy);
+    }
+  }
+
+  private static long millisUntilOneLeadsAlone(Scene scene) {
+    long began = scene.world.now();
+    scene.await(() -> scene.entry().inSync().size() == 1);
+    scene.awaitLead(scene.world.server(scene.entry().primary()));
+    return (scene.world.now() - began) / World.MILLI;
+  }
+}
