@@ -41,6 +41,7 @@ class HistoryIT {
 
   @Test
   @Order(1)
+  @Tag("main-path")
   void overcommitIsWarnedOfAndChangesNoExitCode() {
     server.eventually("cluster capacity", "one +100MiB");
     assertThat(server.run("volume create db --size 100MiB")).doesNotContain("Warning");
