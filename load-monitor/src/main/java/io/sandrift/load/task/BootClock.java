@@ -70,6 +70,11 @@ public final class BootClock implements LongSupplier {
         : resynchronize();
   }
 
+  /** Milliseconds since the machine's boot, so that all its processes read the same. */
+  public long uptimeMillis() {
+    return TimeUnit.NANOSECONDS.toMillis(getAsLong() + firstUptimeLead.orElse(0));
+  }
+
   private synchronized long resynchronize() {
     Sample sample = sample();
     long suspended = state.suspended();

@@ -90,6 +90,12 @@ final class NodeFindings {
         .ifPresent(findings::addAll);
     findings.addAll(ofCatalog());
     machine.ownFinding().ifPresent(findings::add);
+    volumes
+        .upkeep()
+        .clock()
+        .trouble()
+        .map(words -> words + "; nothing expires by a clock in doubt. Check the time service (NTP)")
+        .ifPresent(words -> findings.add(new Finding(AlertType.CLOCK_WRONG, words)));
     NodeDisks disks = volumes.data().disks();
     findings.addAll(
         DiskFindings.of(disks.service(), disks.open(), clock.instant().minus(RESTORE_TOLD)));

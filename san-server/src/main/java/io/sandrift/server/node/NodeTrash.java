@@ -1,6 +1,7 @@
 package io.sandrift.server.node;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.CheckedClock;
 import io.sandrift.server.hosting.SpaceRequests;
 import io.sandrift.server.hosting.trash.DiskFill;
 import io.sandrift.server.hosting.trash.Trash;
@@ -14,7 +15,6 @@ import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.VolumeTransitions;
 import io.sandrift.volume.lineage.Lineages;
 import io.sandrift.volume.text.Words;
-import java.time.Clock;
 import java.util.List;
 import java.util.Set;
 
@@ -28,11 +28,11 @@ final class NodeTrash {
       ClusterStage cluster,
       NodeData data,
       NodeAccess access,
-      Clock clock,
+      CheckedClock clock,
       OpenParts parts) {
     Trash trash =
         new Trash(
-            new VolumeTransitions(storage.zookeeper(), clock),
+            new VolumeTransitions(storage.zookeeper(), clock::latest),
             new Lineages(storage.zookeeper(), clock),
             storage.mirror(),
             settings.get(ServerSettings.VOLUME_TRASH),
@@ -47,7 +47,7 @@ final class NodeTrash {
                 storage.mirror(),
                 () -> data.disks().open().working().stream().map(NodeTrash::fill).toList(),
                 () -> cluster.membership().isFirst(storage.self()),
-                clock));
+                clock::earliest));
     purger.start();
     SpaceRequests.serve(
         new PeerRpc(cluster.peers().calls()),

@@ -4,13 +4,17 @@ import io.sandrift.server.hosting.Hosting;
 import io.sandrift.server.hosting.OnlineVolumes;
 import io.sandrift.server.hosting.snapshot.Snapshots;
 import io.sandrift.server.hosting.trash.Trash;
+import io.sandrift.server.monitoring.clock.ClockComparison;
+import io.sandrift.server.monitoring.clock.ClockWatch;
 import io.sandrift.server.monitoring.metrics.ServerMetrics;
+import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.recovery.CatalogGuard;
 import io.sandrift.server.replication.Replication;
 import io.sandrift.server.replication.repair.BlockRepairer;
 import io.sandrift.server.replication.repair.CopyComparer;
 import io.sandrift.server.replication.repair.DiskScrubs;
 import io.sandrift.server.settings.NodeSettings;
+import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.lineage.Lineages;
 import io.sandrift.volume.schedule.Schedules;
@@ -18,13 +22,16 @@ import java.time.Clock;
 
 /**
  * What looks after the volumes that are online: the trash, snapshots, their schedules, and repairs.
+ *
+ * @param clock for all that deletes or ends something by the time of day
  */
 record NodeUpkeep(
     Trash trash,
     Snapshots snapshots,
     Schedules schedules,
     DiskScrubs scrubs,
-    CopyComparer comparer) {
+    CopyComparer comparer,
+    ClockComparison clock) {
 
   static NodeUpkeep start(
       NodeSettings settings,
@@ -40,7 +47,18 @@ record NodeUpkeep(
     OnlineVolumes online = data.online();
     CatalogGuard guard = data.guard();
     Replication replication = data.replication();
-    Trash trash = NodeTrash.start(settings, storage, cluster, data, access, clock, parts);
+    ClockComparison checked =
+        parts
+            .add(
+                new ClockWatch(
+                    storage.self(),
+                    cluster.membership(),
+                    new PeerRpc(cluster.peers().calls()),
+                    storage.directory().path().resolve("clock.json"),
+                    clock,
+                    settings.get(ServerSettings.VOLUME_TRASH)))
+            .start();
+    Trash trash = NodeTrash.start(settings, storage, cluster, data, access, checked, parts);
     Snapshots snapshots =
         parts.add(
             new Snapshots(
@@ -65,6 +83,6 @@ record NodeUpkeep(
 
     CopyComparer comparer =
         parts.add(new CopyComparer(storage.self(), disks.open(), online, replication, catalog));
-    return new NodeUpkeep(trash, snapshots, schedules, scrubs, comparer);
+    return new NodeUpkeep(trash, snapshots, schedules, scrubs, comparer, checked);
   }
 }
