@@ -100,7 +100,6 @@ public class BlockRequest {
   private ByteBuf buffer;
   private final int index;
   private final int length;
-  private boolean mayWait;
   private boolean isReplicated;
   private boolean isAtSecondary;
   private long epoch;
@@ -306,18 +305,6 @@ public class BlockRequest {
   public final void end(IoStatus status) {
     listeners--;
     way[listeners].ended(this, status);
-  }
-
-  /**
-   * Whether the thread that submits this FLUSH may block on a fast disk, because it has no other
-   * server to ask. Not sent to peers.
-   */
-  public boolean mayWait() {
-    return mayWait;
-  }
-
-  public void setMayWait(boolean mayWait) {
-    this.mayWait = mayWait;
   }
 
   /** Whether this attempt at a READ goes to this server's secondary replica. Not sent to peers. */

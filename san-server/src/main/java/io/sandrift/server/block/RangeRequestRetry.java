@@ -69,7 +69,6 @@ final class RangeRequestRetry extends RequestRetry {
               (answer, status) -> round.answered(owner, answer, status));
       part.setEpoch(by.version());
       part.setReplicated(by.isReplicated());
-      part.setMayWait(owners.size() == 1);
       route.submitTo(owner, part);
     }
   }

@@ -7,11 +7,11 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
 import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoHandlerFactory;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.unix.Socket;
 import io.netty.channel.unix.UnixChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
+import io.sandrift.server.net.DiskLoop;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Set;
@@ -21,11 +21,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The event loops of hosts' connections. A loop does cached I/O itself, so a hung disk can block
- * it, and it then can't even close its connections. Another thread does that here, and keeps new
- * connections off the loop until it runs again. Safe for all threads.
+ * The event loops of hosts' connections. A loop does cached I/O itself, so a hung data directory
+ * can block it, and it then can't even close its connections. Another thread does that here, and
+ * keeps new connections off the loop until it runs again. Safe for all threads.
  */
-public final class SessionLoops extends MultiThreadIoEventLoopGroup {
+public final class SessionLoops extends DiskLoop.Group {
 
   private static final Logger LOG = LoggerFactory.getLogger(SessionLoops.class);
 

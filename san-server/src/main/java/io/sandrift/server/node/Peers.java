@@ -1,7 +1,6 @@
 package io.sandrift.server.node;
 
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
@@ -13,6 +12,7 @@ import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.iscsi.TargetServer;
+import io.sandrift.server.net.DiskLoop;
 import io.sandrift.server.net.peer.CallLinks;
 import io.sandrift.server.net.peer.CongestionControl;
 import io.sandrift.server.net.peer.Feature;
@@ -166,7 +166,7 @@ final class Peers implements AutoCloseable {
   }
 
   private static EventLoopGroup loop(String name, int priority, boolean isEpoll) {
-    return new MultiThreadIoEventLoopGroup(
+    return new DiskLoop.Group(
         1,
         new DefaultThreadFactory(name, true, priority),
         isEpoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());

@@ -105,7 +105,6 @@ final class ReplicaStage implements Stage {
     }
     if (needsStore) {
       request.onEnd((same, status) -> afterStore(same, status, questions));
-      request.setMayWait(false); // this may be the thread that renews the leases
       context.loop().afterTurn(() -> next.submit(request));
     } else {
       askAll(request, questions);

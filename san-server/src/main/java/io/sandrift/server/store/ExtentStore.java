@@ -72,6 +72,8 @@ public final class ExtentStore implements AutoCloseable {
   private final Thread writebackThread;
   private final ExecutorService ioThreads;
   private final IoDispatcher gate;
+  private final InlineIo inline;
+  private final AtomicInteger waitingReads = new AtomicInteger();
   private final DiskTimes times = new DiskTimes();
   private final DiskFailureDetector failures = new DiskFailureDetector();
   private final StoreSpace space;
@@ -113,14 +115,15 @@ public final class ExtentStore implements AutoCloseable {
       boolean hasLostPower) {
     this.directory = directory;
     this.options = options;
-    this.gate = new IoDispatcher(!options.isIsolated());
+    this.gate = new IoDispatcher(options.isIsolated());
+    this.inline = new InlineIo(options.isIsolated());
     this.layer = layer;
     this.lock = lock;
     this.index = index;
     this.layers = new StoreLayers(directory, layer, index.writer());
     this.run = run;
     this.hasLostPower = hasLostPower;
-    this.syncer = new Syncer(index);
+    this.syncer = new Syncer(index, inline);
     this.reclaimer = new SlotReclaimer(syncer);
     this.writeback = new Writeback(options.flushTarget(), syncer::failed);
     this.writebackThread = new Thread(writeback, "store-writeback");
@@ -336,7 +339,8 @@ public final class ExtentStore implements AutoCloseable {
     Threads.join(writebackThread);
     ioThreads.shutdown();
     try {
-      if (!ioThreads.awaitTermination(30, TimeUnit.SECONDS)) {
+      boolean isQuiet = inline.close(30);
+      if (!ioThreads.awaitTermination(30, TimeUnit.SECONDS) || !isQuiet) {
         LOG.warn("some I/O was still under way after 30 s; the disk may be failing");
       }
     } catch (InterruptedException e) {
@@ -377,7 +381,20 @@ public final class ExtentStore implements AutoCloseable {
 
   /** Whether reads miss the page cache, and some wait for the disk now. */
   public boolean hasWaitingReads() {
-    return gate.expectsMisses() && health.watch().reads.isBusy();
+    return gate.expectsMisses() && waitingReads.get() > 0;
+  }
+
+  /** Whether the next read is likely to be answered at once from the page cache. */
+  public boolean expectsCachedReads() {
+    return gate.isInline() && !gate.expectsMisses();
+  }
+
+  AtomicInteger waitingReads() {
+    return waitingReads;
+  }
+
+  InlineIo inline() {
+    return inline;
   }
 
   IoDispatcher gate() {

@@ -54,14 +54,17 @@ final class IoDispatcher {
 
   private final Kind reads = new Kind();
   private final Kind writes = new Kind();
-  private final boolean mayBeInline;
+  private final boolean alwaysAsks;
 
   IoDispatcher() {
-    this(true);
+    this(false);
   }
 
-  IoDispatcher(boolean mayBeInline) {
-    this.mayBeInline = mayBeInline;
+  /**
+   * @param alwaysAsks whether each read first checks that its data are cached
+   */
+  IoDispatcher(boolean alwaysAsks) {
+    this.alwaysAsks = alwaysAsks;
   }
 
   /**
@@ -69,13 +72,18 @@ final class IoDispatcher {
    * for the same disk.
    */
   boolean isInline() {
-    return mayBeInline && !reads.areSlow && !writes.areSlow;
+    return !reads.areSlow && !writes.areSlow;
   }
 
   /**
    * Whether a read should first check that its data are cached. The check costs a tenth of a short
    * read.
    */
+  boolean asksFirst() {
+    return alwaysAsks || expectsMisses();
+  }
+
+  /** Whether a recent read has missed the cache. */
   boolean expectsMisses() {
     return hitsInARow < HITS_UNTIL_TRUST;
   }
@@ -83,7 +91,7 @@ final class IoDispatcher {
   /** Learns how long a read of {@code bytes} took, wherever it was done. */
   void recordRead(long nanos, int bytes) {
     boolean isSlow = nanos > SLOW_READ_NANOS + bytes * NANOS_PER_BYTE;
-    if (isSlow) {
+    if (isSlow && !alwaysAsks) {
       hitsInARow = 0;
     } else if (expectsMisses()) {
       hitsInARow++;

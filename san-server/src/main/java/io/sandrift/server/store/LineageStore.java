@@ -130,7 +130,7 @@ public final class LineageStore implements Stage, ExtentUsage {
       case ZERO -> zero(request);
       case COMPARE_AND_WRITE -> pooled(request, () -> atomic.compareAndWrite(request));
       case OR -> pooled(request, () -> atomic.or(request));
-      case FLUSH -> submitFlush(request);
+      case FLUSH -> flush(request::end);
       case ALLOCATION -> allocation(request);
     }
   }
@@ -167,34 +167,77 @@ public final class LineageStore implements Stage, ExtentUsage {
     return records.unitLimit();
   }
 
+  /** Reads only from the page cache. If that would wait, the request ends with UNAVAILABLE. */
+  public void readCached(BlockRequest request) {
+    store.times().follow(id, request);
+    attemptRead(request, status -> request.end(status == null ? IoStatus.UNAVAILABLE : status));
+  }
+
   private void read(BlockRequest request) {
-    store.syncer().loneWriter().disturb();
-    IoDispatcher gate = store.gate();
-    if (!gate.isInline() || !io.isAtHand(request.unit(), request.view(), false)) {
-      pooled(request, () -> io.read(gate, request, data(request), false));
+    if (!store.gate().isInline()) {
+      store.syncer().loneWriter().disturb();
+      readPooled(request, false);
       return;
     }
-    IoStatus status = io.readAtOnce(gate, request, inline(request));
-    if (status != null) {
-      request.end(status);
-    } else {
-      pooled(request, () -> io.read(gate, request, data(request), true));
-    }
+    attemptRead(
+        request,
+        status -> {
+          if (status != null) {
+            request.end(status);
+          } else {
+            readPooled(request, true);
+          }
+        });
+  }
+
+  private void attemptRead(BlockRequest request, Consumer<@Nullable IoStatus> then) {
+    store.syncer().loneWriter().disturb();
+    store
+        .inline()
+        .attempt(
+            id,
+            () ->
+                io.isAtHand(request.unit(), request.view(), false)
+                    ? io.readAtOnce(store.gate(), request, data(request))
+                    : null,
+            then);
+  }
+
+  private void readPooled(BlockRequest request, boolean wasTried) {
+    store.waitingReads().incrementAndGet();
+    later(
+        store.ioThreads(),
+        () -> {
+          boolean hasMissed = wasTried && io.isAtHand(request.unit(), request.view(), false);
+          return io.read(store.gate(), request, data(request), hasMissed);
+        },
+        status -> {
+          store.waitingReads().decrementAndGet();
+          request.end(status);
+        });
   }
 
   private void write(BlockRequest request) {
     store.syncer().loneWriter().wrote(this);
     if (store.writeback().isBehind()) {
       store.writeback().hold(request.length(), () -> writePooled(request));
-      return;
+    } else if (!store.gate().isInline()) {
+      writePooled(request);
+    } else {
+      store.inline().attempt(id, () -> writeAtOnce(request), status -> wrote(request, status));
     }
+  }
+
+  private @Nullable IoStatus writeAtOnce(BlockRequest request) {
     IoStatus status =
-        store.gate().isInline()
-                && io.isAtHand(request.unit(), request.view(), true)
-                && io.isPrepared(request)
-            ? io.writeAtOnce(store.gate(), request, inline(request))
+        io.isAtHand(request.unit(), request.view(), true) && io.isPrepared(request)
+            ? io.writeAtOnce(store.gate(), request, data(request))
             : null;
-    if (status == null || isWorthWaiting(status)) {
+    return status == null || isWorthWaiting(status) ? null : status;
+  }
+
+  private void wrote(BlockRequest request, @Nullable IoStatus status) {
+    if (status == null) {
       writePooled(request);
     } else {
       request.end(ended(request, status));
@@ -229,13 +272,8 @@ public final class LineageStore implements Stage, ExtentUsage {
     }
   }
 
-  private void submitFlush(BlockRequest request) {
-
-    store.syncer().flush(this, request.mayWait(), status -> request.end(unlessRetired(status)));
-  }
-
   void flush(IoCompletion completion) {
-    store.syncer().flush(this, false, status -> completion.done(unlessRetired(status)));
+    store.syncer().flush(this, status -> completion.done(unlessRetired(status)));
   }
 
   /** Makes durable what was written. Blocks. */
@@ -277,11 +315,6 @@ public final class LineageStore implements Stage, ExtentUsage {
 
   private IoStatus unlessRetired(IoStatus status) {
     return io.isRetired() ? IoStatus.UNAVAILABLE : status;
-  }
-
-  /** The request's data, on a thread that has the buffer to itself. */
-  private static ByteBuffer inline(BlockRequest request) {
-    return request.buffer().internalNioBuffer(request.index(), request.length());
   }
 
   static ByteBuffer data(BlockRequest request) {

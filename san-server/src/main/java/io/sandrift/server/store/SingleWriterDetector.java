@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tells when the store serves only one client, which writes durably, one block at a time, to a fast
- * disk. Its flushes are then done on the calling thread, which saves two thread switches each.
+ * disk. Its flushes are then done on the calling event loop, which saves two thread switches each.
  * Pure. Safe for all threads; a lost update costs only time.
  */
 final class SingleWriterDetector {

@@ -11,8 +11,8 @@ import java.time.Duration;
  *     written
  * @param ioThreads how many threads do the I/O that the page cache doesn't answer, 1 or more
  * @param flushTarget writes are slowed down when a flush would take longer than this
- * @param isIsolated whether callers never do I/O themselves and no file is mapped, so that a hang
- *     stops only this store
+ * @param isIsolated whether a hang must stop only this store: no file is mapped, and no event loop
+ *     waits for it
  */
 public record StoreOptions(
     long capacityBytes,

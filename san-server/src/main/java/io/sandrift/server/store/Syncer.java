@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * its next round: one {@code fdatasync} for each file that any of their volumes wrote to, then one
  * sync of the index's log.
  *
- * <p>The round of a {@link SingleWriterDetector} runs on the thread that asks for it.
+ * <p>The round of a {@link SingleWriterDetector} runs on the event loop that asks for it.
  *
  * <p>An index without space keeps its changes, and the next flush tries again.
  *
@@ -48,6 +48,7 @@ final class Syncer implements AutoCloseable {
   private record Flush(LineageStore volume, IoCompletion completion) {}
 
   private final ExtentIndex index;
+  private final InlineIo inline;
   private final LinkedBlockingQueue<Runnable> requests = new LinkedBlockingQueue<>();
   private final List<Flush> waiting = new ArrayList<>();
   private final SingleWriterDetector loneWriter = new SingleWriterDetector();
@@ -75,7 +76,8 @@ final class Syncer implements AutoCloseable {
   private volatile boolean isFailed;
   private volatile boolean isClosed;
 
-  Syncer(ExtentIndex index) {
+  Syncer(ExtentIndex index, InlineIo inline) {
+    this.inline = inline;
     this.index = index;
     thread.setDaemon(true);
   }
@@ -132,12 +134,8 @@ final class Syncer implements AutoCloseable {
     return loneWriter;
   }
 
-  /**
-   * Makes durable what the volume has completed so far.
-   *
-   * @param mayWait whether the calling thread may do a short sync itself
-   */
-  void flush(LineageStore volume, boolean mayWait, IoCompletion completion) {
+  /** Makes durable what the volume has completed so far. */
+  void flush(LineageStore volume, IoCompletion completion) {
     // Another flush may have taken the marks of a write, and not its generation.
     boolean isDurable =
         inherited.isEmpty()
@@ -159,16 +157,36 @@ final class Syncer implements AutoCloseable {
                 volume.dirty().flushEnded();
                 completion.done(status);
               });
-      if (mayWait && isShort(volume) && round.tryLock()) {
-        serveAndUnlock(List.of(flush));
+      if (isShort(volume)) {
+        inline.attemptIfAlone(volume.id(), () -> serveAlone(flush), status -> tried(flush, status));
       } else {
-        requests.add(() -> waiting.add(flush));
+        tried(flush, null);
       }
+    }
+  }
+
+  private @Nullable IoStatus serveAlone(Flush flush) {
+    return round.tryLock() ? serveAndUnlock(List.of(flush)).get(0) : null;
+  }
+
+  /**
+   * @param status null if the flush is left to the syncing thread
+   */
+  private void tried(Flush flush, @Nullable IoStatus status) {
+    if (status != null) {
+      complete(flush, status);
+      return;
+    }
+    Runnable request = () -> waiting.add(flush);
+    requests.add(request);
+    if (isClosed && requests.remove(request)) {
+      complete(flush, IoStatus.UNAVAILABLE); // the thread may have ended
     }
   }
 
   private boolean isShort(LineageStore volume) {
     return loneWriter.mayFlushInline(volume)
+        && inherited.isEmpty()
         && fileSyncs.get() == 0
         && !volume.dirty().isMapDirty()
         && volume.dirty().bytes() <= MAX_INLINE_BYTES;
@@ -189,11 +207,15 @@ final class Syncer implements AutoCloseable {
       request.run();
     }
     round.lock();
-    serveAndUnlock(waiting);
+    List<IoStatus> results = serveAndUnlock(waiting);
+    for (int i = 0; i < waiting.size(); i++) {
+      complete(waiting.get(i), results.get(i));
+    }
     waiting.clear();
   }
 
-  private void serveAndUnlock(List<Flush> batch) {
+  /** Returns the result of each flush. */
+  private List<IoStatus> serveAndUnlock(List<Flush> batch) {
     long began = System.nanoTime();
     Set<LineageStore> mapped = new HashSet<>();
     IoStatus status;
@@ -212,10 +234,12 @@ final class Syncer implements AutoCloseable {
     } else {
       loneWriter.disturb();
     }
+    List<IoStatus> results = new ArrayList<>(batch.size());
     for (Flush flush : batch) {
       boolean needsNoSpace = status == IoStatus.NO_SPACE && !mapped.contains(flush.volume);
-      complete(flush, needsNoSpace ? IoStatus.OK : status);
+      results.add(needsNoSpace ? IoStatus.OK : status);
     }
+    return results;
   }
 
   private static void complete(Flush flush, IoStatus status) {

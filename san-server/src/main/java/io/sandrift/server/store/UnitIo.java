@@ -177,7 +177,7 @@ final class UnitIo {
     try {
       ResolvedUnit map = records.isLayered(unit) ? records.resolve(unit, view, false) : null;
       int length = destination.remaining();
-      boolean mayWait = !isFirst || !gate.expectsMisses();
+      boolean mayWait = !isFirst || !gate.asksFirst();
       ReadResult fetch = ReadResult.FROM_FILE;
       long began = System.nanoTime();
       try {

@@ -4,7 +4,6 @@ import static io.sandrift.server.store.Disk.filled;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.Requests;
 import io.sandrift.server.block.Stage;
@@ -23,6 +22,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Flushes beside other syncs, stopped where it matters. */
 @Tag("S11")
@@ -115,8 +116,9 @@ class SyncerTest {
     }
   }
 
-  @Test
-  void aLoneWritersFlushSyncsOnItsOwnThread() throws Exception {
+  @ParameterizedTest(name = "alone on the loop: {0}")
+  @ValueSource(booleans = {true, false})
+  void aLoneWritersFlushSyncsOnItsLoopUnlessOthersUseThat(boolean isAlone) throws Exception {
     try (ExtentStore store = ExtentStore.open(directory, StoreOptions.DEFAULT, files)) {
       LineageStore volume = store.replica(A, UNIT);
       Disk disk = new Disk(volume);
@@ -129,11 +131,13 @@ class SyncerTest {
       CompletableFuture<Thread> syncing = new CompletableFuture<>();
       files.setSyncHook(() -> syncing.complete(Thread.currentThread()));
 
-      BlockRequest flush = Requests.flush(status -> {});
-      flush.setMayWait(true);
-      volume.submit(flush);
+      CompletableFuture<IoStatus> flushed = new CompletableFuture<>();
 
-      assertThat(syncing).isCompletedWithValue(Thread.currentThread());
+      ManualLoop.callsOf(() -> volume.submit(Requests.flush(flushed::complete)))
+          .forEach(call -> ManualLoop.make(call, isAlone));
+
+      assertThat(flushed.get(1, TimeUnit.MINUTES)).isEqualTo(IoStatus.OK);
+      assertThat(syncing.get().equals(Thread.currentThread())).isEqualTo(isAlone);
     }
   }
 

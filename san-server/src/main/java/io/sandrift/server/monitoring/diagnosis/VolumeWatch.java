@@ -1,6 +1,5 @@
 package io.sandrift.server.monitoring.diagnosis;
 
-import io.netty.util.concurrent.SingleThreadEventExecutor;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.sample.Bottleneck;
 import io.sandrift.load.sample.Impairment;
@@ -12,6 +11,7 @@ import io.sandrift.server.monitoring.diagnosis.Observation.Disk;
 import io.sandrift.server.monitoring.diagnosis.Observation.Link;
 import io.sandrift.server.monitoring.diagnosis.Observation.Processor;
 import io.sandrift.server.monitoring.diagnosis.Observation.Usage;
+import io.sandrift.server.net.DiskLoop;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.partition.PartitionEntry;
 import java.util.ArrayList;
@@ -267,8 +267,6 @@ final class VolumeWatch {
   }
 
   private static String threadOf(Session session) {
-    return session.channel().eventLoop() instanceof SingleThreadEventExecutor loop
-        ? loop.threadProperties().name()
-        : "";
+    return session.channel().eventLoop() instanceof DiskLoop loop ? loop.threadName() : "";
   }
 }

@@ -26,8 +26,8 @@ import java.util.concurrent.TimeoutException;
  * An open disk of this server. Safe for all threads.
  *
  * <p>The first disk is the data directory. It also holds the copy of the catalog, so its health is
- * the server's, and here it always counts as working. An added disk is judged on its own, and only
- * its own threads wait for it.
+ * the server's, and here it always counts as working. An added disk is judged on its own, and no
+ * event loop waits for it.
  */
 public final class Disk {
   /** The number of the data directory. */
@@ -157,7 +157,23 @@ public final class Disk {
   public void read(LineageStore extents, BlockRequest request) {
     if (isFirst()) {
       store.health().watch().read(extents, request);
-    } else if (answers()) {
+    } else if (answers() && store.expectsCachedReads()) {
+      request.onEnd(
+          (same, status) -> {
+            if (status == IoStatus.UNAVAILABLE) {
+              readIntoOwnBuffer(extents, same);
+            } else {
+              same.end(status);
+            }
+          });
+      store.health().watch().read(extents::readCached, request);
+    } else {
+      readIntoOwnBuffer(extents, request);
+    }
+  }
+
+  private void readIntoOwnBuffer(LineageStore extents, BlockRequest request) {
+    if (answers()) {
       new OwnRead(request).begin(extents);
     } else {
       request.end(IoStatus.MOVED);

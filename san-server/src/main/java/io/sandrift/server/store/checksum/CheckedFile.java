@@ -109,7 +109,7 @@ public final class CheckedFile implements ExtentFile {
     if (skipped == 0 && wanted % BLOCK_BYTES == 0) {
       int start = destination.position();
       return data.readCached(destination, position)
-          && firstMismatch(destination, start, position, 0, wanted) == wanted;
+          && firstMismatch(destination, start, position, 0, wanted, false) == wanted;
     }
     return readAround(destination, skipped, blocks -> readCached(blocks, position - skipped));
   }
@@ -144,12 +144,18 @@ public final class CheckedFile implements ExtentFile {
    * do.
    *
    * @param start the buffer's index of the bytes at {@code position}, from which the others count
+   * @param mayWait if not, a sum that isn't cached doesn't match
    */
-  private int firstMismatch(ByteBuffer blocks, int start, long position, int from, int length)
+  private int firstMismatch(
+      ByteBuffer blocks, int start, long position, int from, int length, boolean mayWait)
       throws IOException {
     for (int done = from; done < length; ) {
       int count = lengthInSpan(position + done, length - done) / BLOCK_BYTES;
-      for (long sum : sums.get(blockAt(position + done), count)) {
+      long[] expected = sums.get(blockAt(position + done), count, mayWait);
+      if (expected == null) {
+        return done;
+      }
+      for (long sum : expected) {
         if (sum != BlockChecksum.NONE
             && sum != BlockChecksum.of(BlockChecksum.crc(blocks, start + done), 0)) {
           return done;
@@ -184,9 +190,9 @@ public final class CheckedFile implements ExtentFile {
     int length = destination.remaining();
     data.read(destination, position);
     long[] damaged = null;
-    for (int at = firstMismatch(destination, start, position, 0, length);
+    for (int at = firstMismatch(destination, start, position, 0, length, true);
         at < length;
-        at = firstMismatch(destination, start, position, at + BLOCK_BYTES, length)) {
+        at = firstMismatch(destination, start, position, at + BLOCK_BYTES, length, true)) {
       damaged = damaged == null ? new long[length / BLOCK_BYTES] : damaged;
       damaged[at / BLOCK_BYTES] =
           inspect(position + at, destination.slice(start + at, BLOCK_BYTES));

@@ -6,6 +6,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Two more system calls would cost a write a fifth of its time, so the file is mapped. A store
  * into a mapping can't report a full disk but by SIGBUS. So a page gets its space by a plain write
- * first, holes are never touched, and on a disk that is nearly full all changes are plain writes.
+ * first, holes are never touched, and on a disk that is nearly full all changes are plain writes. A
+ * file that may not be mapped is read through a {@link ChecksumCache}.
  */
 final class ChecksumFile implements Closeable {
 
@@ -31,14 +33,20 @@ final class ChecksumFile implements Closeable {
   private static final int HOLE = 1;
   private static final int PRESENT = 2;
 
+  /** Direct, so that the system reads and writes it in place. */
+  private static final ThreadLocal<ByteBuffer> SCRATCH =
+      ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(PAGE_BYTES));
+
   private final ExtentFile file;
+  private final ChecksumCache cache;
   private final BooleanSupplier hasRoom;
   private final AtomicIntegerArray pages = new AtomicIntegerArray(PAGES);
 
   /** Covers all pages that are known to be present; null where files aren't mapped. */
   private volatile @Nullable ByteBuffer mapping;
 
-  ChecksumFile(ExtentFile file, BooleanSupplier hasRoom) {
+  ChecksumFile(ExtentFile file, ChecksumCache cache, BooleanSupplier hasRoom) {
+    this.cache = cache;
     this.file = file;
     this.hasRoom = hasRoom;
   }
@@ -71,7 +79,7 @@ final class ChecksumFile implements Closeable {
     long[] sums = new long[BLOCKS_PER_PAGE];
     Arrays.fill(sums, sum);
     try {
-      file.write(sealed(page * BLOCKS_PER_PAGE, sums), (long) page * PAGE_BYTES);
+      write(page * BLOCKS_PER_PAGE, sums, false);
       mapUpTo(page);
       pages.set(page, PRESENT);
     } catch (IOException e) {
@@ -93,21 +101,53 @@ final class ChecksumFile implements Closeable {
   }
 
   long[] get(int first, int count) throws IOException {
-    long[] sums = new long[count];
+    return Objects.requireNonNull(get(first, count, true));
+  }
+
+  /** Null if it may not wait, and the file is known to need the disk. */
+  long @Nullable [] get(int first, int count, boolean mayWait) throws IOException {
     if (!hasPage(first / BLOCKS_PER_PAGE)) {
-      return sums;
+      return new long[count];
     }
-    ByteBuffer bytes = mapping;
-    int at = first * Long.BYTES;
-    if (bytes == null) {
-      bytes = ByteBuffer.allocate(count * Long.BYTES);
-      file.read(bytes, at);
-      at = 0;
+    ByteBuffer mapped = mapping;
+    if (mapped != null) {
+      return unsealed(mapped, first * Long.BYTES, first, count);
     }
+    return ChecksumCache.isInOneLine(first, count)
+        ? cache.get(this, first, count, from -> read(from, ChecksumCache.LINE_BLOCKS, mayWait))
+        : read(first, count, mayWait);
+  }
+
+  private long @Nullable [] read(int first, int count, boolean mayWait) throws IOException {
+    ByteBuffer bytes = SCRATCH.get().clear().limit(count * Long.BYTES);
+    if (mayWait) {
+      file.read(bytes, (long) first * Long.BYTES);
+    } else if (!file.readCached(bytes, (long) first * Long.BYTES)) {
+      return null;
+    }
+    return unsealed(bytes, 0, first, count);
+  }
+
+  private static long[] unsealed(ByteBuffer bytes, int at, int first, int count) {
+    long[] sums = new long[count];
     for (int i = 0; i < count; i++) {
       sums[i] = BlockChecksum.unseal(bytes.getLong(at + i * Long.BYTES), first + i);
     }
     return sums;
+  }
+
+  private void write(int first, long[] sums, boolean isDurable) throws IOException {
+    boolean isWritten = false;
+    try {
+      if (isDurable) {
+        file.writeDurably(sealed(first, sums), (long) first * Long.BYTES);
+      } else {
+        file.write(sealed(first, sums), (long) first * Long.BYTES);
+      }
+      isWritten = true;
+    } finally {
+      cache.changed(this, first, sums, isWritten);
+    }
   }
 
   long[] getPage(int page) throws IOException {
@@ -121,7 +161,7 @@ final class ChecksumFile implements Closeable {
     }
     ByteBuffer bytes = mapping;
     if (bytes == null || !hasRoom.getAsBoolean()) {
-      file.write(sealed(first, sums), (long) first * Long.BYTES);
+      write(first, sums, false);
       return;
     }
     for (int i = 0; i < sums.length; i++) {
@@ -133,7 +173,7 @@ final class ChecksumFile implements Closeable {
     if (!hasPage(first / BLOCKS_PER_PAGE)) {
       addPage(first / BLOCKS_PER_PAGE, BlockChecksum.NONE);
     }
-    file.writeDurably(sealed(first, sums), (long) first * Long.BYTES);
+    write(first, sums, true);
   }
 
   void sync() throws IOException {
@@ -155,7 +195,7 @@ final class ChecksumFile implements Closeable {
   }
 
   private static ByteBuffer sealed(int first, long[] sums) {
-    ByteBuffer bytes = ByteBuffer.allocate(sums.length * Long.BYTES);
+    ByteBuffer bytes = SCRATCH.get().clear();
     for (int i = 0; i < sums.length; i++) {
       bytes.putLong(BlockChecksum.seal(sums[i], first + i));
     }

@@ -23,6 +23,9 @@ final class LinuxFile implements AutoCloseable {
   /** open(2): O_RDWR and O_CLOEXEC. */
   private static final int READ_WRITE = 2 | 0x80000;
 
+  /** open(2): O_NOATIME. Else a cached read may wait for the file system's journal. */
+  private static final int NO_ACCESS_TIME = 0x40000;
+
   /** fallocate(2): FALLOC_FL_KEEP_SIZE and FALLOC_FL_PUNCH_HOLE. */
   private static final int PUNCH_HOLE = 1 | 2;
 
@@ -75,7 +78,9 @@ final class LinuxFile implements AutoCloseable {
     try {
       String encoding = System.getProperty("sun.jnu.encoding", "UTF-8");
       byte[] path = Native.toByteArray(file.toAbsolutePath().toString(), encoding);
-      return new LinuxFile((int) checked(Calls.open(path, READ_WRITE)));
+      int descriptor = Calls.open(path, READ_WRITE | NO_ACCESS_TIME); // only for the file's owner
+      return new LinuxFile(
+          descriptor >= 0 ? descriptor : (int) checked(Calls.open(path, READ_WRITE)));
     } catch (LastErrorException | LinkageError e) {
       LOG.warn(
           "no holes can be made in {} ({}): freed space is zeroed and used again, and not given"

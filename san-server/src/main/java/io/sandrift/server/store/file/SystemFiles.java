@@ -117,7 +117,8 @@ public final class SystemFiles implements FileLayer {
     @Override
     public boolean readCached(ByteBuffer destination, long position) throws IOException {
       if (linux == null || !linux.knowsItsCache() || !destination.isDirect() || !channel.isOpen()) {
-        return ExtentFile.super.readCached(destination, position);
+        // A disk that must stop nobody can't be read on the chance that it is fast.
+        return mayMap && ExtentFile.super.readCached(destination, position);
       }
       return linux.readCached(destination, position);
     }

@@ -1,0 +1,231 @@
+package io.sandrift.server.net;
+
+import io.netty.channel.IoEventLoop;
+import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.SingleThreadIoEventLoop;
+import io.netty.util.concurrent.FastThreadLocalThread;
+import io.netty.util.internal.ThreadExecutorMap;
+import io.sandrift.server.block.LoopCalls;
+import io.sandrift.server.block.LoopCalls.Call;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * An event loop that calls disks itself, and survives one that hangs. A hand-off to another thread
+ * costs more than a cached read or write, so it is made only after a call has failed to return.
+ *
+ * <p>A <em>driver</em> thread runs the loop. It makes the {@link LoopCalls} between turns, when no
+ * handler is on its stack. Netty's own thread only watches: if it finds the same call twice, it
+ * starts a new driver. The old one posts the call's end to the loop when the disk answers, and
+ * ends.
+ *
+ * <pre>
+ *   driver 1   sockets, tasks, call, call ........................... posts "ended"
+ *   watcher                          look      look, start driver 2
+ *   driver 2                                       tasks, call, sockets, tasks, ...
+ * </pre>
+ */
+public final class DiskLoop extends SingleThreadIoEventLoop {
+
+  private static final Logger LOG = LoggerFactory.getLogger(DiskLoop.class);
+
+  private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+  /** After this many looks without a call, the watcher sleeps until the next call. */
+  private static final int IDLE_LOOKS = 4;
+
+  /** The longest time for tasks before the sockets get their turn; Netty's default. */
+  private static final long TASK_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** A volume is alone after this many of its calls in a row. */
+  private static final int CALLS_UNTIL_ALONE = 8;
+
+  /** A group of such loops. */
+  public static class Group extends MultiThreadIoEventLoopGroup {
+    /**
+     * @param count 0 for two loops per processor
+     */
+    public Group(int count, ThreadFactory threads, IoHandlerFactory io) {
+      super(count, threads, io);
+    }
+
+    @Override
+    protected IoEventLoop newChild(Executor executor, IoHandlerFactory io, Object... unused) {
+      return new DiskLoop(this, executor, io);
+    }
+  }
+
+  /** The call under way. The driver or the watcher takes it out, and so decides who drives on. */
+  private final AtomicReference<@Nullable Call> running = new AtomicReference<>();
+
+  private volatile @Nullable Thread watcher;
+  private volatile boolean isDriven;
+  private volatile int idleLooks;
+  private volatile String threadName = "";
+
+  // Owned by the driver.
+  private final Queue<Call> calls = new ArrayDeque<>();
+  private @Nullable Object lastVolume;
+  private long callsInARow;
+
+  private DiskLoop(Group group, Executor executor, IoHandlerFactory io) {
+    super(group, executor, io);
+  }
+
+  /** The name of its drivers. */
+  public String threadName() {
+    return threadName;
+  }
+
+  @Override
+  public boolean inEventLoop(Thread thread) {
+    return thread instanceof Driver driver
+        ? driver.drives(this)
+        : super.inEventLoop(thread) && !isDriven;
+  }
+
+  @Override
+  protected boolean hasTasks() {
+    return !calls.isEmpty() || super.hasTasks();
+  }
+
+  @Override
+  protected void run() {
+    ioHandler().initialize();
+    Thread self = Thread.currentThread();
+    threadName = self.getName();
+    self.setName("watch-" + threadName);
+    watcher = self;
+    isDriven = true;
+    new Driver().start();
+    while (isDriven) {
+      look();
+    }
+  }
+
+  private void look() {
+    int idle = idleLooks + 1;
+    idleLooks = idle;
+    Call seen = running.get();
+    if (seen == null && idle >= IDLE_LOOKS) {
+      LockSupport.park();
+      return;
+    }
+    long end = System.nanoTime() + LOOK_NANOS;
+    while (isDriven && end - System.nanoTime() > 0) {
+      LockSupport.parkNanos(end - System.nanoTime());
+    }
+    if (seen != null && running.compareAndSet(seen, null)) {
+      LOG.debug("{} waits for a disk; a new thread takes its loop over", threadName);
+      seen.leftBehind();
+      new Driver().start();
+    }
+  }
+
+  private void drive() {
+    Driver self = (Driver) Thread.currentThread();
+    try {
+      // Tasks come first: they send what other servers can work on during the calls.
+      runAllTasks(TASK_NANOS);
+      while (!isOver()) {
+        runIo();
+        runAllTasks(TASK_NANOS);
+        if (!makeCalls(self)) {
+          return;
+        }
+      }
+    } finally {
+      if (!self.isInCall) {
+        isDriven = false;
+        LockSupport.unpark(watcher);
+      }
+    }
+  }
+
+  private boolean isOver() {
+    if (!isShuttingDown()) {
+      return false;
+    }
+    ioHandler().prepareToDestroy();
+    return calls.isEmpty() && confirmShutdown();
+  }
+
+  /** Makes the calls that wait now. Returns false if this driver has been replaced. */
+  private boolean makeCalls(Driver self) {
+    for (int left = calls.size(); left > 0; left--) {
+      if (!make(calls.remove(), self)) {
+        return false;
+      }
+      if (left == 1) {
+        runAllTasks(TASK_NANOS);
+      }
+    }
+    return true;
+  }
+
+  private boolean make(Call call, Driver self) {
+    callsInARow = call.volume().equals(lastVolume) ? callsInARow + 1 : 1;
+    lastVolume = call.volume();
+    boolean isAlone = calls.isEmpty() && callsInARow >= CALLS_UNTIL_ALONE;
+    self.isInCall = true;
+    running.set(call);
+    wakeWatcher();
+    call.run(isAlone);
+    if (running.compareAndSet(call, null)) {
+      self.isInCall = false;
+      safeExecute(() -> call.ended(false));
+      return true;
+    }
+    try {
+      execute(() -> call.ended(true));
+    } catch (RejectedExecutionException stopped) {
+      call.ended(true);
+    }
+    return false;
+  }
+
+  private void wakeWatcher() {
+    int idle = idleLooks;
+    if (idle > 0) {
+      idleLooks = 0;
+      if (idle >= IDLE_LOOKS) {
+        LockSupport.unpark(watcher);
+      }
+    }
+  }
+
+  private final class Driver extends FastThreadLocalThread implements LoopCalls {
+
+    /** During a call the thread is no part of the loop. Once it is replaced, that lasts. */
+    private boolean isInCall;
+
+    Driver() {
+      // Netty gives only the threads that it knows as event loops their own buffer caches.
+      super(ThreadExecutorMap.apply(DiskLoop.this::drive, DiskLoop.this), threadName);
+    }
+
+    boolean drives(DiskLoop loop) {
+      return loop.equals(DiskLoop.this) && !isInCall;
+    }
+
+    @Override
+    public boolean isOpen() {
+      return !isInCall && !isShuttingDown();
+    }
+
+    @Override
+    public void add(Call call) {
+      calls.add(call);
+    }
+  }
+}

@@ -1,0 +1,127 @@
+package io.sandrift.server.store;
+
+import io.sandrift.server.block.IoStatus;
+import io.sandrift.server.block.LoopCalls;
+import io.sandrift.volume.catalog.VolumeId;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Does a store's I/O on the calling thread, without a hand-off. Safe for all threads.
+ *
+ * <p>An isolated store does that only through {@link LoopCalls}, so a hang stops no event loop.
+ * While a loop has left one of its calls behind, all its I/O goes to its own threads.
+ */
+final class InlineIo {
+
+  private static final Logger LOG = LoggerFactory.getLogger(InlineIo.class);
+
+  private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
+  private final boolean isIsolated;
+  private final AtomicInteger underWay = new AtomicInteger();
+  private final AtomicInteger leftBehind = new AtomicInteger();
+  private volatile boolean isClosed;
+
+  InlineIo(boolean isIsolated) {
+    this.isIsolated = isIsolated;
+  }
+
+  /**
+   * Tries I/O that the page cache is likely to answer.
+   *
+   * @param work gives null if it would have to wait
+   * @param then gets null if one of the store's threads has to do it
+   */
+  void attempt(
+      VolumeId volume, Supplier<@Nullable IoStatus> work, Consumer<@Nullable IoStatus> then) {
+    if (isIsolated) {
+      onLoop(new Call(volume, false, work, then));
+    } else {
+      then.accept(work.get());
+    }
+  }
+
+  /** The same for work that surely waits for the disk. A loop does it only for its only volume. */
+  void attemptIfAlone(
+      VolumeId volume, Supplier<@Nullable IoStatus> work, Consumer<@Nullable IoStatus> then) {
+    onLoop(new Call(volume, true, work, then));
+  }
+
+  private void onLoop(Call call) {
+    LoopCalls loop = LoopCalls.ofThisThread();
+    if (loop == null) {
+      call.ended(false);
+    } else {
+      loop.add(call);
+    }
+  }
+
+  /** Lets no more work begin, and waits for that under way. Returns false if some hasn't ended. */
+  boolean close(long limitSeconds) {
+    isClosed = true;
+    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(limitSeconds);
+    while (underWay.get() > 0 && end - System.nanoTime() > 0) {
+      LockSupport.parkNanos(LOOK_NANOS);
+    }
+    return underWay.get() == 0;
+  }
+
+  private final class Call implements LoopCalls.Call {
+    private final VolumeId volume;
+    private final boolean waits;
+    private final Supplier<@Nullable IoStatus> work;
+    private final Consumer<@Nullable IoStatus> then;
+    private @Nullable IoStatus status;
+
+    Call(
+        VolumeId volume,
+        boolean waits,
+        Supplier<@Nullable IoStatus> work,
+        Consumer<@Nullable IoStatus> then) {
+      this.volume = volume;
+      this.waits = waits;
+      this.work = work;
+      this.then = then;
+    }
+
+    @Override
+    public Object volume() {
+      return volume;
+    }
+
+    @Override
+    public void run(boolean isAlone) {
+      underWay.incrementAndGet();
+      try {
+        if (!isClosed && leftBehind.get() <= 0 && (isAlone || !waits)) {
+          status = work.get();
+        }
+      } catch (RuntimeException | Error e) {
+        LOG.error("volume {}: an I/O failed for a reason that should not be", volume, e);
+        status = IoStatus.MEDIUM_ERROR;
+      } finally {
+        underWay.decrementAndGet();
+      }
+    }
+
+    @Override
+    public void leftBehind() {
+      leftBehind.incrementAndGet();
+    }
+
+    @Override
+    public void ended(boolean wasLeftBehind) {
+      if (wasLeftBehind) {
+        leftBehind.decrementAndGet();
+      }
+      then.accept(status);
+    }
+  }
+}

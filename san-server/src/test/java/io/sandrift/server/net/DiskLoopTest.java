@@ -1,0 +1,128 @@
+package io.sandrift.server.net;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.channel.EventLoop;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.sandrift.server.block.LoopCalls;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("S12")
+class DiskLoopTest {
+  private static final Duration LIMIT = Duration.ofSeconds(30);
+  private static final CompletableFuture<Boolean> AT_ONCE = CompletableFuture.completedFuture(true);
+
+  private final DiskLoop.Group group =
+      new DiskLoop.Group(1, new DefaultThreadFactory("test", true), NioIoHandler.newFactory());
+  private final EventLoop loop = group.next();
+  private final CompletableFuture<Boolean> disk = new CompletableFuture<>();
+
+  @AfterEach
+  void stop() {
+    disk.complete(true);
+    group.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+  }
+
+  @Test
+  void callsAndTasksGoOnBesideCallsThatHang() {
+    TestCall behind = new TestCall("b", AT_ONCE);
+
+    add(new TestCall("a", disk), new TestCall("a", disk), behind);
+
+    assertThat(behind.endedOnLoop).succeedsWithin(LIMIT).isEqualTo(true);
+    assertThat(loop.submit(() -> loop.inEventLoop())).succeedsWithin(LIMIT).isEqualTo(true);
+  }
+
+  @Test
+  void aCallThatWasLeftBehindEndsOnTheLoopWhenTheDiskAnswers() {
+    TestCall hung = new TestCall("a", disk);
+    add(hung);
+    assertThat(hung.leftBehind).succeedsWithin(LIMIT);
+    assertThat(hung.endedOnLoop).isNotDone();
+
+    disk.complete(true);
+
+    assertThat(hung.endedOnLoop).succeedsWithin(LIMIT).isEqualTo(true);
+    assertThat(hung.ranOnLoop).isCompletedWithValue(false);
+  }
+
+  @Test
+  void aHangIsNoticedAfterTheWatcherHasFallenAsleep() {
+    TestCall hung = new TestCall("a", disk);
+
+    loop.schedule(() -> add(hung), 500, TimeUnit.MILLISECONDS);
+
+    assertThat(hung.leftBehind).succeedsWithin(LIMIT);
+  }
+
+  @Test
+  void theLoopEndsAlthoughACallHangs() {
+    TestCall hung = new TestCall("a", disk);
+    add(hung);
+    assertThat(hung.ranOnLoop).succeedsWithin(LIMIT);
+
+    assertThat(group.shutdownGracefully(0, 0, TimeUnit.SECONDS)).succeedsWithin(LIMIT);
+  }
+
+  @Test
+  void aVolumeIsAloneOnlyAfterManyOfItsCallsInARow() {
+    List<TestCall> calls = Stream.generate(() -> new TestCall("a", AT_ONCE)).limit(9).toList();
+    TestCall other = new TestCall("b", AT_ONCE);
+    TestCall next = new TestCall("a", AT_ONCE);
+
+    add(calls.toArray(TestCall[]::new));
+    assertThat(calls.get(8).wasAlone).succeedsWithin(LIMIT).isEqualTo(true);
+    add(other, next);
+
+    assertThat(calls.get(7).wasAlone).as("with a call behind it").isCompletedWithValue(false);
+    assertThat(next.wasAlone).succeedsWithin(LIMIT).isEqualTo(false);
+  }
+
+  private void add(TestCall... calls) {
+    loop.execute(() -> List.of(calls).forEach(LoopCalls.ofThisThread()::add));
+  }
+
+  private final class TestCall implements LoopCalls.Call {
+    private final String volume;
+    private final CompletableFuture<Boolean> answer;
+    private final CompletableFuture<Boolean> wasAlone = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> ranOnLoop = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> leftBehind = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> endedOnLoop = new CompletableFuture<>();
+
+    TestCall(String volume, CompletableFuture<Boolean> answer) {
+      this.volume = volume;
+      this.answer = answer;
+    }
+
+    @Override
+    public Object volume() {
+      return volume;
+    }
+
+    @Override
+    public void run(boolean isAlone) {
+      wasAlone.complete(isAlone);
+      ranOnLoop.complete(loop.inEventLoop());
+      answer.join();
+    }
+
+    @Override
+    public void leftBehind() {
+      leftBehind.complete(true);
+    }
+
+    @Override
+    public void ended(boolean wasLeftBehind) {
+      endedOnLoop.complete(loop.inEventLoop());
+    }
+  }
+}

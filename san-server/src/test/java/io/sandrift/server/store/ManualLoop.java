@@ -1,0 +1,37 @@
+package io.sandrift.server.store;
+
+import io.sandrift.server.block.LoopCalls;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The thread of an event loop, whose calls the test makes itself. */
+final class ManualLoop extends Thread implements LoopCalls {
+  private final List<Call> calls = new ArrayList<>();
+
+  private ManualLoop(Runnable turn) {
+    super(turn);
+  }
+
+  /** Runs the work on such a thread, and returns the calls that it has queued. */
+  static List<Call> callsOf(Runnable turn) throws InterruptedException {
+    ManualLoop loop = new ManualLoop(turn);
+    loop.start();
+    loop.join();
+    return loop.calls;
+  }
+
+  static void make(Call call, boolean isAlone) {
+    call.run(isAlone);
+    call.ended(false);
+  }
+
+  @Override
+  public boolean isOpen() {
+    return true;
+  }
+
+  @Override
+  public void add(Call call) {
+    calls.add(call);
+  }
+}
