@@ -226,6 +226,36 @@ class VolumeLifeIT {
     assertThat(json("snapshot list").path("snapshots")).isEmpty();
   }
 
+  @Test
+  @Tag("long")
+  void aCopyHoldsItsOriginThroughAFullDiskAndTheTrash() throws Exception {
+    start(new SettingsReader().flag(ServerSettings.STORE_CAPACITY, "32MiB"));
+    server.run("volume create db --size 24MiB");
+    fill(urlOf("db"), 24, 1);
+    server.run("snapshot create db:monday");
+    NodeHere first = server;
+    CompletableFuture<?> waiting =
+        CompletableFuture.runAsync(
+            () -> first.run(5, "volume create copy --from db:monday --independent"));
+    server.eventually("operation list", "a server is full");
+
+    assertThat(server.run(4, "snapshot delete db:monday --yes")).contains("held by clone 'copy'");
+    assertThat(server.run(4, "volume delete db --yes --force --now")).contains("clone 'copy'");
+    server.run("volume delete db --yes --force");
+    assertThat(server.run(4, "trash empty --yes")).contains("held by clone 'copy'");
+    server.close();
+    waiting.exceptionally(anyFailure -> null).join();
+
+    start(new SettingsReader());
+    server.eventually("operation list", "copied from");
+    try (BlockDevice disk = open(urlOf("copy"))) {
+      ByteBuffer all = ByteBuffer.allocate(24 << 20);
+      disk.read(0, all);
+      assertThat(all.array()).containsOnly(1);
+    }
+    server.run("trash empty --yes");
+  }
+
   private void start(SettingsReader settings) throws Exception {
     server = new NodeHere(data, settings.flag(ServerSettings.ACCESS_OPEN, "true"));
   }

@@ -107,6 +107,9 @@ final class BackupExport {
 
   private void write(Disk disk, Snapshot snapshot, @Nullable Snapshot base, OutputStream out)
       throws IOException {
+    if (base != null) {
+      hold(base);
+    }
     BackupHeader header =
         new BackupHeader(
             SnapshotIdentity.of(snapshot),
@@ -123,6 +126,15 @@ final class BackupExport {
       requireSame(base);
     }
     writer.finish();
+  }
+
+  /** Mounts the base, so that neither a schedule nor a user deletes it during the export. */
+  private void hold(Snapshot base) {
+    try {
+      job.openSnapshot(base);
+    } catch (IOException | CommandFailure e) {
+      job.tell("Don't delete " + base.name() + " meanwhile; it can't be held: " + e.getMessage());
+    }
   }
 
   /** Needed because all lookups were by name, and names can be reused. */

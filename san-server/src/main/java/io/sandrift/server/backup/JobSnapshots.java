@@ -1,21 +1,21 @@
 package io.sandrift.server.backup;
 
+import io.sandrift.server.hosting.snapshot.Hold;
+import io.sandrift.server.hosting.snapshot.Holds;
 import io.sandrift.volume.catalog.Volume;
-import io.sandrift.volume.lineage.Lineage;
 import io.sandrift.volume.lineage.LineageException;
 import io.sandrift.volume.lineage.Point;
 import io.sandrift.volume.lineage.SnapshotName;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /**
- * The snapshots that jobs take, and their removal. Each is named after its job, and stays while
- * that runs or while it is the base of the next one. Safe for all threads; blocks.
+ * The holds on the snapshots that jobs take. Each snapshot is named after its job, so the job's
+ * record names it before it exists. Safe for all threads; blocks.
  */
-public final class JobSnapshots {
+final class JobSnapshots implements Holds.Holders {
 
-  /** The value that these snapshots have in place of a schedule's name. */
-  static final String OWNER = "backup";
+  static final String OWNER = Holds.BACKUP;
 
   private static final int ID_CHARACTERS = 24;
 
@@ -25,84 +25,63 @@ public final class JobSnapshots {
   JobSnapshots(BackupHost host, BackupTables tables) {
     this.host = host;
     this.tables = tables;
-  }
-
-  /** Whether backups have taken the snapshot for their own use. */
-  public static boolean owns(Point snapshot) {
-    return snapshot.schedule().equals(OWNER);
+    host.snapshots().holds().add(this);
   }
 
   static String name(String job) {
     return "backup-" + job;
   }
 
-  /** Deletes a volume's snapshots that nothing needs once this job has ended. */
+  @Override
+  public List<Hold> of(Volume volume, Point snapshot, boolean isFresh) {
+    // No backup follows a volume that has left the trash.
+    if (!snapshot.schedule().equals(OWNER) || (volume.isDeleted() && !volume.isInTrash())) {
+      return List.of();
+    }
+    if (isFresh) {
+      tables.sync();
+    }
+    String id = volume.id().toString();
+    String job = snapshot.name().substring(Math.max(0, snapshot.name().length() - ID_CHARACTERS));
+    List<Hold> holds = new ArrayList<>();
+    // A job records its base before it ends, so the job is read before the base.
+    (isFresh ? tables.jobs().read(job) : tables.jobs().cached(job))
+        .filter(its -> its.order().kind() == BackupJob.Kind.CREATE)
+        .filter(its -> !its.hasEnded() && its.failure().isEmpty())
+        .ifPresent(its -> holds.add(new Hold(Hold.Kind.JOB, its.operation())));
+    // The job that a standby names may still record its snapshot, even after it was cancelled.
+    (isFresh ? tables.standbys().read(id) : tables.standbys().cached(id))
+        .filter(
+            its ->
+                its.job().equals(job)
+                    || (its.applied() != null && its.applied().snapshot().equals(snapshot.name())))
+        .ifPresent(its -> holds.add(new Hold(Hold.Kind.STANDBY, volume.name().value())));
+    for (String target : tables.targets().cached().keySet()) {
+      BackupStatus.Newest newest =
+          (isFresh ? tables.status(target, id) : tables.cachedStatus(target, id)).newest();
+      if (newest != null && newest.id().equals(job)) {
+        holds.add(new Hold(Hold.Kind.BASE, target));
+      }
+    }
+    return holds;
+  }
+
+  /** Sweeps at once, so that whoever waits for the job doesn't find what it has replaced. */
   void sweepAfter(BackupJob job, String volume) {
     host.findVolume(volume)
         .ifPresent(
-            found -> sweep(found, host.snapshots().lineages().read(found.lineage()), job.id()));
+            found ->
+                host.snapshots().holds().sweep(found, point -> point.schedule().equals(OWNER)));
   }
 
-  /** Deletes what killed or paused servers, and volumes that can't return, have left behind. */
-  void sweepAll() {
-    for (Lineage lineage : host.mirror().lineages()) {
-      for (Volume volume : host.mirror().volumesOf(lineage.id())) {
-        if (!volume.isDeleted()) {
-          sweep(volume, lineage, "");
-        }
-        orphans(volume, lineage).forEach(this::delete);
-      }
-    }
-  }
-
-  /** No backup follows a volume that has left the trash, so its bases would stay for ever. */
-  static List<SnapshotName> orphans(Volume volume, Lineage lineage) {
-    if (!volume.isDeleted() || volume.isInTrash()) {
-      return List.of();
-    }
-    return lineage.snapshotsOf(volume.id()).stream()
-        .filter(snapshot -> owns(snapshot) && !snapshot.isPublished())
-        .map(snapshot -> new SnapshotName(volume.name(), snapshot.name()))
-        .toList();
-  }
-
-  private void sweep(Volume volume, Lineage lineage, String endingJob) {
-    String id = volume.id().toString();
-    for (Point snapshot : lineage.snapshotsOf(volume.id())) {
-      String job = snapshot.name().substring(Math.max(0, snapshot.name().length() - ID_CHARACTERS));
-      // A job records its base before it ends, so the job is read before the base.
-      if (owns(snapshot)
-          && !snapshot.isPublished()
-          && !isBase(id, job, false)
-          && (job.equals(endingJob) || tables.hasEnded(job))
-          && !isBase(id, job, true)) {
-        delete(new SnapshotName(volume.name(), snapshot.name()));
-      }
-    }
-  }
-
-  private boolean isBase(String volume, String job, boolean asksZooKeeper) {
-    Optional<Standby> standby =
-        asksZooKeeper ? tables.standbys().read(volume) : tables.standbys().cached(volume);
-    return standby
-            .map(Standby::applied)
-            .filter(applied -> applied.snapshot().equals(name(job)))
-            .isPresent()
-        || tables.targets().cached().keySet().stream()
-            .map(
-                target ->
-                    (asksZooKeeper
-                            ? tables.status(target, volume)
-                            : tables.cachedStatus(target, volume))
-                        .newest())
-            .anyMatch(newest -> newest != null && newest.id().equals(job));
-  }
+  /** Does nothing: the sweeper has taken this over. */
+  void sweepAll() {}
 
   void delete(SnapshotName name) {
     try {
       host.snapshots().delete(name);
     } catch (LineageException goneOrPublished) {
-      // The next sweep looks again.
+      // The sweeper looks again.
     }
   }
 }

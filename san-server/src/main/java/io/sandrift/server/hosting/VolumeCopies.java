@@ -91,10 +91,7 @@ public final class VolumeCopies implements VolumeListener, AutoCloseable {
 
   @Override
   public void removed(Volume volume) {
-    PendingCopy copy = volume.status().copy();
-    if (copy != null && isFirst.getAsBoolean()) {
-      thread.execute(() -> deleteOwnSnapshot(copy));
-    }
+    // The next round forgets it.
   }
 
   private boolean round() {
@@ -126,7 +123,7 @@ public final class VolumeCopies implements VolumeListener, AutoCloseable {
                     thread::isClosed);
       }
       if (copy.hasCopiedAll()) {
-        deleteOwnSnapshot(copy);
+        sweepSource(copy);
         transitions.changeCopy(clone, all -> null);
         log.info("Volume '{}' is copied from {}", clone.name(), clone.status().origin());
       }
@@ -151,10 +148,10 @@ public final class VolumeCopies implements VolumeListener, AutoCloseable {
     }
   }
 
-  private void deleteOwnSnapshot(PendingCopy copy) {
-    if (copy.ownsSnapshot()) {
-      mirror.catchUp();
-      sourceOf(copy, mirror).ifPresent(snapshots::delete);
+  /** Sweeps at once, so that whoever waits for the clone doesn't find its helper snapshot. */
+  private void sweepSource(PendingCopy copy) {
+    for (Volume volume : mirror.volumesOf(copy.lineage())) {
+      snapshots.holds().sweep(volume, point -> point.number() == copy.point());
     }
   }
 

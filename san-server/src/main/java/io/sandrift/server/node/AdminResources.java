@@ -82,7 +82,6 @@ import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeTransitions;
-import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.PackedMap;
 import io.sandrift.volume.partition.PartitionMaps;
@@ -161,7 +160,6 @@ final class AdminResources {
     clones =
         new Clones(
             volumes.upkeep().snapshots(),
-            new ZooKeeperVolumeCatalog(storage.zookeeper(), clock),
             mirror,
             older,
             volumes.access().imports(),
@@ -208,6 +206,7 @@ final class AdminResources {
     VolumeDeletions deletions =
         new VolumeDeletions(
             volumes.upkeep().trash(),
+            volumes.upkeep().snapshots().holds(),
             older,
             volumes.hosting(),
             volumes.access().lists(),
@@ -279,7 +278,7 @@ final class AdminResources {
             volumes.hosting(),
             new SnapshotsResource.Consumers(mounts, detachments, volumes.access().imports()),
             link),
-        new SchedulesResource(catalog, volumes.upkeep().schedules(), link, clock),
+        new SchedulesResource(catalog, volumes.upkeep().schedules(), older, link, clock),
         new BackupsResource(jobs.backups(), catalog, link, clock));
   }
 

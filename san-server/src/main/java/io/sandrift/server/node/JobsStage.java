@@ -6,6 +6,7 @@ import io.sandrift.server.admin.http.AuditLog;
 import io.sandrift.server.backup.Backups;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.hosting.VolumeCopies;
+import io.sandrift.server.hosting.snapshot.SnapshotSweeper;
 import io.sandrift.server.monitoring.audit.AuditJson;
 import io.sandrift.server.monitoring.audit.AuditKind;
 import io.sandrift.server.node.setup.SetupException;
@@ -89,6 +90,15 @@ record JobsStage(
                 new VolumeTransitions(storage.zookeeper(), clock),
                 cluster.portals().server().eventLoops().next(),
                 () -> cluster.membership().isFirst(storage.self())))
+        .start();
+
+    parts
+        .add(
+            new SnapshotSweeper(
+                volumes.upkeep().snapshots().holds(),
+                volumes.mirror(),
+                storage.self(),
+                cluster.membership()::members))
         .start();
 
     return new JobsStage(queries, scrub, audit, history, backups, reporting, rounds);

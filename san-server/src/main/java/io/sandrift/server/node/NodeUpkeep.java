@@ -2,6 +2,7 @@ package io.sandrift.server.node;
 
 import io.sandrift.server.hosting.Hosting;
 import io.sandrift.server.hosting.OnlineVolumes;
+import io.sandrift.server.hosting.snapshot.Holds;
 import io.sandrift.server.hosting.snapshot.Snapshots;
 import io.sandrift.server.hosting.trash.Trash;
 import io.sandrift.server.monitoring.clock.ClockComparison;
@@ -64,7 +65,7 @@ record NodeUpkeep(
             new Snapshots(
                 storage.zookeeper(),
                 catalog,
-                new Lineages(storage.zookeeper(), clock),
+                new Holds(storage.mirror(), new Lineages(storage.zookeeper(), clock)),
                 online,
                 disks.open(),
                 lineage -> guard.save(lineage).thenCompose(saved -> hosting.flush(lineage)),

@@ -35,15 +35,17 @@ final class VolumeDeletion {
   }
 
   /**
+   * @param guard throws to refuse it; a change of the lineage after it has run fails the commit
    * @throws Exception if ZooKeeper fails, or a concurrent change came first
    */
-  void commit() throws Exception {
+  void commit(Runnable guard) throws Exception {
     volume.requireUnprotected("deleted");
     deleteRecord();
     deleteSchedules();
     operations.addAll(new NameIndex(zookeeper).changing(volume, null));
     Optional<LineageMembers> members = LineageMembers.of(zookeeper, volume);
     if (members.isPresent()) {
+      guard.run();
       operations.add(members.get().leaving(volume));
     }
     Optional<ChildData> map =

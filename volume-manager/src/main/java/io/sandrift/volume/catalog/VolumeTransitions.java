@@ -163,13 +163,20 @@ public final class VolumeTransitions {
    * @throws VolumeRefusal if it was trashed or restored since the caller saw it
    */
   public void purge(Volume seen) {
+    purge(seen, () -> {});
+  }
+
+  /**
+   * @param guard throws if a snapshot must stay; runs again if the lineage changes meanwhile
+   */
+  public void purge(Volume seen, Runnable guard) {
     ZooKeeperVolumeCatalog.retrying(
         "delete volume '" + seen.name() + "'",
         () -> {
           Optional<Volume> now = read(seen).map(ZooKeeperVolumeCatalog::decode);
           if (now.isPresent()) {
             requireSameStay(seen, now.get());
-            new VolumeDeletion(zookeeper, now.get()).commit();
+            new VolumeDeletion(zookeeper, now.get()).commit(guard);
           }
           return now;
         });

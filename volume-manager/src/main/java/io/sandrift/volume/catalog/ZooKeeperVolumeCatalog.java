@@ -3,7 +3,6 @@ package io.sandrift.volume.catalog;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.volume.catalog.VolumeCatalog.Creation;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -101,15 +100,7 @@ public final class ZooKeeperVolumeCatalog implements VolumeCatalog, AutoCloseabl
 
   @Override
   public Creation create(VolumeSpec spec) {
-    return create(spec, newIds.get(), "", null);
-  }
-
-  /**
-   * Creates an independent clone, with a new id that the caller has drawn. See {@link
-   * VolumeStatus}.
-   */
-  public Creation create(VolumeSpec spec, VolumeId id, String origin, @Nullable PendingCopy copy) {
-    Instant now = clock.instant().truncatedTo(ChronoUnit.MILLIS);
+    VolumeId id = newIds.get();
     spec.name().requireUnreserved();
     return retrying(
         "create volume '" + spec.name() + "'",
@@ -118,24 +109,31 @@ public final class ZooKeeperVolumeCatalog implements VolumeCatalog, AutoCloseabl
           if (found.isPresent()) {
             return new Creation(found.get(), found.get().id().equals(id));
           }
-          Volume volume =
-              new Volume(
-                  id,
-                  spec,
-                  now,
-                  0,
-                  id,
-                  index.statusOfNew(id, spec.name()).withOrigin(origin).withCopy(copy));
-          Znodes.makeParent(zookeeper, VOLUMES);
-          List<CuratorOp> operations = index.changing(null, volume);
-          operations.add(
-              zookeeper
-                  .transactionOp()
-                  .create()
-                  .forPath(path(volume.key()), VolumeJson.encode(volume)));
+          List<CuratorOp> operations = new ArrayList<>();
+          Volume volume = creating(spec, id, "", null, operations);
           Znodes.commit(zookeeper, operations);
           return new Creation(volume, true);
         });
+  }
+
+  /**
+   * Adds the operations that create a volume with a lineage of its own; see {@link VolumeStatus}.
+   */
+  public Volume creating(
+      VolumeSpec spec,
+      VolumeId id,
+      String origin,
+      @Nullable PendingCopy copy,
+      List<CuratorOp> operations)
+      throws Exception {
+    VolumeStatus status = index.statusOfNew(id, spec.name()).withOrigin(origin).withCopy(copy);
+    Volume volume =
+        new Volume(id, spec, clock.instant().truncatedTo(ChronoUnit.MILLIS), 0, id, status);
+    Znodes.makeParent(zookeeper, VOLUMES);
+    operations.addAll(index.changing(null, volume));
+    operations.add(
+        zookeeper.transactionOp().create().forPath(path(volume.key()), VolumeJson.encode(volume)));
+    return volume;
   }
 
   @Override
@@ -246,7 +244,7 @@ public final class ZooKeeperVolumeCatalog implements VolumeCatalog, AutoCloseabl
         () -> {
           Optional<Volume> found = read(name);
           if (found.isPresent()) {
-            new VolumeDeletion(zookeeper, found.get()).commit();
+            new VolumeDeletion(zookeeper, found.get()).commit(() -> {});
           }
           return found;
         });

@@ -8,6 +8,8 @@ public final class LineageException extends RuntimeException {
     EXISTS,
     /** The same request may succeed in a moment. */
     BUSY,
+    /** A clone, a job or a standby needs the snapshot. */
+    HELD,
     REFUSED
   }
 

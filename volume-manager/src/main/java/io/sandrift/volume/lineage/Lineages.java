@@ -3,6 +3,7 @@ package io.sandrift.volume.lineage;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.NameIndex;
+import io.sandrift.volume.catalog.PendingCopy;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeId;
@@ -20,10 +21,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.api.transaction.CuratorOp;
 import org.apache.curator.framework.recipes.cache.ChildData;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The cluster's lineages, a znode {@code /sandrift/lineages/<id>} each. Every change is one
@@ -48,7 +52,7 @@ public final class Lineages {
   private final CuratorFramework zookeeper;
   private final InstantSource clock;
   private final Duration migrationLimit;
-  private final VolumeCatalog catalog;
+  private final ZooKeeperVolumeCatalog catalog;
   private final LineageZnodes znodes;
   private final SnapshotLabels labels;
 
@@ -194,11 +198,19 @@ public final class Lineages {
 
   /** Deletes a snapshot that isn't published. Its clones keep what they show. */
   public Lineage delete(SnapshotName name) {
+    return delete(name, (volume, snapshot) -> {});
+  }
+
+  /**
+   * @param guard throws to refuse it; runs again if the lineage changes before the deletion
+   */
+  public Lineage delete(SnapshotName name, BiConsumer<Volume, Point> guard) {
     return znodes.change(
         transaction -> {
           Volume volume = volumeOf(name);
           Lineage lineage = transaction.get(volume.lineage());
           Point point = LineageRules.snapshot(lineage, volume, name.name());
+          guard.accept(volume, point);
           transaction.remove(ZooKeeperVolumeCatalog.unitPath(volume.key(), point.number()));
           transaction.remove(SnapshotLabels.path(volume, point));
           Lineage rest = LineageRules.delete(lineage, volume, name.name());
@@ -299,6 +311,50 @@ public final class Lineages {
               LineageRules.delete(
                   transaction.get(clone.volume().lineage()), volumeOf(cut), cut.name()));
           return clone;
+        });
+  }
+
+  /**
+   * Creates an independent clone that is still to be filled, or finds the volume that has its name.
+   * The transaction changes the lineage, so a concurrent deletion of the snapshot sees the clone.
+   *
+   * @param taking the cut that takes the snapshot for this clone alone; null if the snapshot exists
+   */
+  public VolumeCatalog.Creation copy(
+      @Nullable PendingCut taking, SnapshotName from, VolumeSpec spec, VolumeId id) {
+    return znodes.change(
+        transaction -> {
+          Optional<VolumeCatalog.Creation> found = existing(spec, id);
+          if (taking != null) {
+            endCut(
+                transaction,
+                taking,
+                found.isEmpty()
+                    ? LineageRules::finish
+                    : (lineage, points) -> LineageRules.abandon(lineage, points::contains));
+          }
+          if (found.isPresent()) {
+            return found.get();
+          }
+          Volume parent = volumeOf(from);
+          Point point =
+              LineageRules.snapshot(transaction.get(parent.lineage()), parent, from.name());
+          if (point.sizeBytes() > spec.live().sizeBytes()) {
+            throw new LineageException(
+                Reason.REFUSED, "volume '" + parent.name() + "' has just grown; repeat");
+          }
+          List<CuratorOp> operations = new ArrayList<>();
+          Volume clone =
+              catalog.creating(
+                  spec,
+                  id,
+                  taking == null ? from.toString() : from.volume().value(),
+                  PendingCopy.of(
+                      parent.lineage(), point.number(), point.sizeBytes(), taking != null),
+                  operations);
+          operations.forEach(transaction::add);
+          transaction.touch(parent.lineage());
+          return new VolumeCatalog.Creation(clone, true);
         });
   }
 

@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * How often a schedule takes a snapshot, and the schedule's name: {@code 1h}. It divides time into
- * periods that are the same for all servers: days begin at midnight UTC, weeks on Monday.
+ * How often a schedule takes a snapshot, and the schedule's name: {@code 1h}. {@link TimeOfDay}
+ * says when its periods begin.
  */
 public record Interval(long minutes) {
 
@@ -14,8 +14,6 @@ public record Interval(long minutes) {
   private static final long DAY = 24 * HOUR;
   private static final long WEEK = 7 * DAY;
   private static final long MOST_DAYS = 366;
-
-  private static final Instant A_MONDAY = Instant.parse("1970-01-05T00:00:00Z");
 
   public Interval {
     if (minutes < 1 || minutes > MOST_DAYS * DAY) {
@@ -49,8 +47,7 @@ public record Interval(long minutes) {
 
   /** When the period began that a moment is in. */
   public Instant periodOf(Instant moment) {
-    return A_MONDAY.plus(
-        length().multipliedBy(Duration.between(A_MONDAY, moment).dividedBy(length())));
+    return TimeOfDay.MIDNIGHT_UTC.periodOf(this, moment).begin();
   }
 
   boolean isWholeDays() {

@@ -17,7 +17,7 @@ import java.util.Optional;
  * @param next when it runs again
  * @param lastError why its last run failed; empty if it didn't
  */
-public record Schedule(Interval every, int keep, Instant next, String lastError) {
+public record Schedule(Interval every, TimeOfDay start, int keep, Instant next, String lastError) {
 
   static final Duration RETRY_AFTER = Duration.ofSeconds(20);
 
@@ -38,8 +38,8 @@ public record Schedule(Interval every, int keep, Instant next, String lastError)
   }
 
   /** Creates a schedule that is due at once. */
-  public static Schedule starting(Interval every, int keep, Instant now) {
-    return new Schedule(every, keep, now, "");
+  public static Schedule starting(Interval every, TimeOfDay start, int keep, Instant now) {
+    return new Schedule(every, start, keep, now, "");
   }
 
   /** Describes the schedule's problem, if it has one. */
@@ -53,7 +53,7 @@ public record Schedule(Interval every, int keep, Instant next, String lastError)
   }
 
   boolean isDue(Instant now) {
-    boolean wasClockAhead = next.isAfter(now.plus(every.length()).plus(LATE));
+    boolean wasClockAhead = next.isAfter(start.periodOf(every, now).end().plus(LATE));
     return !now.isBefore(next) || wasClockAhead;
   }
 
@@ -62,8 +62,15 @@ public record Schedule(Interval every, int keep, Instant next, String lastError)
    * two snapshots for one period.
    */
   String snapshotName(Instant now) {
-    DateTimeFormatter form = every.isWholeDays() ? DAY : MINUTE;
-    return "auto-" + every + "-" + form.format(every.periodOf(now).atOffset(ZoneOffset.UTC));
+    DateTimeFormatter form = every.isWholeDays() && start.isDefault() ? DAY : MINUTE;
+    return "auto-"
+        + every
+        + "-"
+        + form.format(start.periodOf(every, now).begin().atOffset(ZoneOffset.UTC));
+  }
+
+  boolean hasTimesOf(Schedule other) {
+    return every.equals(other.every) && start.equals(other.start);
   }
 
   boolean hasTaken(Point snapshot) {
@@ -84,16 +91,17 @@ public record Schedule(Interval every, int keep, Instant next, String lastError)
   }
 
   Schedule keeping(int count) {
-    return new Schedule(every, count, next, lastError);
+    return new Schedule(every, start, count, next, lastError);
   }
 
   Schedule succeeded(Instant begun) {
-    return new Schedule(every, keep, every.periodOf(begun).plus(every.length()), "");
+    return new Schedule(every, start, keep, start.periodOf(every, begun).end(), "");
   }
 
   Schedule failed(Instant now, String error) {
     return new Schedule(
         every,
+        start,
         keep,
         now.plus(RETRY_AFTER),
         error.substring(0, Math.min(error.length(), MAX_ERROR_LENGTH)));

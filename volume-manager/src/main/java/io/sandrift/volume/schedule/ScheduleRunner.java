@@ -150,7 +150,9 @@ public final class ScheduleRunner {
             .filter(now -> now.id().equals(volume.id()) && !now.isDeleted())
             .ifPresent(now -> actions.delete(new SnapshotName(now.name(), snapshot.name())));
       } catch (LineageException e) {
-        if (e.reason() != LineageException.Reason.NOT_FOUND) {
+        if (e.reason() == LineageException.Reason.HELD) {
+          log.info("Schedule {} deletes an old snapshot in a later run: {}", every, e.getMessage());
+        } else if (e.reason() != LineageException.Reason.NOT_FOUND) {
           throw e;
         }
       }

@@ -58,12 +58,17 @@ public record Timetable(
   }
 
   /**
-   * Returns a timetable with only these schedules. An existing schedule keeps its next due time.
+   * Returns a timetable with only these schedules. An existing schedule keeps its next due time,
+   * unless its time of day changes.
    *
    * @throws IllegalArgumentException if a volume can't have these schedules
    */
   public Timetable replaced(List<Schedule> wanted) {
-    return with(wanted.stream().map(each -> find(each.every()).orElse(each).keeping(each.keep())));
+    return with(
+        wanted.stream()
+            .map(
+                each ->
+                    find(each.every()).filter(each::hasTimesOf).orElse(each).keeping(each.keep())));
   }
 
   public Timetable without(Interval every) {
@@ -73,8 +78,7 @@ public record Timetable(
   /** Records a run's outcome, and keeps any change or removal that a user has made meanwhile. */
   Timetable after(Schedule run) {
     return with(
-        schedules.stream()
-            .map(each -> each.every().equals(run.every()) ? run.keeping(each.keep()) : each));
+        schedules.stream().map(each -> each.hasTimesOf(run) ? run.keeping(each.keep()) : each));
   }
 
   private Timetable with(Stream<Schedule> changed) {

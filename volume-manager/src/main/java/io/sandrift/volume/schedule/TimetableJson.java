@@ -1,5 +1,6 @@
 package io.sandrift.volume.schedule;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sandrift.load.json.Json;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.DamagedCatalogException;
@@ -9,27 +10,39 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import org.apache.curator.framework.recipes.cache.ChildData;
+import org.jspecify.annotations.Nullable;
 
 /** A {@link Timetable} as the JSON that its znode holds. */
 final class TimetableJson {
 
-  /** The format that this version writes, and the newest that it reads. */
-  private static final int FORMAT = 1;
+  /** The newest format. Only a timetable with a time of day needs it; the others have 1. */
+  private static final int FORMAT = 2;
 
   private record Stored(
       String volume, String name, String lineage, List<StoredSchedule> schedules) {}
 
-  private record StoredSchedule(String every, int keep, String next, String lastError) {
+  private record StoredSchedule(
+      String every,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable TimeOfDay start,
+      int keep,
+      String next,
+      String lastError) {
     StoredSchedule(Schedule schedule) {
       this(
           schedule.every().toString(),
+          schedule.start().isDefault() ? null : schedule.start(),
           schedule.keep(),
           schedule.next().toString(),
           schedule.lastError());
     }
 
     Schedule toSchedule() {
-      return new Schedule(Interval.parse(every), keep, Instant.parse(next), lastError);
+      return new Schedule(
+          Interval.parse(every),
+          start == null ? TimeOfDay.MIDNIGHT_UTC : start,
+          keep,
+          Instant.parse(next),
+          lastError);
     }
   }
 
@@ -37,7 +50,7 @@ final class TimetableJson {
 
   static byte[] encode(Timetable timetable) {
     return Json.stored(
-        FORMAT,
+        timetable.schedules().stream().allMatch(each -> each.start().isDefault()) ? 1 : FORMAT,
         new Stored(
             timetable.volume().toString(),
             timetable.name().value(),

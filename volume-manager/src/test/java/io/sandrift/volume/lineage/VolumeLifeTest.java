@@ -17,6 +17,7 @@ import io.sandrift.volume.partition.PartitionMaps;
 import io.sandrift.volume.schedule.Interval;
 import io.sandrift.volume.schedule.Schedule;
 import io.sandrift.volume.schedule.Schedules;
+import io.sandrift.volume.schedule.TimeOfDay;
 import io.sandrift.volume.schedule.Timetable;
 import java.time.Duration;
 import java.util.List;
@@ -108,7 +109,11 @@ class VolumeLifeTest extends WithLineages {
     Schedules schedules = new Schedules(zookeeper);
     Timetable hourly =
         schedules.change(
-            db, none -> none.replaced(List.of(Schedule.starting(Interval.parse("1h"), 2, now))));
+            db,
+            none ->
+                none.replaced(
+                    List.of(
+                        Schedule.starting(Interval.parse("1h"), TimeOfDay.MIDNIGHT_UTC, 2, now))));
     Volume trashed = transitions.trash(db, DAY, false);
     assertThat(schedules.all()).isEmpty();
     Volume restored = transitions.restore(trashed, DB);

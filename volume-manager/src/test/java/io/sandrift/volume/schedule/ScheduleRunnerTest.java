@@ -23,6 +23,7 @@ class ScheduleRunnerTest extends WithZooKeeper implements ScheduleRunner.Actions
 
   private static final Interval HOURLY = Interval.parse("1h");
 
+  private String held = "";
   private Instant now;
   private Runnable beforeNextCut;
   private Lineages lineages;
@@ -69,6 +70,26 @@ class ScheduleRunnerTest extends WithZooKeeper implements ScheduleRunner.Actions
   }
 
   @Test
+  void aHeldSnapshotWaitsForALaterRunAndStopsNothing() {
+    held = auto("0900");
+    runAt("09:30", "10:00", "11:00", "12:00");
+    assertThat(snapshots()).containsExactly(auto("0900"), auto("1100"), auto("1200"));
+
+    held = "";
+    runAt("13:00");
+    assertThat(snapshots()).containsExactly(auto("1200"), auto("1300"));
+  }
+
+  @Test
+  void aNewTimeOfDayIsStoredAndFollowed() {
+    runAt("09:30");
+    TimeOfDay start = TimeOfDay.of("00:15", "Asia/Kolkata");
+    schedules.change(db, all -> all.replaced(List.of(Schedule.starting(HOURLY, start, 5, now))));
+    runAt("09:31", "09:44", "09:45", "10:00");
+    assertThat(snapshots()).containsExactly(auto("0900"), auto("0845"), auto("0945"));
+  }
+
+  @Test
   void aSnapshotThatAUserDeletedIsNotTakenAgain() {
     runAt("09:30");
     delete(name(auto("0900")));
@@ -82,7 +103,7 @@ class ScheduleRunnerTest extends WithZooKeeper implements ScheduleRunner.Actions
     runAt("09:30");
     assertThat(snapshots()).containsExactly(auto("0900"));
     assertThat(schedules.of(db).schedules())
-        .containsExactly(new Schedule(HOURLY, 2, at("10:00"), ""));
+        .containsExactly(new Schedule(HOURLY, TimeOfDay.MIDNIGHT_UTC, 2, at("10:00"), ""));
   }
 
   @Test
@@ -147,12 +168,18 @@ class ScheduleRunnerTest extends WithZooKeeper implements ScheduleRunner.Actions
 
   @Override
   public void delete(SnapshotName name) {
+    if (name.name().equals(held)) {
+      throw new LineageException(LineageException.Reason.HELD, "it is held");
+    }
     lineages.delete(name);
   }
 
   private void keep(int count) {
     schedules.change(
-        db, timetable -> timetable.replaced(List.of(Schedule.starting(HOURLY, count, now))));
+        db,
+        timetable ->
+            timetable.replaced(
+                List.of(Schedule.starting(HOURLY, TimeOfDay.MIDNIGHT_UTC, count, now))));
   }
 
   /** Runs at each of these times, each time as another server. */

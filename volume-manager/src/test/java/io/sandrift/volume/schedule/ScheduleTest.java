@@ -73,7 +73,7 @@ class ScheduleTest {
   }
 
   private static Schedule schedule(String every, int keep) {
-    return Schedule.starting(Interval.parse(every), keep, TUESDAY);
+    return Schedule.starting(Interval.parse(every), TimeOfDay.MIDNIGHT_UTC, keep, TUESDAY);
   }
 
   private static Timetable timetable(Schedule... schedules) {

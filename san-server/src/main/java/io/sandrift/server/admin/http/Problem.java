@@ -64,6 +64,7 @@ public final class Problem extends RuntimeException {
       case NOT_FOUND -> new Problem(404, detail);
       case EXISTS -> new Problem(409, "snapshot-exists", detail);
       case REFUSED -> new Problem(409, "snapshot-refused", detail);
+      case HELD -> new Problem(409, "snapshot-held", detail);
       case BUSY -> new Problem(503, "snapshot-busy", detail);
     };
   }

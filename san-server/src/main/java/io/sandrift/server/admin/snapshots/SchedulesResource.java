@@ -7,17 +7,20 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Exchange;
+import io.sandrift.server.admin.http.OlderServers;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.admin.volumes.VolumesResource;
+import io.sandrift.server.net.peer.Feature;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.schedule.Interval;
 import io.sandrift.volume.schedule.Schedule;
 import io.sandrift.volume.schedule.Schedules;
+import io.sandrift.volume.schedule.TimeOfDay;
 import io.sandrift.volume.schedule.Timetable;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -39,20 +42,23 @@ public final class SchedulesResource implements AdminResource {
    * Fields that only responses have are ignored, so that a response can be edited and sent back.
    */
   private static final Set<String> FIELDS =
-      Set.of("every", "keep", "volume", "everySeconds", "next", "lastError");
+      Set.of("every", "keep", "at", "zone", "volume", "everySeconds", "next", "lastError");
 
   private final VolumeCatalog catalog;
   private final Schedules schedules;
+  private final OlderServers older;
   private final ZooKeeperStatus coordination;
   private final InstantSource clock;
 
   public SchedulesResource(
       VolumeCatalog catalog,
       Schedules schedules,
+      OlderServers older,
       ZooKeeperStatus coordination,
       InstantSource clock) {
     this.catalog = catalog;
     this.schedules = schedules;
+    this.older = older;
     this.coordination = coordination;
     this.clock = clock;
   }
@@ -130,7 +136,15 @@ public final class SchedulesResource implements AdminResource {
 
   private static ObjectNode audited(Timetable timetable) {
     ObjectNode view = JsonNodeFactory.instance.objectNode();
-    timetable.schedules().forEach(each -> view.put(each.every() + ".keep", each.keep()));
+    timetable
+        .schedules()
+        .forEach(
+            each -> {
+              view.put(each.every() + ".keep", each.keep());
+              if (!each.start().isDefault()) {
+                view.put(each.every() + ".at", each.start().toString());
+              }
+            });
     return view;
   }
 
@@ -146,7 +160,26 @@ public final class SchedulesResource implements AdminResource {
     object.fieldNames().forEachRemaining(field -> RequestBody.requireKnown(field, FIELDS));
     RequestBody fields = RequestBody.of(object);
     return Schedule.starting(
-        Interval.parse(fields.text("every")), fields.int32("keep", 0), clock.instant());
+        Interval.parse(fields.text("every")),
+        timeOfDay(fields, older),
+        fields.int32("keep", 0),
+        clock.instant());
+  }
+
+  /**
+   * Reads the fields {@code at} and {@code zone} of a schedule of snapshots or backups.
+   *
+   * @throws IllegalArgumentException if one is invalid
+   */
+  public static TimeOfDay timeOfDay(RequestBody fields, OlderServers older) {
+    TimeOfDay start =
+        TimeOfDay.of(
+            fields.has("at") ? fields.text("at") : "",
+            fields.has("zone") ? fields.text("zone") : "");
+    if (!start.isDefault()) {
+      older.requireNone(Feature.TIMES_OF_DAY, "schedules can't have a time of day or a zone");
+    }
+    return start;
   }
 
   private ObjectNode view(Volume volume, Timetable timetable) {
@@ -164,6 +197,7 @@ public final class SchedulesResource implements AdminResource {
               .put("everySeconds", schedule.every().length().toSeconds())
               .put("keep", schedule.keep())
               .put("next", schedule.next().toString());
+      schedule.start().addTo(one);
       schedule.trouble(clock.instant()).ifPresent(trouble -> one.put("lastError", trouble));
     }
   }

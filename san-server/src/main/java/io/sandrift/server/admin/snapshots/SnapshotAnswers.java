@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.admin.query.Snapshot;
 import io.sandrift.server.admin.query.Views;
 import io.sandrift.server.hosting.ServedVolumes;
+import io.sandrift.server.hosting.snapshot.Hold;
+import io.sandrift.server.hosting.snapshot.Holds;
 import io.sandrift.server.store.ViewUsage;
 import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.Volume;
@@ -15,6 +17,7 @@ import io.sandrift.volume.lineage.Point;
 import io.sandrift.volume.lineage.SnapshotName;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -23,14 +26,19 @@ import org.jspecify.annotations.Nullable;
 final class SnapshotAnswers {
 
   private final ServedVolumes served;
+  private final Holds.Holders holders;
   private final @Nullable Function<Volume, SnapshotSizes.Counted> sizes;
   private final Map<VolumeId, Map<Long, List<VolumeName>>> clones = new HashMap<>();
 
   /**
    * @param sizes null to leave them out
    */
-  SnapshotAnswers(ServedVolumes served, @Nullable Function<Volume, SnapshotSizes.Counted> sizes) {
+  SnapshotAnswers(
+      ServedVolumes served,
+      Holds.Holders holders,
+      @Nullable Function<Volume, SnapshotSizes.Counted> sizes) {
     this.served = served;
+    this.holders = holders;
     this.sizes = sizes;
   }
 
@@ -64,6 +72,15 @@ final class SnapshotAnswers {
             clones
                 .computeIfAbsent(volume.lineage(), id -> snapshot.family().clones())
                 .getOrDefault(point.number(), List.of())));
+    ArrayNode holds = view.putArray("holds");
+    for (Hold hold : holders.of(volume, point, false)) {
+      holds
+          .addObject()
+          .put("kind", hold.kind().name().toLowerCase(Locale.ROOT))
+          .put("holder", hold.holder())
+          .put("description", hold.description())
+          .put("refusesDeletion", hold.refusesDeletion());
+    }
     view.put("published", point.isPublished());
     ArrayNode urls = view.putArray("urls");
     if (point.isPublished()) {

@@ -19,6 +19,8 @@ import io.sandrift.server.admin.volumes.LineageLookup;
 import io.sandrift.server.backup.Restores;
 import io.sandrift.server.hosting.ServedVolumes;
 import io.sandrift.server.hosting.snapshot.ChangedRanges;
+import io.sandrift.server.hosting.snapshot.Hold;
+import io.sandrift.server.hosting.snapshot.Holds;
 import io.sandrift.server.hosting.snapshot.Snapshots;
 import io.sandrift.server.iscsi.access.ImportMarks;
 import io.sandrift.volume.catalog.LabelSelector;
@@ -116,6 +118,10 @@ public final class SnapshotsResource implements AdminResource {
     coordination.require();
     RequestBody body = exchange.body("names", Labels.FIELD);
     List<SnapshotName> names = names(body);
+    if (names.stream().map(SnapshotName::name).anyMatch(Holds::isHelperName)) {
+      throw new Problem(
+          422, "'clone-' and a volume's id name a helper snapshot; choose another name");
+    }
     snapshots.take(
         names,
         "",
@@ -152,6 +158,7 @@ public final class SnapshotsResource implements AdminResource {
 
   private void delete(Exchange exchange) {
     Snapshot snapshot = findUnmounted(exchange);
+    snapshots.holds().requireNone(snapshot.volume(), snapshot.point(), Hold::refusesDeletion);
     if (exchange.flag("dryRun")) {
       exchange.answer(view(snapshot, views(exchange)));
       return;
@@ -262,12 +269,15 @@ public final class SnapshotsResource implements AdminResource {
 
   private SnapshotAnswers views(Exchange exchange) {
     boolean hasSizes = exchange.parameter("sizes").isEmpty() || exchange.flag("sizes");
-    return new SnapshotAnswers(served, hasSizes ? sizes.round() : null);
+    return new SnapshotAnswers(
+        served, snapshots.holds().holders(), hasSizes ? sizes.round() : null);
   }
 
   /** Describes the snapshot's current state, without sizes. */
   private ObjectNode brief(SnapshotName name) {
-    return view(lineageLookup.snapshot(name.toString()), new SnapshotAnswers(served, null));
+    return view(
+        lineageLookup.snapshot(name.toString()),
+        new SnapshotAnswers(served, snapshots.holds().holders(), null));
   }
 
   private ObjectNode view(Snapshot snapshot, SnapshotAnswers views) {

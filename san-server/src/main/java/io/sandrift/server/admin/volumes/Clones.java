@@ -15,15 +15,11 @@ import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeSpec;
-import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
-import io.sandrift.volume.lineage.LineageException;
 import io.sandrift.volume.lineage.Point;
-import io.sandrift.volume.lineage.SnapshotName;
 import io.sandrift.volume.mirror.CatalogMirror;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -36,7 +32,6 @@ public final class Clones implements VolumeCreation.Cloning, OperationSource {
   private static final Duration LISTED = Duration.ofDays(7);
 
   private final Snapshots snapshots;
-  private final ZooKeeperVolumeCatalog catalog;
   private final CatalogMirror mirror;
   private final OlderServers older;
   private final ImportMarks imports;
@@ -48,14 +43,12 @@ public final class Clones implements VolumeCreation.Cloning, OperationSource {
    */
   public Clones(
       Snapshots snapshots,
-      ZooKeeperVolumeCatalog catalog,
       CatalogMirror mirror,
       OlderServers older,
       ImportMarks imports,
       Consumer<Volume> roomCheck,
       InstantSource clock) {
     this.snapshots = snapshots;
-    this.catalog = catalog;
     this.mirror = mirror;
     this.older = older;
     this.imports = imports;
@@ -76,30 +69,10 @@ public final class Clones implements VolumeCreation.Cloning, OperationSource {
       return snapshots.clone(parent, snapshot == null ? null : snapshot.name(), spec, id);
     }
     older.requireNone(Feature.INDEPENDENT_CLONES, "clones can't be independent");
-    if (snapshot != null) {
-      return catalog.create(
-          spec, id, new SnapshotName(parent, snapshot.name()).toString(), copyOf(from, snapshot));
+    if (snapshot == null) {
+      roomCheck.accept(from.volume());
     }
-    SnapshotName own = new SnapshotName(parent, "clone-" + id);
-    Point taken = snapshots.take(List.of(own), "", roomCheck).get(0);
-    VolumeCatalog.Creation creation = null;
-    try {
-      if (taken.sizeBytes() > spec.live().sizeBytes()) {
-        throw new LineageException(
-            LineageException.Reason.BUSY, "volume '" + parent + "' has just grown; repeat");
-      }
-      creation = catalog.create(spec, id, parent.value(), copyOf(from, taken));
-      return creation;
-    } finally {
-      if (creation == null || !creation.created()) {
-        snapshots.delete(own);
-      }
-    }
-  }
-
-  private static PendingCopy copyOf(VolumeCreation.Source from, Point snapshot) {
-    return PendingCopy.of(
-        from.volume().lineage(), snapshot.number(), snapshot.sizeBytes(), from.snapshot() == null);
+    return snapshots.copy(from.volume(), snapshot == null ? null : snapshot.name(), spec, id);
   }
 
   static String operationOf(Volume clone) {

@@ -3,7 +3,7 @@ package io.sandrift.server.admin.volumes;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.query.Snapshot;
 import io.sandrift.server.admin.query.UsageQuery;
-import io.sandrift.server.backup.JobSnapshots;
+import io.sandrift.server.hosting.snapshot.Holds;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.text.Words;
 import java.util.List;
@@ -57,9 +57,11 @@ public final class DeletionGuard {
         .forEach(snapshot -> mounts.requireNone(snapshot, DISCONNECT));
   }
 
-  /** A backup's base is no snapshot that a user would miss. */
+  /** A backup's base is no snapshot that a user would miss, but a clone would miss its own. */
   static boolean wouldBeMissed(List<Snapshot> snapshots) {
-    return !snapshots.stream().map(Snapshot::point).allMatch(JobSnapshots::owns);
+    return !snapshots.stream()
+        .map(Snapshot::point)
+        .allMatch(point -> point.schedule().equals(Holds.BACKUP));
   }
 
   private void requireUnmounted(Volume volume) {

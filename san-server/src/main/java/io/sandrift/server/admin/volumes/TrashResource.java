@@ -146,7 +146,10 @@ public final class TrashResource implements AdminResource {
 
   private void empty(Exchange exchange) {
     int purged = 0;
-    for (Volume volume : newestFirst()) {
+    List<Volume> all = newestFirst();
+    List<Volume> unheld = trash.unheld(all);
+    // The first held volume ends the request with its refusal, so the others go before it.
+    for (Volume volume : Stream.concat(unheld.stream(), all.stream()).distinct().toList()) {
       purged += trash.purge(volume, exchange.caller().name() + " has emptied the trash") ? 1 : 0;
     }
     exchange.answer(JsonNodeFactory.instance.objectNode().put("purged", purged));

@@ -3,6 +3,8 @@ package io.sandrift.server.admin.volumes;
 import io.sandrift.server.admin.http.OlderServers;
 import io.sandrift.server.admin.sessions.Detachments;
 import io.sandrift.server.hosting.ServedVolumes;
+import io.sandrift.server.hosting.snapshot.Hold;
+import io.sandrift.server.hosting.snapshot.Holds;
 import io.sandrift.server.hosting.trash.Trash;
 import io.sandrift.server.iscsi.access.AccessLists;
 import io.sandrift.server.iscsi.access.Attachment;
@@ -15,6 +17,7 @@ public final class VolumeDeletions implements DeletionRequests.Deletions {
   private static final Duration SETTLE_LIMIT = Duration.ofSeconds(10);
 
   private final Trash trash;
+  private final Holds holds;
   private final OlderServers older;
   private final ServedVolumes served;
   private final AccessLists access;
@@ -22,6 +25,7 @@ public final class VolumeDeletions implements DeletionRequests.Deletions {
 
   public VolumeDeletions(
       Trash trash,
+      Holds holds,
       OlderServers older,
       ServedVolumes served,
       AccessLists access,
@@ -29,6 +33,7 @@ public final class VolumeDeletions implements DeletionRequests.Deletions {
     this.access = access;
     this.detachments = detachments;
     this.trash = trash;
+    this.holds = holds;
     this.older = older;
     this.served = served;
   }
@@ -39,11 +44,15 @@ public final class VolumeDeletions implements DeletionRequests.Deletions {
     if (!mayDisconnect) {
       detachments.requireNone(
           volume, "detach it first, or repeat with --disconnect (disconnect=true in a request)");
+      holds.requireNone(volume, Hold.Kind.JOB);
     }
     if (keepsSnapshots) {
       older.requireNone(Feature.TRASH, "snapshots can't outlive their volume");
     }
     boolean skipsTrash = isFinal || !older.lacking(Feature.TRASH).isEmpty();
+    if (!keepsSnapshots && trash.retention().isZero()) {
+      trash.requireUnheld(volume);
+    }
     if (!skipsTrash) {
       // A late write of an attached host could land after the volume is restored.
       detachments.detachAll(volume);

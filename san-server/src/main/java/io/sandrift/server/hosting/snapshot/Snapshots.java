@@ -83,6 +83,7 @@ public final class Snapshots implements AutoCloseable {
 
   private final VolumeCatalog catalog;
   private final Lineages lineages;
+  private final Holds holds;
   private final CutLineages hosted;
   private final PeerCalls calls;
   private final PeerRpc rpc;
@@ -104,7 +105,7 @@ public final class Snapshots implements AutoCloseable {
   public Snapshots(
       CuratorFramework zookeeper,
       VolumeCatalog catalog,
-      Lineages lineages,
+      Holds holds,
       HostedLineages volumes,
       Disks disks,
       Function<VolumeId, CompletableFuture<IoStatus>> flush,
@@ -112,7 +113,8 @@ public final class Snapshots implements AutoCloseable {
       Predicate<VolumeId> trashGivesWay) {
     this.trashGivesWay = trashGivesWay;
     this.catalog = catalog;
-    this.lineages = lineages;
+    this.lineages = holds.lineages();
+    this.holds = holds;
     this.hosted = new CutLineages(volumes, disks, flush);
     this.calls = calls;
     this.rpc = new PeerRpc(this.calls);
@@ -203,6 +205,10 @@ public final class Snapshots implements AutoCloseable {
             return true;
           });
     }
+  }
+
+  public Holds holds() {
+    return holds;
   }
 
   public Lineages lineages() {
@@ -300,9 +306,11 @@ public final class Snapshots implements AutoCloseable {
     return point(its, volume, name);
   }
 
-  /** Deletes a snapshot. Its space is freed in the background. */
+  /**
+   * Deletes a snapshot, unless a {@link Hold} refuses that. Its space is freed in the background.
+   */
   public void delete(SnapshotName name) {
-    lineages.delete(name);
+    holds.delete(name);
   }
 
   public void publish(SnapshotName name, boolean isPublished) {
@@ -323,6 +331,27 @@ public final class Snapshots implements AutoCloseable {
             snapshot == null
                 ? cloneVolume(parent, spec, id)
                 : cloneSnapshot(parent, snapshot, spec, id));
+  }
+
+  /**
+   * Makes an independent clone, which holds its snapshot until the servers have copied that.
+   *
+   * @param snapshot null for the volume as it is now
+   */
+  public VolumeCatalog.Creation copy(
+      Volume parent, @Nullable String snapshot, VolumeSpec spec, VolumeId id) {
+    SnapshotName from =
+        new SnapshotName(parent.name(), snapshot == null ? "clone-" + id : snapshot);
+    return snapshot != null
+        ? lineages.copy(null, from, spec, id)
+        : despiteTrash(
+            List.of(parent),
+            () ->
+                cut(
+                    List.of(from),
+                    List.of(parent),
+                    "",
+                    taking -> lineages.copy(taking, from, spec, id)));
   }
 
   private VolumeCatalog.Creation cloneSnapshot(
@@ -376,7 +405,7 @@ public final class Snapshots implements AutoCloseable {
               "the volume wasn't rolled back",
               () -> unlessBusy(() -> lineages.rollback(name)));
     } catch (LineageException | VolumeRefusal refused) {
-      before.ifPresent(point -> lineages.delete(kept));
+      before.ifPresent(point -> delete(kept));
       throw refused;
     }
     LOG.info(

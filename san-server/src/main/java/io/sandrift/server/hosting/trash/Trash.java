@@ -1,11 +1,14 @@
 package io.sandrift.server.hosting.trash;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.hosting.snapshot.Holds;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeRefusal;
 import io.sandrift.volume.catalog.VolumeTransitions;
+import io.sandrift.volume.lineage.LineageException;
 import io.sandrift.volume.lineage.Lineages;
+import io.sandrift.volume.lineage.SnapshotName;
 import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.MissingDisk;
 import io.sandrift.volume.partition.PackedMap;
@@ -100,6 +103,7 @@ public final class Trash {
    *
    * @param why for the log
    * @return false if it was restored
+   * @throws LineageException if a clone holds a snapshot that would go with it
    */
   public boolean purge(Volume deleted, String why) {
     requireCurrentCatalog.run();
@@ -113,10 +117,40 @@ public final class Trash {
     }
   }
 
+  /** Those of these deleted volumes whose purge no clone waits for. Doesn't block. */
+  public List<Volume> unheld(List<Volume> deleted) {
+    Holds.Holders clones = Holds.ofClones(mirror.volumes());
+    return deleted.stream()
+        .filter(volume -> volume.deletion().keepsSnapshots() || refusal(volume, clones).isEmpty())
+        .toList();
+  }
+
+  /**
+   * Only clones count here: a volume's other holders end with the volume.
+   *
+   * @throws LineageException if a clone holds one of the volume's snapshots
+   */
+  public void requireUnheld(Volume volume) {
+    mirror.catchUp();
+    Optional<LineageException> refusal = refusal(volume, Holds.ofClones(mirror.volumes()));
+    if (refusal.isPresent()) {
+      throw refusal.get();
+    }
+  }
+
+  private Optional<LineageException> refusal(Volume volume, Holds.Holders clones) {
+    return mirror.lineage(volume.lineage()).snapshotsOf(volume.id()).stream()
+        .flatMap(
+            point ->
+                clones.of(volume, point, false).stream()
+                    .map(hold -> hold.refusal(new SnapshotName(volume.name(), point.name()))))
+        .findFirst();
+  }
+
   /** Purges a lineage's oldest volume in the trash; false if it has none there. */
   public boolean giveWayIn(VolumeId lineage) {
     Optional<Volume> oldest =
-        list().stream().filter(volume -> volume.lineage().equals(lineage)).findFirst();
+        unheld(list()).stream().filter(volume -> volume.lineage().equals(lineage)).findFirst();
     oldest.ifPresent(volume -> purge(volume, "its relatives have reached a limit"));
     return oldest.isPresent();
   }
@@ -184,7 +218,7 @@ public final class Trash {
       lineages.release(volume);
       return Optional.of(volume);
     }
-    transitions.purge(volume);
+    transitions.purge(volume, () -> requireUnheld(volume));
     onPurged.accept(volume.id());
     return Optional.empty();
   }

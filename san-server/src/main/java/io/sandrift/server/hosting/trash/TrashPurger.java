@@ -109,7 +109,8 @@ public final class TrashPurger implements VolumeListener, AutoCloseable {
         withoutLastSnapshot()
             .forEach(volume -> trash.purge(volume, "its last snapshot is deleted"));
       }
-      return !inTrash().isEmpty() || !withoutLastSnapshot().isEmpty();
+      return mirror.deleted().stream().anyMatch(Volume::isInTrash)
+          || !withoutLastSnapshot().isEmpty();
     } catch (CatalogException | LineageException e) {
       log.debug("The trash is purged later: {}", e.getMessage());
       return true;
@@ -161,7 +162,7 @@ public final class TrashPurger implements VolumeListener, AutoCloseable {
   }
 
   private List<Volume> inTrash() {
-    return PurgeRules.oldestFirst(mirror.deleted());
+    return trash.unheld(PurgeRules.oldestFirst(mirror.deleted()));
   }
 
   private List<Volume> withoutLastSnapshot() {

@@ -46,6 +46,10 @@ public enum Feature {
   BACKUPS(3, "backup-1"),
   /** Several disks, and primaries that have lost one of them. */
   DISKS(3, "disks"),
+  /** Honouring holds, and creating an independent clone together with its snapshot. */
+  HOLDS(4),
+  /** Schedules with a time of day and a zone. */
+  TIMES_OF_DAY(4),
   NOTIFICATIONS(3, "notify-1"),
   /** Counting the loss of a data directory in the partition maps. */
   COUNTED_LOSSES(4);

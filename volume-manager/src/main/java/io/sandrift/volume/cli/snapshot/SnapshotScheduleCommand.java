@@ -10,10 +10,13 @@ import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.NameConverter;
 import io.sandrift.volume.cli.TextTable;
+import io.sandrift.volume.cli.TimeOfDayOptions;
 import io.sandrift.volume.cli.VolumeMixin;
 import io.sandrift.volume.schedule.Interval;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
@@ -31,13 +34,15 @@ import picocli.CommandLine.TypeConversionException;
     description = {
       "Take snapshots of a volume by the clock, and delete the oldest.",
       "",
-      "The first is taken at once, the next ones on the hour, at midnight UTC, and so on. A schedule"
-          + " deletes only its own snapshots, and none that is published. The volume's schedules"
-          + " with other intervals stay as they are."
+      "The first is taken at once, the next ones on the hour, at midnight UTC, and so on, or as --at"
+          + " and --zone say. A schedule keeps its time until you give another. It deletes only its"
+          + " own snapshots, and none that is published or held. The volume's schedules with other"
+          + " intervals stay as they are."
     },
     subcommands = {SnapshotScheduleCommand.Listing.class, SnapshotScheduleCommand.Remove.class},
     footer = {
       "  sandrift snapshot schedule db --every 1h --keep 24 --every 1d --keep 30",
+      "  sandrift snapshot schedule db --every 1d --keep 30 --at 02:30 --zone Europe/Berlin",
       "  sandrift snapshot schedule list",
       "  sandrift snapshot schedule remove db --every 1h"
     })
@@ -64,6 +69,7 @@ final class SnapshotScheduleCommand implements Runnable {
       description = "How many snapshots stay; one for each --every.")
   private List<Integer> counts = new ArrayList<>();
 
+  @Mixin private TimeOfDayOptions start = new TimeOfDayOptions();
   @Mixin private VolumeMixin shared = new VolumeMixin();
 
   @Override
@@ -77,13 +83,19 @@ final class SnapshotScheduleCommand implements Runnable {
     AdminClient server = shared.connect();
     ObjectNode body = JsonNodeFactory.instance.objectNode();
     ArrayNode wanted = body.putArray("schedules");
+    Map<Interval, JsonNode> present = new HashMap<>();
     for (JsonNode schedule : server.get(path(volume)).path("schedules")) {
-      if (!intervals.contains(Interval.parse(schedule.path("every").asText()))) {
+      Interval every = Interval.parse(schedule.path("every").asText());
+      present.put(every, schedule);
+      if (!intervals.contains(every)) {
         wanted.add(schedule);
       }
     }
     for (int i = 0; i < intervals.size(); i++) {
-      wanted.addObject().put("every", intervals.get(i).toString()).put("keep", counts.get(i));
+      ObjectNode schedule =
+          present.get(intervals.get(i)) instanceof ObjectNode same ? same : body.objectNode();
+      schedule.put("every", intervals.get(i).toString()).put("keep", counts.get(i));
+      wanted.add(start.addTo(schedule));
     }
     print(shared, server.put(path(volume), body));
   }
@@ -105,14 +117,15 @@ final class SnapshotScheduleCommand implements Runnable {
   }
 
   private static void print(AdminMixin shared, JsonNode answer) {
-    TextTable table = TextTable.headed("VOLUME", "EVERY", "KEEP", "NEXT", "STATE");
+    TextTable table = TextTable.headed("VOLUME", "EVERY", "KEEP", "NEXT", "STATE", "AT");
     for (JsonNode schedule : answer.path("schedules")) {
       table.row(
           schedule.path("volume").asText(),
           schedule.path("every").asText(),
           schedule.path("keep").asText(),
           schedule.path("next").asText(),
-          schedule.has("lastError") ? "failing: " + schedule.path("lastError").asText() : "ok");
+          schedule.has("lastError") ? "failing: " + schedule.path("lastError").asText() : "ok",
+          TimeOfDayOptions.shown(schedule));
     }
     shared.print(answer, () -> table);
   }

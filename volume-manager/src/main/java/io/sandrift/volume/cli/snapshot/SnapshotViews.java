@@ -66,7 +66,8 @@ public final class SnapshotViews {
     } else if (snapshot.has("missing")) {
       table.row("Sizes are missing", snapshot.path("missing").asText());
     }
-    if (snapshot.has("schedule")) {
+    holds(snapshot).forEach(hold -> table.row("Held by", hold));
+    if (isScheduled(snapshot)) {
       table.row(
           "Schedule", "every " + snapshot.path("schedule").asText() + ", which will delete it");
     }
@@ -88,11 +89,22 @@ public final class SnapshotViews {
   /** Describes the effect of deleting the snapshot. */
   static String deletion(JsonNode snapshot) {
     String name = snapshot.path("name").asText();
-    return snapshot.has("ownBytes")
-        ? "Deleting '%s' would free %s in each copy; %s is shared, and stays."
-            .formatted(name, size(snapshot, "ownBytes"), size(snapshot, "sharedBytes"))
-        : "What deleting '%s' would free isn't known: %s."
-            .formatted(name, snapshot.path("missing").asText());
+    String freed =
+        snapshot.has("ownBytes")
+            ? "Deleting '%s' would free %s in each copy; %s is shared, and stays."
+                .formatted(name, size(snapshot, "ownBytes"), size(snapshot, "sharedBytes"))
+            : "What deleting '%s' would free isn't known: %s."
+                .formatted(name, snapshot.path("missing").asText());
+    List<String> holds = holds(snapshot);
+    return holds.isEmpty() ? freed : freed + " It is held by " + String.join("; ", holds) + ".";
+  }
+
+  private static List<String> holds(JsonNode snapshot) {
+    return snapshot.path("holds").findValuesAsText("description");
+  }
+
+  private static boolean isScheduled(JsonNode snapshot) {
+    return snapshot.has("schedule") && !snapshot.path("schedule").asText().equals("backup");
   }
 
   public static String listed(JsonNode names) {
@@ -109,7 +121,8 @@ public final class SnapshotViews {
     if (snapshot.path("published").asBoolean()) {
       notes.add("published");
     }
-    if (snapshot.has("schedule")) {
+    holds(snapshot).forEach(hold -> notes.add("held by " + hold));
+    if (isScheduled(snapshot)) {
       notes.add("every " + snapshot.path("schedule").asText());
     }
     if (!snapshot.path("clones").isEmpty()) {

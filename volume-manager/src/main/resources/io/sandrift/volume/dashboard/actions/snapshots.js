@@ -40,7 +40,7 @@ export const deleteSnapshot = {
   role: "admin",
   isDangerous: true,
   async open({ name }) {
-    const { ownBytes, sharedBytes, missing, published } = await get(pathOf(name));
+    const { ownBytes, sharedBytes, missing, published, holds = [] } = await get(pathOf(name));
     return {
       title: `Delete ${name}`,
       fields: [published && forceField()],
@@ -49,7 +49,7 @@ export const deleteSnapshot = {
           ["Its own data, in each copy", size(ownBytes), size(0)],
           ["Shared data", size(sharedBytes), size(sharedBytes)],
         ],
-        warnings: ["This can't be undone.", missing],
+        warnings: ["This can't be undone.", missing, ...holds.map((hold) => `It is held by ${hold.description}.`)],
         notes: ["Clones and other snapshots keep their data."],
         command: ["snapshot", "delete", name, { yes: true, force }],
         async run() {
@@ -157,14 +157,21 @@ export const addSchedule = {
       fields: [
         textField("every", "Every", { value: "1h", hint: "For example 15m, 1h, daily or 2 weeks" }),
         textField("keep", "Keep", { value: "24" }),
+        textField("at", "At", { hint: "A time of day, such as 02:30. A new schedule without one begins at 00:00" }),
+        textField("zone", "Time zone", {
+          hint: `For example ${Intl.DateTimeFormat().resolvedOptions().timeZone}. A new schedule without one uses UTC`,
+        }),
       ],
       async plan(values) {
         const wanted = { ...(await parseInterval(values.every)), keep: await parseCount(values.keep) };
+        const replaced = schedules.find((each) => each.every === wanted.every);
+        wanted.at = values.at.trim() || replaced?.at;
+        wanted.zone = values.zone.trim() || replaced?.zone;
         const addedTo = (present) => [...present.filter((each) => each.every !== wanted.every), wanted];
         return {
           numbers: compared(schedules, addedTo(schedules)),
           notes: ["A schedule deletes the oldest of its own snapshots. It replaces a schedule with the same interval."],
-          command: ["snapshot", "schedule", volume, { every: wanted.every, keep: wanted.keep }],
+          command: ["snapshot", "schedule", volume, { every: wanted.every, keep: wanted.keep, at: wanted.at, zone: wanted.zone }],
           async run() {
             const after = await send("PUT", path, { schedules: addedTo((await get(path)).schedules) });
             return { text: "The schedule is set.", numbers: compared(schedules, after.schedules) };

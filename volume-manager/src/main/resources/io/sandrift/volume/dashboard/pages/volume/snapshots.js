@@ -80,6 +80,7 @@ function listPanel(snapshots, current) {
     row(
       button(bare(snapshot), () => choose(snapshot), { class: "quiet", "aria-pressed": String(snapshot === current) }),
       snapshot.published && stateBadge("published"),
+      snapshot.holds?.length > 0 && badge("held"),
       snapshot.clones.length > 0 && badge(many(snapshot.clones.length, "clone")),
     );
   const columns = [
@@ -110,7 +111,8 @@ function detailsPanel(snapshot, earlier) {
       Shared: size(snapshot.sharedBytes),
       "Sizes are missing": snapshot.missing,
       Labels: labels.length > 0 && row(labels),
-      Schedule: snapshot.schedule && `every ${snapshot.schedule}`,
+      "Held by": snapshot.holds?.length > 0 && snapshot.holds.map((hold) => hold.description).join("; "),
+      Schedule: snapshot.schedule && snapshot.schedule !== "backup" && `every ${snapshot.schedule}`,
       Clones: snapshot.clones.length > 0 && row(snapshot.clones.map(volumeLink)),
     }),
     snapshot.urls.length > 0 && copyable(snapshot.urls.join("\n")),
@@ -121,6 +123,7 @@ function detailsPanel(snapshot, earlier) {
 function schedulesPanel(volume) {
   const columns = [
     column("Every", (schedule) => schedule.every),
+    column("At", ({ at = "00:00", zone = "UTC" }) => `${at} ${zone}`, { kind: "text" }),
     column("Keeps", (schedule) => schedule.keep),
     column("Next", ({ next, lastError }) => [moment(next), lastError && notice("warn", lastError)], { kind: "text" }),
     buttonColumn((schedule) => actionButton(removeSchedule, schedule, "quiet")),

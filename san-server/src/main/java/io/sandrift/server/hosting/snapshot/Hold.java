@@ -1,0 +1,43 @@
+package io.sandrift.server.hosting.snapshot;
+
+import io.sandrift.volume.lineage.LineageException;
+import io.sandrift.volume.lineage.SnapshotName;
+
+/**
+ * Says who needs a snapshot.
+ *
+ * @param holder the name of a volume, an operation or a backup target
+ */
+public record Hold(Kind kind, String holder) {
+
+  public enum Kind {
+    CLONE("clone '%s', which is being copied from it", "wait, or delete that clone"),
+    STANDBY("standby '%s', whose last complete backup it is", "promote or delete the standby"),
+    JOB("the running job %s", "wait, or end it with 'sandrift backup cancel'"),
+    /** Saves only time, so a user may still delete the snapshot. */
+    BASE("the next backup to '%s', which reads the whole volume without it", "");
+
+    private final String words;
+    private final String remedy;
+
+    Kind(String words, String remedy) {
+      this.words = words;
+      this.remedy = remedy;
+    }
+  }
+
+  public boolean refusesDeletion() {
+    return kind != Kind.BASE;
+  }
+
+  /** Completes "it is held by". */
+  public String description() {
+    return kind.words.formatted(holder);
+  }
+
+  public LineageException refusal(SnapshotName snapshot) {
+    return new LineageException(
+        LineageException.Reason.HELD,
+        "snapshot '%s' is held by %s; %s".formatted(snapshot, description(), kind.remedy));
+  }
+}

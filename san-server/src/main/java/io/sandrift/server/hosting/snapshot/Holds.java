@@ -1,0 +1,150 @@
+package io.sandrift.server.hosting.snapshot;
+
+import io.sandrift.volume.catalog.PendingCopy;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.lineage.LineageException;
+import io.sandrift.volume.lineage.Lineages;
+import io.sandrift.volume.lineage.Point;
+import io.sandrift.volume.lineage.SnapshotName;
+import io.sandrift.volume.mirror.CatalogMirror;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds the holds on snapshots, and deletes snapshots that have none. Safe for all threads; blocks.
+ *
+ * <p>A hold has no record of its own. A clone, a job or a standby names its snapshot in its own
+ * record, so the hold begins and ends with its holder, whichever release wrote that record.
+ *
+ * <p>A deletion reads the lineage, then the holders, and commits only if the lineage is unchanged.
+ * So a holder must exist before its snapshot does, as a job does, or be created in a transaction
+ * that changes the lineage, as a clone is.
+ */
+public final class Holds {
+
+  /** What the snapshots of backups and standbys have in place of a schedule's name. */
+  public static final String BACKUP = "backup";
+
+  /** A volume's id is a UUID of version 8, which common tools don't make. */
+  private static final Pattern CLONE_HELPER =
+      Pattern.compile("clone-\\p{XDigit}{8}-\\p{XDigit}{4}-8\\p{XDigit}{3}-[-\\p{XDigit}]{17}");
+
+  private static final Logger log = LoggerFactory.getLogger(Holds.class);
+
+  /** The holders of some kinds. */
+  @FunctionalInterface
+  public interface Holders {
+    /**
+     * @param isFresh whether the answer must include every completed change; if not, it must come
+     *     from memory
+     */
+    List<Hold> of(Volume volume, Point snapshot, boolean isFresh);
+  }
+
+  private final CatalogMirror mirror;
+  private final Lineages lineages;
+  private final List<Holders> others = new CopyOnWriteArrayList<>();
+
+  public Holds(CatalogMirror mirror, Lineages lineages) {
+    this.mirror = mirror;
+    this.lineages = lineages;
+  }
+
+  Lineages lineages() {
+    return lineages;
+  }
+
+  /** Adds the holders of a higher area. It must do so before anything is swept. */
+  public void add(Holders holders) {
+    others.add(holders);
+  }
+
+  /** Whether the servers took the snapshot for their own use, so that it goes with its holds. */
+  public static boolean isHelper(Point snapshot) {
+    return snapshot.schedule().equals(BACKUP)
+        || (isHelperName(snapshot.name()) && !snapshot.name().endsWith("-" + snapshot.volume()));
+  }
+
+  /** Whether a name is of the form that the snapshot for an independent clone has. */
+  public static boolean isHelperName(String name) {
+    return CLONE_HELPER.matcher(name).matches();
+  }
+
+  /** The holds of the independent clones among these volumes, found without blocking. */
+  public static Holders ofClones(List<Volume> volumes) {
+    List<Volume> clones = volumes.stream().filter(Volume::isBeingCopied).toList();
+    return (volume, snapshot, isFresh) ->
+        clones.stream()
+            .filter(
+                clone -> {
+                  PendingCopy copy = Objects.requireNonNull(clone.status().copy());
+                  return !copy.hasCopiedAll()
+                      && copy.lineage().equals(volume.lineage())
+                      && copy.point() == snapshot.number();
+                })
+            .map(clone -> new Hold(Hold.Kind.CLONE, clone.name().value()))
+            .toList();
+  }
+
+  /** All holders, with the clones that exist now. */
+  public Holders holders() {
+    mirror.catchUp();
+    Holders clones = ofClones(mirror.volumes());
+    return (volume, snapshot, isFresh) ->
+        Stream.concat(Stream.of(clones), others.stream())
+            .flatMap(each -> each.of(volume, snapshot, isFresh).stream())
+            .toList();
+  }
+
+  /**
+   * @throws LineageException if the snapshot has such a hold
+   */
+  public void requireNone(Volume volume, Point snapshot, Predicate<Hold> which) {
+    for (Hold hold : holders().of(volume, snapshot, true)) {
+      if (which.test(hold)) {
+        throw hold.refusal(new SnapshotName(volume.name(), snapshot.name()));
+      }
+    }
+  }
+
+  /**
+   * @throws LineageException if a snapshot of the volume has a hold of that kind
+   */
+  public void requireNone(Volume volume, Hold.Kind kind) {
+    for (Point snapshot : lineages.read(volume.lineage()).snapshotsOf(volume.id())) {
+      if (isHelper(snapshot)) {
+        requireNone(volume, snapshot, hold -> hold.kind() == kind);
+      }
+    }
+  }
+
+  void delete(SnapshotName name) {
+    lineages.delete(name, (volume, point) -> requireNone(volume, point, Hold::refusesDeletion));
+  }
+
+  /** Deletes those of a volume's helper snapshots that nobody holds, unless they are published. */
+  public void sweep(Volume volume, Predicate<Point> which) {
+    for (Point seen : lineages.read(volume.lineage()).snapshotsOf(volume.id())) {
+      if (isHelper(seen) && which.test(seen)) {
+        try {
+          lineages.delete(
+              new SnapshotName(volume.name(), seen.name()),
+              (now, snapshot) -> {
+                if (!snapshot.equals(seen)) {
+                  throw new LineageException(LineageException.Reason.BUSY, "it has changed");
+                }
+                requireNone(now, snapshot, any -> true);
+              });
+        } catch (LineageException e) {
+          log.debug("Snapshot '{}:{}' stays: {}", volume.name(), seen.name(), e.getMessage());
+        }
+      }
+    }
+  }
+}

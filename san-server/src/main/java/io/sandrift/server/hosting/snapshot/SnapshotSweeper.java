@@ -1,0 +1,85 @@
+package io.sandrift.server.hosting.snapshot;
+
+import io.sandrift.load.membership.Member;
+import io.sandrift.load.membership.Membership;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.Rounds;
+import io.sandrift.load.task.Worker;
+import io.sandrift.server.net.peer.Feature;
+import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.lineage.Lineage;
+import io.sandrift.volume.lineage.Point;
+import io.sandrift.volume.mirror.CatalogMirror;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Deletes the helper snapshots that have lost their last holder, at the first server that knows
+ * holds. Runs on the thread {@code sweeper}, which sleeps while there are no helper snapshots.
+ */
+public final class SnapshotSweeper implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(SnapshotSweeper.class);
+  private static final Duration PAUSE = Duration.ofSeconds(3);
+
+  private final Holds holds;
+  private final CatalogMirror mirror;
+  private final ServerId self;
+  private final Supplier<List<Member>> members;
+  private final Worker thread = new Worker("sweeper");
+
+  public SnapshotSweeper(
+      Holds holds, CatalogMirror mirror, ServerId self, Supplier<List<Member>> members) {
+    this.holds = holds;
+    this.mirror = mirror;
+    this.self = self;
+    this.members = members;
+  }
+
+  public void start() {
+    Rounds rounds = thread.whileNeeded(PAUSE, this::round);
+    mirror.watchLineages(lineage -> rounds.wake());
+  }
+
+  private boolean round() {
+    List<Member> all = members.get();
+    List<ServerId> able = all.stream().filter(Feature.HOLDS::isKnownTo).map(Member::id).toList();
+    try {
+      // A record that can't be read may be a holder.
+      if (Membership.isFirst(self, able) && mirror.unreadable().isEmpty()) {
+        sweep(able.size() < all.size());
+      }
+    } catch (CatalogException e) {
+      log.debug("Helper snapshots are swept later: {}", e.getMessage());
+    }
+    return mirror.lineages().stream()
+        .flatMap(lineage -> lineage.points().stream())
+        .anyMatch(Holds::isHelper);
+  }
+
+  /**
+   * @param hasOlderServers these take a clone's snapshot before they create its holder
+   */
+  void sweep(boolean hasOlderServers) {
+    Holds.Holders known = holds.holders();
+    for (Lineage lineage : mirror.lineages()) {
+      for (Point point : lineage.points()) {
+        if (Holds.isHelper(point)
+            && !point.isPublished()
+            && !(hasOlderServers && Holds.isHelperName(point.name()))) {
+          mirror
+              .volume(point.volume())
+              .filter(volume -> known.of(volume, point, false).isEmpty())
+              .ifPresent(volume -> holds.sweep(volume, point::equals));
+        }
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    thread.close();
+  }
+}

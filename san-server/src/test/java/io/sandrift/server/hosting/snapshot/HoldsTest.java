@@ -1,0 +1,193 @@
+package io.sandrift.server.hosting.snapshot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.sandrift.load.ensemble.FreshZooKeeper;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.hosting.trash.Trash;
+import io.sandrift.volume.catalog.LineageSpec;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.catalog.VolumeSpec;
+import io.sandrift.volume.catalog.VolumeTransitions;
+import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
+import io.sandrift.volume.lineage.Lineages;
+import io.sandrift.volume.lineage.Point;
+import io.sandrift.volume.lineage.SnapshotName;
+import io.sandrift.volume.mirror.CatalogMirror;
+import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionMaps;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Collections;
+import java.util.List;
+import java.util.UUID;
+import org.apache.curator.framework.CuratorFramework;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** A volume "db" has the snapshot "monday". */
+@Tag("S11")
+class HoldsTest {
+  private static final InstantSource CLOCK = InstantSource.system();
+  private static final List<ServerId> SERVERS = List.of(new ServerId("a"), new ServerId("b"));
+  private static final SnapshotName MONDAY = SnapshotName.parse("db:monday");
+
+  @RegisterExtension static final FreshZooKeeper ENSEMBLE = new FreshZooKeeper();
+
+  private final CuratorFramework zookeeper = ENSEMBLE.client();
+  private final CatalogMirror mirror = new CatalogMirror(zookeeper);
+  private final Lineages lineages = new Lineages(zookeeper, CLOCK);
+  private final VolumeTransitions transitions = new VolumeTransitions(zookeeper, CLOCK);
+  private final Holds holds = new Holds(mirror, lineages);
+  private final VolumeId cloneId = VolumeId.randomOfSecondKind();
+  private final SnapshotName helper = SnapshotName.parse("db:clone-" + cloneId);
+  private final Trash trash =
+      new Trash(transitions, lineages, mirror, Duration.ofDays(1), () -> {}, id -> {}, List::of);
+  private Volume db;
+
+  @BeforeEach
+  void takeASnapshot() throws Exception {
+    mirror.start();
+    db = placed("db");
+    take(MONDAY, "");
+  }
+
+  @AfterEach
+  void close() {
+    mirror.close();
+  }
+
+  @Test
+  void aCloneHoldsItsOriginUntilThatIsCopied() {
+    Volume clone = copy();
+    assertThatThrownBy(this::deleteMonday).hasMessageContaining("held by clone 'copy'");
+
+    transitions.changeCopy(clone, copy -> copy.at(copy.sizeBytes()));
+    deleteMonday();
+    assertThat(snapshots()).isEmpty();
+  }
+
+  @Test
+  void aCloneThatIsCreatedJustAfterTheCheckStopsTheDeletion() {
+    assertThatThrownBy(
+            () ->
+                lineages.delete(
+                    MONDAY,
+                    (volume, point) -> {
+                      holds.requireNone(volume, point, Hold::refusesDeletion);
+                      copy();
+                    }))
+        .hasMessageContaining("held by clone 'copy'");
+  }
+
+  @Test
+  void aCloneThatIsCreatedJustAfterTheCheckStopsAPurge() {
+    assertThatThrownBy(
+            () ->
+                transitions.purge(
+                    db,
+                    () -> {
+                      trash.requireUnheld(db);
+                      copy();
+                    }))
+        .hasMessageContaining("held by clone 'copy'");
+  }
+
+  @Test
+  void aVolumeWithAHeldSnapshotGoesNoFurtherThanTheTrash() {
+    copy();
+    assertThatThrownBy(() -> trash.delete(db, true, false)).hasMessageContaining("clone 'copy'");
+
+    Volume deleted = trash.delete(db, false, false).orElseThrow();
+    assertThatThrownBy(() -> trash.purge(deleted, "asked")).hasMessageContaining("clone 'copy'");
+    assertThat(trash.unheld(trash.list())).isEmpty();
+    assertThat(trash.giveWayIn(db.lineage())).isFalse();
+  }
+
+  @Test
+  void aHelperSnapshotStaysExactlyAsLongAsItsClone() {
+    Volume clone =
+        lineages.copy(lineages.begin(List.of(helper), ""), helper, spec("copy"), cloneId).volume();
+    sweep(false);
+    assertThat(snapshots()).contains(helper.name());
+
+    transitions.purge(clone);
+    sweep(false);
+    assertThat(snapshots()).containsExactly("monday");
+  }
+
+  @Test
+  void aCloneWhoseNameIsTakenLeavesNoHelperSnapshot() {
+    lineages.copy(lineages.begin(List.of(helper), ""), helper, spec("db"), cloneId);
+    assertThat(lineages.read(db.id()).points()).extracting(Point::name).containsExactly("monday");
+  }
+
+  @Test
+  void aHelperSnapshotWaitsForItsCloneWhileAnOlderServerRuns() {
+    take(helper, "");
+    sweep(true);
+    assertThat(snapshots()).contains(helper.name());
+
+    sweep(false);
+    assertThat(snapshots()).containsExactly("monday");
+  }
+
+  @Test
+  void theSweeperLeavesUsersSnapshotsWithSimilarNames() {
+    take(SnapshotName.parse("db:clone-" + UUID.randomUUID()), "");
+    take(SnapshotName.parse("db:backup-1"), "");
+    take(SnapshotName.parse("db:backup-2"), Holds.BACKUP);
+    sweep(false);
+    assertThat(snapshots()).hasSize(3).doesNotContain("backup-2");
+  }
+
+  @Test
+  void theSweeperAsksZooKeeperBeforeItDeletes() {
+    holds.add(
+        (volume, point, isFresh) -> isFresh ? List.of(new Hold(Hold.Kind.BASE, "t")) : List.of());
+    take(SnapshotName.parse("db:backup-1"), Holds.BACKUP);
+    sweep(false);
+    assertThat(snapshots()).contains("backup-1");
+  }
+
+  private void sweep(boolean hasOlderServers) {
+    try (SnapshotSweeper sweeper = new SnapshotSweeper(holds, mirror, SERVERS.get(0), List::of)) {
+      sweeper.sweep(hasOlderServers);
+    }
+  }
+
+  private Volume copy() {
+    return lineages.copy(null, MONDAY, spec("copy"), cloneId).volume();
+  }
+
+  private void deleteMonday() {
+    holds.delete(MONDAY);
+  }
+
+  private void take(SnapshotName name, String schedule) {
+    lineages.finish(lineages.begin(List.of(name), schedule));
+  }
+
+  private List<String> snapshots() {
+    return lineages.read(db.id()).snapshotsOf(db.id()).stream().map(Point::name).toList();
+  }
+
+  private Volume placed(String name) {
+    Volume volume = new ZooKeeperVolumeCatalog(zookeeper, CLOCK).create(spec(name)).volume();
+    new PartitionMaps(zookeeper)
+        .findOrPlace(
+            LineageSpec.of(volume),
+            () -> Collections.nCopies(volume.fixed().partitions(), PartitionEntry.first(SERVERS)));
+    return volume;
+  }
+
+  private static VolumeSpec spec(String name) {
+    return VolumeSpec.of(new VolumeName(name), 1 << 20);
+  }
+}
