@@ -17,7 +17,8 @@ from cryptography.hazmat.primitives.ciphers.aead import AESGCM
 PIECE = 1 << 20
 target = pathlib.Path(sys.argv[1])
 key = None if sys.argv[2] == "-" else bytes.fromhex(pathlib.Path(sys.argv[2]).read_text())
-marker = json.loads((target / "sandrift.json").read_text())
+marker_file = target / "immutable.json" if (target / "immutable.json").exists() else target / "sandrift.json"
+marker = json.loads(marker_file.read_text())
 
 
 def derived(purpose):

@@ -1,6 +1,8 @@
 package io.sandrift.server.backup;
 
+import io.sandrift.volume.backup.format.ImmutableStore;
 import io.sandrift.volume.backup.target.TargetLocation;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A target as the cluster stores it.
@@ -8,6 +10,7 @@ import io.sandrift.volume.backup.target.TargetLocation;
  * @param repository the id in the target's marker
  * @param sealed the credentials and the key, encrypted with the cluster's secret
  * @param collectionFailure why the last collection failed; empty if it didn't
+ * @param locks null unless the target has immutable backups, or once had
  */
 public record BackupTarget(
     String name,
@@ -16,9 +19,11 @@ public record BackupTarget(
     boolean encrypted,
     boolean writable,
     String sealed,
-    String collectionFailure) {
+    String collectionFailure,
+    ImmutableStore.@Nullable Terms locks) {
 
   BackupTarget collected(String failure) {
-    return new BackupTarget(name, location, repository, encrypted, writable, sealed, failure);
+    return new BackupTarget(
+        name, location, repository, encrypted, writable, sealed, failure, locks);
   }
 }

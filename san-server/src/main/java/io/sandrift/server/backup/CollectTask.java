@@ -4,6 +4,7 @@ import io.sandrift.volume.backup.format.Repository;
 import io.sandrift.volume.backup.retention.GarbageCollection;
 import io.sandrift.volume.backup.retention.TargetLedger;
 import io.sandrift.volume.text.Words;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
@@ -12,6 +13,9 @@ import java.util.stream.Collectors;
 
 /** Frees the space of deleted and failed backups. */
 final class CollectTask implements JobTask {
+
+  /** A sweep's requests grow with all that is kept, and S3 charges for each. */
+  private static final Duration S3_SWEEP_PAUSE = Duration.ofDays(1);
 
   private final BackupHost host;
   private final BackupTables tables;
@@ -35,11 +39,20 @@ final class CollectTask implements JobTask {
             .collect(Collectors.toSet());
     ledger.update(before -> before.release(ended::contains));
     try {
-      long deleted =
+      GarbageCollection collection =
           new GarbageCollection(
-                  repository, ledger, targets.cluster(), threads, GarbageCollection.MOST_MARKS)
-              .run(host.clock().instant());
-      control.conclude(Words.counted(deleted, "unused object") + " deleted");
+              repository, ledger, targets.cluster(), threads, GarbageCollection.MOST_MARKS);
+      Duration pause = target.location().needsCredentials() ? S3_SWEEP_PAUSE : Duration.ZERO;
+      long deleted =
+          collection.run(
+              host.clock().instant(), control.job().order().by().isEmpty() ? pause : null);
+      long forbidden = collection.forbiddenObjects();
+      String advice = repository.adviceOnVersions();
+      control.conclude(
+          Words.counted(deleted, "unused object")
+              + " deleted"
+              + (forbidden == 0 ? "" : "; locks or the credentials keep " + forbidden + " more")
+              + (advice.isEmpty() ? "" : "; " + advice));
     } catch (GarbageCollection.OvertakenException e) {
       control.pause(ThreadLocalRandom.current().nextLong(TimeUnit.SECONDS.toNanos(5)));
       throw new BeginAgainException(String.valueOf(e.getMessage()), e);

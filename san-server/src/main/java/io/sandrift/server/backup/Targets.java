@@ -7,27 +7,34 @@ import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.iscsi.access.SecretCipher;
+import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.peer.Topic;
+import io.sandrift.server.net.versions.ClusterVersions;
 import io.sandrift.server.recovery.ClusterIdentity;
+import io.sandrift.volume.backup.format.ImmutableStore;
 import io.sandrift.volume.backup.format.Repository;
 import io.sandrift.volume.backup.target.ObjectStore;
 import io.sandrift.volume.backup.target.TargetException;
 import io.sandrift.volume.backup.target.TargetLocation;
+import io.sandrift.volume.backup.target.VersionedStore;
 import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.text.Words;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Adds, opens and removes targets. Safe for all threads; blocks on ZooKeeper and the targets. */
 public final class Targets {
@@ -74,9 +81,12 @@ public final class Targets {
     }
   }
 
+  /** A target that was just added, and what the user should know of it. */
+  public record Added(BackupTarget target, List<String> warnings) {}
+
   record Probe(BackupTarget target) {}
 
-  record ProbeResult(String problem) {}
+  record ProbeResult(String problem, boolean cannotDelete) {}
 
   private record Opened(String sealed, ObjectStore store, String key) {}
 
@@ -124,16 +134,25 @@ public final class Targets {
   }
 
   /** Adds a target, or renews its credentials or its use, once all servers can reach it. */
-  public BackupTarget add(String name, TargetLocation location, Secrets secrets, Use use) {
+  public Added add(
+      String name, TargetLocation typed, Secrets secrets, Use use, LockRequest request) {
     if (!NAME.matcher(name).matches()) {
       throw new IllegalArgumentException(
           "a target's name is 1 to 30 lower-case letters, digits and inner hyphens");
     }
-    if (location.needsCredentials()
+    if (typed.needsCredentials()
         && (secrets.accessKeyId().isEmpty() || secrets.secretAccessKey().isEmpty())) {
       throw new IllegalArgumentException("an S3 target needs an access key and its secret key");
     }
-    ObjectStore store = location.open(secrets.accessKeyId(), secrets.secretAccessKey());
+    TargetLocation location = typed.addressed(secrets.accessKeyId(), secrets.secretAccessKey());
+    ObjectStore plain = location.open(secrets.accessKeyId(), secrets.secretAccessKey());
+    ImmutableStore.Terms earlier =
+        tables.targets().read(name).map(BackupTarget::locks).orElse(null);
+    ImmutableStore.Terms terms = request.found(plain, earlier);
+    if (terms != null || request.locks() || location.bucketInHost()) {
+      requireNoOlderServers();
+    }
+    ObjectStore store = view(plain, terms);
     Optional<Repository> found = Repository.find(store, secrets.key(), BRIEFLY);
     requireNoClash(name, found.map(Repository::id).orElse(""), use);
     if (found.isEmpty() && use == Use.READ_ONLY) {
@@ -143,6 +162,12 @@ public final class Targets {
     boolean writes =
         use == Use.TAKE_OVER
             || (use == Use.WRITE_IF_FREE && List.of("", cluster()).contains(repository.writer()));
+    if (writes
+        && request.terms(Instant.EPOCH, earlier).seconds() > 0
+        && plain instanceof VersionedStore versioned) {
+      repository.run(() -> ImmutableStore.requireLocks(versioned, host.clock().instant()));
+      terms = request.terms(BRIEFLY.call(() -> ImmutableStore.begin(versioned)), earlier);
+    }
     BackupTarget target =
         new BackupTarget(
             name,
@@ -151,13 +176,42 @@ public final class Targets {
             !secrets.key().isEmpty(),
             writes,
             cipher.seal(new String(Json.bytes(secrets), UTF_8), purpose(repository.id())),
-            "");
-    requireReachable(target);
+            "",
+            terms);
+    List<String> warnings = new ArrayList<>();
+    if (requireReachable(target) && terms == null) {
+      warnings.add("the credentials may not delete, so no space is freed there");
+    }
     if (writes) {
       repository.claim(cluster());
     }
+    if (view(plain, terms) instanceof ImmutableStore immutable) {
+      warnings.addAll(request.warnings(immutable, writes));
+    } else if (writes && !plain.adviceOnVersions().isEmpty()) {
+      warnings.add(plain.adviceOnVersions());
+    }
     tables.targets().put(name, target);
-    return target;
+    return new Added(target, warnings);
+  }
+
+  private static ObjectStore view(ObjectStore store, ImmutableStore.@Nullable Terms terms) {
+    return terms != null && store instanceof VersionedStore versioned
+        ? new ImmutableStore(versioned, terms)
+        : store;
+  }
+
+  /**
+   * An older server would make backups without locks, and drop what it doesn't know of a target.
+   */
+  private void requireNoOlderServers() {
+    Set<ServerId> older =
+        new ClusterVersions(host.zookeeper(), absent -> false, System::nanoTime)
+            .lacking(Feature.COUNTED_LOSSES, host.membership().members());
+    if (!older.isEmpty()) {
+      throw BackupException.conflict(
+          "this target can't be used until every server runs this version; upgrade or remove "
+              + Words.listed(older));
+    }
   }
 
   private void requireNoClash(String name, String repository, Use use) {
@@ -175,28 +229,27 @@ public final class Targets {
     }
   }
 
-  private void requireReachable(BackupTarget target) {
+  /** Returns whether a server has found that it may not delete. */
+  private boolean requireReachable(BackupTarget target) {
     List<ServerId> servers = host.ableServers().stream().map(Member::id).toList();
-    rpc.askAll(servers, PROBE, new Probe(target), PROBE_LIMIT)
-        .join()
-        .forEach(
-            (server, result) -> {
-              if (!result.problem().isEmpty()) {
-                throw TargetException.refused(
-                    "server " + server + " can't use the target: " + result.problem());
-              }
-            });
+    Map<ServerId, ProbeResult> results =
+        rpc.askAll(servers, PROBE, new Probe(target), PROBE_LIMIT).join();
+    results.forEach(
+        (server, result) -> {
+          if (!result.problem().isEmpty()) {
+            throw TargetException.refused(
+                "server " + server + " can't use the target: " + result.problem());
+          }
+        });
+    return results.values().stream().anyMatch(ProbeResult::cannotDelete);
   }
 
   private ProbeResult probe(BackupTarget target) {
     try {
       Repository repository = open(target, BRIEFLY);
-      if (target.writable()) {
-        repository.requireWritable();
-      }
-      return new ProbeResult("");
+      return new ProbeResult("", target.writable() && !repository.requireWritable());
     } catch (RuntimeException e) {
-      return new ProbeResult(String.valueOf(e.getMessage()));
+      return new ProbeResult(String.valueOf(e.getMessage()), false);
     }
   }
 
@@ -257,7 +310,9 @@ public final class Targets {
     Secrets secrets = secretsOf(target);
     return new Opened(
         target.sealed(),
-        target.location().open(secrets.accessKeyId(), secrets.secretAccessKey()),
+        view(
+            target.location().open(secrets.accessKeyId(), secrets.secretAccessKey()),
+            target.locks()),
         secrets.key());
   }
 

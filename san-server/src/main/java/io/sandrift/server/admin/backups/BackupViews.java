@@ -12,6 +12,7 @@ import io.sandrift.server.backup.Backups;
 import io.sandrift.server.backup.Coverage;
 import io.sandrift.server.backup.Standby;
 import io.sandrift.volume.backup.format.BackupName;
+import io.sandrift.volume.backup.format.ImmutableStore;
 import io.sandrift.volume.backup.format.Root;
 import io.sandrift.volume.backup.transfer.PieceRanges;
 import java.time.Instant;
@@ -62,6 +63,11 @@ final class BackupViews {
             .put("endpoint", target.location().endpoint())
             .put("encrypted", target.encrypted())
             .put("writable", target.writable());
+    Optional<ImmutableStore.Terms> locks = Optional.ofNullable(target.locks());
+    locks
+        .filter(its -> its.seconds() > 0)
+        .ifPresent(its -> view.put("immutableSeconds", its.seconds()));
+    locks.map(ImmutableStore.Terms::asOf).ifPresent(asOf -> view.put("asOf", time(asOf)));
     return target.collectionFailure().isEmpty()
         ? view
         : view.put("lastError", target.collectionFailure());

@@ -15,6 +15,7 @@ import io.sandrift.server.backup.BackupIndex;
 import io.sandrift.server.backup.BackupJob;
 import io.sandrift.server.backup.BackupSchedule;
 import io.sandrift.server.backup.Backups;
+import io.sandrift.server.backup.LockRequest;
 import io.sandrift.server.backup.Restores;
 import io.sandrift.server.backup.Targets;
 import io.sandrift.server.net.peer.Feature;
@@ -121,31 +122,37 @@ public final class BackupsResource implements AdminResource {
             "encryptionSecret",
             "encrypted",
             "readOnly",
-            "takeOver");
+            "takeOver",
+            "immutableFor",
+            "asOf");
     String key = body.text("encryptionSecret", "");
     if (key.isEmpty() == body.bool("encrypted", true)) {
       throw new Problem(422, "give either a key in 'encryptionSecret', or 'encrypted': false");
     }
-    boolean isReadOnly = body.bool("readOnly", false);
+    LockRequest locks = LockRequest.parse(body.text("immutableFor", ""), body.text("asOf", ""));
+    boolean isReadOnly = body.bool("readOnly", false) || locks.asOf() != null;
     boolean takesOver = body.bool("takeOver", false);
     if (isReadOnly && takesOver) {
       throw new Problem(422, "a target that is taken over isn't read-only; choose one");
     }
     Targets.Use writing = takesOver ? Targets.Use.TAKE_OVER : Targets.Use.WRITE_IF_FREE;
-    exchange.answer(
-        BackupViews.target(
-            backups
-                .targets()
-                .add(
-                    exchange.path("target"),
-                    new TargetLocation(
-                        body.text("url"),
-                        body.text("endpoint", ""),
-                        body.text("region", ""),
-                        body.text("authority", "")),
-                    new Targets.Secrets(
-                        body.text("accessKeyId", ""), body.text("secretAccessKey", ""), key),
-                    isReadOnly ? Targets.Use.READ_ONLY : writing)));
+    Targets.Added added =
+        backups
+            .targets()
+            .add(
+                exchange.path("target"),
+                new TargetLocation(
+                    body.text("url"),
+                    body.text("endpoint", ""),
+                    body.text("region", ""),
+                    body.text("authority", "")),
+                new Targets.Secrets(
+                    body.text("accessKeyId", ""), body.text("secretAccessKey", ""), key),
+                isReadOnly ? Targets.Use.READ_ONLY : writing,
+                locks);
+    ObjectNode view = BackupViews.target(added.target());
+    added.warnings().forEach(view.withArray("warnings")::add);
+    exchange.answer(view);
   }
 
   private void removeTarget(Exchange exchange) {

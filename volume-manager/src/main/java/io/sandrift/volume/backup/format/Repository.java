@@ -2,11 +2,14 @@ package io.sandrift.volume.backup.format;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.json.Json;
 import io.sandrift.volume.backup.target.ObjectStore;
 import io.sandrift.volume.backup.target.TargetException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -26,7 +29,7 @@ public final class Repository {
   public static final int FORMAT = 1;
   public static final int PIECE_BYTES = 1 << 20;
 
-  private static final String MARKER = "sandrift.json";
+  static final String MARKER = "sandrift.json";
   private static final String WRITER = "writer";
   private static final int HASH_BYTES = 32;
   private static final int MOST_ROOT_BYTES = 256 << 10;
@@ -46,6 +49,9 @@ public final class Repository {
   }
 
   private record Marker(String id, String keyCheck) {}
+
+  /** The field of a root that only immutable backups have. */
+  private record Lock(long lockedUntilMillis) {}
 
   private final ObjectStore store;
   private final String id;
@@ -67,7 +73,7 @@ public final class Repository {
    */
   public static Optional<Repository> find(ObjectStore store, String key, Retry retry) {
     byte[] parsed = BackupKey.parse(key);
-    return marker(store, retry)
+    return marker(retry.call(() -> store.getListed(MARKER)))
         .map(
             marker -> {
               ObjectCodec codec = new ObjectCodec(marker.id(), parsed);
@@ -100,8 +106,7 @@ public final class Repository {
     return made;
   }
 
-  private static Optional<Marker> marker(ObjectStore store, Retry retry) {
-    Optional<byte[]> bytes = retry.call(() -> store.get(MARKER));
+  private static Optional<Marker> marker(Optional<byte[]> bytes) {
     if (bytes.isEmpty()) {
       return Optional.empty();
     }
@@ -125,7 +130,9 @@ public final class Repository {
 
   /** Throws if the repository is gone, as when its file system was unmounted. */
   public void requirePresent() {
-    if (marker(store, retry).filter(marker -> marker.id().equals(id)).isEmpty()) {
+    if (marker(retry.call(() -> store.get(MARKER)))
+        .filter(marker -> marker.id().equals(id))
+        .isEmpty()) {
       throw TargetException.refused("the target's " + MARKER + " is gone; is it still mounted?");
     }
   }
@@ -142,11 +149,38 @@ public final class Repository {
     put(WRITER, (cluster + "\n").getBytes(UTF_8));
   }
 
-  /** Throws unless a server can write and delete here. Leaves nothing behind. */
-  public void requireWritable() {
+  /** Throws unless a server can write here, and returns whether it may also delete. */
+  public boolean requireWritable() {
     String name = "probe-" + UUID.randomUUID();
     put(name, new byte[1]);
-    delete(name);
+    return tryDelete(name);
+  }
+
+  public Duration roundTrip() {
+    return store.roundTrip();
+  }
+
+  /** See {@link ObjectStore#adviceOnVersions}. */
+  public String adviceOnVersions() {
+    return store.adviceOnVersions();
+  }
+
+  /** The store, if the repository has immutable backups, or once had. */
+  public Optional<ImmutableStore> immutable() {
+    return store instanceof ImmutableStore its ? Optional.of(its) : Optional.empty();
+  }
+
+  /** Until when a listed backup can't be deleted; the epoch if it has no lock. */
+  public Instant lockedUntil(BackupName backup) {
+    try {
+      return Instant.ofEpochMilli(
+          immutable()
+              .flatMap(its -> retry.call(() -> its.getListed(backup.root())))
+              .map(stored -> decode(backup, stored, Lock.class).lockedUntilMillis())
+              .orElse(0L));
+    } catch (DamageException e) {
+      return Instant.EPOCH;
+    }
   }
 
   /** Throws unless the repository is there, and this cluster is its writer. */
@@ -178,10 +212,35 @@ public final class Repository {
   }
 
   byte[] read(ObjectId object, int length) {
+    try {
+      return read(object, length, () -> store.get(object.name()));
+    } catch (DamageException | TargetException failure) {
+      if (!(store instanceof ImmutableStore immutable) || isTransient(failure)) {
+        throw failure;
+      }
+      for (Supplier<Optional<byte[]>> version :
+          retry.call(() -> immutable.candidates(object.name()))) {
+        try {
+          return read(object, length, version);
+        } catch (DamageException | TargetException e) {
+          if (isTransient(e)) {
+            throw e;
+          }
+        }
+      }
+      throw failure;
+    }
+  }
+
+  private static boolean isTransient(RuntimeException failure) {
+    return failure instanceof TargetException its && its.isTransient();
+  }
+
+  private byte[] read(ObjectId object, int length, Supplier<Optional<byte[]>> version) {
     String name = object.name();
     byte[] stored =
         retry
-            .call(() -> store.get(name))
+            .call(version)
             .orElseThrow(
                 () -> {
                   requirePresent();
@@ -194,14 +253,23 @@ public final class Repository {
     return content;
   }
 
+  /** Writes the root of a backup without a lock. */
+  public void write(Root root, Consumer<Runnable> attempt) {
+    write(root, Instant.EPOCH, attempt);
+  }
+
   /**
    * Writes a backup's root.
    *
+   * @param lockedUntil the time until which its tree is locked; the epoch if it isn't
    * @param attempt runs the write that it is given; called again for each repetition
    */
-  public void write(Root root, Consumer<Runnable> attempt) {
+  public void write(Root root, Instant lockedUntil, Consumer<Runnable> attempt) {
     String name = root.name().root();
-    byte[] json = Json.stored(FORMAT, root);
+    ObjectNode fields = Json.MAPPER.valueToTree(root);
+    Optional<ImmutableStore> locking = immutable().filter(any -> lockedUntil.toEpochMilli() > 0);
+    locking.ifPresent(any -> fields.put("lockedUntilMillis", lockedUntil.toEpochMilli()));
+    byte[] json = Json.stored(FORMAT, fields);
     if (HASH_BYTES + json.length > MOST_ROOT_BYTES) {
       throw new IllegalArgumentException("the volume's description is too long for a backup");
     }
@@ -209,6 +277,7 @@ public final class Repository {
         ByteBuffer.allocate(HASH_BYTES + json.length).put(codec.hash(json)).put(json).array();
     byte[] stored = codec.encode(name, content);
     run(() -> attempt.accept(() -> store.put(name, stored)));
+    locking.ifPresent(its -> run(() -> its.lock(name, true, lockedUntil)));
   }
 
   /** Reads a backup's root; empty if there is no such backup. */
@@ -216,18 +285,27 @@ public final class Repository {
     return retry.call(() -> store.get(backup.root())).map(stored -> decode(backup, stored));
   }
 
+  /** As {@link #root}, for a backup that a list has just shown. It seldom costs a request. */
+  public Optional<Root> listedRoot(BackupName backup) {
+    return retry.call(() -> store.getListed(backup.root())).map(stored -> decode(backup, stored));
+  }
+
   private Root decode(BackupName backup, byte[] stored) {
+    Root root = decode(backup, stored, Root.class);
+    if (!root.name().equals(backup)) {
+      throw new DamageException(backup.root(), "belongs to another backup");
+    }
+    return root;
+  }
+
+  private <T> T decode(BackupName backup, byte[] stored, Class<T> type) {
     byte[] content = codec.decode(backup.root(), stored, MOST_ROOT_BYTES);
     byte[] json = Arrays.copyOfRange(content, Math.min(HASH_BYTES, content.length), content.length);
     if (!Arrays.equals(Arrays.copyOf(content, HASH_BYTES), codec.hash(json))) {
       throw new DamageException(backup.root(), "is damaged");
     }
     try {
-      Root root = Json.readStored(json, FORMAT, Root.class);
-      if (!root.name().equals(backup)) {
-        throw new DamageException(backup.root(), "belongs to another backup");
-      }
-      return root;
+      return Json.readStored(json, FORMAT, type);
     } catch (IOException e) {
       throw new DamageException(backup.root(), "can't be read: " + e.getMessage());
     }
@@ -265,11 +343,17 @@ public final class Repository {
     run(() -> store.delete(name));
   }
 
+  /** Returns false if a lock or the credentials forbid the deletion. */
+  public boolean tryDelete(String name) {
+    return retry.call(() -> store.tryDelete(name));
+  }
+
   private void put(String name, byte[] stored) {
     run(() -> store.put(name, stored));
   }
 
-  private void run(Runnable request) {
+  /** Runs requests to the store, and repeats them as all others are. */
+  public void run(Runnable request) {
     retry.call(
         () -> {
           request.run();

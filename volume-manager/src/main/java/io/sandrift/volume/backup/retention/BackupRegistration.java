@@ -8,6 +8,7 @@ import io.sandrift.volume.backup.transfer.PieceRanges;
 import io.sandrift.volume.backup.transfer.Pieces;
 import io.sandrift.volume.backup.transfer.Supervisor;
 import io.sandrift.volume.backup.transfer.Upload;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +27,7 @@ public final class BackupRegistration {
   private final TargetLedger.User user;
   private final @Nullable Root base;
   private final InstantSource clock;
+  private boolean mendsBase;
 
   private BackupRegistration(
       Repository repository,
@@ -78,6 +80,7 @@ public final class BackupRegistration {
    * @param damaged the base's pieces that must be sent again
    */
   public Upload upload(PieceRanges damaged, Pieces snapshot, Supervisor supervisor) {
+    mendsBase |= damaged.hasAny();
     return new Upload(
         repository,
         user.generation(),
@@ -86,11 +89,26 @@ public final class BackupRegistration {
         supervisor);
   }
 
-  /** Writes the root, with which the backup exists. */
+  /** Writes the root, with which the backup exists. An immutable backup is locked first. */
   public void commit(Root root) {
+    Instant lockedUntil =
+        repository
+            .immutable()
+            .filter(store -> !store.period().isZero())
+            .map(
+                store ->
+                    BackupLock.lockTree(
+                        repository,
+                        store,
+                        root.top(),
+                        mendsBase ? null : base,
+                        base == null,
+                        clock.instant()))
+            .orElse(Instant.EPOCH);
     List<String> tokens = new ArrayList<>();
     repository.write(
         root,
+        lockedUntil,
         write -> {
           // After a failure the first token stays unconfirmed, and stands for all failed attempts.
           if (tokens.size() < 2) {

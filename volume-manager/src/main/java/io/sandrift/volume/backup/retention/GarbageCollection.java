@@ -2,15 +2,23 @@ package io.sandrift.volume.backup.retention;
 
 import io.sandrift.volume.backup.format.BackupName;
 import io.sandrift.volume.backup.format.DamageException;
+import io.sandrift.volume.backup.format.ForestWalk;
 import io.sandrift.volume.backup.format.ObjectId;
 import io.sandrift.volume.backup.format.Repository;
-import io.sandrift.volume.backup.format.TreeWalk;
+import io.sandrift.volume.backup.format.Root;
 import io.sandrift.volume.backup.target.TargetException;
 import io.sandrift.volume.backup.transfer.Window;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,13 +27,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GarbageCollection {
 
-  /**
-   * So many marks take 16 MiB. A larger repository is collected in parts, by the first digits of
-   * hashes.
-   */
-  public static final int MOST_MARKS = 1 << 21;
+  /** So many marks take 32 MiB. A larger repository is swept in parts, by hashes. */
+  public static final int MOST_MARKS = 1 << 22;
 
-  private static final int MOST_PREFIX_DIGITS = 2;
+  /** The trees of so many backups are walked together, in at most 20 MiB. */
+  private static final int MOST_TREES = 256;
 
   /** Another generation has begun, so the list of backups may be incomplete. Nothing is harmed. */
   public static final class OvertakenException extends RuntimeException {
@@ -35,14 +41,13 @@ public final class GarbageCollection {
     }
   }
 
-  private static final class TooManyMarksException extends RuntimeException {}
-
   private final Repository repository;
   private final TargetLedger.Store ledger;
   private final String cluster;
   private final Executor threads;
   private final int mostMarks;
   private long deletedObjects;
+  private long forbiddenObjects;
   private boolean hasSpared;
 
   public GarbageCollection(
@@ -59,37 +64,80 @@ public final class GarbageCollection {
   }
 
   /**
-   * Returns how many objects were deleted.
+   * Removes deleted backups and sweeps. Returns how many objects were deleted.
    *
    * @throws TargetException also if a backup's tree is damaged, because its pieces are unknown then
    */
   public long run(Instant now) {
+    return run(now, null);
+  }
+
+  /**
+   * @param pause the least time between sweeps, none of which is made unless an object may have
+   *     become unused; null to sweep in any case
+   */
+  public long run(Instant now, @Nullable Duration pause) {
     repository.requireWriter(cluster);
     TargetLedger atStart = ledger.update(before -> before.nextGeneration(now));
-    Set<BackupName> removed = atStart.removable();
-    removed.forEach(backup -> repository.delete(backup.root()));
-    ledger.update(before -> before.collected(atStart));
+    Set<BackupName> removed = new HashSet<>(atStart.removable());
+    if (!leavesNothingUnused(removed)) {
+      ledger.update(TargetLedger::unswept);
+    }
+    removed.removeIf(backup -> !remove(backup));
+    TargetLedger collected = ledger.update(before -> before.collected(atStart));
+    if (pause != null && !collected.isSweepDue(pause, now)) {
+      ledger.update(before -> before.swept(before.sweep()));
+      return 0;
+    }
     List<BackupName> kept =
         repository.backups().stream().filter(name -> !removed.contains(name)).toList();
-    collect("", kept, atStart);
-    ledger.update(before -> before.swept(hasSpared));
+    for (int first = 0; first < Marks.END; ) {
+      Marks marks = mark(new Marks(first, mostMarks), kept, atStart);
+      requireUndisturbed(atStart);
+      sweep(marks, atStart);
+      first = marks.end();
+    }
+    boolean isComplete = !hasSpared && forbiddenObjects == 0;
+    ledger.update(before -> before.swept(new TargetLedger.Sweep(now.toEpochMilli(), isComplete)));
     return deletedObjects;
   }
 
-  private void collect(String digits, List<BackupName> kept, TargetLedger atStart) {
-    Marks marks;
+  /** How many unused objects a lock or the credentials have kept. */
+  public long forbiddenObjects() {
+    return forbiddenObjects;
+  }
+
+  /** Whether each of these backups has the tree of one that stays, as an unchanged volume's do. */
+  private boolean leavesNothingUnused(Set<BackupName> removed) {
+    Set<ObjectId> lost = new HashSet<>();
+    Set<ObjectId> kept = new HashSet<>();
     try {
-      marks = mark(digits, kept, atStart);
-    } catch (TooManyMarksException e) {
-      for (int digit = 0; digit < 16; digit++) {
-        collect(digits + Integer.toHexString(digit), kept, atStart);
+      for (String volume : removed.stream().map(BackupName::volume).distinct().toList()) {
+        for (BackupName backup : repository.backupsOf(volume)) {
+          repository
+              .listedRoot(backup)
+              .map(Root::top)
+              .ifPresent((removed.contains(backup) ? lost : kept)::add);
+        }
       }
-      return;
+    } catch (DamageException e) {
+      return false;
     }
-    requireUndisturbed(atStart);
-    try (Window window = new Window(threads)) {
-      repository.list(
-          ObjectId.DIRECTORY + digits,
+    return kept.containsAll(lost);
+  }
+
+  /** Returns false for a backup that is still locked. It stays whole, and is listed again. */
+  private boolean remove(BackupName backup) {
+    if (repository.immutable().isPresent()) {
+      return repository.tryDelete(backup.root());
+    }
+    repository.delete(backup.root());
+    return true;
+  }
+
+  private void sweep(Marks marks, TargetLedger atStart) {
+    try (Window window = new Window(threads, repository.roundTrip())) {
+      Consumer<String> each =
           name -> {
             ObjectId object = ObjectId.ofName(name).orElse(null);
             if (object == null || (name.equals(object.name()) && marks.mayContain(object))) {
@@ -98,10 +146,15 @@ public final class GarbageCollection {
             if (atStart.spares(object)) {
               hasSpared = true;
             } else {
-              window.submit(() -> repository.delete(name));
-              deletedObjects++;
+              window.submit(
+                  () -> repository.tryDelete(name),
+                  isDeleted -> {
+                    deletedObjects += isDeleted ? 1 : 0;
+                    forbiddenObjects += isDeleted ? 0 : 1;
+                  });
             }
-          });
+          };
+      marks.prefixes().forEach(prefix -> repository.list(prefix, each));
       window.drain();
     }
   }
@@ -114,47 +167,43 @@ public final class GarbageCollection {
     }
   }
 
-  private Marks mark(String digits, List<BackupName> kept, TargetLedger atStart) {
-    Marks marks = new Marks();
-    TreeWalk.Visitor marking =
-        new TreeWalk.Visitor() {
-          @Override
-          public void piece(long piece, @Nullable ObjectId object) {
-            if (object != null) {
-              page(object);
-            }
-          }
-
-          @Override
-          public void page(ObjectId object) {
-            if (object.hash().startsWith(digits)) {
-              if (marks.size() >= mostMarks && digits.length() < MOST_PREFIX_DIGITS) {
-                throw new TooManyMarksException();
-              }
-              marks.add(object);
-            }
-          }
-        };
-    ObjectId previous = null;
-    for (BackupName backup : kept) {
-      try {
-        ObjectId top =
-            repository
-                .root(backup)
-                .orElseThrow(
-                    () ->
-                        TargetException.away(
-                            "the target lists " + backup.root() + ", but lacks it"))
-                .top();
-        TreeWalk.differences(repository, top, previous, 0, marking);
-        previous = top;
-      } catch (DamageException e) {
-        requireUndisturbed(atStart);
-        throw TargetException.refused(
-            "no space is freed while the index of backup %s is damaged (%s); delete that backup"
-                .formatted(backup.id(), e.getMessage()));
+  private Marks mark(Marks marks, List<BackupName> kept, TargetLedger atStart) {
+    for (List<BackupName> ofVolume :
+        kept.stream()
+            .collect(Collectors.groupingBy(BackupName::volume, TreeMap::new, Collectors.toList()))
+            .values()) {
+      for (int i = 0; i < ofVolume.size(); i += MOST_TREES) {
+        markTrees(marks, ofVolume.subList(i, Math.min(ofVolume.size(), i + MOST_TREES)), atStart);
       }
     }
     return marks;
+  }
+
+  private void markTrees(Marks marks, List<BackupName> backups, TargetLedger atStart) {
+    try (Window window = new Window(threads, repository.roundTrip())) {
+      List<ObjectId> tops = new ArrayList<>();
+      for (BackupName backup : backups) {
+        window.submit(
+            () ->
+                repository
+                    .listedRoot(backup)
+                    .orElseThrow(
+                        () ->
+                            TargetException.away(
+                                "the target lists " + backup.root() + ", but lacks it")),
+            root -> Optional.ofNullable(root.top()).ifPresent(tops::add));
+      }
+      window.drain();
+      new ForestWalk(repository, window, marks::add).visit(tops);
+    } catch (DamageException e) {
+      requireUndisturbed(atStart);
+      if (backups.size() == 1) {
+        throw TargetException.refused(
+            "no space is freed while the index of backup %s is damaged (%s); delete that backup"
+                .formatted(backups.get(0).id(), e.getMessage()));
+      }
+      // This finds the backup that has the damage.
+      backups.forEach(backup -> markTrees(marks, List.of(backup), atStart));
+    }
   }
 }

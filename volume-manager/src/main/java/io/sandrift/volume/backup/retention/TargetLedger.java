@@ -38,15 +38,18 @@ import org.jspecify.annotations.Nullable;
  * @param deleted the backups whose roots are still to be removed
  * @param announced the writes of roots that aren't confirmed, by a token of each
  * @param hasGarbage whether a collection may find something
+ * @param sweep the last search for unused objects; null if none is known
  */
 public record TargetLedger(
     long generation,
     Map<String, User> users,
     Set<BackupName> deleted,
     Map<String, Announcement> announced,
-    boolean hasGarbage) {
+    boolean hasGarbage,
+    @Nullable Sweep sweep) {
 
-  public static final TargetLedger EMPTY = new TargetLedger(0, Map.of(), Set.of(), Map.of(), true);
+  public static final TargetLedger EMPTY =
+      new TargetLedger(0, Map.of(), Set.of(), Map.of(), true, null);
 
   /** Keeps the ledger well below the size of a znode. */
   public static final int MOST_DELETED = 4000;
@@ -73,6 +76,13 @@ public record TargetLedger(
   public record User(
       String job, long generation, @Nullable BackupName writes, @Nullable BackupName base) {}
 
+  /**
+   * A search for unused objects, which reads all index pages and lists all objects.
+   *
+   * @param isCurrent whether no object has lost its last backup since
+   */
+  public record Sweep(long atMillis, boolean isCurrent) {}
+
   /** A write of a root that may be under way. */
   public record Announcement(BackupName backup, long atMillis) {}
 
@@ -95,14 +105,14 @@ public record TargetLedger(
     Map<String, User> more = new HashMap<>(users);
     more.put(
         key, new User(job, current, writes, base == null || deleted.contains(base) ? null : base));
-    return new TargetLedger(current, more, deleted, announced, hasGarbage);
+    return new TargetLedger(current, more, deleted, announced, hasGarbage, sweep);
   }
 
   /** Removes the users of the jobs that have ended. */
   public TargetLedger release(Predicate<String> hasEnded) {
     Map<String, User> rest = new HashMap<>(users);
     rest.values().removeIf(user -> hasEnded.test(user.job()));
-    return new TargetLedger(generation, rest, deleted, announced, hasGarbage);
+    return new TargetLedger(generation, rest, deleted, announced, hasGarbage, sweep);
   }
 
   /**
@@ -118,27 +128,28 @@ public record TargetLedger(
     Map<String, Announcement> more = new HashMap<>(announced);
     more.putIfAbsent(
         token, new Announcement(Objects.requireNonNull(user.writes()), now.toEpochMilli()));
-    return new TargetLedger(generation, users, deleted, more, hasGarbage);
+    return new TargetLedger(generation, users, deleted, more, hasGarbage, sweep);
   }
 
   /** The target has confirmed an announced write. */
   public TargetLedger confirm(String token) {
     Map<String, Announcement> rest = new HashMap<>(announced);
     rest.remove(token);
-    return new TargetLedger(generation, users, deleted, rest, hasGarbage);
+    return new TargetLedger(generation, users, deleted, rest, hasGarbage, sweep);
   }
 
   /** Deletes backups. The next collection frees their space. */
   public TargetLedger delete(Collection<BackupName> backups) {
     Set<BackupName> more = new HashSet<>(deleted);
     more.addAll(backups);
-    return new TargetLedger(generation, users, more, announced, hasGarbage || !backups.isEmpty());
+    return new TargetLedger(
+        generation, users, more, announced, hasGarbage || !backups.isEmpty(), sweep);
   }
 
   /** Ends a backup that has failed. Its root is deleted only if it may have been written. */
   public TargetLedger abandon(BackupName backup, boolean mayHaveRoot) {
     TargetLedger rest = mayHaveRoot ? delete(List.of(backup)) : this;
-    return new TargetLedger(generation, users, rest.deleted, announced, true);
+    return new TargetLedger(generation, users, rest.deleted, announced, true, sweep).unswept();
   }
 
   /** Begins a generation. Later backups reuse no earlier object but those of their bases. */
@@ -148,7 +159,7 @@ public record TargetLedger(
         .values()
         .removeIf(each -> each.atMillis() < now.minus(ANNOUNCEMENT_LIMIT).toEpochMilli());
     return new TargetLedger(
-        Math.max(generation + 1, now.toEpochMilli()), users, deleted, recent, hasGarbage);
+        Math.max(generation + 1, now.toEpochMilli()), users, deleted, recent, hasGarbage, sweep);
   }
 
   /** The deleted backups that no user reads or writes. */
@@ -174,11 +185,25 @@ public record TargetLedger(
     atStart.announced.values().forEach(each -> gone.remove(each.backup()));
     Set<BackupName> rest = new HashSet<>(deleted);
     rest.removeAll(gone);
-    return new TargetLedger(generation, users, rest, announced, hasGarbage);
+    return new TargetLedger(generation, users, rest, announced, hasGarbage, sweep);
   }
 
-  /** Notes whether a finished collection has left anything for the next one. */
-  TargetLedger swept(boolean hasSpared) {
-    return new TargetLedger(generation, users, deleted, announced, hasSpared || !deleted.isEmpty());
+  /** Notes that some objects may be unused. */
+  TargetLedger unswept() {
+    Sweep last = sweep == null ? null : new Sweep(sweep.atMillis(), false);
+    return new TargetLedger(generation, users, deleted, announced, true, last);
+  }
+
+  /** Whether objects may be unused, and the last sweep was at least that long ago. */
+  boolean isSweepDue(Duration pause, Instant now) {
+    return sweep == null
+        || (!sweep.isCurrent()
+            && Math.abs(now.toEpochMilli() - sweep.atMillis()) >= pause.toMillis());
+  }
+
+  /** Notes a collection's end, with its sweep or the one before it. */
+  TargetLedger swept(@Nullable Sweep last) {
+    boolean isClean = last != null && last.isCurrent() && deleted.isEmpty();
+    return new TargetLedger(generation, users, deleted, announced, !isClean, last);
   }
 }

@@ -1,5 +1,6 @@
 package io.sandrift.volume.backup.target;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,6 +15,11 @@ public interface ObjectStore {
 
   Optional<byte[]> get(String name);
 
+  /** As {@link #get}, but from memory if the store's latest list has shown the same content. */
+  default Optional<byte[]> getListed(String name) {
+    return get(name);
+  }
+
   boolean exists(String name);
 
   /** Creates or replaces an object. Readers see all of it or none, and it is durable on return. */
@@ -21,6 +27,22 @@ public interface ObjectStore {
 
   /** Deletes an object, if it exists. */
   void delete(String name);
+
+  /** As {@link #delete}, but returns false if a lock or the credentials forbid it. */
+  default boolean tryDelete(String name) {
+    delete(name);
+    return true;
+  }
+
+  /** The least time that a request has taken; zero for a directory. */
+  default Duration roundTrip() {
+    return Duration.ZERO;
+  }
+
+  /** What to do so that deleting frees space; empty unless an answer has shown that it doesn't. */
+  default String adviceOnVersions() {
+    return "";
+  }
 
   /**
    * Lists the names that begin with a prefix. An object that exists throughout the listing is in

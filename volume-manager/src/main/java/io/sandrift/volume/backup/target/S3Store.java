@@ -8,45 +8,47 @@ import com.github.davidmoten.aws.lw.client.Request;
 import com.github.davidmoten.aws.lw.client.ResponseInputStream;
 import com.github.davidmoten.aws.lw.client.xml.XmlElement;
 import java.io.IOException;
+import java.net.URLDecoder;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.security.cert.CertificateException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
- * Objects below a prefix of an S3 bucket. It uses only what all stores have: addresses with the
- * bucket in the path, signatures of version 4, and GET, HEAD, PUT, DELETE and ListObjectsV2.
+ * Objects below a prefix of an S3 bucket. Apart from versions and locks, it uses only what all
+ * stores have: signatures of version 4, and GET, HEAD, PUT, DELETE and ListObjectsV2.
  */
-final class S3Store implements ObjectStore {
-
-  private static final Pattern ERROR_CODE = Pattern.compile("<Code>([\\w.]{1,64})</Code>");
-  private static final Pattern FULL =
-      Pattern.compile("Quota|StorageFull|InsufficientCapacity|cap_exceeded");
+final class S3Store implements VersionedStore {
 
   private final Client client;
   private final String endpoint;
   private final String bucket;
+  private final String bucketPath;
   private final String prefix;
-
-  private record Answer(int status, byte[] content) {
-
-    boolean isSuccess() {
-      return status / 100 == 2;
-    }
-
-    String code() {
-      Matcher code = ERROR_CODE.matcher(new String(content, UTF_8));
-      return code.find() ? code.group(1) : "";
-    }
-  }
+  private final S3Transport transport;
+  private final ListedObjects listed = new ListedObjects();
+  private final AtomicLong leastNanos = new AtomicLong();
+  private volatile boolean keepsVersions;
 
   /**
+   * @param bucketPath empty if the endpoint's host names the bucket
    * @param prefix empty, or ends in a slash
    */
   S3Store(
       String endpoint,
       String bucket,
+      String bucketPath,
       String prefix,
       String region,
       String accessKeyId,
@@ -54,7 +56,9 @@ final class S3Store implements ObjectStore {
       S3Transport transport) {
     this.endpoint = endpoint;
     this.bucket = bucket;
+    this.bucketPath = bucketPath;
     this.prefix = prefix;
+    this.transport = transport;
     // The signature covers the Host header, in which Java leaves out a scheme's usual port.
     String base = endpoint.replaceFirst("^(https://.*):443$|^(http://.*):80$", "$1$2");
     this.client =
@@ -70,64 +74,249 @@ final class S3Store implements ObjectStore {
 
   @Override
   public Optional<byte[]> get(String name) {
-    Answer answer = send(object(name));
-    // A bare 404 may be a proxy's, and must not pass for a missing object.
-    return answer.status() == 404 && answer.code().equals("NoSuchKey")
-        ? Optional.empty()
-        : Optional.of(successful(answer).content());
+    listed.forget(name);
+    return content(send(object(name)));
+  }
+
+  @Override
+  public Optional<byte[]> getListed(String name) {
+    return listed
+        .get(name)
+        .or(
+            () -> {
+              S3Answer answer = send(object(name));
+              Optional<byte[]> content = content(answer);
+              content.ifPresent(bytes -> listed.keep(name, tag(answer.header("etag")), bytes));
+              return content;
+            });
+  }
+
+  private static String tag(String etag) {
+    return etag.replaceFirst("^W/", "").replace("\"", "");
+  }
+
+  @Override
+  public Optional<byte[]> read(Version version) {
+    return content(send(object(version.name(), version.id())));
+  }
+
+  private Optional<byte[]> content(S3Answer answer) {
+    return answer.isMissing() ? Optional.empty() : Optional.of(successful(answer).content());
   }
 
   /** An answer to HEAD has no error code, so a refusal is left to the PUT that follows. */
   @Override
   public boolean exists(String name) {
-    Answer answer = send(object(name).method(HttpMethod.HEAD));
+    S3Answer answer = send(object(name).method(HttpMethod.HEAD));
     return answer.status() != 404 && answer.status() != 403 && successful(answer).isSuccess();
   }
 
   @Override
   public void put(String name, byte[] content) {
-    successful(send(object(name).method(HttpMethod.PUT).requestBody(content)));
+    listed.forget(name);
+    successful(put(object(name), content));
+  }
+
+  /** Where Object Lock applies, Amazon refuses a PUT without a checksum. All stores know MD5. */
+  private S3Answer put(Request request, byte[] content) {
+    try {
+      byte[] md5 = MessageDigest.getInstance("MD5").digest(content);
+      request.header("Content-MD5", Base64.getEncoder().encodeToString(md5));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every Java has MD5", e);
+    }
+    return send(request.method(HttpMethod.PUT).requestBody(content));
   }
 
   @Override
   public void delete(String name) {
-    Answer answer = send(object(name).method(HttpMethod.DELETE));
-    if (!answer.code().equals("NoSuchKey")) {
+    content(delete(name, ""));
+  }
+
+  @Override
+  public boolean tryDelete(String name) {
+    return isDeleted(delete(name, ""));
+  }
+
+  @Override
+  public boolean erase(Version version) {
+    return isDeleted(delete(version.name(), version.id()));
+  }
+
+  private S3Answer delete(String name, String version) {
+    listed.forget(name);
+    return send(object(name, version).method(HttpMethod.DELETE));
+  }
+
+  private boolean isDeleted(S3Answer answer) {
+    return answer.isMissing() || (!answer.isForbidden() && successful(answer).isSuccess());
+  }
+
+  @Override
+  public void lock(String name, String version, Instant until) {
+    S3Answer answer = retain(object(name, version), until);
+    if (!answer.isForbidden()) {
+      successful(answer);
+      return;
+    }
+    // A lock can't be shortened, and that of a bucket's default may have the weaker mode.
+    S3Answer present = send(object(name, version).query("retention", ""));
+    String date = present.isSuccess() ? present.element("RetainUntilDate") : "";
+    boolean isLonger = !date.isEmpty() && !parsed(() -> Instant.parse(date)).isBefore(until);
+    if (present.isSuccess() && present.element("Mode").equals("GOVERNANCE")) {
+      successful(
+          retain(object(name, version).header("x-amz-bypass-governance-retention", "true"), until));
+    } else if (!isLonger) {
       successful(answer);
     }
   }
 
+  private S3Answer retain(Request request, Instant until) {
+    String xml =
+        "<Retention xmlns=\"http://s3.amazonaws.com/doc/2006-03-01/\"><Mode>COMPLIANCE</Mode>"
+            + "<RetainUntilDate>%s</RetainUntilDate></Retention>"
+                .formatted(until.truncatedTo(ChronoUnit.SECONDS));
+    return put(request.query("retention", ""), xml.getBytes(UTF_8));
+  }
+
   @Override
   public Listing list(String start, String from) {
-    Request request = client.path(bucket).query("list-type", "2").query("prefix", prefix + start);
-    byte[] xml =
-        successful(send(from.isEmpty() ? request : request.query("continuation-token", from)))
-            .content();
+    Request request = listing(start).query("list-type", "2");
+    XmlElement result = xml(from.isEmpty() ? request : request.query("continuation-token", from));
+    return parsed(
+        () -> {
+          List<String> names = new ArrayList<>();
+          for (XmlElement object : result.childrenWithName("Contents")) {
+            String name = object.content("Key").substring(prefix.length());
+            listed.listed(name, tag(text(object, "ETag")));
+            names.add(name);
+          }
+          return new Listing(names, next(result, "NextContinuationToken"));
+        });
+  }
+
+  @Override
+  public Versions versions(String start, String from) {
+    List<Version> found = new ArrayList<>();
+    String last = addVersions(found, start, from, "").name();
+    if (!last.isEmpty()) {
+      // The part may end among an object's versions.
+      found.removeIf(version -> version.name().equals(last));
+    }
+    List<Version> all = oldestFirst(found);
+    all.addAll(last.isEmpty() ? List.of() : versionsOf(last));
+    return new Versions(all, last);
+  }
+
+  @Override
+  public List<Version> versionsOf(String name) {
+    List<Version> found = new ArrayList<>();
+    Cursor next = new Cursor("", "");
+    do {
+      next = addVersions(found, name, next.name(), next.version());
+    } while (next.name().equals(name));
+    found.removeIf(version -> !version.name().equals(name));
+    return oldestFirst(found);
+  }
+
+  /** Stores list the newest first, which decides among equal times. */
+  private static List<Version> oldestFirst(List<Version> versions) {
+    Collections.reverse(versions);
+    versions.sort(Comparator.comparing(Version::name).thenComparing(Version::stored));
+    return versions;
+  }
+
+  private record Cursor(String name, String version) {}
+
+  private Cursor addVersions(List<Version> found, String start, String name, String version) {
+    // Without the encoding, a name with a control character would spoil the whole list.
+    Request request = listing(start).query("versions", "").query("encoding-type", "url");
+    request = name.isEmpty() ? request : request.query("key-marker", prefix + name);
+    XmlElement result =
+        xml(version.isEmpty() ? request : request.query("version-id-marker", version));
+    UnaryOperator<String> nameOf =
+        key ->
+            (text(result, "EncodingType").equals("url") ? URLDecoder.decode(key, UTF_8) : key)
+                .substring(prefix.length());
+    return parsed(
+        () -> {
+          for (XmlElement entry : result.children()) {
+            if (entry.name().equals("Version") || entry.name().equals("DeleteMarker")) {
+              found.add(
+                  new Version(
+                      nameOf.apply(entry.content("Key")),
+                      entry.content("VersionId"),
+                      Instant.parse(entry.content("LastModified")),
+                      entry.name().equals("DeleteMarker")));
+            }
+          }
+          String key = next(result, "NextKeyMarker");
+          return new Cursor(
+              key.isEmpty() ? "" : nameOf.apply(key), text(result, "NextVersionIdMarker"));
+        });
+  }
+
+  private Request listing(String start) {
+    return client.path(bucketPath).query("prefix", prefix + start);
+  }
+
+  private XmlElement xml(Request request) {
+    byte[] xml = successful(send(request)).content();
+    return parsed(() -> XmlElement.parse(new String(xml, UTF_8)));
+  }
+
+  private <T> T parsed(Supplier<T> parse) {
     try {
-      XmlElement result = XmlElement.parse(new String(xml, UTF_8));
-      return new Listing(
-          result.childrenWithName("Contents").stream()
-              .map(object -> object.content("Key").substring(prefix.length()))
-              .toList(),
-          result.content("IsTruncated").equals("false") ? "" : continuation(result));
+      return parse.get();
     } catch (RuntimeException e) {
       throw TargetException.away(endpoint + " sent a list that can't be read; is it an S3 server?");
     }
   }
 
-  private static String continuation(XmlElement result) {
-    return Optional.of(result.content("NextContinuationToken"))
-        .filter(token -> !token.isEmpty())
-        .orElseThrow();
+  private static String text(XmlElement parent, String name) {
+    return parent.childrenWithName(name).isEmpty() ? "" : parent.content(name);
+  }
+
+  private static String next(XmlElement result, String name) {
+    return result.content("IsTruncated").equals("false")
+        ? ""
+        : Optional.of(result.content(name)).filter(token -> !token.isEmpty()).orElseThrow();
+  }
+
+  @Override
+  public Duration roundTrip() {
+    return Duration.ofNanos(leastNanos.get());
+  }
+
+  @Override
+  public String adviceOnVersions() {
+    return keepsVersions
+        ? ("bucket '%s' keeps versions, so deleting frees no space without a lifecycle rule that"
+                + " expires noncurrent versions (NoncurrentVersionExpiration) and lone delete"
+                + " markers (ExpiredObjectDeleteMarker); no rule may expire current versions")
+            .formatted(bucket)
+        : "";
   }
 
   private Request object(String name) {
-    return client.path(bucket, prefix + name);
+    return bucketPath.isEmpty() ? client.path(prefix + name) : client.path(bucket, prefix + name);
   }
 
-  private Answer send(Request request) {
-    try (ResponseInputStream answer = request.responseInputStream()) {
-      return new Answer(answer.statusCode(), S3Transport.content(answer));
+  private Request object(String name, String version) {
+    return version.isEmpty() ? object(name) : object(name).query("versionId", version);
+  }
+
+  private S3Answer send(Request request) {
+    long began = System.nanoTime();
+    try (ResponseInputStream stream = request.responseInputStream()) {
+      S3Answer answer =
+          new S3Answer(stream.statusCode(), stream.headers(), S3Transport.content(stream));
+      long took = System.nanoTime() - began;
+      leastNanos.updateAndGet(least -> least == 0 ? took : Math.min(least, took));
+      if (!List.of("", "null").contains(answer.header("x-amz-version-id"))) {
+        keepsVersions = true;
+      }
+      return answer;
     } catch (IOException | RuntimeException e) {
       throw unreachable(e);
     }
@@ -146,46 +335,13 @@ final class S3Store implements ObjectStore {
         reason = cause.getMessage();
       }
     }
-    return TargetException.away(endpoint + " doesn't answer (" + reason + ")");
+    return TargetException.away(endpoint + transport.route() + " doesn't answer (" + reason + ")");
   }
 
-  private Answer successful(Answer answer) {
+  private S3Answer successful(S3Answer answer) {
     if (answer.isSuccess()) {
       return answer;
     }
-    int status = answer.status();
-    String code = answer.code();
-    String told = (endpoint + " answered " + status + " " + code).strip();
-    if (status == 507 || FULL.matcher(code).find()) {
-      throw TargetException.refused(
-          "bucket '" + bucket + "' is full (" + told + "); delete backups, or give it more space");
-    }
-    if (status == 500) {
-      // SeaweedFS has no other answer for a bucket that is over its quota.
-      throw TargetException.away(
-          told + "; is bucket '" + bucket + "' full? The S3 server's log tells");
-    }
-    if (status >= 500 || status == 408 || status == 429 || isCutShort(code)) {
-      throw TargetException.away(told);
-    }
-    throw TargetException.refused(cause(status, code) + " (" + told + ")");
-  }
-
-  private static boolean isCutShort(String code) {
-    return Set.of("RequestTimeout", "IncompleteBody", "XAmzContentSHA256Mismatch", "BadDigest")
-        .contains(code);
-  }
-
-  private String cause(int status, String code) {
-    return switch (code) {
-      case "NoSuchBucket" -> "there is no bucket '" + bucket + "'; create it first";
-      case "InvalidAccessKeyId" -> "the credentials are wrong: the access key is unknown";
-      case "SignatureDoesNotMatch" -> "the credentials are wrong: the secret key doesn't match";
-      case "AccessDenied" -> "the credentials don't allow this in bucket '" + bucket + "'";
-      case "RequestTimeTooSkewed" -> "this server's clock differs too much from the S3 server's";
-      case "AuthorizationHeaderMalformed", "PermanentRedirect", "InvalidRegion" ->
-          "bucket '" + bucket + "' is in another region; name it with --region";
-      default -> status == 403 ? "access is refused; check the credentials" : "check the endpoint";
-    };
+    throw answer.failure(endpoint + transport.route(), bucket);
   }
 }

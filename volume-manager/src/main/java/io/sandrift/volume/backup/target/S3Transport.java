@@ -3,15 +3,17 @@ package io.sandrift.volume.backup.target;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.github.davidmoten.aws.lw.client.ResponseInputStream;
+import io.sandrift.volume.proxy.Proxies;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.net.ProxySelector;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodySubscriber;
 import java.net.http.HttpResponse.BodySubscribers;
+import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
@@ -20,9 +22,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLContext;
@@ -45,15 +51,26 @@ final class S3Transport implements com.github.davidmoten.aws.lw.client.HttpClien
   /** Java sets these itself, to the values that were signed. */
   private static final Set<String> SET_BY_JAVA = Set.of("host", LENGTH);
 
+  /** A thousand of the longest names, each byte encoded, take less. */
+  private static final int MOST_LIST_BYTES = 8 << 20;
+
   private final HttpClient http;
+  private final Optional<Proxies.Proxy> proxy;
 
   /**
    * @param authority PEM certificates; empty for Java's own
    */
-  S3Transport(String authority) {
+  S3Transport(String authority, Optional<Proxies.Proxy> proxy) {
     HttpClient.Builder builder =
         HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT_LIMIT);
+    proxy.ifPresent(its -> builder.proxy(ProxySelector.of(its.address())));
     this.http = (authority.isEmpty() ? builder : builder.sslContext(trusting(authority))).build();
+    this.proxy = proxy;
+  }
+
+  /** The words that follow the endpoint in a message. */
+  String route() {
+    return proxy.map(its -> " through proxy " + its).orElse("");
   }
 
   @Override
@@ -78,12 +95,19 @@ final class S3Transport implements com.github.davidmoten.aws.lw.client.HttpClien
             request.header(name, value);
           }
         });
-    HttpResponse<byte[]> answer = finish(http.sendAsync(request.build(), S3Transport::bounded));
+    proxy
+        .filter(its -> !its.login().isEmpty())
+        .ifPresent(its -> request.header("Proxy-Authorization", its.authorization()));
+    int most =
+        String.valueOf(url.getQuery()).contains("prefix=")
+            ? MOST_LIST_BYTES
+            : ObjectStore.MOST_BYTES;
+    HttpResponse<byte[]> answer = finish(http.sendAsync(request.build(), any -> new Body(most)));
+    Map<String, List<String>> received = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    received.putAll(answer.headers().map());
+    received.put(LENGTH, List.of(Integer.toString(answer.body().length)));
     return new ResponseInputStream(
-        () -> {},
-        answer.statusCode(),
-        Map.of(LENGTH, List.of(Integer.toString(answer.body().length))),
-        new ByteArrayInputStream(answer.body()));
+        () -> {}, answer.statusCode(), received, new ByteArrayInputStream(answer.body()));
   }
 
   /** The body of an answer that this transport has made. */
@@ -93,21 +117,48 @@ final class S3Transport implements com.github.davidmoten.aws.lw.client.HttpClien
     return content;
   }
 
-  /** A body of known length is copied only once, which matters for the speed of restores. */
-  private static BodySubscriber<byte[]> bounded(HttpResponse.ResponseInfo answer) {
-    long length = answer.headers().firstValueAsLong(LENGTH).orElse(-1);
-    if (length >= 0 && length <= ObjectStore.MOST_BYTES) {
-      return BodySubscribers.ofByteArray();
-    }
-    ByteArrayOutputStream content = new ByteArrayOutputStream();
-    return BodySubscribers.mapping(
-        BodySubscribers.ofByteArrayConsumer(
-            part -> part.ifPresent(bytes -> append(content, bytes))),
-        ended -> content.toByteArray());
-  }
+  /** Ends the transfer at a limit, so that a huge object counts as damaged, and not as slow. */
+  private static final class Body implements BodySubscriber<byte[]> {
+    private final BodySubscriber<byte[]> whole = BodySubscribers.ofByteArray();
+    private Runnable cancel = () -> {};
+    private long room;
 
-  private static void append(ByteArrayOutputStream content, byte[] bytes) {
-    content.write(bytes, 0, Math.min(bytes.length, ObjectStore.MOST_BYTES - content.size()));
+    Body(int most) {
+      room = most;
+    }
+
+    @Override
+    public void onSubscribe(Flow.Subscription subscription) {
+      cancel = subscription::cancel;
+      whole.onSubscribe(subscription);
+    }
+
+    @Override
+    public void onNext(List<ByteBuffer> parts) {
+      if (room >= 0) {
+        room -= parts.stream().mapToLong(ByteBuffer::remaining).sum();
+        whole.onNext(parts);
+        if (room < 0) {
+          whole.onComplete();
+          cancel.run();
+        }
+      }
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+      whole.onError(failure);
+    }
+
+    @Override
+    public void onComplete() {
+      whole.onComplete();
+    }
+
+    @Override
+    public CompletionStage<byte[]> getBody() {
+      return whole.getBody();
+    }
   }
 
   private static <T> T finish(CompletableFuture<T> exchange) throws IOException {

@@ -1,6 +1,10 @@
 package io.sandrift.volume.backup.target;
 
+import io.sandrift.volume.proxy.Proxies;
+import java.net.URI;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -11,8 +15,10 @@ import java.util.regex.Pattern;
  * @param endpoint the S3 server's URL; empty for a directory, and for Amazon's S3
  * @param region of the bucket; empty for us-east-1
  * @param authority PEM certificates to trust in place of Java's; may be empty
+ * @param bucketInHost whether requests name the bucket in the host, and not in the path
  */
-public record TargetLocation(String url, String endpoint, String region, String authority) {
+public record TargetLocation(
+    String url, String endpoint, String region, String authority, boolean bucketInHost) {
 
   private static final String FILE = "file://";
   private static final Pattern S3 =
@@ -29,7 +35,7 @@ public record TargetLocation(String url, String endpoint, String region, String 
       throw new IllegalArgumentException(
           "a URL has at most " + MOST_URL_CHARACTERS + " characters");
     }
-    url = url.replaceFirst("/+$", "");
+    url = url.replaceFirst("^(file:)?/+", FILE + "/").replaceFirst("/+$", "");
     endpoint = endpoint.replaceFirst("/+$", "");
     if (url.startsWith(FILE + "/")) {
       url = FILE + Path.of(url.substring(FILE.length())).normalize();
@@ -38,7 +44,7 @@ public record TargetLocation(String url, String endpoint, String region, String 
       }
     } else if (!S3.matcher(url).matches()) {
       throw new IllegalArgumentException(
-          "the URL is neither s3://BUCKET/PREFIX nor file:///DIRECTORY; a prefix has letters, digits,"
+          "the URL is neither s3://BUCKET/PREFIX nor a directory's absolute path; a prefix has letters, digits,"
               + " dots, hyphens, underscores and slashes");
     }
     if (!endpoint.isEmpty() && !ENDPOINT.matcher(endpoint).matches()) {
@@ -48,6 +54,34 @@ public record TargetLocation(String url, String endpoint, String region, String 
     if (!region.matches("[a-zA-Z0-9_-]{0,63}")) {
       throw new IllegalArgumentException("the region is not a name such as eu-central-1");
     }
+  }
+
+  public TargetLocation(String url, String endpoint, String region, String authority) {
+    this(url, endpoint, region, authority, false);
+  }
+
+  /**
+   * This place, addressed as its store wants it: with the bucket in the path, or else in the host.
+   * Blocks. If neither works, the next request tells why.
+   */
+  public TargetLocation addressed(String accessKeyId, String secretAccessKey) {
+    return addressed(accessKeyId, secretAccessKey, System.getenv());
+  }
+
+  TargetLocation addressed(String accessKeyId, String secretAccessKey, Map<String, String> env) {
+    TargetLocation byHost = new TargetLocation(url, endpoint, region, authority, true);
+    if (endpoint.isEmpty() || endpoint.matches("https?://([0-9.:]+|\\[.*)")) {
+      return this;
+    }
+    for (TargetLocation way : List.of(this, byHost)) {
+      try {
+        way.open(accessKeyId, secretAccessKey, env).list("backups/-", "");
+        return way;
+      } catch (TargetException e) {
+        // The other way may work.
+      }
+    }
+    return this;
   }
 
   public static TargetLocation of(Path directory) {
@@ -64,18 +98,28 @@ public record TargetLocation(String url, String endpoint, String region, String 
    * @throws IllegalArgumentException if the authority is no certificate
    */
   public ObjectStore open(String accessKeyId, String secretAccessKey) {
+    return open(accessKeyId, secretAccessKey, System.getenv());
+  }
+
+  ObjectStore open(String accessKeyId, String secretAccessKey, Map<String, String> environment) {
     Matcher s3 = S3.matcher(url);
     if (!s3.matches()) {
       return new DirectoryStore(Path.of(url.substring(FILE.length())));
     }
     String signedRegion = region.isEmpty() ? "us-east-1" : region;
+    String bucket = s3.group(1);
+    String server = endpoint.isEmpty() ? "https://s3." + signedRegion + ".amazonaws.com" : endpoint;
+    if (bucketInHost && !server.contains("://" + bucket + ".")) {
+      server = server.replace("://", "://" + bucket + ".");
+    }
     return new S3Store(
-        endpoint.isEmpty() ? "https://s3." + signedRegion + ".amazonaws.com" : endpoint,
-        s3.group(1),
+        server,
+        bucket,
+        bucketInHost ? "" : bucket,
         s3.group(2).isEmpty() ? "" : s3.group(2).substring(1) + "/",
         signedRegion,
         accessKeyId,
         secretAccessKey,
-        new S3Transport(authority));
+        new S3Transport(authority, Proxies.of(URI.create(server), environment)));
   }
 }

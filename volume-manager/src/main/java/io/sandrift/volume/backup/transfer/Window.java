@@ -1,37 +1,83 @@
 package io.sandrift.volume.backup.transfer;
 
+import io.sandrift.volume.backup.format.ForestWalk;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
  * Runs a few tasks at a time on other threads, and hands their results to the driving thread in the
  * order of submission. Used by one thread.
+ *
+ * <p>A distant target needs more tasks at once: six, and as many as have ended within four round
+ * trips. So the window doubles until the link or the processors are busy, and stays small on a thin
+ * link, where many requests at once would all time out.
  */
-public final class Window implements AutoCloseable {
+public final class Window implements ForestWalk.Reads, AutoCloseable {
 
-  /** Each task holds a few MiB. */
-  public static final int TASKS = 6;
+  /** The most at once. Each holds a few MiB. */
+  public static final int TASKS = 64;
+
+  private static final int LEAST_TASKS = 6;
+
+  /** All windows share the heap. None waits for this, so a target that hangs stops no other. */
+  private static final Semaphore FURTHER_TASKS =
+      new Semaphore((int) (Runtime.getRuntime().maxMemory() / (20 << 20)));
 
   private final Executor threads;
+  private final long recentNanos;
   private final Deque<CompletableFuture<Runnable>> running = new ArrayDeque<>();
+  private final Deque<Long> endedAtNanos = new ArrayDeque<>();
+  private int wanted = LEAST_TASKS;
+  private int size = LEAST_TASKS;
 
   public Window(Executor threads) {
+    this(threads, Duration.ZERO);
+  }
+
+  /**
+   * @param roundTrip the time of the target's quickest request
+   */
+  public Window(Executor threads, Duration roundTrip) {
     this.threads = threads;
+    this.recentNanos = 4 * roundTrip.toNanos();
   }
 
   /** Starts a task, after waiting for room. Throws what an earlier task has thrown. */
+  @Override
   public <T> void submit(Supplier<T> task, Consumer<T> then) {
-    if (running.size() == TASKS) {
-      finishOldest();
+    while (running.size() >= size) {
+      if (size < wanted && FURTHER_TASKS.tryAcquire()) {
+        size++;
+      } else {
+        finishOldest();
+        adapt();
+      }
     }
     running.add(
         CompletableFuture.supplyAsync(task, threads)
             .thenApply(result -> () -> then.accept(result)));
+  }
+
+  private void adapt() {
+    long now = System.nanoTime();
+    endedAtNanos.add(now);
+    while (!endedAtNanos.isEmpty()
+        && (now - endedAtNanos.element() >= recentNanos
+            || endedAtNanos.size() > TASKS - LEAST_TASKS)) {
+      endedAtNanos.remove();
+    }
+    wanted = Math.max(wanted - 1, LEAST_TASKS + endedAtNanos.size());
+    if (size > wanted) {
+      size--;
+      FURTHER_TASKS.release();
+    }
   }
 
   public void submit(Runnable task) {
@@ -44,6 +90,7 @@ public final class Window implements AutoCloseable {
   }
 
   /** Waits for all tasks, and throws what one has thrown. */
+  @Override
   public void drain() {
     while (!running.isEmpty()) {
       finishOldest();
@@ -63,5 +110,7 @@ public final class Window implements AutoCloseable {
   public void close() {
     running.forEach(task -> task.handle((result, failure) -> true).join());
     running.clear();
+    FURTHER_TASKS.release(size - LEAST_TASKS);
+    size = LEAST_TASKS;
   }
 }

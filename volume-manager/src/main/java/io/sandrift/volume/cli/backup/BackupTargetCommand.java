@@ -12,11 +12,16 @@ import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.files.FileFailure;
 import io.sandrift.volume.files.SecretFile;
 import io.sandrift.volume.files.TextFile;
+import io.sandrift.volume.text.Times;
+import io.sandrift.volume.text.Words;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -52,13 +57,17 @@ final class BackupTargetCommand implements Runnable {
   }
 
   private static TextTable table(Iterable<JsonNode> targets) {
-    TextTable table = TextTable.headed("TARGET", "URL", "ENCRYPTED", "USE");
+    TextTable table = TextTable.headed("TARGET", "URL", "ENCRYPTED", "USE", "IMMUTABLE FOR");
     for (JsonNode target : targets) {
+      String asOf = target.has("asOf") ? ", as of " + target.path("asOf").asText() : "";
       table.row(
           target.path("name").asText(),
           target.path("url").asText(),
           target.path("encrypted").asBoolean() ? "yes" : "no",
-          target.path("writable").asBoolean() ? "read and write" : "read only");
+          target.path("writable").asBoolean() ? "read and write" : "read only" + asOf,
+          target.has("immutableSeconds")
+              ? Words.rounded(Duration.ofSeconds(target.path("immutableSeconds").asLong()))
+              : "-");
     }
     return table;
   }
@@ -73,7 +82,8 @@ final class BackupTargetCommand implements Runnable {
       },
       footer = {
         "  sandrift backup target add offsite s3://bucket/sandrift --endpoint https://s3.example.com --credentials-file s3.ini --key-file offsite.key",
-        "  sandrift backup target add nas file:///mnt/nas/sandrift"
+        "  sandrift backup target add vault s3://locked/sandrift --profile backup --immutable-for 30d",
+        "  sandrift backup target add nas /mnt/nas/sandrift"
       })
   static final class Add implements Runnable {
 
@@ -87,7 +97,7 @@ final class BackupTargetCommand implements Runnable {
     @Parameters(
         index = "1",
         paramLabel = "URL",
-        description = "s3://BUCKET/PREFIX or file:///DIRECTORY.")
+        description = "s3://BUCKET/PREFIX or a directory's absolute path.")
     private String url = "";
 
     @Option(
@@ -106,8 +116,28 @@ final class BackupTargetCommand implements Runnable {
         names = "--credentials-file",
         paramLabel = "FILE",
         description =
-            "With lines aws_access_key_id = ... and aws_secret_access_key = ...; else the variables of these names, in capitals, are used.")
+            "With lines aws_access_key_id = ... and aws_secret_access_key = ...; else the variables of these names, in capitals, or ~/.aws/credentials are used.")
     private @Nullable Path credentialsFile;
+
+    @Option(
+        names = "--profile",
+        paramLabel = "NAME",
+        description = "The section of the credentials file; AWS_PROFILE or 'default' by default.")
+    private @Nullable String profile;
+
+    @Option(
+        names = "--immutable-for",
+        paramLabel = "TIME",
+        description =
+            "Lock each new backup for at least that long and at most twice, such as 30d; 'off' ends this. Nobody can lift a lock. The bucket needs Object Lock.")
+    private @Nullable String immutableFor;
+
+    @Option(
+        names = "--as-of",
+        paramLabel = "TIME",
+        description =
+            "Only read, and only the immutable backups that the store had at that time, such as '2026-11-27 04:00'. This leaves out an intruder's forgeries.")
+    private @Nullable String asOf;
 
     @Option(
         names = "--endpoint-ca-file",
@@ -160,11 +190,23 @@ final class BackupTargetCommand implements Runnable {
       if (authorityFile != null) {
         body.put("authority", TextFile.read(authorityFile));
       }
+      if (immutableFor != null) {
+        body.put("immutableFor", immutableFor);
+      }
+      if (asOf != null) {
+        try {
+          body.put("asOf", Times.parse(asOf, ZonedDateTime.now(ZoneId.systemDefault())).toString());
+        } catch (IllegalArgumentException e) {
+          throw new CommandFailure(ExitCode.USAGE, "--as-of: " + e.getMessage(), e);
+        }
+      }
       if (url.startsWith("s3:")) {
-        S3Credentials credentials =
-            credentialsFile == null
-                ? S3Credentials.of(System.getenv())
-                : S3Credentials.read(credentialsFile);
+        S3Credentials credentials = S3Credentials.find(credentialsFile, profile, System.getenv());
+        if (credentialsFile == null
+            && profile == null
+            && credentials.source().startsWith("profile")) {
+          shared.warn("the credentials are those of " + credentials.source());
+        }
         body.put("accessKeyId", credentials.accessKeyId())
             .put("secretAccessKey", credentials.secretAccessKey());
       }
@@ -197,7 +239,8 @@ final class BackupTargetCommand implements Runnable {
                 + file
                 + " no backup can be restored; keep a copy outside the cluster");
       }
-      if (!isReadOnly && !target.path("writable").asBoolean()) {
+      target.path("warnings").forEach(warning -> shared.warn(warning.asText()));
+      if (!isReadOnly && asOf == null && !target.path("writable").asBoolean()) {
         shared.warn(
             "another cluster writes there, so this one only reads; if that one is gone, repeat with --take-over");
       }

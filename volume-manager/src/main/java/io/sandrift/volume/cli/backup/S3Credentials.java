@@ -1,54 +1,111 @@
 package io.sandrift.volume.cli.backup;
 
-import io.sandrift.volume.cli.CommandFailure;
-import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.files.SecretFile;
 import io.sandrift.volume.files.TextFile;
+import io.sandrift.volume.text.Words;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
+import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
- * An access key, from the file that the user names or from two environment variables; never from
- * elsewhere.
+ * An access key, found where Amazon's tools look for one on this machine.
+ *
+ * @param source where it was found, for the user
  */
-record S3Credentials(String accessKeyId, String secretAccessKey) {
+record S3Credentials(String accessKeyId, String secretAccessKey, String source) {
 
   private static final String ID = "aws_access_key_id";
   private static final String SECRET = "aws_secret_access_key";
+  private static final String TOKEN = "aws_session_token";
+  private static final String DEFAULT = "default";
+  private static final String COMMENT = "(?:\\h+[#;].*|;)?";
+  private static final Pattern SECTION =
+      Pattern.compile("\\[\\h*(?:profile\\h+)?(.+?)\\h*]" + COMMENT);
+  private static final Pattern SETTING =
+      Pattern.compile(
+          "(?i)(?:export\\h+)?(?:aws_)?(access_key_id|secret_access_key|session_token)\\h*[=:]\\h*(.*)");
+  private static final Pattern VALUE =
+      Pattern.compile("(?:\"([^\"]*)\"|'([^']*)'|([^\\s\"']*?))" + COMMENT);
 
-  static S3Credentials of(Map<String, String> environment) {
-    String id = environment.getOrDefault(ID.toUpperCase(Locale.ROOT), "");
-    String secret = environment.getOrDefault(SECRET.toUpperCase(Locale.ROOT), "");
-    if (id.isEmpty() || secret.isEmpty()) {
-      throw new CommandFailure(
-          ExitCode.USAGE,
-          "give --credentials-file, or set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY");
+  /**
+   * Takes the file or the profile that the user names, else the variables, else ~/.aws/credentials.
+   */
+  static S3Credentials find(
+      @Nullable Path file, @Nullable String profile, Map<String, String> environment)
+      throws IOException {
+    Map<String, String> variables = new HashMap<>();
+    for (String key : new String[] {ID, SECRET, TOKEN}) {
+      variables.put(key, environment.getOrDefault(key.toUpperCase(Locale.ROOT), "").strip());
     }
-    return new S3Credentials(id, secret);
-  }
-
-  static S3Credentials read(Path file) throws IOException {
-    SecretFile.requirePrivate(file);
-    String text = TextFile.read(file);
-    return new S3Credentials(value(text, ID, file), value(text, SECRET, file));
-  }
-
-  private static String value(String text, String key, Path file) throws IOException {
-    List<String> values =
-        Pattern.compile("(?im)^\\h*" + key + "\\h*=\\h*(\\S+)\\h*$")
-            .matcher(text)
-            .results()
-            .map(line -> line.group(1))
-            .toList();
-    if (values.size() != 1) {
+    if (file == null && profile == null && !variables.getOrDefault(ID, "").isEmpty()) {
+      return of(variables, "the environment");
+    }
+    Path path = file;
+    if (path == null) {
+      String usual = environment.getOrDefault("HOME", "~") + "/.aws/credentials";
+      path = Path.of(environment.getOrDefault("AWS_SHARED_CREDENTIALS_FILE", usual));
+      if (Files.notExists(path)) {
+        throw new IOException(
+            "there is no %s; give --credentials-file, or set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"
+                .formatted(path));
+      }
+    }
+    SecretFile.requirePrivate(path);
+    Map<String, Map<String, String>> profiles = profiles(path);
+    String name = profile != null ? profile : environment.getOrDefault("AWS_PROFILE", DEFAULT);
+    if (file != null && profile == null && profiles.size() == 1) {
+      name = profiles.keySet().iterator().next();
+    }
+    if (!profiles.isEmpty() && !profiles.containsKey(name)) {
       throw new IOException(
-          "%s has %d lines '%s = ...'; it needs one".formatted(file, values.size(), key));
+          "%s has no profile '%s'; choose among %s with --profile"
+              .formatted(path, name, Words.listed(profiles.keySet())));
     }
-    return values.get(0);
+    return of(profiles.getOrDefault(name, Map.of()), "profile '" + name + "' of " + path);
+  }
+
+  private static Map<String, Map<String, String>> profiles(Path file) throws IOException {
+    Map<String, Map<String, String>> profiles = new TreeMap<>();
+    String name = DEFAULT;
+    for (String line : TextFile.read(file).lines().map(String::strip).toList()) {
+      Matcher section = SECTION.matcher(line);
+      Matcher setting = SETTING.matcher(line);
+      if (section.matches()) {
+        name = section.group(1);
+      } else if (setting.matches()) {
+        String key = "aws_" + setting.group(1).toLowerCase(Locale.ROOT);
+        Matcher value = VALUE.matcher(setting.group(2));
+        if (!value.matches()) {
+          throw new IOException("%s in %s has a space or an unmatched quote".formatted(key, file));
+        }
+        Map<String, String> values = profiles.computeIfAbsent(name, any -> new HashMap<>());
+        if (values.put(key, value.replaceFirst("$1$2$3")) != null) {
+          throw new IOException("profile '%s' of %s has %s twice".formatted(name, file, key));
+        }
+      }
+    }
+    return profiles;
+  }
+
+  private static S3Credentials of(Map<String, String> values, String source) throws IOException {
+    String id = values.getOrDefault(ID, "");
+    String secret = values.getOrDefault(SECRET, "");
+    if (id.isEmpty() || secret.isEmpty()) {
+      throw new IOException(source + " has no " + (id.isEmpty() ? ID : SECRET));
+    }
+    // A token that is left over beside a lasting key does no harm.
+    if (!values.getOrDefault(TOKEN, "").isEmpty() && id.startsWith("ASIA")) {
+      throw new IOException(
+          source + " has temporary credentials, which would expire; give a lasting access key");
+    }
+    return new S3Credentials(id, secret, source);
   }
 
   @Override

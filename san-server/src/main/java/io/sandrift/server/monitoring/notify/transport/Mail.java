@@ -14,6 +14,7 @@ import jakarta.mail.internet.AddressException;
 import jakarta.mail.internet.InternetAddress;
 import jakarta.mail.internet.MimeMessage;
 import java.io.IOException;
+import java.io.UnsupportedEncodingException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -63,24 +64,25 @@ public final class Mail {
     if (to.isEmpty() || to.size() > MOST_RECIPIENTS) {
       throw new IllegalArgumentException("a mail has 1 to " + MOST_RECIPIENTS + " recipients");
     }
-    to.forEach(Mail::requireAddress);
-    requireAddress(from);
     return new Channel.Smtp(
         address.group(1).replaceAll("[\\[\\]]", ""),
         port,
         tls != null ? tls : port == 465 ? Channel.Tls.IMPLICIT : Channel.Tls.STARTTLS,
         user,
-        from,
-        List.copyOf(to));
+        address(from).toString(),
+        to.stream().map(each -> address(each).getAddress()).toList());
   }
 
-  private static void requireAddress(String text) {
+  /** Reads {@code san@example.com} or {@code SAN <san@example.com>}. */
+  private static InternetAddress address(String text) {
     try {
-      if (ADDRESS.matcher(text).matches()) {
-        new InternetAddress(text).validate();
-        return;
+      InternetAddress parsed = new InternetAddress(text, true);
+      if (ADDRESS.matcher(parsed.getAddress()).matches()
+          && Visible.line(text).equals(text)
+          && text.length() <= 400) {
+        return new InternetAddress(parsed.getAddress(), parsed.getPersonal(), "UTF-8");
       }
-    } catch (AddressException e) {
+    } catch (AddressException | UnsupportedEncodingException e) {
       // Refused below.
     }
     throw new IllegalArgumentException(
@@ -158,7 +160,7 @@ public final class Mail {
           protected void updateMessageID() throws MessagingException {
             setHeader(
                 "Message-ID",
-                "<" + message.id() + smtp.from().substring(smtp.from().indexOf('@')) + ">");
+                "<" + message.id() + "@" + smtp.from().replaceAll("(?s).*@|>$", "") + ">");
           }
         };
     mail.setFrom(new InternetAddress(smtp.from()));

@@ -4,15 +4,20 @@ import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.monitoring.notify.policy.Channel;
 import io.sandrift.server.monitoring.notify.policy.Message;
+import io.sandrift.volume.proxy.Proxies;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.Authenticator;
 import java.net.HttpRetryException;
 import java.net.HttpURLConnection;
+import java.net.PasswordAuthentication;
+import java.net.Proxy;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.Map;
 import javax.net.ssl.HttpsURLConnection;
 import org.jspecify.annotations.Nullable;
 
@@ -56,9 +61,7 @@ public final class Webhook {
     HttpURLConnection connection = null;
     try {
       String query = url.getRawQuery() == null ? "" : "?" + url.getRawQuery();
-      connection =
-          (HttpURLConnection)
-              URI.create(origin() + url.getRawPath() + query).toURL().openConnection();
+      connection = open(URI.create(origin() + url.getRawPath() + query), System.getenv());
       if (connection instanceof HttpsURLConnection secure) {
         secure.setSSLSocketFactory(Authority.sockets(channel.authority()));
       }
@@ -85,6 +88,36 @@ public final class Webhook {
         connection.disconnect();
       }
     }
+  }
+
+  static HttpURLConnection open(URI url, Map<String, String> environment) throws IOException {
+    Proxies.Proxy proxy;
+    try {
+      proxy = Proxies.of(url, environment).orElse(null);
+    } catch (IllegalArgumentException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+    if (proxy == null) {
+      return (HttpURLConnection) url.toURL().openConnection();
+    }
+    HttpURLConnection connection =
+        (HttpURLConnection) url.toURL().openConnection(new Proxy(Proxy.Type.HTTP, proxy.address()));
+    String[] login = proxy.login().split(":", 2);
+    if (login.length == 2 && connection instanceof HttpsURLConnection) {
+      // A header would go through the tunnel, and not to the proxy.
+      connection.setAuthenticator(
+          new Authenticator() {
+            @Override
+            protected @Nullable PasswordAuthentication getPasswordAuthentication() {
+              return getRequestorType() == RequestorType.PROXY
+                  ? new PasswordAuthentication(login[0], login[1].toCharArray())
+                  : null;
+            }
+          });
+    } else if (login.length == 2) {
+      connection.setRequestProperty("Proxy-Authorization", proxy.authorization());
+    }
+    return connection;
   }
 
   private static void post(HttpURLConnection connection, String id, byte[] body)

@@ -1,0 +1,100 @@
+package io.sandrift.server.backup;
+
+import io.sandrift.volume.backup.format.ImmutableStore;
+import io.sandrift.volume.backup.target.ObjectStore;
+import io.sandrift.volume.backup.target.TargetException;
+import io.sandrift.volume.backup.target.VersionedStore;
+import io.sandrift.volume.text.Durations;
+import io.sandrift.volume.text.Words;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a user who adds a target asks of immutable backups.
+ *
+ * @param period for how long new backups are locked; zero for not at all, null for as before
+ * @param asOf backups that the store got later are left out; null for none
+ */
+public record LockRequest(@Nullable Duration period, @Nullable Instant asOf) {
+
+  private static final Duration LONGEST = Duration.ofDays(3660);
+
+  /** Either text is empty if it wasn't given. */
+  public static LockRequest parse(String period, String asOf) {
+    Duration length =
+        period.isEmpty() ? null : Durations.parse(period.equals("off") ? "0" : period);
+    if (length != null
+        && !length.isZero()
+        && (length.toSeconds() < 1 || length.compareTo(LONGEST) > 0)) {
+      throw new IllegalArgumentException(
+          "backups are immutable for 1s to " + LONGEST.toDays() + "d, not " + period);
+    }
+    try {
+      return new LockRequest(length, asOf.isEmpty() ? null : Instant.parse(asOf));
+    } catch (DateTimeParseException e) {
+      throw new IllegalArgumentException("'asOf' is no time such as 2026-11-27T04:00:00Z", e);
+    }
+  }
+
+  boolean locks() {
+    return period != null && !period.isZero();
+  }
+
+  /**
+   * The terms for a store that has immutable backups already; null for any other. Blocks.
+   *
+   * @param earlier those with which the target was added before
+   */
+  ImmutableStore.@Nullable Terms found(ObjectStore store, ImmutableStore.@Nullable Terms earlier) {
+    Optional<Instant> since = Optional.empty();
+    if (store instanceof VersionedStore versioned) {
+      try {
+        since = Targets.BRIEFLY.call(() -> ImmutableStore.since(versioned));
+      } catch (TargetException e) {
+        // Many stores have no versions, and many credentials may not list them.
+        if (e.isTransient() || locks() || asOf != null || earlier != null) {
+          throw e;
+        }
+      }
+    } else if (locks()) {
+      throw new IllegalArgumentException(
+          "a directory can't hold immutable backups; use an S3 bucket with Object Lock");
+    }
+    if (since.isEmpty() && asOf != null) {
+      throw new IllegalArgumentException("--as-of needs a place with immutable backups");
+    }
+    return since.map(time -> terms(time, earlier)).orElse(null);
+  }
+
+  ImmutableStore.Terms terms(Instant since, ImmutableStore.@Nullable Terms earlier) {
+    long before = earlier == null ? 0 : earlier.seconds();
+    return new ImmutableStore.Terms(since, period == null ? before : period.toSeconds(), asOf);
+  }
+
+  /** What the user should know of a store with immutable backups. Blocks. */
+  List<String> warnings(ImmutableStore store, boolean writes) {
+    List<String> warnings = new ArrayList<>();
+    if (asOf == null) {
+      Targets.BRIEFLY
+          .call(store::tampered)
+          .ifPresent(
+              time ->
+                  warnings.add(
+                      "somebody has deleted or overwritten records of backups, first at "
+                          + time.truncatedTo(ChronoUnit.SECONDS)
+                          + ". Locked backups are whole, but others may be forged; repeat with --as-of and a time before the intrusion"));
+    }
+    if (writes && period == null && store.period().isZero()) {
+      warnings.add("earlier backups there are immutable, but new ones only with --immutable-for");
+    } else if (locks() && store.period().toDays() == 0) {
+      warnings.add("backups are immutable for only " + Words.rounded(store.period()));
+    }
+    return warnings;
+  }
+}

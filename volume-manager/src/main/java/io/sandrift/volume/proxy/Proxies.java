@@ -1,0 +1,94 @@
+package io.sandrift.volume.proxy;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.Base64;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The proxies that the variables HTTPS_PROXY, HTTP_PROXY and NO_PROXY name, which Java ignores. */
+public final class Proxies {
+
+  /**
+   * An HTTP proxy.
+   *
+   * @param login {@code USER:PASSWORD}; empty for none
+   */
+  public record Proxy(InetSocketAddress address, String login) {
+
+    /** The value of Proxy-Authorization. */
+    public String authorization() {
+      return "Basic " + Base64.getEncoder().encodeToString(login.getBytes(UTF_8));
+    }
+
+    @Override
+    public String toString() {
+      return address.getHostString() + ":" + address.getPort();
+    }
+  }
+
+  private static final String TUNNEL_SCHEMES = "jdk.http.auth.tunneling.disabledSchemes";
+
+  static {
+    // Java would leave the proxy's password out of CONNECT. It reads this property only once.
+    System.setProperty(TUNNEL_SCHEMES, System.getProperty(TUNNEL_SCHEMES, ""));
+  }
+
+  private Proxies() {}
+
+  /**
+   * The proxy for a URL. Loopback has none.
+   *
+   * @throws IllegalArgumentException if the variable names no proxy
+   */
+  public static Optional<Proxy> of(URI url, Map<String, String> environment) {
+    String name = (url.getScheme() + "_proxy").toUpperCase(Locale.ROOT);
+    String value = variable(name, environment);
+    String host = String.valueOf(url.getHost()).toLowerCase(Locale.ROOT);
+    if (value.isEmpty()
+        || host.matches("localhost|127\\.[0-9.]+|\\[::1]")
+        || Stream.of(variable("NO_PROXY", environment).toLowerCase(Locale.ROOT).split("[,\\s]+"))
+            .anyMatch(entry -> covers(entry, host, url.getPort()))) {
+      return Optional.empty();
+    }
+    try {
+      URI proxy = new URI(value.contains("://") ? value : "http://" + value);
+      if ("http".equalsIgnoreCase(proxy.getScheme()) && proxy.getHost() != null) {
+        String login = proxy.getUserInfo();
+        return Optional.of(
+            new Proxy(
+                InetSocketAddress.createUnresolved(
+                    proxy.getHost(), proxy.getPort() < 0 ? 80 : proxy.getPort()),
+                login == null ? "" : login));
+      }
+    } catch (URISyntaxException mayShowThePassword) {
+      // It is refused below.
+    }
+    throw new IllegalArgumentException(
+        "the server's " + name + " is not http://[USER:PASSWORD@]HOST:PORT");
+  }
+
+  private static String variable(String name, Map<String, String> environment) {
+    String lower = environment.getOrDefault(name.toLowerCase(Locale.ROOT), "").strip();
+    return lower.isEmpty() ? environment.getOrDefault(name, "").strip() : lower;
+  }
+
+  private static boolean covers(String entry, String host, int port) {
+    String ipv4 = "[0-9]{1,3}(\\.[0-9]{1,3}){3}";
+    if (entry.matches(ipv4 + "/([12]?[0-9]|3[0-2])") && host.matches(ipv4)) {
+      String[] parts = entry.split("/", 2);
+      return (number(parts[0]) ^ number(host)) >> (32 - Integer.parseInt(parts[1])) == 0;
+    }
+    String domain = entry.replaceFirst("^\\*?\\.", "").replaceFirst(":" + port + "$", "");
+    return entry.equals("*") || ("." + host.replaceAll("[\\[\\]]", "")).endsWith("." + domain);
+  }
+
+  private static long number(String ipv4) {
+    return Stream.of(ipv4.split("\\.")).mapToLong(Long::parseLong).reduce(0, (a, b) -> a << 8 | b);
+  }
+}
