@@ -36,8 +36,8 @@ final class RestartableNode implements AutoCloseable {
   final Path data;
   private final String id;
   private final String zookeeper;
-  final String admin = freeAddress();
-  final String portal = freeAddress();
+  final String admin = "127.0.0.1:" + freePort();
+  final String portal = "127.0.0.1:" + freePort();
   private final SettingsReader settings = new SettingsReader();
   private Node node;
   private CompletableFuture<Running> started;
@@ -52,11 +52,11 @@ final class RestartableNode implements AutoCloseable {
   }
 
   /** Below the ephemeral ports, which any socket may take while this server is down. */
-  private static String freeAddress() throws IOException {
+  static int freePort() throws IOException {
     for (int attempt = 1; ; attempt++) {
       int port = NEXT_PORT.getAndIncrement();
       try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-        return "127.0.0.1:" + socket.getLocalPort();
+        return socket.getLocalPort();
       } catch (BindException e) {
         if (attempt == 100) {
           throw e;
