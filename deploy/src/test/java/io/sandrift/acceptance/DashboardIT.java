@@ -149,6 +149,7 @@ class DashboardIT {
     doBoth("limit-volume", "maxIops=");
     assertThat(doBoth("grow", "wanted=+512M").outcome()).contains("Size 512 MiB 1 GiB");
     doBoth("class", "serviceClass=silver");
+    doBoth("cache-mode", "cacheMode=write-through");
 
     dashboard.open("/volumes/clicked/access");
     doBoth("close");

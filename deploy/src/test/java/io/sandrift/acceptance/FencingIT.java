@@ -277,6 +277,29 @@ class FencingIT {
   }
 
   @Test
+  void attachingFencesASessionThatOutlivedItsRuleAtAHungServer() throws Exception {
+    create("outlived", 3, true);
+    Server hung = cluster.server(3);
+    RawLogin old = login(hung, "outlived", HOST);
+    write(old, 0, 1);
+    cluster.sandrift("access", "close", "outlived");
+
+    hung.pause();
+    old.begin(writeCommand(0), filled(2));
+    String initiator =
+        await()
+            .atMost(PATIENCE)
+            .ignoreExceptionsInstanceOf(AssertionError.class)
+            .until(() -> attach("outlived", "host2"), Objects::nonNull);
+    RawLogin attached = login(cluster.server(1), "outlived", initiator);
+    write(attached, 0, 3);
+    hung.resume();
+
+    awaitNoSession(hung, "outlived");
+    assertThat(read(attached, 0)).isEqualTo(3);
+  }
+
+  @Test
   void anUnconfirmedFenceKeepsOtherHostsOut() throws Exception {
     create("stuck", 1, true);
     cluster.sandrift("access", "close", "stuck");

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.sandrift.load.ensemble.Ensemble;
 import io.sandrift.load.json.Json;
+import io.sandrift.load.membership.Membership;
 import io.sandrift.server.recovery.CatalogPaths;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.cli.ExitCode;
@@ -59,11 +60,7 @@ class OldDataIT {
   void aRestoredDirectoryLeadsOnlyOnTheOperatorsWord() throws Exception {
     a.run("volume create single --size 4MiB --partitions 4 --replicas 1");
     write("single", 1);
-    b.close();
-    backUp(b.data);
-    b.start();
-    awaitTwoCopies();
-    write("db", 2);
+    backUpBAndWrite(2);
     a.close();
     // A write makes sure that b has gone on without a.
     await().atMost(Duration.ofMinutes(1)).until(() -> b.qemu("db", "write -P 2 0 4M"));
@@ -95,10 +92,7 @@ class OldDataIT {
     a.run("snapshot create db:kept");
     write("db", 2);
     a.run("snapshot create db:second");
-    b.close();
-    backUp(b.data);
-    b.start();
-    awaitTwoCopies();
+    backUpBAndWrite(2);
     a.run("snapshot delete db:kept --yes");
     rollBackAndDelete("second");
     awaitBranches(2);
@@ -121,10 +115,7 @@ class OldDataIT {
 
   @Test
   void aCopyOfARunningServerIsRefusedAndLeavesTheOriginalInSync() throws Exception {
-    b.close();
-    backUp(b.data);
-    b.start();
-    awaitTwoCopies();
+    backUpBAndWrite(1);
 
     try (RestartableNode copy =
         new RestartableNode(directory.resolve("backup"), "b", zookeeper.getConnectString())) {
@@ -160,6 +151,29 @@ class OldDataIT {
     b.eventually("cluster recover", "volume +decided +1 +db");
     b.run("cluster recover --yes");
     b.awaitData("db", 2);
+  }
+
+  @Test
+  void runningServersLeaveNoTraceInARestoredZooKeeperBeforeTheyWait() throws Exception {
+    backUp(directory.resolve("zookeeper"));
+    a.run("volume create new --size 4MiB");
+    write("new", 2);
+    restoreZooKeeper();
+
+    for (RestartableNode server : List.of(a, b)) {
+      server.eventually("cluster alerts", "CatalogOutdated");
+    }
+
+    try (CuratorFramework client =
+        Ensemble.at(zookeeper.getConnectString()).client(Duration.ofSeconds(10))) {
+      client.start();
+      assertThat(client.checkExists().forPath(Membership.SERVERS).getCversion())
+          .as("registrations: the two in the backup, and their ends")
+          .isLessThanOrEqualTo(4);
+    }
+    a.eventually("cluster recover", "server +answers +2");
+    a.eventually("cluster recover --yes", "(?s).");
+    a.awaitData("new", 2);
   }
 
   @Test
@@ -248,6 +262,18 @@ class OldDataIT {
           .atMost(Duration.ofMinutes(1))
           .until(() -> lineages.read(id).branches().size() == count);
     }
+  }
+
+  /**
+   * Returns with both copies in sync. Here b can restart before a has missed it, and then leaves
+   * the set only at the write. So the wait comes after the write.
+   */
+  private void backUpBAndWrite(int pattern) throws Exception {
+    b.close();
+    backUp(b.data);
+    b.start();
+    write("db", pattern);
+    awaitTwoCopies();
   }
 
   private void awaitTwoCopies() {

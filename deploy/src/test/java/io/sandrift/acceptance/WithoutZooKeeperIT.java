@@ -1,6 +1,7 @@
 package io.sandrift.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.sandrift.client.BlockDevice;
@@ -58,6 +59,18 @@ class WithoutZooKeeperIT {
     try (RawLogin login = RawLogin.begun(a.portal, "iqn.2026-11.io.sandrift:db", later)) {
       assertThat(login.status()).isEqualTo(LoginStatus.SERVICE_UNAVAILABLE);
     }
+  }
+
+  @Test
+  void esxiIsNotToldThatATargetIsUnavailable() throws Exception {
+    zookeeper.stop();
+
+    assertThatThrownBy(
+            () ->
+                RawLogin.begun(
+                        a.portal, "iqn.2026-11.io.sandrift:db", "iqn.1998-01.com.vmware:esx1")
+                    .close())
+        .isInstanceOf(IOException.class);
   }
 
   @Test

@@ -20,6 +20,7 @@ import org.apache.curator.retry.BoundedExponentialBackoffRetry;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.ZooDefs.Ids;
+import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.common.ZKConfig;
 import org.apache.zookeeper.data.ACL;
@@ -83,10 +84,16 @@ public record Ensemble(
    * @param sessionTimeout silence after which ZooKeeper takes this process for dead
    */
   public CuratorFramework client(Duration sessionTimeout) {
-    return client(connectString, sessionTimeout);
+    return client(connectString, sessionTimeout, null);
   }
 
-  private CuratorFramework client(String address, Duration sessionTimeout) {
+  /** A client that connects only through that gate. */
+  public CuratorFramework client(Duration sessionTimeout, ConnectionGate gate) {
+    return client(connectString, sessionTimeout, gate);
+  }
+
+  private CuratorFramework client(
+      String address, Duration sessionTimeout, @Nullable ConnectionGate gate) {
     ZKClientConfig configuration = new ZKClientConfig();
     configuration.setProperty(ZKConfig.JUTE_MAXBUFFER, Integer.toString(MAX_ANSWER_BYTES));
     CuratorFrameworkFactory.Builder builder =
@@ -95,7 +102,7 @@ public record Ensemble(
             .sessionTimeoutMs((int) sessionTimeout.toMillis())
             .connectionTimeoutMs((int) CONNECT_LIMIT.toMillis())
             .retryPolicy(new BoundedExponentialBackoffRetry(50, 1000, 10))
-            .zookeeperFactory(new OrderlyExpiry(fallback))
+            .zookeeperFactory(new OrderlyExpiry(fallback, gate, this::authenticate))
             .ensembleTracker(fallback == null)
             .zkClientConfig(configuration)
             .aclProvider(new SameForAll(accessList()));
@@ -113,6 +120,12 @@ public record Ensemble(
     }
     configuration.setProperty(ZKClientConfig.ENABLE_CLIENT_SASL_KEY, Boolean.toString(isSasl));
     return builder.build();
+  }
+
+  private void authenticate(ZooKeeper handle) {
+    if (identity != null && identity.scheme() == Identity.Scheme.DIGEST) {
+      handle.addAuthInfo(identity.scheme().wireName(), identity.proof());
+    }
   }
 
   private static void useSasl(ZKClientConfig configuration, Identity identity) {
@@ -205,7 +218,7 @@ public record Ensemble(
   /** A client below the path can't make the path itself. */
   private void makePath() throws Exception {
     int slash = connectString.indexOf('/');
-    try (CuratorFramework above = client(connectString.substring(0, slash), CONNECT_LIMIT)) {
+    try (CuratorFramework above = client(connectString.substring(0, slash), CONNECT_LIMIT, null)) {
       above.start();
       above.create().creatingParentsIfNeeded().forPath(connectString.substring(slash));
     } catch (KeeperException.NodeExistsException e) {

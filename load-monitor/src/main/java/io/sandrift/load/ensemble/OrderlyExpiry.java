@@ -2,6 +2,7 @@ package io.sandrift.load.ensemble;
 
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.curator.utils.ConfigurableZookeeperFactory;
 import org.apache.curator.utils.ZookeeperFactory;
@@ -11,6 +12,8 @@ import org.apache.zookeeper.Watcher.Event.EventType;
 import org.apache.zookeeper.Watcher.Event.KeeperState;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.ConnectStringParser;
+import org.apache.zookeeper.client.HostProvider;
+import org.apache.zookeeper.client.StaticHostProvider;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.jspecify.annotations.Nullable;
 
@@ -28,16 +31,24 @@ public final class OrderlyExpiry implements ZookeeperFactory {
 
   private final ZookeeperFactory handles = new ConfigurableZookeeperFactory();
   private final @Nullable Supplier<List<InetSocketAddress>> fallback;
+  private final @Nullable ConnectionGate gate;
+  private final Consumer<ZooKeeper> authenticate;
 
   public OrderlyExpiry() {
-    this(null);
+    this(null, null, probe -> {});
   }
 
   /**
    * @param fallback see {@link Ensemble#fallback}
+   * @param authenticate does for the gate's probes what Curator does for its handles
    */
-  OrderlyExpiry(@Nullable Supplier<List<InetSocketAddress>> fallback) {
+  OrderlyExpiry(
+      @Nullable Supplier<List<InetSocketAddress>> fallback,
+      @Nullable ConnectionGate gate,
+      Consumer<ZooKeeper> authenticate) {
     this.fallback = fallback;
+    this.gate = gate;
+    this.authenticate = authenticate;
   }
 
   @Override
@@ -55,19 +66,36 @@ public final class OrderlyExpiry implements ZookeeperFactory {
       boolean canBeReadOnly,
       ZKClientConfig configuration)
       throws Exception {
-    if (fallback == null) {
+    if (fallback == null && gate == null) {
+      // Only such a handle can change the ensemble's configuration.
       return handles.newZooKeeper(
           connectString, sessionTimeout, new Orderly(watcher), canBeReadOnly, configuration);
     }
-    InetSocketAddress named = new ConnectStringParser(connectString).getServerAddresses().get(0);
-    InetSocketAddress local = new InetSocketAddress(named.getHostString(), named.getPort());
+    ConnectionGate.Probes probes =
+        host -> {
+          ZooKeeper probe =
+              new ZooKeeper(connectString, sessionTimeout, event -> {}, false, host, configuration);
+          authenticate.accept(probe);
+          return probe;
+        };
+    HostProvider hosts = hosts(connectString);
     return new ZooKeeper(
         connectString,
         sessionTimeout,
         new Orderly(watcher),
         canBeReadOnly,
-        new PacedAttempts(new LocalFirst(local, fallback, System::nanoTime), System::nanoTime),
+        gate == null ? hosts : gate.before(hosts, probes),
         configuration);
+  }
+
+  private HostProvider hosts(String connectString) {
+    List<InetSocketAddress> named = new ConnectStringParser(connectString).getServerAddresses();
+    if (fallback == null) {
+      return new StaticHostProvider(named);
+    }
+    InetSocketAddress local =
+        new InetSocketAddress(named.get(0).getHostString(), named.get(0).getPort());
+    return new PacedAttempts(new LocalFirst(local, fallback, System::nanoTime), System::nanoTime);
   }
 
   /** Puts one handle's events in order. Called only on that handle's event thread. */

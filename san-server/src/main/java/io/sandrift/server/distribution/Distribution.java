@@ -20,6 +20,7 @@ import io.sandrift.server.iscsi.session.Session;
 import io.sandrift.server.iscsi.session.SessionIdentity;
 import io.sandrift.server.net.Trace;
 import io.sandrift.server.net.peer.PeerCalls;
+import io.sandrift.server.net.peer.PeerException;
 import io.sandrift.server.net.peer.PeerRpc;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -313,23 +314,29 @@ public final class Distribution
         .serverOfLogin(identity)
         .orTimeout(NEWS_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
         .handle((server, unknown) -> unknown == null ? othersAmong(server.stream()) : others())
-        .thenCompose(
-            servers ->
-                rpc.askAll(
-                    servers,
-                    DistributionMessages.SESSIONS,
-                    new DistributionMessages.Which(identity.id(), 1),
-                    NEWS_LIMIT))
+        .thenCompose(servers -> isAnotherUsersAt(servers, identity));
+  }
+
+  private CompletableFuture<Boolean> isAnotherUsersAt(
+      List<ServerId> servers, SessionIdentity identity) {
+    DistributionMessages.Which which = new DistributionMessages.Which(identity.id(), 1);
+    return rpc.askAll(servers, DistributionMessages.SESSIONS, which, NEWS_LIMIT)
         .thenApply(
-            answers ->
-                answers.values().stream()
-                    .flatMap(each -> each.sessions().stream())
-                    .anyMatch(
-                        session ->
-                            session.user() != null
-                                && !session.user().equals(identity.user())
-                                && session.isid().equals(identity.isid().toString())))
-        .exceptionally(failure -> false);
+            answers -> {
+              for (ServerId server : others()) {
+                if (servers.contains(server) && !answers.containsKey(server)) {
+                  throw new PeerException(
+                      PeerException.Reason.NO_ANSWER, server + " doesn't answer");
+                }
+              }
+              return answers.values().stream()
+                  .flatMap(each -> each.sessions().stream())
+                  .anyMatch(
+                      session ->
+                          session.user() != null
+                              && !session.user().equals(identity.user())
+                              && session.isid().equals(identity.isid().toString()));
+            });
   }
 
   private CompletableFuture<LoginRoute> route(

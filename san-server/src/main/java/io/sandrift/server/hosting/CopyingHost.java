@@ -4,7 +4,6 @@ import io.netty.channel.EventLoop;
 import io.sandrift.server.hosting.OpenLun.NexusDevice;
 import io.sandrift.server.hosting.fencing.CopyLogins;
 import io.sandrift.server.iscsi.Host;
-import io.sandrift.server.iscsi.access.AttachmentName;
 import io.sandrift.server.scsi.copy.DiskDirectory.CopyDisk;
 import io.sandrift.server.scsi.copy.DiskDirectory.Destination;
 import io.sandrift.server.scsi.disk.DiskDeviceServer;
@@ -18,10 +17,12 @@ import java.util.concurrent.CompletableFuture;
  * A session's host, as the sender of EXTENDED COPY commands that name other disks. Safe for all
  * threads.
  *
+ * @param mayWrite false if its session is read-only
  * @param session its login to the disk that it sends them to
  * @param loop the session's
  */
-record CopyingHost(Host host, CopyLogins.Login session, EventLoop loop, CopyLogins copies) {
+record CopyingHost(
+    Host host, boolean mayWrite, CopyLogins.Login session, EventLoop loop, CopyLogins copies) {
 
   boolean mayUse(LunSpec disk) {
     return host.rights().test(disk.targetName());
@@ -50,7 +51,7 @@ record CopyingHost(Host host, CopyLogins.Login session, EventLoop loop, CopyLogi
       public boolean allows(NexusId nexus, Access access) {
         // An attachment covers the volume's snapshots, from which a copy can name the volume.
         return mayUse(open.disk())
-            && !(access == Access.WRITE && AttachmentName.isReadOnly(nexus.name()))
+            && (mayWrite || access != Access.WRITE)
             && disk.allows(nexus, access);
       }
     };

@@ -106,7 +106,9 @@ public final class Disconnects {
                                     .identity()
                                     .initiatorName()
                                     .equalsIgnoreCase(drop.initiator()))
-                        .map(session -> session.dropWithNotice("the host was detached"))
+                        .map(
+                            session ->
+                                session.dropWithNotice("the volume's attachments have changed"))
                         .toArray(CompletableFuture<?>[]::new))
                 .thenApply(dropped -> true));
   }
@@ -174,10 +176,41 @@ public final class Disconnects {
     }
     revocations.revokeAttachment(volume.lineage(), attachment.id());
     // Safety doesn't depend on the answers: a silent server's sessions are revoked already.
-    peers
-        .askAll(servers.get(), DROP, new Drop(volume.id(), attachment.initiator()), CATCH_UP_LIMIT)
-        .join();
+    drop(volume, attachment.initiator());
     return revocations.shutOut(volume.lineage());
+  }
+
+  /**
+   * Ends the logins of hosts without an attachment, once the volume's access list keeps them out.
+   *
+   * @param survey finds the sessions that are to end; asked once all servers know the list
+   * @return the servers at which one of their writes may still land
+   * @throws CatalogException if ZooKeeper doesn't answer
+   */
+  public SortedSet<ServerId> fenceUnattached(Volume volume, Supplier<AttachedHosts.Survey> survey) {
+    spreadAccessLists();
+    if (!revocations.hasUnattachedLogins(
+        volume.lineage(), NexusScope.of(volume.lineage(), volume.id()))) {
+      return new TreeSet<>();
+    }
+    AttachedHosts.Survey found = survey.get();
+    Set<ServerId> silent = new HashSet<>(found.silent());
+    for (String initiator :
+        found.contacts().stream().map(AttachedHosts.Contact::initiator).distinct().toList()) {
+      silent.addAll(drop(volume, initiator));
+    }
+    return end(volume, List.of(), List.copyOf(silent), () -> {});
+  }
+
+  /** Closes an initiator's sessions at all servers, and returns those that haven't confirmed it. */
+  private Set<ServerId> drop(Volume volume, String initiator) {
+    Set<ServerId> silent = new HashSet<>(servers.get());
+    silent.removeAll(
+        peers
+            .askAll(silent, DROP, new Drop(volume.id(), initiator), CATCH_UP_LIMIT)
+            .join()
+            .keySet());
+    return silent;
   }
 
   /** Before their connections are closed: after that, the login on record may be a newer one. */

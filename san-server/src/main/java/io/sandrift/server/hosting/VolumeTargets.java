@@ -24,6 +24,7 @@ import io.sandrift.server.scsi.disk.DiskDeviceServer;
 import io.sandrift.server.scsi.spc.DeviceIdentification;
 import io.sandrift.server.scsi.spc.DiskIdentity;
 import io.sandrift.server.scsi.task.AdditionalSense;
+import io.sandrift.volume.catalog.CacheMode;
 import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.VolumeId;
 import java.time.Duration;
@@ -168,7 +169,14 @@ public final class VolumeTargets implements LunPresenter {
                     unit ->
                         opening(unit.open(), unit.disk())
                             .open(nexus, host, trace, loop, onFenced)
-                            .thenCombine(unit.known(), (opened, known) -> opened)));
+                            .thenCombine(withoutGuestsKeys(unit), (opened, known) -> opened)));
+  }
+
+  /** Earlier versions let read-only attachments register and reserve. */
+  private static CompletableFuture<Void> withoutGuestsKeys(Unit unit) {
+    return unit.open().disk().isSnapshot()
+        ? unit.known()
+        : unit.known().thenCompose(known -> unit.disk().unregister(AttachmentName::isReadOnly));
   }
 
   /** Opens the disk if it is closed. */
@@ -210,6 +218,7 @@ public final class VolumeTargets implements LunPresenter {
             disk.volume().fixed().blockBytes(),
             units.open(disk.id(), disk.unitName(), lost.fence(opened.lineage(), disk.nexuses())),
             work);
+    device.cacheBy(CacheMode.of(disk.volume().live()));
     openUnits.put(disk.id(), new Unit(opened, device, units.whenKnown(disk.id(), UNIT_LIMIT)));
   }
 
@@ -232,13 +241,11 @@ public final class VolumeTargets implements LunPresenter {
       CompletableFuture<Void> fenced = abandoned.endBefore(opened.lineage(), inLineage);
       CompletableFuture<OpenLun.NexusDevice> opening =
           opened.open(nexus.name(), new SessionLease(host.lease()), trace, loop, onFenced);
+      CompletableFuture<Boolean> mayWrite =
+          opening.thenCompose(
+              its -> access.confirmLogin(opened.volume().id(), nexus.initiatorName()));
       return afterBoth(
-              CompletableFuture.allOf(
-                      fenced,
-                      opening.thenCompose(
-                          its ->
-                              access.confirmAttachment(
-                                  opened.volume().id(), nexus.initiatorName())))
+              CompletableFuture.allOf(fenced, mayWrite)
                   .thenCompose(both -> copies.endOrphans(lineage)),
               opening,
               loop)
@@ -248,11 +255,12 @@ public final class VolumeTargets implements LunPresenter {
                 CopyDisks others =
                     new CopyDisks(
                         new CopyingHost(
-                            host, CopyLogins.Login.of(lineage, its.way().login()), loop, copies));
-                StripedDevice device =
-                    AttachmentName.isReadOnly(nexus.name())
-                        ? its.device().readOnly()
-                        : its.device();
+                            host,
+                            mayWrite.join(),
+                            CopyLogins.Login.of(lineage, its.way().login()),
+                            loop,
+                            copies));
+                StripedDevice device = mayWrite.join() ? its.device() : its.device().readOnly();
                 return new OpenedNexus(
                     disk.by(device, others, attentions(opened, isAfterLoss), its.release()),
                     its.release());
@@ -301,6 +309,7 @@ public final class VolumeTargets implements LunPresenter {
         || !now.volume().fixed().serviceClass().equals(before.volume().fixed().serviceClass())) {
       publish(now, Objects.requireNonNull(targets.find(target), target).opening());
     }
+    unit(now).ifPresent(unit -> unit.disk().cacheBy(CacheMode.of(now.volume().live())));
     if (now.sizeBytes() > before.sizeBytes()) {
       unit(now).ifPresent(unit -> unit.disk().capacityChanged());
     }

@@ -87,7 +87,7 @@ public interface ClientDistribution {
    * Whether another server has a session with these names for a different CHAP user. Called after
    * the initiator has authenticated.
    *
-   * @return completes within about two seconds, never with a failure
+   * @return completes within about two seconds; fails if this server can't tell
    */
   default CompletableFuture<Boolean> isAnotherUsers(SessionIdentity identity) {
     return CompletableFuture.completedFuture(false);

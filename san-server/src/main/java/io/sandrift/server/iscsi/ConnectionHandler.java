@@ -12,6 +12,7 @@ import io.sandrift.iscsi.codec.PduEncoder;
 import io.sandrift.iscsi.codec.PduFault;
 import io.sandrift.iscsi.pdu.InitiatorPdu;
 import io.sandrift.iscsi.pdu.LoginRequest;
+import io.sandrift.iscsi.pdu.LoginResponse;
 import io.sandrift.iscsi.pdu.LoginStatus;
 import io.sandrift.iscsi.pdu.NopOut;
 import io.sandrift.iscsi.pdu.TargetPdu;
@@ -363,11 +364,18 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     server
         .distribution()
         .isAnotherUsers(identity)
-        .thenAcceptAsync(
-            isAnothers -> {
+        .whenCompleteAsync(
+            (isAnothers, failure) -> {
               if (phase != Phase.ADMISSION) {
                 completed.response().release();
-              } else if (isAnothers) {
+              } else if (failure != null
+                  && environment.hasSeveralUsersFor(identity.initiatorName())) {
+                refuse(
+                    ctx,
+                    completed,
+                    LoginStatus.SERVICE_UNAVAILABLE,
+                    "this server can't tell whose the session is: " + failure);
+              } else if (failure == null && isAnothers) {
                 refuseAsAnothers(ctx, completed);
               } else {
                 open(ctx, completed, identity, target);
@@ -490,6 +498,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     write(ctx, completed.withSession(identity.tsih(), created.maxCmdSn()).response());
     if (target != null && !target.equals(server.directory().find(target.name()))) {
       created.drop("the target was withdrawn meanwhile");
+    } else if (target != null && !environment.admits(target, identity.initiatorName())) {
+      // Whoever changed the access list during the login couldn't see this session yet.
+      created.drop("the access list has changed during the login");
     }
     SessionParameters parameters = completed.outcome().parameters();
     decoder.setDigests(new Digests(parameters.headerDigest(), parameters.dataDigest()));
@@ -611,7 +622,14 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
 
   private void writeAndClose(ChannelHandlerContext ctx, TargetPdu pdu) {
     phase = Phase.CLOSED;
-    write(ctx, pdu);
+    if (pdu instanceof LoginResponse response
+        && response.status() == LoginStatus.SERVICE_UNAVAILABLE
+        && environment.isEsxi()) {
+      // ESXi may take this status for a permanent loss. It retries a connection that just ends.
+      response.release();
+    } else {
+      write(ctx, pdu);
+    }
     ctx.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
   }
 }

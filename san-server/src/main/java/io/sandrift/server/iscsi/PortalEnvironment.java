@@ -10,6 +10,7 @@ import io.sandrift.server.iscsi.login.TargetLookup;
 import io.sandrift.server.iscsi.portal.PortalGroup;
 import io.sandrift.server.iscsi.session.SessionIdentity;
 import io.sandrift.server.net.Trace;
+import io.sandrift.server.scsi.task.NexusId;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Objects;
@@ -150,6 +151,15 @@ final class PortalEnvironment implements LoginEnvironment {
       client = distribution.client(from);
     }
     return client;
+  }
+
+  /** Whether a session under this initiator's name could be another CHAP user's. */
+  boolean hasSeveralUsersFor(String initiator) {
+    return required instanceof Authentication.Chap chap && chap.hasSeveralUsersFor(initiator);
+  }
+
+  boolean isEsxi() {
+    return asked != null && NexusId.isEsxi(asked.initiatorName().value());
   }
 
   boolean admits(Target target, String initiator) {

@@ -171,6 +171,7 @@ final class AdminResources {
             mirror::volume,
             volumes.upkeep().snapshots().lineages(),
             volumes.access().imports(),
+            volumes.access().lists(),
             link,
             clock);
     disks =

@@ -1,5 +1,6 @@
 package io.sandrift.server.recovery;
 
+import io.sandrift.load.ensemble.ConnectionGate;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.replication.protocol.Freshness;
@@ -32,6 +33,7 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.cache.ChildData;
 import org.apache.curator.utils.ZKPaths;
 import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.ZooKeeper;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * Compares this server's disk with ZooKeeper at the start and after each reconnection, and keeps
  * the disk's copy of the catalog current in between. After a contradiction it saves nothing more.
  *
- * <p>Safe for all threads. The copy is touched by the starting thread, and from {@link #begin} on
+ * <p>Safe for all threads. The copy is changed by the starting thread, and from {@link #begin} on
  * by {@code catalog-copy} alone.
  */
 public final class CatalogCheck implements AutoCloseable {
@@ -168,6 +170,20 @@ public final class CatalogCheck implements AutoCloseable {
     return contradiction.copy();
   }
 
+  /**
+   * Whether this server may connect to the ZooKeeper behind a probe; see {@link ConnectionGate}. A
+   * failover may be waiting, so this takes a few requests, however large the catalog is. The whole
+   * comparison follows once the server is connected.
+   */
+  public boolean admits(ZooKeeper probe) throws KeeperException, InterruptedException {
+    if (!identity.equals(ClusterIdentity.NONE) && !contradiction.isDone()) {
+      new CatalogProbe(probe)
+          .contradiction(identity, self, counter, copy.newest())
+          .ifPresent(contradiction::complete);
+    }
+    return !contradiction.isDone();
+  }
+
   /** The copy on the disk. Blocks. */
   public SavedCatalog saved() throws IOException {
     return file().read();
@@ -259,7 +275,8 @@ public final class CatalogCheck implements AutoCloseable {
     thread.awaitEnd(Duration.ofSeconds(2));
   }
 
-  private record Reading(SavedCatalog catalog, CatalogComparison comparison) {}
+  private record Reading(
+      List<ChildData> znodes, SavedCatalog catalog, CatalogComparison comparison) {}
 
   /** Reading a tree isn't atomic, so a deletion can make it look old once. */
   private Reading readAndCompare() {
@@ -271,10 +288,11 @@ public final class CatalogCheck implements AutoCloseable {
 
   private Reading readOnce() {
     Freshness.Age counters = counter.compare();
-    SavedCatalog catalog = SavedCatalog.read(zookeeper);
+    List<ChildData> znodes = SavedCatalog.readZnodes(zookeeper);
+    SavedCatalog catalog = SavedCatalog.of(ClusterIdentity.read(zookeeper), znodes, List.of());
     CatalogComparison.Disk disk =
         copy.facts(dataId, counter.state().identity(), hasStoredVolumes.getAsBoolean());
-    return new Reading(catalog, CatalogComparison.of(disk, counters, catalog));
+    return new Reading(znodes, catalog, CatalogComparison.of(disk, counters, catalog));
   }
 
   private SavedCatalog readCounters() {
@@ -340,6 +358,7 @@ public final class CatalogCheck implements AutoCloseable {
       requireSameCluster();
       SavedCatalog counters = readCounters();
       requireSession(session);
+      copy.see(reading.znodes());
       copy.replace(SavedCatalog.merged(List.of(reading.catalog(), counters)));
       checked.checkedIn(session);
       checkedSession = session;

@@ -1,5 +1,6 @@
 package io.sandrift.server.recovery;
 
+import io.sandrift.load.ensemble.Ensemble;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import java.io.IOException;
 import java.util.Collection;
@@ -23,11 +24,21 @@ import org.slf4j.LoggerFactory;
 final class CatalogCopy {
   private static final Logger LOG = LoggerFactory.getLogger(CatalogCopy.class);
 
+  /**
+   * The newest change that the copy has. A ZooKeeper that has it has all earlier ones too.
+   *
+   * @param path the znode that was written, or whose child was created or deleted
+   */
+  record Newest(String path, long zxid) {
+    static final Newest NONE = new Newest(Ensemble.ROOT, 0);
+  }
+
   private final CatalogFile file;
   private final Map<String, Long> zxids = new HashMap<>();
   private ClusterIdentity identity = ClusterIdentity.NONE;
   private long zxid;
   private volatile @Nullable IOException failure;
+  private volatile Newest newest = Newest.NONE;
 
   CatalogCopy(CatalogFile file) throws IOException {
     this.file = file;
@@ -43,6 +54,20 @@ final class CatalogCopy {
     return identity.equals(ofCounter) || ofCounter.equals(ClusterIdentity.NONE)
         ? new CatalogComparison.Disk(dataId, identity, isUsed, zxid, zxids)
         : new CatalogComparison.Disk(dataId, ofCounter, isUsed, 0, Map.of());
+  }
+
+  /** Safe for all threads. */
+  Newest newest() {
+    return newest;
+  }
+
+  /** Takes note of znodes that were just read. */
+  void see(List<ChildData> found) {
+    for (ChildData znode : found) {
+      if (SavedCatalog.lastChange(znode.getStat()) > newest.zxid()) {
+        newest = new Newest(znode.getPath(), SavedCatalog.lastChange(znode.getStat()));
+      }
+    }
   }
 
   Optional<IOException> failure() {
@@ -67,6 +92,7 @@ final class CatalogCopy {
    * @param found those of them that exist
    */
   void update(Collection<String> paths, List<ChildData> found) {
+    see(found);
     Set<String> gone = new HashSet<>(paths);
     found.forEach(znode -> gone.remove(znode.getPath()));
     gone.retainAll(zxids.keySet());

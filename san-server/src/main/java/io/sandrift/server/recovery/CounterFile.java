@@ -9,8 +9,8 @@ import java.nio.file.Path;
 
 /**
  * The file {@code counter.v1}: the cluster's identity and this server's counter. It has two slots,
- * which are overwritten in place, so a crash spoils one at most and a full disk doesn't matter. For
- * one thread at a time.
+ * which are overwritten in place, so a crash spoils one at most and a full disk doesn't matter.
+ * Written by one thread at a time.
  */
 final class CounterFile {
   private static final int SLOT_BYTES = 4096;
@@ -26,7 +26,7 @@ final class CounterFile {
   }
 
   private final Path path;
-  private State state = State.NONE;
+  private volatile State state = State.NONE;
   private long writes;
 
   CounterFile(Path path) throws IOException {

@@ -20,6 +20,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.cache.ChildData;
+import org.apache.zookeeper.data.Stat;
 
 /**
  * One server's copy of the catalog, or a change to it. The copy has every change up to {@code
@@ -44,13 +45,23 @@ public record SavedCatalog(
 
   /** Reads the whole catalog from ZooKeeper. Blocks. */
   public static SavedCatalog read(CuratorFramework zookeeper) {
+    List<ChildData> all = readZnodes(zookeeper);
+    return of(ClusterIdentity.read(zookeeper), all, List.of());
+  }
+
+  static List<ChildData> readZnodes(CuratorFramework zookeeper) {
     List<ChildData> all = new ArrayList<>();
     for (List<String> level = CatalogPaths.SAVED; !level.isEmpty(); ) {
       List<ChildData> found = Znodes.read(zookeeper, level);
       all.addAll(found);
       level = ZnodeTrees.children(zookeeper, found).stream().filter(CatalogPaths::isSaved).toList();
     }
-    return of(ClusterIdentity.read(zookeeper), all, List.of());
+    return all;
+  }
+
+  /** The transaction that last changed a znode or its list of children, where a deletion shows. */
+  static long lastChange(Stat znode) {
+    return Math.max(znode.getMzxid(), znode.getPzxid());
   }
 
   /** The change that these znodes and deletions make. */
@@ -60,8 +71,7 @@ public record SavedCatalog(
     long millis = 0;
     for (ChildData znode : found) {
       znodes.put(znode.getPath(), SavedZnode.of(znode));
-      // A deletion shows only in its parent.
-      zxid = Math.max(zxid, Math.max(znode.getStat().getMzxid(), znode.getStat().getPzxid()));
+      zxid = Math.max(zxid, lastChange(znode.getStat()));
       millis = Math.max(millis, znode.getStat().getMtime());
     }
     return new SavedCatalog(identity, zxid, millis, Map.of(), znodes, removed);

@@ -64,7 +64,8 @@ public final class ServerCounter {
     }
   }
 
-  synchronized CounterFile.State state() {
+  /** Doesn't block. */
+  CounterFile.State state() {
     return file.state();
   }
 
@@ -72,9 +73,11 @@ public final class ServerCounter {
     return compare(find());
   }
 
-  private Freshness.Age compare(Optional<ChildData> znode) {
+  /** Doesn't block. */
+  Freshness.Age compare(Optional<ChildData> znode) {
+    CounterFile.State disk = state();
     return Freshness.RULES.compareCounters(
-        state().confirmed(), state().sent(), znode.map(ServerCounter::decode).orElse(0L));
+        disk.confirmed(), disk.sent(), znode.map(ServerCounter::decode).orElse(0L));
   }
 
   /** Raises the counter, unless the disk and ZooKeeper differ; returns how they compare. */

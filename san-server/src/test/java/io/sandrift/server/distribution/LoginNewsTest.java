@@ -122,6 +122,18 @@ class LoginNewsTest {
     assertThat(callsAtChapLogin()).hasSameSizeAs(OTHERS);
   }
 
+  @Test
+  void aChapLoginIsUndecidedWhileTheServerOfItsLastLoginIsSilent() {
+    environment.lastLogin = CompletableFuture.completedFuture(Optional.of(CONTACTED));
+    assertThat(isAnotherUsers()).failsWithin(Duration.ofSeconds(30));
+  }
+
+  @Test
+  void aServerThatHasLeftHasNoSessions() {
+    environment.lastLogin = CompletableFuture.completedFuture(Optional.of(new ServerId("gone")));
+    assertThat(isAnotherUsers().join()).isFalse();
+  }
+
   private void reserve(Assignment.Kind kind, ServerId from) {
     Assignment decision =
         new Assignment(0, kind, "", "", "", "", from.value(), "", "", "", "", Map.of(), "");
@@ -139,10 +151,13 @@ class LoginNewsTest {
     return peers.calls;
   }
 
+  private CompletableFuture<Boolean> isAnotherUsers() {
+    return distribution.isAnotherUsers(
+        new SessionIdentity("host", new Isid(1), SessionOfTest.TARGET, 1, 1, 0, "id", "alice"));
+  }
+
   private List<String> callsAtChapLogin() {
-    SessionIdentity login =
-        new SessionIdentity("host", new Isid(1), SessionOfTest.TARGET, 1, 1, 0, "id", "alice");
-    assertThat(distribution.isAnotherUsers(login).join()).isFalse();
+    isAnotherUsers().exceptionally(silent -> false).join();
     return peers.calls;
   }
 }

@@ -41,6 +41,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Servers' disks against a real ZooKeeper, which is stopped, copied and put back. */
 @Tag("S12")
@@ -130,6 +132,46 @@ class CatalogCheckTest {
     restoreZooKeeper();
 
     assertThat(open(A).atStart()).isInstanceOf(Result.OldCatalog.class);
+  }
+
+  @Test
+  void aRunningServerConnectsToAZooKeeperThatHasGoneOnWithoutIt() throws Exception {
+    CatalogCheck check = start(A);
+    create("more");
+    zookeeper.setData().forPath(ZooKeeperVolumeCatalog.path(new VolumeName("more")));
+    check.save(ANY).get();
+    backUpZooKeeper();
+    zookeeper.delete().forPath(ZooKeeperVolumeCatalog.path(new VolumeName("more")));
+
+    assertThat(admits(check)).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"creation", "change", "deletion", "counter"})
+  void aRunningServerStaysAwayFromAZooKeeperThatLacksOnlyThis(String last) throws Exception {
+    String more = ZooKeeperVolumeCatalog.path(new VolumeName("more"));
+    create("more");
+    CatalogCheck check = start(A);
+    copy("zookeeper", "backup");
+    switch (last) {
+      case "creation" -> create("new");
+      case "change" -> zookeeper.setData().forPath(more);
+      case "deletion" -> zookeeper.delete().forPath(more);
+      default -> check.raiseCounter();
+    }
+    check.save(ANY).get();
+    restoreZooKeeper();
+
+    assertThat(admits(check)).isFalse();
+    assertThat(check.contradiction()).isDone();
+  }
+
+  @Test
+  void aRunningServerStaysAwayFromAnEmptyZooKeeper() throws Exception {
+    CatalogCheck check = start(A);
+    emptyZooKeeper();
+
+    assertThat(admits(check)).isFalse();
   }
 
   @Test
@@ -302,6 +344,10 @@ class CatalogCheckTest {
       part.close();
     }
     running.clear();
+  }
+
+  private boolean admits(CatalogCheck check) throws Exception {
+    return check.admits(zookeeper.getZookeeperClient().getZooKeeper());
   }
 
   private void create(String name) {

@@ -61,7 +61,16 @@ public record LiveProperties(
             byDefault = Limits.UNSET,
             min = 0,
             max = Limits.MOST_IOPS)
-        int minIops) {
+        int minIops,
+    @Described(
+            title = "Cache mode",
+            words =
+                "When a write is durable: write-through at once, write-back after the host's flush;"
+                    + " auto is write-through for ESXi only. After leaving write-through, rescan the"
+                    + " disk on its hosts, or they won't flush",
+            byDefault = "auto",
+            form = "auto|write-through|write-back")
+        String cacheMode) {
 
   public LiveProperties {
     // Checks the limits, and keeps the burst in one spelling.
@@ -70,7 +79,7 @@ public record LiveProperties(
 
   /** Without limits. */
   public LiveProperties(long sizeBytes, boolean multipath, int replicas, int minInSync) {
-    this(sizeBytes, multipath, replicas, minInSync, 0, 0, Limits.UNSET, 0);
+    this(sizeBytes, multipath, replicas, minInSync, 0, 0, Limits.UNSET, 0, "auto");
   }
 
   /** The volume's own; its service class may add to them. */

@@ -5,6 +5,7 @@ import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.query.DistributionCalls;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.distribution.SessionInfo;
+import io.sandrift.server.hosting.AttachedHosts;
 import io.sandrift.server.hosting.Disconnects;
 import io.sandrift.server.iscsi.access.Attachment;
 import io.sandrift.volume.catalog.CatalogException;
@@ -72,6 +73,17 @@ public final class SessionEnding {
     requireCertain(
         () -> disconnects.fence(volume, attachment),
         "sandrift attachment delete " + volume.name() + " " + attachment.host());
+  }
+
+  /**
+   * See {@link Disconnects#fenceUnattached}.
+   *
+   * @throws Problem if one of their writes may still land
+   */
+  public void fenceUnattached(Volume volume, String host, Supplier<AttachedHosts.Survey> survey) {
+    requireCertain(
+        () -> disconnects.fenceUnattached(volume, survey),
+        "sandrift attachment create " + volume.name() + " " + host);
   }
 
   private List<SessionInfo> close(List<SessionInfo> sessions, String reason) {

@@ -111,8 +111,12 @@ public final class AttachmentsResource implements AdminResource {
               clock.instant().truncatedTo(ChronoUnit.MILLIS));
       Attachment attached =
           lists.attach(volume.id(), wanted, body.has("secret") ? body.text("secret") : null);
-      // An initiator gives up when a server that is behind refuses its first login.
-      ending.spreadAccessLists();
+      if (attached.exclusive() || lists.of(volume.id()).attachments().all().size() == 1) {
+        ending.fenceUnattached(volume, attached.host(), () -> unattached(volume, attached));
+      } else {
+        // An initiator gives up when a server that is behind refuses its first login.
+        ending.spreadAccessLists();
+      }
       exchange.answer(view(volume, attached));
     } catch (IllegalArgumentException e) {
       throw new Problem(422, String.valueOf(e.getMessage()));
@@ -130,14 +134,27 @@ public final class AttachmentsResource implements AdminResource {
     exchange.done();
   }
 
-  /** Hosts that a rule has let in would go on writing beside the attached one. */
+  /**
+   * The sessions that can't stay beside a new attachment: those that began while it was made, and,
+   * beside an exclusive one, those of exports and imports. These return read-only.
+   */
+  private AttachedHosts.Survey unattached(Volume volume, Attachment attached) {
+    AttachedHosts.Survey all = hosts.survey(volume.id());
+    return new AttachedHosts.Survey(
+        all.contacts().stream()
+            .filter(each -> AttachmentName.idOf(each.initiator()).isEmpty())
+            .filter(each -> attached.exclusive() || !lists.isPass(volume.id(), each.initiator()))
+            .toList(),
+        all.silent());
+  }
+
+  /** A host stays logged in when the rule that let it in is removed, so all servers are asked. */
   private void requireNoOtherHosts(Volume volume) {
     AccessList list = lists.of(volume.id());
-    if (!list.isOpen() && list.rules().isEmpty()) {
-      return;
-    }
     AttachedHosts.Survey survey = hosts.survey(volume.id());
-    if (list.attachments().isEmpty() && !survey.silent().isEmpty()) {
+    boolean admitsOthers =
+        list.attachments().isEmpty() && (list.isOpen() || !list.rules().isEmpty());
+    if (admitsOthers && !survey.silent().isEmpty()) {
       throw new Problem(
           503,
           "hosts without an attachment may use volume '"

@@ -11,6 +11,8 @@ import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.backup.Restores;
+import io.sandrift.server.iscsi.access.AccessLists;
+import io.sandrift.server.iscsi.access.Attachment;
 import io.sandrift.server.iscsi.access.ImportMark;
 import io.sandrift.server.iscsi.access.ImportMarks;
 import io.sandrift.volume.catalog.Volume;
@@ -36,6 +38,7 @@ public final class ImportResource implements AdminResource {
   private final Function<VolumeId, Optional<Volume>> known;
   private final Lineages lineages;
   private final ImportMarks marks;
+  private final AccessLists lists;
   private final ZooKeeperStatus coordination;
   private final InstantSource clock;
 
@@ -47,12 +50,14 @@ public final class ImportResource implements AdminResource {
       Function<VolumeId, Optional<Volume>> known,
       Lineages lineages,
       ImportMarks marks,
+      AccessLists lists,
       ZooKeeperStatus coordination,
       InstantSource clock) {
     this.catalog = catalog;
     this.known = known;
     this.lineages = lineages;
     this.marks = marks;
+    this.lists = lists;
     this.coordination = coordination;
     this.clock = clock;
   }
@@ -112,6 +117,7 @@ public final class ImportResource implements AdminResource {
     RequestBody body = exchange.body("source", "initiator");
     String source = body.text("source");
     requireNoRestore(volume, marks.read(volume.id()));
+    requireNoExclusiveHost(volume);
     if (source.length() > MAX_SOURCE_LENGTH) {
       throw new Problem(422, "source has more than " + MAX_SOURCE_LENGTH + " characters");
     }
@@ -125,6 +131,18 @@ public final class ImportResource implements AdminResource {
             lineages.read(volume.lineage()).number());
     marks.update(volume.id(), earlier -> Optional.of(earlier.map(mark::after).orElse(mark)));
     exchange.answer(view(mark));
+  }
+
+  private void requireNoExclusiveHost(Volume volume) {
+    lists.catchUp();
+    Optional<Attachment> attached = lists.of(volume.id()).attachments().exclusive();
+    if (attached.isPresent()) {
+      throw new Problem(
+          409,
+          "volume-in-use",
+          "only host '%2$s' may write to volume '%1$s'; 'sandrift attachment delete %1$s %2$s' comes first"
+              .formatted(volume.name(), attached.get().host()));
+    }
   }
 
   private void admit(Exchange exchange) {

@@ -298,6 +298,11 @@ public final class NexusEpochZnodes implements NexusEpochs {
     return id + "-";
   }
 
+  /** Whether a znode has the name of an attachment's nexus. */
+  static boolean isOfAttachment(String name) {
+    return name.split("@", -1)[0].contains("-");
+  }
+
   /** Whether the znode at a path is that of a server's own way. */
   static boolean isOwnWay(String path, ServerId server) {
     return path.endsWith(name(NexusScope.ofName(path).ownWay(server)));

@@ -92,6 +92,16 @@ public final class Revocations {
     return !logins(lineage, name -> true).isEmpty();
   }
 
+  /** Whether a disk has a login that is neither an attachment's nor a server's own. */
+  public boolean hasUnattachedLogins(VolumeId lineage, NexusScope disk) {
+    return logins(lineage, name -> disk.contains(name) && !NexusEpochZnodes.isOfAttachment(name))
+        .stream()
+        .anyMatch(
+            login ->
+                !NexusEpochZnodes.isOwnWay(
+                    login.getPath(), LoginRecord.decode(login.getData()).server()));
+  }
+
   /**
    * Revokes the logins to some disks that no list of sessions shows: those of copies, those whose
    * connections have just closed, and all at servers that don't answer.

@@ -29,8 +29,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.api.CuratorEvent;
 import org.apache.curator.framework.recipes.cache.ChildData;
 import org.apache.curator.utils.ZKPaths;
+import org.apache.zookeeper.KeeperException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -273,27 +275,23 @@ public final class AccessLists implements AutoCloseable {
   }
 
   /**
-   * Asks ZooKeeper itself whether an attachment still admits this initiator. A login asks after it
-   * has its epoch. So either this sees the detachment, or the fence sees the epoch. Doesn't block.
+   * Asks ZooKeeper itself whether the volume's attachments admit this initiator. A login asks after
+   * it has its epoch. So either this sees an attachment begin or end, or the fence that follows
+   * sees the epoch. Doesn't block.
    *
-   * @return fails if the attachment has ended; completes at once for other initiators
+   * @return whether the initiator may write; fails if it isn't admitted, or nobody can tell
    */
-  public CompletableFuture<Void> confirmAttachment(VolumeId volume, String initiator) {
-    CompletableFuture<Void> confirmed = new CompletableFuture<>();
-    if (AttachmentName.idOf(initiator).isEmpty()) {
-      confirmed.complete(null);
-      return confirmed;
-    }
+  public CompletableFuture<Boolean> confirmLogin(VolumeId volume, String initiator) {
+    CompletableFuture<Boolean> confirmed = new CompletableFuture<>();
     try {
       zookeeper
           .getData()
           .inBackground(
               (client, event) -> {
-                if (admitsAttached(event.getData(), initiator)) {
-                  confirmed.complete(null);
-                } else {
-                  confirmed.completeExceptionally(
-                      new UnavailableException("its attachment has ended, or can't be read"));
+                try {
+                  confirmed.complete(mayWrite(volume, attachmentsIn(event), initiator));
+                } catch (IOException | KeeperException | RuntimeException e) {
+                  confirmed.completeExceptionally(e);
                 }
               })
           .forPath(ROOT + "/" + volume);
@@ -303,13 +301,26 @@ public final class AccessLists implements AutoCloseable {
     return confirmed;
   }
 
-  private static boolean admitsAttached(byte @Nullable [] list, String initiator) {
-    try {
-      return list != null
-          && AccessListJson.decode(list).attachments().admitting(initiator).isPresent();
-    } catch (IOException e) {
-      return false;
+  private static Attachments attachmentsIn(CuratorEvent read) throws IOException, KeeperException {
+    KeeperException.Code code = KeeperException.Code.get(read.getResultCode());
+    return switch (code) {
+      case OK -> AccessListJson.decode(read.getData()).attachments();
+      case NONODE -> Attachments.NONE;
+      default -> throw KeeperException.create(code, read.getPath());
+    };
+  }
+
+  private boolean mayWrite(VolumeId volume, Attachments attachments, String initiator) {
+    if (passes.isFor(volume, initiator)) {
+      return attachments.exclusive().isEmpty();
     }
+    if (attachments.isEmpty() && AttachmentName.idOf(initiator).isEmpty()) {
+      return true;
+    }
+    return !attachments
+        .admitting(initiator)
+        .orElseThrow(() -> new UnavailableException("the volume's attachments keep it out now"))
+        .readOnly();
   }
 
   private String sealed(VolumeId volume, String name, String secret, boolean isTarget) {

@@ -29,6 +29,11 @@ public record Attachments(List<Attachment> all) {
     return all.isEmpty();
   }
 
+  /** The attachment beside which nobody else may write. */
+  public Optional<Attachment> exclusive() {
+    return all.stream().filter(Attachment::exclusive).findAny();
+  }
+
   public Optional<Attachment> ofHost(String host) {
     return all.stream().filter(each -> each.host().equals(host)).findAny();
   }

@@ -86,9 +86,17 @@ public final class ImportMarks implements AutoCloseable {
             .put("lineageNumber", mark.lineageNumber()));
   }
 
-  /** Any format is read: a mark that is ignored would open its volume. */
-  private static ImportMark decode(ChildData znode) throws IOException {
-    JsonNode mark = Json.MAPPER.readTree(znode.getData());
+  /** Any format is read, and damage too: a mark that is ignored would open its volume. */
+  private static ImportMark decode(ChildData znode) {
+    try {
+      return decode(Json.MAPPER.readTree(znode.getData()));
+    } catch (IOException | RuntimeException e) {
+      return new ImportMark(
+          "damaged", new VolumeName("unknown"), "an unreadable record", Instant.EPOCH, "", 0);
+    }
+  }
+
+  private static ImportMark decode(JsonNode mark) {
     return new ImportMark(
         mark.required("id").asText(),
         new VolumeName(mark.required("volume").asText()),

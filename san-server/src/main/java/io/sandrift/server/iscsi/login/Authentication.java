@@ -77,6 +77,16 @@ public sealed interface Authentication {
           && initiators.containsAll(proven.named(user));
     }
 
+    /** Whether this initiator could prove to be more than one user. */
+    public boolean hasSeveralUsersFor(String initiator) {
+      return initiators.stream()
+              .map(ChapCredentials::name)
+              .distinct()
+              .filter(name -> isFor(name, initiator))
+              .count()
+          > 1;
+    }
+
     /** Whether this initiator may use the name. */
     boolean isFor(String name, String initiator) {
       List<InitiatorPattern> patterns = tied.get(name);

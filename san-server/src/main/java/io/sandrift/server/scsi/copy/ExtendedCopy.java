@@ -134,13 +134,18 @@ public final class ExtendedCopy extends SteppedWork {
         return;
       }
     }
+    Destination destination = destinations.get(segment.destination());
     if (left == 0) {
       inSegment = false;
       segmentsDone++;
-      stepped();
+      if (destination != null && destination.unit().isUncached()) {
+        BlockUnit written = destination.unit();
+        written.device().flush(status -> settle(written.response(status, true)));
+      } else {
+        stepped();
+      }
       return;
     }
-    Destination destination = destinations.get(segment.destination());
     if (!isAllowed(segment)) {
       failed(asked.check(CopyRequest.aborted(AdditionalSense.UNREACHABLE_COPY_TARGET)));
     } else if (destination == null) {

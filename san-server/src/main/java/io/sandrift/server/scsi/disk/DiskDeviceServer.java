@@ -19,6 +19,7 @@ import io.sandrift.server.scsi.unit.SharedUnit;
 import io.sandrift.server.scsi.unit.UnitChanges.Outcome;
 import io.sandrift.server.scsi.unit.UnitEvent;
 import io.sandrift.server.scsi.unit.UnitRules;
+import io.sandrift.volume.catalog.CacheMode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 
 /**
  * A volume as a SCSI disk at LUN 0. Any thread may call; what nexuses share is small and either
@@ -48,6 +50,7 @@ public final class DiskDeviceServer implements DeviceServer {
   private final Queue<IncomingCopy> incomingCopies = new ConcurrentLinkedQueue<>();
 
   private volatile BlockUnit unit;
+  private volatile CacheMode cacheMode = CacheMode.AUTO;
 
   /**
    * A disk over a device.
@@ -97,11 +100,11 @@ public final class DiskDeviceServer implements DeviceServer {
       DiskDirectory others,
       Set<AdditionalSense> attentions,
       Runnable onClose) {
-    BlockUnit its = unit.by(device);
     return new DeviceServer() {
       @Override
       public Nexus attach(NexusId id, NexusListener listener) {
-        DiskNexus nexus = DiskDeviceServer.this.attach(id, listener, its, others, onClose);
+        DiskNexus nexus =
+            DiskDeviceServer.this.attach(id, listener, by(device, id), others, onClose);
         attentions.forEach(nexus::establish);
         return nexus;
       }
@@ -111,6 +114,35 @@ public final class DiskDeviceServer implements DeviceServer {
         return DiskDeviceServer.this.reset(cause);
       }
     };
+  }
+
+  private BlockUnit by(StripedDevice device, NexusId nexus) {
+    boolean isFlushing = !NexusId.isEsxi(nexus.initiatorName());
+    return unit.by(device, () -> cacheMode.writesThrough(isFlushing));
+  }
+
+  /** Applies to the commands that begin from now on. Nexuses are told of a change. */
+  public void cacheBy(CacheMode mode) {
+    if (mode != cacheMode) {
+      cacheMode = mode;
+      nexuses.forEach(nexus -> nexus.establish(AdditionalSense.MODE_PARAMETERS_CHANGED));
+    }
+  }
+
+  /**
+   * Removes the registrations of some initiator ports, and a reservation that they hold.
+   *
+   * @return completes when that is done, or has failed
+   */
+  public CompletableFuture<Void> unregister(Predicate<String> isInitiatorPort) {
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    if (shared.latest().reservations().keys().keySet().stream()
+        .anyMatch(registrant -> isInitiatorPort.test(registrant.initiatorPort()))) {
+      shared.change(UnitRules.unregister(isInitiatorPort), outcome -> done.complete(null));
+    } else {
+      done.complete(null);
+    }
+    return done;
   }
 
   /** Gives up a nexus's way to the bytes, unless others share it. */
@@ -134,6 +166,11 @@ public final class DiskDeviceServer implements DeviceServer {
 
   @Override
   public CompletableFuture<Boolean> reset(Nexus cause) {
+    if (cause instanceof DiskNexus nexus && nexus.isGuest()) {
+      // Its own tasks are aborted; those of others, and their reservation, aren't its to end.
+      nexus.establish(AdditionalSense.POWER_ON_RESET_OR_BUS_DEVICE_RESET_OCCURRED);
+      return CompletableFuture.completedFuture(true);
+    }
     CompletableFuture<Boolean> done = new CompletableFuture<>();
     shared.change(
         UnitRules.reset(cause.id()), outcome -> done.complete(outcome instanceof Outcome.Made));
@@ -152,7 +189,7 @@ public final class DiskDeviceServer implements DeviceServer {
     IncomingCopy copy = new IncomingCopy(nexus, aborts);
     incomingCopies.add(copy);
     return new DiskDirectory.Destination(
-        unit.by(device),
+        by(device, nexus),
         () -> {
           incomingCopies.remove(copy);
           onClose.run();
@@ -161,7 +198,7 @@ public final class DiskDeviceServer implements DeviceServer {
 
   /** Copies from this disk that begin from now on take another way to its bytes. */
   public void copyBy(StripedDevice device) {
-    unit = unit.by(device);
+    unit = unit.by(device, () -> false);
   }
 
   /** The device has grown: every nexus is told to ask for the capacity again. */

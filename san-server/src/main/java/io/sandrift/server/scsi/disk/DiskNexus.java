@@ -156,6 +156,18 @@ final class DiskNexus implements Nexus {
     return unit().refuse(sense);
   }
 
+  /**
+   * Whether others may write to the disk, and this nexus may not. It then can't change what they
+   * share: a reservation or SWP would stop the writers.
+   */
+  boolean isGuest() {
+    return unit.device().isReadOnly() && !disk.blockUnit().device().isReadOnly();
+  }
+
+  Execution refuseAsGuest() {
+    return refuse(SenseData.of(SenseKey.DATA_PROTECT, AdditionalSense.WRITE_PROTECTED));
+  }
+
   static Execution conflict() {
     return RESERVATION_CONFLICT;
   }

@@ -120,10 +120,7 @@ final class PrimaryCommands {
             PAGE_CONTROLS[command.byteAt(2) >> 6],
             command.byteAt(2) & 0x3f,
             command.byteAt(3),
-            new ModePages.Medium(
-                nexus.unit().blocks(),
-                nexus.unit().blockBytes(),
-                nexus.unit().device().isReadOnly()));
+            nexus.unit().medium());
     return result instanceof ModePages.Result.Sensed sensed
         ? sensed.data().toExecution(allocationLength)
         : nexus.refuse(((ModePages.Result.Refused) result).sense());
@@ -131,6 +128,9 @@ final class PrimaryCommands {
 
   private static Execution modeSelect(
       DiskNexus nexus, Command command, boolean tenByte, int length) {
+    if (nexus.isGuest()) {
+      return nexus.refuseAsGuest();
+    }
     return ParameterList.receive(
         nexus,
         command,
@@ -143,12 +143,7 @@ final class PrimaryCommands {
                     nexus.id(),
                     mode ->
                         ModePages.select(
-                            mode,
-                            tenByte,
-                            command.byteAt(1),
-                            list,
-                            nexus.unit().blocks(),
-                            nexus.unit().blockBytes())));
+                            mode, tenByte, command.byteAt(1), list, nexus.unit().medium())));
           }
 
           @Override

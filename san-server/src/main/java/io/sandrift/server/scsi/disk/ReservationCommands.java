@@ -75,6 +75,9 @@ final class ReservationCommands {
     if ((command.byteAt(1) & unsupported) != 0) {
       return nexus.refuse(SenseData.invalidFieldInCdb(1));
     }
+    if (nexus.isGuest()) {
+      return nexus.refuseAsGuest();
+    }
     SharedUnit unit = nexus.disk().shared();
     nexus.reserves();
     return perform(unit, UnitRules.reserve(unit.simpleReservation(nexus.id())));
@@ -166,6 +169,9 @@ final class ReservationCommands {
   }
 
   private static Execution out(DiskNexus nexus, Command command, ServiceAction action) {
+    if (nexus.isGuest()) {
+      return nexus.refuseAsGuest();
+    }
     boolean usesScope =
         switch (action) {
           case RESERVE, RELEASE, PREEMPT, PREEMPT_AND_ABORT -> true;

@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * The persistent reservation state of a logical unit. Immutable, so any thread can read it.
@@ -42,6 +43,20 @@ public record ReservationState(
     }
     Registrant everywhere = Registrant.atAllTargetPorts(nexus);
     return keys.containsKey(everywhere) ? Optional.of(everywhere) : Optional.empty();
+  }
+
+  /** The state without the registrations of some initiator ports, and what only they hold. */
+  public ReservationState without(Predicate<String> isInitiatorPort) {
+    Map<Registrant, Long> left = new LinkedHashMap<>(keys);
+    if (!left.keySet().removeIf(each -> isInitiatorPort.test(each.initiatorPort()))) {
+      return this;
+    }
+    Optional<Registrant> holder = left.keySet().stream().filter(this::isHeldBy).findFirst();
+    return new ReservationState(
+        generation + 1,
+        persistsThroughPowerLoss,
+        left,
+        reservation.flatMap(held -> holder.map(next -> new Reservation(next, held.type()))));
   }
 
   /** Whether a registrant holds the reservation. */

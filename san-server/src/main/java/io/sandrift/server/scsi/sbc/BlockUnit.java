@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.StripedDevice;
+import io.sandrift.server.scsi.spc.ModePages;
 import io.sandrift.server.scsi.spc.ModeParameters;
 import io.sandrift.server.scsi.spc.ParameterData;
 import io.sandrift.server.scsi.task.AdditionalSense;
@@ -14,6 +15,7 @@ import io.sandrift.server.scsi.task.ScsiStatus;
 import io.sandrift.server.scsi.task.SenseData;
 import io.sandrift.server.scsi.task.SenseKey;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +38,7 @@ public final class BlockUnit {
   private final BlockLimits limits;
   private final int blockShift;
   private final Supplier<ModeParameters> mode;
+  private final BooleanSupplier isWriteThrough;
   private final Executor executor;
   private final MemoryBudget memory;
 
@@ -47,19 +50,21 @@ public final class BlockUnit {
    */
   public BlockUnit(
       StripedDevice device, BlockLimits limits, Supplier<ModeParameters> mode, Executor executor) {
-    this(device, limits, mode, executor, new MemoryBudget(MAX_HELD_BYTES));
+    this(device, limits, mode, () -> false, executor, new MemoryBudget(MAX_HELD_BYTES));
   }
 
   private BlockUnit(
       StripedDevice device,
       BlockLimits limits,
       Supplier<ModeParameters> mode,
+      BooleanSupplier isWriteThrough,
       Executor executor,
       MemoryBudget memory) {
     this.device = device;
     this.limits = limits;
     this.blockShift = Integer.numberOfTrailingZeros(limits.blockBytes());
     this.mode = mode;
+    this.isWriteThrough = isWriteThrough;
     this.executor = executor;
     this.memory = memory;
   }
@@ -98,9 +103,24 @@ public final class BlockUnit {
     return lba << blockShift;
   }
 
-  /** The same unit by another nexus's way to its bytes; memory and limits are shared. */
-  public BlockUnit by(StripedDevice other) {
-    return new BlockUnit(other, limits, mode, executor, memory);
+  /**
+   * The same unit by another nexus's way to its bytes; memory and limits are shared.
+   *
+   * @param isWriteThrough whether that nexus has no write cache now, whatever MODE SELECT has said
+   */
+  public BlockUnit by(StripedDevice other, BooleanSupplier isWriteThrough) {
+    return new BlockUnit(other, limits, mode, isWriteThrough, executor, memory);
+  }
+
+  /** Whether every change must be durable before it is answered, as if it had FUA. */
+  public boolean isUncached() {
+    return isWriteThrough.getAsBoolean() || !mode.get().writeCache();
+  }
+
+  /** What the mode pages say of this unit. */
+  public ModePages.Medium medium() {
+    return new ModePages.Medium(
+        blocks(), blockBytes(), device.isReadOnly(), isWriteThrough.getAsBoolean());
   }
 
   /** READ: {@code blocks} blocks from {@code lba}. */
@@ -122,8 +142,7 @@ public final class BlockUnit {
     if (refusal != null) {
       return refusal;
     }
-    return receive(
-        blocks, new WriteBlocks(this, offset(lba), forceUnitAccess || !mode.get().writeCache()));
+    return receive(blocks, new WriteBlocks(this, offset(lba), forceUnitAccess || isUncached()));
   }
 
   /** WRITE AND VERIFY; {@code byteCheck} as BYTCHK has it, 0 or 1. */
@@ -183,7 +202,7 @@ public final class BlockUnit {
       // be told that they were written.
       return refuse(SenseData.invalidFieldInCdb(13));
     }
-    boolean durable = forceUnitAccess || !mode.get().writeCache();
+    boolean durable = forceUnitAccess || isUncached();
     return receive(
         2L * blocks,
         new CollectedData(
@@ -199,8 +218,7 @@ public final class BlockUnit {
     if (refusal != null) {
       return refusal;
     }
-    return receive(
-        blocks, new OrBlocks(this, offset(lba), forceUnitAccess || !mode.get().writeCache()));
+    return receive(blocks, new OrBlocks(this, offset(lba), forceUnitAccess || isUncached()));
   }
 
   /**
@@ -226,7 +244,7 @@ public final class BlockUnit {
     if (refusal != null) {
       return refusal;
     }
-    boolean durable = !mode.get().writeCache();
+    boolean durable = isUncached();
     long length = blocks << blockShift;
     if (noData) {
       return later(new DurableWork(this, new ZeroRange(this, offset(lba), length), durable));
@@ -264,7 +282,7 @@ public final class BlockUnit {
     if (length < UnmapList.HEADER_BYTES || command.dataOutLength() < length) {
       return refuse(SenseData.parameterListLengthError());
     }
-    boolean durable = !mode.get().writeCache();
+    boolean durable = isUncached();
     return new Execution.ReceiveData(
         length,
         new CollectedData(

@@ -66,8 +66,9 @@ public final class ModePages {
    * The values for the header and the block descriptor.
    *
    * @param isReadOnly whether the medium is write-protected regardless of SWP
+   * @param isWriteThrough whether WCE is 0 for this nexus, and can't be changed
    */
-  public record Medium(long blocks, int blockBytes, boolean isReadOnly) {}
+  public record Medium(long blocks, int blockBytes, boolean isReadOnly, boolean isWriteThrough) {}
 
   private ModePages() {}
 
@@ -111,7 +112,7 @@ public final class ModePages {
     int before = data.length();
     for (int code : PAGES) {
       if (page == ALL_PAGES || page == code) {
-        appendPage(data, code, current, control);
+        appendPage(data, code, current, control, medium);
       }
     }
     if (data.length() == before) {
@@ -139,7 +140,11 @@ public final class ModePages {
   }
 
   private static void appendPage(
-      ParameterData data, int code, ModeParameters current, PageControl control) {
+      ParameterData data, int code, ModeParameters current, PageControl control, Medium medium) {
+    if (isFixed(code, medium)) {
+      data.bytes(empty(code));
+      return;
+    }
     data.bytes(
         switch (control) {
           case CURRENT -> page(code, current);
@@ -147,6 +152,11 @@ public final class ModePages {
           case CHANGEABLE -> changeable(code);
           case SAVED -> throw new AssertionError();
         });
+  }
+
+  /** Without a cache, the caching page is all zeros: now, by default, and as its mask. */
+  private static boolean isFixed(int code, Medium medium) {
+    return code == CACHING && medium.isWriteThrough();
   }
 
   private static byte[] page(int code, ModeParameters values) {
@@ -199,12 +209,7 @@ public final class ModePages {
    * @param flags the CDB's second byte
    */
   public static Result select(
-      ModeParameters current,
-      boolean tenByte,
-      int flags,
-      byte[] parameterList,
-      long blocks,
-      int blockBytes) {
+      ModeParameters current, boolean tenByte, int flags, byte[] parameterList, Medium medium) {
     if ((flags & 0x01) != 0) {
       return refused(SenseData.invalidFieldInCdb(1, 0)); // SP: nothing can be saved
     }
@@ -228,7 +233,8 @@ public final class ModePages {
     if (parameterList.length < at) {
       return refused(SenseData.parameterListLengthError());
     }
-    if (descriptorLength != 0 && !describesUs(list, header, longDescriptor, blocks, blockBytes)) {
+    if (descriptorLength != 0
+        && !describesUs(list, header, longDescriptor, medium.blocks(), medium.blockBytes())) {
       return refused(SenseData.invalidFieldInParameterList(header));
     }
     ModeParameters result = current;
@@ -238,20 +244,21 @@ public final class ModePages {
       if (hasSubpage || !isPage(code)) {
         return refused(SenseData.invalidFieldInParameterList(at));
       }
-      byte[] now = page(code, result);
+      boolean isFixed = isFixed(code, medium);
+      byte[] now = isFixed ? empty(code) : page(code, result);
       if (parameterList.length - at < now.length) {
         return refused(SenseData.parameterListLengthError());
       }
       if (parameterList[at + 1] != now[1]) {
         return refused(SenseData.invalidFieldInParameterList(at + 1));
       }
-      byte[] mask = changeable(code);
+      byte[] mask = isFixed ? empty(code) : changeable(code);
       for (int i = 2; i < now.length; i++) {
         if (((parameterList[at + i] ^ now[i]) & ~mask[i]) != 0) {
           return refused(SenseData.invalidFieldInParameterList(at + i));
         }
       }
-      result = changed(result, code, parameterList, at);
+      result = isFixed ? result : changed(result, code, parameterList, at);
       at += now.length;
     }
     return new Result.Selected(result);

@@ -1,5 +1,7 @@
 package io.sandrift.server.scsi.task;
 
+import java.util.Locale;
+
 /**
  * An I_T nexus (SAM-5): one initiator port and one target port.
  *
@@ -18,6 +20,11 @@ public record NexusId(String initiatorPort, int relativeTargetPort) {
     return relativeTargetPort == 1
         ? initiatorPort
         : "%s,t,0x%04x".formatted(initiatorPort, relativeTargetPort);
+  }
+
+  /** Whether an initiator's name is one that VMware ESXi gives itself. */
+  public static boolean isEsxi(String initiatorName) {
+    return initiatorName.toLowerCase(Locale.ROOT).startsWith("iqn.1998-01.com.vmware");
   }
 
   /** The initiator's iSCSI name, without the ISID. */

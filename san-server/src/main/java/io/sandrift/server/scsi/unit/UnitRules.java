@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** The possible changes of a unit's state. Pure. */
 public final class UnitRules {
@@ -107,6 +108,16 @@ public final class UnitRules {
       return now.reserved().filter(held -> held.nexus().equals(nexus)).isPresent()
           ? Step.to(with(now, Optional.empty()), true)
           : Step.unchanged(true);
+    };
+  }
+
+  /** Removes the registrations of some initiator ports, as if each had unregistered. */
+  public static UnitChange<Boolean> unregister(Predicate<String> isInitiatorPort) {
+    return now -> {
+      ReservationState left = now.reservations().without(isInitiatorPort);
+      return left.equals(now.reservations())
+          ? Step.unchanged(false)
+          : Step.to(now.with(left, now.reserved(), now.mode(), List.of()), true);
     };
   }
 

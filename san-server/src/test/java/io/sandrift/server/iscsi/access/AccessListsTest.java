@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.sandrift.iscsi.text.ChapCredentials;
 import io.sandrift.iscsi.text.ChapSecret;
+import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.server.iscsi.login.Authentication;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.VolumeId;
@@ -65,6 +66,28 @@ class AccessListsTest {
     }
     zookeeper.close();
     server.close();
+  }
+
+  @Test
+  void aPassOnlyReadsBesideAnExclusiveAttachment() {
+    String pass = other.pass(volume, "").initiator();
+    assertThat(other.confirmLogin(volume, pass).join()).isTrue();
+
+    one.attach(volume, Attachment.create("host1", true, false, Instant.EPOCH), null);
+
+    assertThat(other.confirmLogin(volume, pass).join()).isFalse();
+  }
+
+  @Test
+  void aDamagedImportMarkStillClosesItsVolume() throws Exception {
+    zookeeper
+        .create()
+        .creatingParentsIfNeeded()
+        .forPath(ZnodeTree.IMPORTS.path() + "/" + volume, new byte[] {'{'});
+    try (ImportMarks marks = new ImportMarks(zookeeper)) {
+      marks.start();
+      assertThat(marks.cached(volume)).isPresent();
+    }
   }
 
   @Test

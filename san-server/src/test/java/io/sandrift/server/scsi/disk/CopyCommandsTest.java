@@ -9,6 +9,7 @@ import io.sandrift.server.scsi.sbc.BlockUnit;
 import io.sandrift.server.scsi.task.NexusId;
 import io.sandrift.server.scsi.task.NexusListener;
 import io.sandrift.server.scsi.unit.LoneUnit;
+import io.sandrift.volume.catalog.CacheMode;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
@@ -127,6 +128,17 @@ class CopyCommandsTest {
 
   private byte[][] both() {
     return new byte[][] {target(disk), target(second.get())};
+  }
+
+  @Test
+  void aCopyToAWriteThroughDiskIsFlushedThere() {
+    second.get().server.cacheBy(CacheMode.WRITE_THROUGH);
+    second.get().initiator.send("00");
+
+    assertThat(copy(list(1, both(), segment(0, 1, 1, 0, 0)))).isEqualTo("GOOD");
+
+    assertThat(second.get().replica.flushes()).isPositive();
+    assertThat(disk.replica.flushes()).isZero();
   }
 
   private static byte[] random(int blocks) {

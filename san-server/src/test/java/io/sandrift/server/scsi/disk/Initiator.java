@@ -34,9 +34,13 @@ public final class Initiator implements AutoCloseable {
   }
 
   Initiator(DeviceServer server, String name, int targetPort) {
+    this(server, new NexusId(portName(name), targetPort));
+  }
+
+  Initiator(DeviceServer server, NexusId id) {
     nexus =
         server.attach(
-            new NexusId(portName(name), targetPort),
+            id,
             () -> {
               aborts++;
               return aborting;

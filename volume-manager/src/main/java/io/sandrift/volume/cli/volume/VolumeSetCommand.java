@@ -38,6 +38,7 @@ import picocli.CommandLine.Spec;
     footer = {
       "  sandrift volume set db --multipath",
       "  sandrift volume set db --no-multipath",
+      "  sandrift volume set db --cache-mode write-through",
       "  sandrift volume set db --service-class gold"
     })
 final class VolumeSetCommand implements Runnable {

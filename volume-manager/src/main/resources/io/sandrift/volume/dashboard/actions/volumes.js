@@ -40,6 +40,12 @@ async function classField(value) {
   return textField("serviceClass", "Service class", { value, suggestions, hint: "A new name makes a new class." });
 }
 
+const cacheField = (value) =>
+  choiceField("cacheMode", "Cache mode", asChoices(["auto", "write-through", "write-back"]), {
+    value,
+    hint: "Write-through makes each write durable, and slower. Auto does so for ESXi only.",
+  });
+
 async function create(spec) {
   // The API answers a repeated creation with the volume that exists, which is not what a person means here.
   if (await getVolume(encodeURIComponent(spec.name)).catch(() => null))
@@ -69,16 +75,19 @@ export const createVolume = {
         hint: "Copies, each on another server.",
       }),
       await classField("default"),
+      cacheField("auto"),
       checkField("open", "Open it to every host"),
       checkField("multipath", "Its hosts run multipathing"),
     ],
-    async plan({ name, wanted, replicas, serviceClass, open, multipath }) {
+    async plan({ name, wanted, replicas, serviceClass, cacheMode, open, multipath }) {
+      const cache = cacheMode !== "auto" && { cacheMode };
       const sizeBytes = volumeSize(await parseSize(wanted), 512);
       const { promised, warnings } = await promising(sizeBytes * replicas);
       const flags = {
         size: exactSize(sizeBytes),
         replicas,
         "service-class": serviceClass !== "default" && serviceClass,
+        "cache-mode": cache && cacheMode,
         open,
         multipath,
       };
@@ -88,7 +97,7 @@ export const createVolume = {
         notes: [replicas === "1" && "With one replica, the volume is unavailable while any of its servers is down."],
         command: ["volume", "create", name, flags],
         run: () =>
-          create({ name, sizeBytes, replicas: Number(replicas), serviceClass, multipath, ...(open && { open }) }),
+          create({ name, sizeBytes, replicas: Number(replicas), serviceClass, multipath, ...cache, ...(open && { open }) }),
       };
     },
   }),
@@ -200,6 +209,34 @@ export const setClass = {
         async run() {
           const { warnings } = await send("PATCH", `/v1/volumes/${name}`, { serviceClass });
           return { text: `${name} has the class ${serviceClass}.`, numbers: classes(serviceClass), warnings };
+        },
+      }),
+    };
+  },
+};
+
+export const setCacheMode = {
+  id: "cache-mode",
+  label: "Change cache mode",
+  role: "operator",
+  async open(name) {
+    const volume = await getVolume(name);
+    const modes = (after) => [["Cache mode", volume.cacheMode, after]];
+    return {
+      title: `Cache mode of ${name}`,
+      fields: [cacheField(volume.cacheMode)],
+      plan: ({ cacheMode }) => ({
+        numbers: modes(cacheMode),
+        warnings: [
+          cacheMode === "write-back" && "ESXi doesn't flush, so a power cut loses its last writes.",
+          volume.cacheMode === "write-through" &&
+            cacheMode !== volume.cacheMode &&
+            "Rescan the disk on its hosts afterwards, or they won't flush.",
+        ],
+        command: ["volume", "set", name, { "cache-mode": cacheMode }],
+        async run() {
+          const { warnings } = await send("PATCH", `/v1/volumes/${name}`, { cacheMode });
+          return { text: `${name} has the cache mode ${cacheMode}.`, numbers: modes(cacheMode), warnings };
         },
       }),
     };

@@ -1,0 +1,132 @@
+package io.sandrift.load.ensemble;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.concurrent.locks.LockSupport;
+import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.client.HostProvider;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a client from connecting to a ZooKeeper that hasn't been checked. Safe for all threads.
+ *
+ * <p>ZooKeeper may have been restored from a backup while the client was disconnected. So each
+ * attempt to connect first opens a short session of its own, the probe, and runs the check there.
+ * Until a check passes, the client's users see what they see while ZooKeeper is down. None of their
+ * requests, retries or watches can reach an old ZooKeeper.
+ */
+public final class ConnectionGate {
+  private static final Logger LOG = LoggerFactory.getLogger(ConnectionGate.class);
+
+  /** After a refusal, in place of the pause that the client makes between attempts. */
+  private static final Duration PAUSE = Duration.ofMillis(500);
+
+  /** Decides whether the client may connect. */
+  public interface Check {
+    /** Blocks the client's own thread, so it must not wait for anything that uses the client. */
+    boolean passes(ZooKeeper probe) throws KeeperException, InterruptedException;
+  }
+
+  /** Opens a session with the client's own credentials. */
+  interface Probes {
+    ZooKeeper open(HostProvider host) throws IOException;
+  }
+
+  private volatile @Nullable Check check;
+
+  /** Checks all later attempts. Until this call, the gate is open. */
+  public void guardBy(Check next) {
+    check = next;
+  }
+
+  /** The same hosts, each handed out only after it has passed. */
+  HostProvider before(HostProvider hosts, Probes probes) {
+    return new HostProvider() {
+      @Override
+      public InetSocketAddress next(long spinDelay) {
+        InetSocketAddress host = hosts.next(spinDelay);
+        Check now = check;
+        if (now == null) {
+          return host;
+        }
+        // An interrupt asks for haste; see PacedAttempts.
+        boolean isHurried = Thread.interrupted();
+        if (!passes(now, probes, new OneAttempt(host, hosts.size()))) {
+          LockSupport.parkNanos(isHurried ? 0 : PAUSE.toNanos());
+          // The client takes this for a failed attempt: it fails its requests, and tries again.
+          throw new IllegalStateException("ZooKeeper at " + host + " hasn't passed the check");
+        }
+        if (isHurried) {
+          Thread.currentThread().interrupt();
+        }
+        return host;
+      }
+
+      @Override
+      public int size() {
+        return hosts.size();
+      }
+
+      @Override
+      public void onConnected() {
+        hosts.onConnected();
+      }
+
+      @Override
+      public boolean updateServerList(Collection<InetSocketAddress> all, InetSocketAddress now) {
+        return hosts.updateServerList(all, now);
+      }
+    };
+  }
+
+  private static boolean passes(Check check, Probes probes, HostProvider host) {
+    try (ZooKeeper probe = probes.open(host)) {
+      return check.passes(probe);
+    } catch (KeeperException.ConnectionLossException | InterruptedException e) {
+      return false;
+    } catch (KeeperException | IOException | RuntimeException e) {
+      LOG.warn("ZooKeeper can't be checked, and so isn't used: {}", e.toString());
+      return false;
+    }
+  }
+
+  /** Gives a probe one attempt, as long as one of the client's. Used on the probe's thread. */
+  private static final class OneAttempt implements HostProvider {
+    private final InetSocketAddress host;
+    private final int size;
+    private boolean isUsed;
+
+    OneAttempt(InetSocketAddress host, int size) {
+      this.host = host;
+      this.size = size;
+    }
+
+    @Override
+    public InetSocketAddress next(long spinDelay) {
+      if (isUsed) {
+        LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
+        throw new IllegalStateException("the probe has had its attempt");
+      }
+      isUsed = true;
+      return host;
+    }
+
+    @Override
+    public int size() {
+      return size;
+    }
+
+    @Override
+    public void onConnected() {}
+
+    @Override
+    public boolean updateServerList(Collection<InetSocketAddress> all, InetSocketAddress now) {
+      return false;
+    }
+  }
+}

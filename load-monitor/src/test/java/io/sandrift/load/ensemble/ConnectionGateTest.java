@@ -1,0 +1,56 @@
+package io.sandrift.load.ensemble;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.test.TestingServer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Tag("S12")
+@Timeout(120)
+class ConnectionGateTest {
+  private static final Duration LIMIT = Duration.ofSeconds(60);
+
+  @Test
+  void aRequestWaitsUntilTheCheckHasPassedWithTheClientsOwnRights() throws Exception {
+    Identity user = new Identity(Identity.Scheme.DIGEST, "sandrift", "a password");
+    ConnectionGate gate = new ConnectionGate();
+    AtomicInteger checks = new AtomicInteger();
+    AtomicBoolean isCurrent = new AtomicBoolean();
+    AtomicBoolean wasReached = new AtomicBoolean();
+    try (TestingServer server = new TestingServer();
+        CuratorFramework client =
+            new Ensemble(server.getConnectString(), null, user, false).client(LIMIT, gate)) {
+      client.start();
+      client.create().forPath("/closed", new byte[0]);
+      gate.guardBy(
+          probe -> {
+            wasReached.compareAndSet(false, probe.getData("/closed", false, null).length > 0);
+            checks.incrementAndGet();
+            return isCurrent.get();
+          });
+      server.stop();
+      await().atMost(LIMIT).until(() -> !client.getZookeeperClient().isConnected());
+      CompletableFuture<Integer> written = new CompletableFuture<>();
+      client
+          .setData()
+          .inBackground((unused, event) -> written.complete(event.getResultCode()))
+          .forPath("/closed", new byte[1]);
+
+      server.restart();
+
+      await().atMost(LIMIT).until(() -> checks.get() >= 2);
+      assertThat(wasReached).isFalse();
+      assertThat(client.getZookeeperClient().isConnected()).isFalse();
+      isCurrent.set(true);
+      assertThat(written.get()).isZero();
+    }
+  }
+}

@@ -1,0 +1,110 @@
+package io.sandrift.server.scsi.disk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sandrift.server.scsi.copy.DiskDirectory;
+import io.sandrift.server.scsi.task.NexusId;
+import io.sandrift.volume.catalog.CacheMode;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+@Tag("S11")
+class WriteThroughTest {
+  private static final String ESXI = "iqn.1998-01.com.vmware:esx1-4a5b6c7d";
+  private static final String LINUX = "iqn.1993-08.org.debian:01:1234";
+  private static final String WRITE = "2a 00 00000000 00 0001";
+
+  private final TestDisk disk = new TestDisk();
+
+  @ParameterizedTest
+  @CsvSource({
+    "AUTO, " + LINUX + ", false",
+    "AUTO, " + ESXI + ", true",
+    "WRITE_THROUGH, " + LINUX + ", true",
+    "WRITE_BACK, " + ESXI + ", false"
+  })
+  void theModeAndTheHostDecideAndTheModePageSaysSo(CacheMode mode, String name, boolean isDurable) {
+    disk.server.cacheBy(mode);
+    Initiator host = login(name);
+
+    assertThat(isFlushed(host, WRITE, 512)).isEqualTo(isDurable);
+    assertThat(hasWce(host, "08")).isEqualTo(!isDurable);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "0a 00 0000 01, 512",
+    "2e 00 00000000 00 0001, 512",
+    "41 00 00000000 00 0001, 512",
+    "89 00 0000000000000000 00000001, 1024",
+    "8b 00 0000000000000000 00000001, 512",
+    "93 09 0000000000000000 00000001, 0"
+  })
+  void everyKindOfWriteIsDurable(String cdb, int bytes) {
+    assertThat(isFlushed(login(ESXI), cdb, bytes)).isTrue();
+  }
+
+  @Test
+  void aResetLeavesTheCacheOff() {
+    disk.server.cacheBy(CacheMode.WRITE_THROUGH);
+    Initiator host = login(LINUX);
+
+    assertThat(disk.server.reset(host.nexus()).join()).isTrue();
+    host.send("00");
+
+    assertThat(isFlushed(host, WRITE, 512)).isTrue();
+    assertThat(hasWce(host, "88")).as("by default").isFalse();
+  }
+
+  @Test
+  void modeSelectCannotTurnTheCacheOn() {
+    Initiator host = login(ESXI);
+
+    assertThat(hasWce(host, "48")).as("changeable").isFalse();
+    assertThat(selectCache(host, 0x04)).contains("INVALID_FIELD_IN_PARAMETER_LIST");
+  }
+
+  @Test
+  void aHostThatWritesItsPageBackLeavesOthersTheirCache() {
+    assertThat(selectCache(login(ESXI), 0)).isEqualTo("GOOD");
+
+    assertThat(isFlushed(login(LINUX), WRITE, 512)).isFalse();
+  }
+
+  @Test
+  void aChangeReachesHostsThatAreLoggedIn() {
+    Initiator host = login(LINUX);
+
+    disk.server.cacheBy(CacheMode.WRITE_THROUGH);
+
+    assertThat(host.send("00").summary()).contains("MODE_PARAMETERS_CHANGED");
+    assertThat(isFlushed(host, WRITE, 512)).isTrue();
+  }
+
+  private Initiator login(String name) {
+    return new Initiator(
+        disk.server.by(disk.device, DiskDirectory.EMPTY, Set.of(), () -> {}),
+        new NexusId(name + ",i,0x400000000001", 1));
+  }
+
+  private boolean isFlushed(Initiator host, String cdb, int bytes) {
+    int before = disk.replica.flushes();
+    assertThat(host.send(cdb, new byte[bytes]).summary()).isEqualTo("GOOD");
+    return disk.replica.flushes() > before;
+  }
+
+  private static boolean hasWce(Initiator host, String controlAndPage) {
+    return (host.send("1a 08 " + controlAndPage + " 00 ff 00").data()[6] & 0x04) != 0;
+  }
+
+  private static String selectCache(Initiator host, int flags) {
+    byte[] page = new byte[24];
+    page[4] = 0x08;
+    page[5] = 18;
+    page[6] = (byte) flags;
+    return host.send("15 10 00 00 18 00", page).summary();
+  }
+}

@@ -1,0 +1,24 @@
+package io.sandrift.volume.catalog;
+
+import java.util.Locale;
+
+/** Whether a volume may acknowledge a write before it is durable. */
+public enum CacheMode {
+  /** Write-through for hosts that are known not to flush, and write-back for all others. */
+  AUTO,
+  /** A write is durable once it is acknowledged. */
+  WRITE_THROUGH,
+  /** A write is durable after the host's next flush. */
+  WRITE_BACK;
+
+  public static CacheMode of(LiveProperties volume) {
+    return valueOf(volume.cacheMode().toUpperCase(Locale.ROOT).replace('-', '_'));
+  }
+
+  /**
+   * @param isFlushing false for a host that takes every acknowledged write for durable
+   */
+  public boolean writesThrough(boolean isFlushing) {
+    return this == WRITE_THROUGH || (this == AUTO && !isFlushing);
+  }
+}
