@@ -221,7 +221,7 @@ class DashboardIT {
   private static List<String> stateOf(String volume) throws Exception {
     return List.of(
         get("/v1/volumes/" + volume)
-            .retain("sizeBytes", "replicas", "serviceClass", "limits")
+            .retain("sizeBytes", "replicas", "serviceClass", "cacheMode", "limits")
             .toString(),
         get("/v1/volumes/" + volume + "/access").retain("open", "rules").toString(),
         get("/v1/snapshots?sizes=false&volume=" + volume).findValues("published").toString());

@@ -1,5 +1,6 @@
 package io.sandrift.server.node;
 
+import io.sandrift.load.ensemble.ConnectionGate;
 import io.sandrift.load.ensemble.Ensemble;
 import io.sandrift.load.ensemble.EnsembleException;
 import io.sandrift.load.membership.ServerId;
@@ -67,9 +68,10 @@ record StorageStage(
     Ensemble ensemble;
     CuratorFramework zookeeper;
     CatalogMirror mirror;
+    ConnectionGate gate = new ConnectionGate();
     try {
       ensemble = ensemble(settings, directory, parts);
-      zookeeper = connect(settings, ensemble, directory, parts);
+      zookeeper = connect(settings, ensemble, gate, directory, parts);
       mirror = parts.add(new CatalogMirror(zookeeper));
       mirror.preload();
     } finally {
@@ -80,7 +82,7 @@ record StorageStage(
     Ledger ledger = openLedger(directory, store, parts);
     CatalogStart catalog =
         CatalogStart.run(settings, directory, store, ledger, zookeeper, mirror, parts);
-
+    gate.guardBy(catalog.check()::admits);
     return new StorageStage(directory, store, ledger, ensemble, zookeeper, mirror, catalog);
   }
 
@@ -178,10 +180,14 @@ record StorageStage(
   }
 
   private static CuratorFramework connect(
-      NodeSettings settings, Ensemble ensemble, DataDirectory directory, OpenParts parts)
+      NodeSettings settings,
+      Ensemble ensemble,
+      ConnectionGate gate,
+      DataDirectory directory,
+      OpenParts parts)
       throws SetupException {
     CuratorFramework client =
-        parts.add(ensemble.client(settings.get(ServerSettings.ZOOKEEPER_SESSION_TIMEOUT)));
+        parts.add(ensemble.client(settings.get(ServerSettings.ZOOKEEPER_SESSION_TIMEOUT), gate));
     awaitConnection(ensemble, client);
     try {
       settle(ensemble, client, directory.zookeeperAccess());
