@@ -1,6 +1,7 @@
 # Sourced after servers.sh by the scripts that need an S3 server: SeaweedFS on loopback, with the bucket "bench". Defines
 #   start_s3, stop_s3       its data stay; $s3 is its URL, and $weed its process
 #   s3_with_tls             makes the next start use TLS, with the authority $work/ca.pem
+#   s3_far_away MS          changes $s3 to a link on which each answer comes that late
 #   s3_request PATH CURL-OPTION...      a signed request
 #   s3_shell COMMAND...     runs commands of weed's shell
 
@@ -36,6 +37,33 @@ start_s3() {
   weed=$!
   pids+=("$weed")
   await 90 has_bucket
+}
+
+s3_far_away() {
+  python3 - $((s3_port + 4)) "$s3_port" "$1" <<'PYTHON' &
+import queue, socket, sys, threading, time
+def start(*work): threading.Thread(target=work[0], args=work[1:], daemon=True).start()
+def receive(source, line, delay):
+    try:
+        while data := source.recv(1 << 20): line.put((time.monotonic() + delay, data))
+    except OSError: pass
+    line.put((0, b""))
+def send(line, sink):
+    try:
+        while (item := line.get())[1]: time.sleep(max(0, item[0] - time.monotonic())); sink.sendall(item[1])
+        sink.shutdown(socket.SHUT_WR)
+    except OSError: pass
+listener = socket.create_server(("127.0.0.1", int(sys.argv[1])), backlog=256)
+while True:
+    near, far = listener.accept()[0], socket.create_connection(("127.0.0.1", int(sys.argv[2])))
+    for source, sink, delay in (near, far, 0), (far, near, int(sys.argv[3]) / 1000):
+        sink.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        line = queue.Queue()
+        start(receive, source, line, delay); start(send, line, sink)
+PYTHON
+  pids+=($!)
+  s3=${s3%:*}:$((s3_port + 4))
+  await 10 has_bucket
 }
 
 stop_s3() { kill -9 "$weed" && wait "$weed" 2>/dev/null || true; }

@@ -35,7 +35,7 @@ public record TargetLocation(
       throw new IllegalArgumentException(
           "a URL has at most " + MOST_URL_CHARACTERS + " characters");
     }
-    url = url.replaceFirst("^(file:)?/+", FILE + "/").replaceFirst("/+$", "");
+    url = url.replaceFirst("^(file:)?/(?!/)", FILE + "/").replaceFirst("/+$", "");
     endpoint = endpoint.replaceFirst("/+$", "");
     if (url.startsWith(FILE + "/")) {
       url = FILE + Path.of(url.substring(FILE.length())).normalize();

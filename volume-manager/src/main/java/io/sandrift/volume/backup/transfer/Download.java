@@ -99,7 +99,7 @@ public final class Download {
 
   private PieceRanges write(@Nullable ObjectId present, Position from, boolean comparesFirst) {
     skipped = from.skipped();
-    try (Window window = new Window(threads)) {
+    try (Window window = new Window(threads, repository.roundTrip())) {
       TreeWalk.differences(
           repository,
           backup.top(),

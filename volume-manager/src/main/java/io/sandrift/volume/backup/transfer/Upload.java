@@ -64,7 +64,7 @@ public final class Upload {
     TreeCursor tree = TreeCursor.editing(repository, from.top(), generation);
     TreeCursor earlier = TreeCursor.ofIntactParts(repository, base.top());
     next = from.next();
-    try (Window window = new Window(threads)) {
+    try (Window window = new Window(threads, repository.roundTrip())) {
       changed.forEach(
           next,
           range -> {

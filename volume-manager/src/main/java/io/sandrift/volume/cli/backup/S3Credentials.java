@@ -31,8 +31,7 @@ record S3Credentials(String accessKeyId, String secretAccessKey, String source) 
   private static final Pattern SETTING =
       Pattern.compile(
           "(?i)(?:export\\h+)?(?:aws_)?(access_key_id|secret_access_key|session_token)\\h*[=:]\\h*(.*)");
-  private static final Pattern VALUE =
-      Pattern.compile("(?:\"([^\"]*)\"|'([^']*)'|([^\\s\"']*?))" + COMMENT);
+  private static final Pattern VALUE = Pattern.compile("([\"']?)([^\\s\"']*?)\\1" + COMMENT);
 
   /**
    * Takes the file or the profile that the user names, else the variables, else ~/.aws/credentials.
@@ -86,7 +85,7 @@ record S3Credentials(String accessKeyId, String secretAccessKey, String source) 
           throw new IOException("%s in %s has a space or an unmatched quote".formatted(key, file));
         }
         Map<String, String> values = profiles.computeIfAbsent(name, any -> new HashMap<>());
-        if (values.put(key, value.replaceFirst("$1$2$3")) != null) {
+        if (values.put(key, value.group(2)) != null) {
           throw new IOException("profile '%s' of %s has %s twice".formatted(name, file, key));
         }
       }

@@ -158,10 +158,19 @@ class MailTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"ops", "a@b.c, d@e.f", "a@b.c\r\nBcc: d@e.f", "Ops <ops@example.com>"})
+  @ValueSource(strings = {"ops", "a@b.c, d@e.f", "a@b.c\r\nBcc: d@e.f"})
   void whatIsNoPlainAddressIsRefused(String address) {
     assertThatThrownBy(() -> Mail.smtp("mail", null, "", "san@example.com", List.of(address)))
         .hasMessageContaining("is no mail address");
+  }
+
+  @Test
+  void anAddressMayHaveAName() {
+    Channel.Smtp smtp =
+        Mail.smtp("mail", null, "", "SAN <san@example.com>", List.of("Ops <ops@example.com>"));
+
+    assertThat(smtp.from()).isEqualTo("SAN <san@example.com>");
+    assertThat(smtp.to()).containsExactly("ops@example.com");
   }
 
   @Test

@@ -14,11 +14,13 @@ import io.sandrift.server.monitoring.notify.policy.Delivery;
 import io.sandrift.server.monitoring.notify.policy.Message;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -59,6 +61,14 @@ class WebhookTest {
   @AfterEach
   void stop() {
     receiver.stop(0);
+  }
+
+  @Test
+  void theProxyOfTheEnvironmentIsUsed() throws Exception {
+    Webhook.open(URI.create("http://hooks.invalid/a"), Map.of("HTTP_PROXY", place()))
+        .getResponseCode();
+
+    assertThat(requests).extracting(Request::line).containsExactly("GET http://hooks.invalid/a");
   }
 
   private String place() {
