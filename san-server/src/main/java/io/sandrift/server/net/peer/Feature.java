@@ -52,7 +52,9 @@ public enum Feature {
   TIMES_OF_DAY(4),
   NOTIFICATIONS(3, "notify-1"),
   /** Counting the loss of a data directory in the partition maps. */
-  COUNTED_LOSSES(4);
+  COUNTED_LOSSES(4),
+  /** Backup targets with locks, or with the bucket in the name of the host. */
+  IMMUTABLE_BACKUPS(4);
 
   private final int version;
   private final @Nullable String ability;
