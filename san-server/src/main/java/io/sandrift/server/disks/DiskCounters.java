@@ -4,9 +4,10 @@ import io.sandrift.load.ensemble.ZnodeTable;
 import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.task.Worker;
+import io.sandrift.server.recovery.CounterRounds;
 import io.sandrift.server.replication.CatalogChecks;
 import io.sandrift.server.replication.disks.Disk;
+import io.sandrift.server.replication.protocol.Freshness;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.VolumeId;
@@ -17,40 +18,27 @@ import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.apache.curator.framework.CuratorFramework;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Recognises an added disk that was restored from a backup. Each disk has a counter, which is
- * raised on the disk first, and then in ZooKeeper and in the data directory. A disk that is behind
- * either of these is old. The disk also notes what ZooKeeper had, and so shows when both were
- * restored without it. Safe for all threads; blocks.
+ * raised on the disk first, and then in ZooKeeper and in the data directory. See {@link
+ * Freshness#compareDisk}. Safe for all threads; blocks.
  */
 public final class DiskCounters implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DiskCounters.class);
-
-  /** No disk reaches this value, so one that is expected to have it is old. */
-  private static final long UNKNOWN = Long.MAX_VALUE;
-
-  private static final Duration PAUSE = Duration.ofSeconds(10);
-  private static final int IDLE_ROUNDS = 30;
-  private static final Duration RAISE_LIMIT = Duration.ofSeconds(5);
-  private static final Duration STOP_LIMIT = Duration.ofSeconds(2);
 
   private record Values(Map<Integer, Long> byDisk) {}
 
@@ -66,13 +54,8 @@ public final class DiskCounters implements AutoCloseable {
   private final ZnodeTable<Values> table;
   private final Path ownCopy;
   private final Map<Disk, Path> mounts = new ConcurrentHashMap<>();
-  private final Worker thread = new Worker("disk-counters");
-
-  /** The raise that hasn't begun yet, which all who ask share. */
-  private final AtomicReference<@Nullable CompletableFuture<Void>> next = new AtomicReference<>();
-
-  private long lastActivity;
-  private int idleRounds;
+  private final CounterRounds rounds =
+      new CounterRounds("disk-counters", this::activity, this::raiseNow, () -> {});
 
   /**
    * @param directory in the data directory
@@ -95,17 +78,25 @@ public final class DiskCounters implements AutoCloseable {
    */
   public void distrustUnknown(DiskRegistry registry) {
     Map<Integer, Long> known = inZooKeeper();
-    Map<Integer, Long> unknown =
+    Map<Integer, Long> expected =
         registry.disks().stream()
-            .filter(disk -> disk != Disk.FIRST && !known.containsKey(disk))
-            .collect(Collectors.toMap(disk -> disk, disk -> UNKNOWN));
-    if (!unknown.isEmpty()) {
-      publish(unknown);
+            .filter(disk -> disk != Disk.FIRST)
+            .collect(
+                Collectors.toMap(
+                    disk -> disk, disk -> Freshness.RULES.expectedOfDisk(find(known, disk))));
+    expected.entrySet().removeAll(known.entrySet());
+    if (!expected.isEmpty()) {
+      publish(expected);
     }
   }
 
+  /** Whether ZooKeeper vouches for no disk of this server, as after a recovery of the catalog. */
+  public boolean areAllUnknown() {
+    return inZooKeeper().isEmpty();
+  }
+
   void start() {
-    thread.every(PAUSE, this::round);
+    rounds.start();
   }
 
   /** Enters a new disk, before the list names it. */
@@ -114,8 +105,21 @@ public final class DiskCounters implements AutoCloseable {
   }
 
   boolean isOld(int disk, Path mount) throws IOException {
-    return read(mount).value()
-        < Math.max(inZooKeeper().getOrDefault(disk, 0L), inDataDirectory().getOrDefault(disk, 0L));
+    return compare(disk, read(mount), inZooKeeper(), inDataDirectory()) == Freshness.Age.OLD_DISK;
+  }
+
+  private static Freshness.Age compare(
+      int disk, Counter counter, Map<Integer, Long> inZooKeeper, Map<Integer, Long> inDirectory) {
+    return Freshness.RULES.compareDisk(
+        counter.value(),
+        counter.confirmed(),
+        find(inZooKeeper, disk),
+        inDirectory.getOrDefault(disk, 0L));
+  }
+
+  private static OptionalLong find(Map<Integer, Long> values, int disk) {
+    Long value = values.get(disk);
+    return value == null ? OptionalLong.empty() : OptionalLong.of(value);
   }
 
   /**
@@ -123,10 +127,7 @@ public final class DiskCounters implements AutoCloseable {
    * date: a partition that has moved since would read as zeros, and its data would be freed.
    */
   void requireCatalogIsCurrent(int disk, Path mount) throws IOException {
-    // A recovery of the catalog deletes the counters in ZooKeeper.
-    Long known = inZooKeeper().get(disk);
-    if (known != null
-        && read(mount).confirmed() > Math.max(known, inDataDirectory().getOrDefault(disk, 0L))) {
+    if (compare(disk, read(mount), inZooKeeper(), inDataDirectory()) == Freshness.Age.OLD_CATALOG) {
       throw new IOException(
           "it is newer than the data directory and ZooKeeper, which were restored without it; bring"
               + " the newer data directory back, or see 'Restoring a server' in the manual's page on disks");
@@ -138,10 +139,10 @@ public final class DiskCounters implements AutoCloseable {
     long known = inZooKeeper().getOrDefault(disk.number(), 0L);
     long expected =
         LongStream.of(read(mount).value(), known, inDataDirectory().getOrDefault(disk.number(), 0L))
-            .filter(value -> value != UNKNOWN)
+            .filter(value -> value != Freshness.UNREACHABLE)
             .max()
             .orElse(0);
-    write(mount, new Counter(expected + 1, known == UNKNOWN ? 0 : known));
+    write(mount, new Counter(expected + 1, known == Freshness.UNREACHABLE ? 0 : known));
     DurableFiles.syncName(file(mount));
     publish(Map.of(disk.number(), expected + 1));
     mounts.put(disk, mount);
@@ -157,19 +158,14 @@ public final class DiskCounters implements AutoCloseable {
     if (concerned.isEmpty()) {
       return CompletableFuture.completedFuture(null);
     }
-    CompletableFuture<Void> mine = new CompletableFuture<>();
-    CompletableFuture<Void> shared = next.compareAndExchange(null, mine);
-    if (shared == null) {
-      thread.execute(() -> raiseNow(mine));
-    }
-    return Objects.requireNonNullElse(shared, mine)
+    return rounds
+        .raise()
         .thenRun(
             () -> {
               if (!concerned.stream().allMatch(Disk::isWorking)) {
                 throw new UnavailableException("a disk has stopped working");
               }
-            })
-        .orTimeout(RAISE_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+            });
   }
 
   /** Has the disks' counters raised whenever the server's is. */
@@ -197,49 +193,47 @@ public final class DiskCounters implements AutoCloseable {
     };
   }
 
-  private void raiseNow(CompletableFuture<Void> result) {
-    next.set(null);
-    try {
-      // A disk that is being opened raises its counter first, and is included afterwards.
-      Map<Disk, Path> all = Map.copyOf(mounts);
-      Map<Integer, Long> known = inZooKeeper();
-      Map<Integer, Long> raised = new HashMap<>();
-      for (Map.Entry<Disk, Path> each : all.entrySet()) {
-        Disk disk = each.getKey();
+  /** A disk that fails or hangs is left out; those who wait for the raise hear of it. */
+  private void raiseNow() throws IOException {
+    // A disk that is being opened raises its counter first, and is included afterwards.
+    Map<Disk, Path> all = Map.copyOf(mounts);
+    if (all.keySet().stream().noneMatch(Disk::isWorking)) {
+      return;
+    }
+    Map<Integer, Long> known = inZooKeeper();
+    Map<Integer, Long> raised = new HashMap<>();
+    StoreException failure = null;
+    for (Map.Entry<Disk, Path> each : all.entrySet()) {
+      Disk disk = each.getKey();
+      try {
         if (disk.isWorking()) {
-          raised.put(
-              disk.number(),
-              disk.call(() -> raise(each.getValue(), known.getOrDefault(disk.number(), 0L))));
+          raised.put(disk.number(), disk.call(() -> raise(disk.number(), each.getValue(), known)));
         }
+      } catch (StoreException e) {
+        failure = e;
       }
-      publish(raised);
-      result.complete(null);
-    } catch (StoreException | RuntimeException e) {
-      LOG.debug("The disks' counters are raised later: {}", e.toString());
-      result.completeExceptionally(e);
+    }
+    publish(raised);
+    if (failure != null) {
+      throw new IOException(failure.getMessage(), failure);
     }
   }
 
-  private static long raise(Path mount, long inZooKeeper) throws IOException {
-    long value = read(mount).value();
-    if (value < inZooKeeper) {
+  private static long raise(int disk, Path mount, Map<Integer, Long> inZooKeeper)
+      throws IOException {
+    Counter counter = read(mount);
+    if (compare(disk, counter, inZooKeeper, Map.of()) == Freshness.Age.OLD_DISK) {
       throw new IOException(mount + " has gone back in time");
     }
-    write(mount, new Counter(value + 1, inZooKeeper));
-    return value + 1;
+    write(mount, new Counter(counter.value() + 1, inZooKeeper.getOrDefault(disk, 0L)));
+    return counter.value() + 1;
   }
 
-  private void round() {
-    long activity =
-        mounts.keySet().stream()
-            .map(disk -> disk.store().activity())
-            .mapToLong(its -> its.flushes() + its.dirtyBytes())
-            .sum();
-    if (activity != lastActivity || ++idleRounds >= IDLE_ROUNDS) {
-      lastActivity = activity;
-      idleRounds = 0;
-      raise();
-    }
+  private long activity() {
+    return mounts.keySet().stream()
+        .map(disk -> disk.store().activity())
+        .mapToLong(its -> its.flushes() + its.dirtyBytes())
+        .sum();
   }
 
   private synchronized void publish(Map<Integer, Long> changes) {
@@ -300,8 +294,6 @@ public final class DiskCounters implements AutoCloseable {
   /** Raises the counters a last time. */
   @Override
   public void close() {
-    raise();
-    thread.finish();
-    thread.awaitEnd(STOP_LIMIT);
+    rounds.close();
   }
 }

@@ -60,6 +60,12 @@ public record DiskList(List<Entry> disks, int nextNumber) {
     return new DiskList(Stream.concat(disks.stream(), Stream.of(added)).toList(), nextNumber + 1);
   }
 
+  /** This list, and the disks that were added to the other one after it. */
+  DiskList withLaterOf(DiskList other) {
+    Stream<Entry> later = other.disks.stream().filter(each -> each.number >= nextNumber);
+    return new DiskList(Stream.concat(disks.stream(), later).toList(), other.nextNumber);
+  }
+
   DiskList with(int number, Use use) {
     return changed(number, old -> new Entry(number, old.id, old.name, old.path, use));
   }

@@ -10,7 +10,7 @@ import io.sandrift.server.replication.FaultPoint;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.replication.disks.Homes;
-import io.sandrift.server.replication.disks.MovedCopies;
+import io.sandrift.server.replication.protocol.HomeChoice;
 import io.sandrift.server.store.StoreUsage;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.catalog.LineageSpec;
@@ -439,7 +439,7 @@ final class DiskMover {
   private void sweep(Disk disk) {
     boolean isDone = true;
     for (VolumeId id : disk.store().volumes()) {
-      isDone &= !isStopping.getAsBoolean() && adoptMovedCopies(id) && sweep(disk, id);
+      isDone &= !isStopping.getAsBoolean() && correctHomes(id) && sweep(disk, id);
     }
     if (isDone) {
       swept.add(disk);
@@ -448,23 +448,17 @@ final class DiskMover {
 
   /**
    * Corrects the homes of a lineage that was opened before one of its disks came: a partition that
-   * is placed anew gets the disk of its {@link MovedCopies}. Returns true if none was found.
+   * is placed anew gets the disk that {@link HomeChoice} names. Returns true if none was found.
    */
-  private boolean adoptMovedCopies(VolumeId id) {
+  private boolean correctHomes(VolumeId id) {
     KnownLineage known = volumes.known().find(id).orElse(null);
     if (known == null || known.map().replicasAt(MissingDisk.of(setup.server())) == 0) {
       return true;
     }
-    MovedCopies moved = disks.movedCopies();
-    PartitionMap map = known.map().unpack();
-    List<Integer> found =
-        IntStream.range(0, map.size())
-            .filter(p -> moved.betterHome(known.spec(), p, map.entry(p)).isPresent())
-            .boxed()
-            .toList();
+    Set<Integer> found = disks.foundElsewhere(known.spec(), known.map().unpack()).keySet();
     try {
       if (!found.isEmpty()) {
-        open(id).release(found, moved::awaitsRecovery);
+        open(id).release(found, entry -> HomeChoice.awaitsRecovery(entry, setup.server()));
       }
     } catch (StoreException | RuntimeException e) {
       LOG.debug("Volume '{}' gets its homes later: {}", known.spec().name(), e.toString());

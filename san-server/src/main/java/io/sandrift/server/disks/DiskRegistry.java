@@ -4,6 +4,8 @@ import io.sandrift.load.ensemble.ZnodeTable;
 import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.recovery.SavedCatalog;
+import io.sandrift.server.recovery.SavedZnode;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.HomeRecords;
 import io.sandrift.server.replication.disks.Homes;
@@ -16,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.apache.curator.framework.CuratorFramework;
@@ -34,7 +37,12 @@ public final class DiskRegistry implements HomeRecords, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DiskRegistry.class);
   private static final int FORMAT = 1;
 
-  private record StoredHomes(List<Integer> disks) {}
+  private record StoredHomes(List<Integer> disks, long lastMove) {
+
+    Homes homes() {
+      return Homes.of(disks, lastMove);
+    }
+  }
 
   private final ServerId self;
   private final ZnodeTable<DiskList> lists;
@@ -77,11 +85,38 @@ public final class DiskRegistry implements HomeRecords, AutoCloseable {
 
   private static Homes decode(ChildData znode) {
     try {
-      return Homes.of(Json.readStored(znode.getData(), FORMAT, StoredHomes.class).disks());
+      return Json.readStored(znode.getData(), FORMAT, StoredHomes.class).homes();
     } catch (IOException | RuntimeException e) {
       LOG.error(
           "{} can't be read, so its copies count as missing: {}", znode.getPath(), e.toString());
       return Homes.UNREADABLE;
+    }
+  }
+
+  /**
+   * Adds the disks and the later homes that only this server's saved catalog knows, after the
+   * catalog was recovered without it. None of its copies may count as in sync afterwards. Blocks.
+   *
+   * @param exists whether the recovered catalog has a lineage
+   */
+  public void bringBack(SavedCatalog saved, Predicate<VolumeId> exists) throws IOException {
+    SavedZnode disks = saved.znodes().get(ZnodeTree.DISKS.path() + "/" + self);
+    if (disks == null) {
+      return;
+    }
+    DiskList own = Json.readStored(disks.data(), FORMAT, DiskList.class);
+    if (own.nextNumber() > list.nextNumber()) {
+      change(known -> known.withLaterOf(own));
+    }
+    for (SavedZnode znode : saved.beneath(ZnodeTree.HOMES.path() + "/" + self)) {
+      VolumeId id = VolumeId.parse(ZKPaths.getNodeFromPath(znode.path()));
+      Homes its = decode(new ChildData(znode.path(), null, znode.data()));
+      if (exists.test(id)
+          && !its.equals(Homes.UNREADABLE)
+          && find(id).filter(known -> known.lastMove() >= its.lastMove()).isEmpty()
+          && its.toList().stream().allMatch(disk -> disk == Homes.NONE || disks().contains(disk))) {
+        save(id, its);
+      }
     }
   }
 
@@ -159,7 +194,7 @@ public final class DiskRegistry implements HomeRecords, AutoCloseable {
   public void save(VolumeId lineage, Homes changed) {
     // This fails if ZooKeeper contradicts the disk, and then nothing must be written there.
     saveCatalog.run();
-    stored.put(lineage.toString(), new StoredHomes(changed.toList()));
+    stored.put(lineage.toString(), new StoredHomes(changed.toList(), changed.lastMove()));
     saveCatalog.run();
     homes.put(lineage, changed);
   }

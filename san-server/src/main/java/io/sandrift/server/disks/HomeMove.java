@@ -36,7 +36,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>To a replica, the suspension is a restart of its server: it returns with the same data, marks
  * and record, and catches up. Requests for a single copy wait. Until the record is saved the
- * targets hold only leftovers, so an interrupted move starts over.
+ * targets hold only leftovers, so an interrupted move starts over. After it they get their move
+ * numbers, and only then their requests.
  */
 final class HomeMove {
   private static final Logger LOG = LoggerFactory.getLogger(HomeMove.class);

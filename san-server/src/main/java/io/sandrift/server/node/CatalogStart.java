@@ -27,6 +27,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.apache.curator.framework.CuratorFramework;
 import org.slf4j.Logger;
@@ -79,7 +80,11 @@ record CatalogStart(
       Optional<String> oldDisk = Optional.empty();
       if (result instanceof CatalogCheck.Result.OldDisk old) {
         DiskRegistry disks = new DiskRegistry(zookeeper, self, () -> {});
-        new DiskCounters(zookeeper, self, files(directory)).distrustUnknown(disks);
+        DiskCounters counters = new DiskCounters(zookeeper, self, files(directory));
+        if (counters.areAllUnknown()) {
+          bringBack(disks, check.saved(), settings, directory, mirror);
+        }
+        counters.distrustUnknown(disks);
         // An empty replacement is behind, too, but the operator has accepted its zeros.
         // Beside added disks, those would be holes in volumes that look whole.
         if (replacement.isEmpty() || !store.volumes().isEmpty() || disks.hasAddedDisks()) {
@@ -122,6 +127,22 @@ record CatalogStart(
       Files.createDirectories(files(directory));
       DurableFiles.syncName(files(directory));
       new CatalogFile(file).write(spare.get());
+    }
+  }
+
+  /** The spare on the disks is newer if the data directory is new, or was restored. */
+  private static void bringBack(
+      DiskRegistry disks,
+      SavedCatalog own,
+      NodeSettings settings,
+      DataDirectory directory,
+      CatalogMirror mirror)
+      throws IOException {
+    mirror.start();
+    Path root = Path.of(settings.get(ServerSettings.STORE_DISKS));
+    SavedCatalog spare = SpareCatalogs.newest(root, directory.dataId()).orElse(SavedCatalog.NONE);
+    for (SavedCatalog saved : List.of(own, spare)) {
+      disks.bringBack(saved, lineage -> mirror.map(lineage).isPresent());
     }
   }
 

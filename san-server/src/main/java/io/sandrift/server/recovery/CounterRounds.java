@@ -12,20 +12,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Raises this server's counter on request, every few seconds while data or the catalog change,
- * every few minutes otherwise, and at a stop. Safe for all threads; works on {@code
- * catalog-counter}.
+ * Raises a counter on request, every few seconds while what it stands for changes, every few
+ * minutes otherwise, and at a stop. Safe for all threads. The server's counter and those of its
+ * added disks have a thread each, so that a hung disk doesn't hold the server up.
  */
-final class CounterRounds implements AutoCloseable {
+public final class CounterRounds implements AutoCloseable {
+
   private static final Logger LOG = LoggerFactory.getLogger(CounterRounds.class);
   private static final Duration PAUSE = Duration.ofSeconds(10);
   private static final int IDLE_ROUNDS = 30;
   private static final Duration RAISE_LIMIT = Duration.ofSeconds(5);
   private static final Duration STOP_LIMIT = Duration.ofSeconds(2);
 
-  private final CatalogCheck check;
-  private final LongSupplier writes;
-  private final Worker thread = new Worker("catalog-counter");
+  /** Raises a counter; blocks. */
+  public interface Raise {
+    void run() throws IOException;
+  }
+
+  private final Worker thread;
+  private final LongSupplier activity;
+  private final Raise raise;
+  private final Runnable afterRound;
 
   /** The raise that hasn't begun yet, which all who ask share. Guarded by this. */
   private @Nullable CompletableFuture<?> next;
@@ -34,19 +41,40 @@ final class CounterRounds implements AutoCloseable {
   private int idleRounds;
 
   /**
+   * @param activity asked in each round; changes whenever a raise is due
+   * @param afterRound follows the raises that nobody has asked for
+   */
+  public CounterRounds(String thread, LongSupplier activity, Raise raise, Runnable afterRound) {
+    this.thread = new Worker(thread);
+    this.activity = activity;
+    this.raise = raise;
+    this.afterRound = afterRound;
+  }
+
+  /**
+   * The rounds of the server's own counter. They also retry a copy of the catalog that has failed.
+   *
    * @param writes changes whenever the store is written
    */
   CounterRounds(CatalogCheck check, LongSupplier writes) {
-    this.check = check;
-    this.writes = writes;
+    this(
+        "catalog-counter",
+        () -> {
+          check.tick();
+          return check.saveFailure().isPresent()
+              ? System.nanoTime()
+              : writes.getAsLong() + check.changes();
+        },
+        check::raiseCounter,
+        check::saveCounters);
   }
 
-  void start() {
+  public void start() {
     thread.every(PAUSE, this::round);
   }
 
   /** Completes when a raise that began after this call has succeeded. */
-  synchronized CompletableFuture<?> raise() {
+  public synchronized CompletableFuture<?> raise() {
     if (next == null) {
       next = thread.submit(this::raiseNow);
     }
@@ -57,27 +85,25 @@ final class CounterRounds implements AutoCloseable {
     synchronized (this) {
       next = null;
     }
-    check.raiseCounter();
+    raise.run();
     return true;
   }
 
   private void round() {
-    check.tick();
-    long activity = writes.getAsLong() + check.changes();
-    if (activity != lastActivity
-        || ++idleRounds >= IDLE_ROUNDS
-        || check.saveFailure().isPresent()) {
+    long now = activity.getAsLong();
+    if (now != lastActivity || ++idleRounds >= IDLE_ROUNDS) {
       try {
-        check.raiseCounter();
-        check.saveCounters();
-        lastActivity = activity;
+        raise.run();
+        afterRound.run();
+        lastActivity = now;
         idleRounds = 0;
       } catch (IOException | CatalogException e) {
-        LOG.debug("The counter is raised later: {}", e.toString());
+        LOG.debug("A counter is raised later: {}", e.toString());
       }
     }
   }
 
+  /** Raises the counter a last time. */
   @Override
   public void close() {
     raise();

@@ -4,10 +4,12 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.replication.ledger.Ledger;
 import io.sandrift.server.replication.ledger.LineageLedger;
 import io.sandrift.server.replication.protocol.Freshness;
+import io.sandrift.server.replication.protocol.HomeChoice;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.DamagedCatalogException;
+import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
@@ -18,6 +20,7 @@ import io.sandrift.volume.partition.MissingDisk;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionMaps;
+import io.sandrift.volume.stripe.StripeLayout;
 import io.sandrift.volume.text.Words;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -115,7 +118,7 @@ public final class OldCopies {
       }
       if (isPresent && attempt == 0 && stored.contains(map.volume())) {
         boolean isIncomplete = mayLackFoldedData(map.volume());
-        replaceRecords(map, isIncomplete ? ReplicaRecord.NONE : Freshness.OLD_COPY);
+        replaceRecords(volume, map, isIncomplete ? ReplicaRecord.NONE : Freshness.OLD_COPY);
         if (isIncomplete) {
           mirror.volumesOf(map.volume()).forEach(each -> incomplete.add(each.name()));
         }
@@ -137,18 +140,29 @@ public final class OldCopies {
         "the partition map of volume '" + volume.name() + "' changes all the time; start again");
   }
 
+  private boolean hasData(Volume volume, int partition) {
+    LineageSpec spec = LineageSpec.of(volume);
+    StripeLayout layout = new StripeLayout(spec.stripeUnitBytes(), spec.partitions());
+    return store
+        .find(spec.id())
+        .filter(its -> its.unitsOf(layout, partition).findAny().isPresent())
+        .isPresent();
+  }
+
   private boolean mayLackFoldedData(VolumeId lineage) {
     LongPredicate folded = FoldRules.mayHaveBeenFolded(mirror.lineage(lineage));
     return store.find(lineage).filter(extents -> extents.mayHaveLayerOf(folded)).isPresent();
   }
 
-  /** A single copy has no record, and gets one, so that it can show as stale and not as empty. */
-  private void replaceRecords(PartitionMap map, ReplicaRecord record) {
+  /** A single copy has no record. It gets one if its data are here, and so shows as stale. */
+  private void replaceRecords(Volume volume, PartitionMap map, ReplicaRecord record) {
     LineageLedger records = ledger.volume(map.volume(), map.size());
     List<CompletableFuture<?>> saves = new ArrayList<>();
     for (int partition = 0; partition < map.size(); partition++) {
       if (!records.record(partition).isNone()
-          || MissingDisk.without(map.entry(partition).replicas()).equals(Set.of(self))) {
+          || (MissingDisk.without(map.entry(partition).replicas()).equals(Set.of(self))
+              && records.move(partition) != HomeChoice.NO_COPY
+              && hasData(volume, partition))) {
         CompletableFuture<Boolean> saved = new CompletableFuture<>();
         records.partition(partition).save(record, () -> saved.complete(true));
         saves.add(saved);

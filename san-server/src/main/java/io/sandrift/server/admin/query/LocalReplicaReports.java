@@ -106,8 +106,7 @@ public final class LocalReplicaReports implements Supplier<Map<String, Report>> 
 
   private boolean isOutOfReach(LineageSpec spec, int partition, PartitionEntry entry) {
     return entry.replicas().contains(self)
-        && (disks.isLost(spec.id(), partition)
-            || disks.movedCopies().mayBeElsewhere(spec, partition, entry));
+        && (disks.isLost(spec.id(), partition) || disks.mayBeElsewhere(spec, partition, entry));
   }
 
   private static void add(Map<String, Report> reports, VolumeId lineage, Report.Fault fault) {

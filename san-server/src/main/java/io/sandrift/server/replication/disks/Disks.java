@@ -5,6 +5,7 @@ import io.sandrift.server.block.ExtentUsage;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.replication.ledger.Ledger;
 import io.sandrift.server.replication.ledger.LineageLedger;
+import io.sandrift.server.replication.protocol.HomeChoice;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.LineageStore;
@@ -13,9 +14,11 @@ import io.sandrift.server.store.StoreUsage;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.stripe.StripeLayout;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -53,7 +56,6 @@ public final class Disks {
   private final ServerId self;
   private final Disk first;
   private final HomeRecords records;
-  private final MovedCopies moved;
   private final Map<Integer, Disk> open = new ConcurrentSkipListMap<>();
   private final Map<VolumeId, SpreadLineage> lineages = new ConcurrentHashMap<>();
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
@@ -64,7 +66,6 @@ public final class Disks {
     this.self = self;
     this.first = new Disk(Disk.FIRST, store, ledger);
     this.records = records;
-    this.moved = new MovedCopies(self, this);
     open.put(Disk.FIRST, first);
   }
 
@@ -90,10 +91,6 @@ public final class Disks {
     return Optional.ofNullable(open.get(number));
   }
 
-  public MovedCopies movedCopies() {
-    return moved;
-  }
-
   public boolean hasAdded() {
     return records.hasAddedDisks();
   }
@@ -104,7 +101,7 @@ public final class Disks {
   }
 
   /** Whether a disk that doesn't work may come back. */
-  boolean isOneAwaited() {
+  private boolean isOneAwaited() {
     return records.disks().stream().anyMatch(disk -> !isWorking(disk) && !records.isGivenUp(disk));
   }
 
@@ -151,7 +148,7 @@ public final class Disks {
 
   /** Opens the homes of open lineages that couldn't be reached before. */
   public synchronized void reopenHomes() {
-    lineages.values().forEach(this::openHomesOrWarn);
+    lineages.values().forEach(lineage -> openHomesOrWarn(lineage, Set.of()));
   }
 
   // ---- Lineages.
@@ -178,7 +175,7 @@ public final class Disks {
       correctHomes(spec, map, any -> true);
     }
     giveHomes(spec, map);
-    openHomes(lineage);
+    openHomes(lineage, Set.of());
     lineages.put(spec.id(), lineage);
     return lineage;
   }
@@ -284,13 +281,60 @@ public final class Disks {
 
   // ---- Homes.
 
+  /**
+   * The disk that has a partition, or {@link HomeChoice#WAIT}. Whatever opens, erases or recovers a
+   * partition asks this. Doesn't block.
+   */
+  public int chooseHome(LineageSpec spec, int partition, PartitionEntry entry) {
+    int recorded = homesOf(spec.id()).diskOf(partition);
+    return recorded == Homes.UNKNOWN || !hasAdded()
+        ? recorded
+        : HomeChoice.RULES.choose(
+            entry,
+            self,
+            recorded,
+            isOneAwaited(),
+            () -> working().stream().map(disk -> copyOn(disk, spec, partition)).toList());
+  }
+
+  /** Whether a partition's data may be on another disk than its record says. Doesn't block. */
+  public boolean mayBeElsewhere(LineageSpec spec, int partition, PartitionEntry entry) {
+    return chooseHome(spec, partition, entry) != homesOf(spec.id()).diskOf(partition);
+  }
+
+  /** The partitions whose data are on another disk than their record says, with that disk. */
+  public Map<Integer, Integer> foundElsewhere(LineageSpec spec, PartitionMap map) {
+    Homes recorded = homesOf(spec.id());
+    Map<Integer, Integer> found = new HashMap<>();
+    for (int partition = 0; partition < map.size(); partition++) {
+      int disk = chooseHome(spec, partition, map.entry(partition));
+      if (disk != HomeChoice.WAIT && disk != recorded.diskOf(partition)) {
+        found.put(partition, disk);
+      }
+    }
+    return found;
+  }
+
+  private static HomeChoice.Copy copyOn(Disk disk, LineageSpec spec, int partition) {
+    long move = moveOn(disk, spec, partition);
+    long units = move == HomeChoice.UNNUMBERED ? units(disk, spec, partition).count() : 0;
+    return new HomeChoice.Copy(disk.number(), move, units);
+  }
+
+  private static long moveOn(Disk disk, LineageSpec spec, int partition) {
+    return disk.ledger()
+        .find(spec.id())
+        .map(its -> its.move(partition))
+        .orElse(HomeChoice.UNNUMBERED);
+  }
+
   /** Gives homes to the partitions that are placed here and have none. */
   public synchronized void place(LineageSpec spec, PartitionMap map) throws StoreException {
     SpreadLineage lineage = lineages.get(spec.id());
     boolean isNewer = lineage != null && lineage.map().version() > map.version();
     giveHomes(spec, lineage != null && isNewer ? lineage.map() : map);
     if (lineage != null && !isComplete(lineage)) {
-      openHomes(lineage);
+      openHomes(lineage, Set.of());
     }
   }
 
@@ -313,14 +357,26 @@ public final class Disks {
     VolumeId id = lineage.spec().id();
     // A lineage that was deleted must not get a record again.
     if (lineage.equals(lineages.get(id))) {
-      records.save(id, homesOf(id).with(lineage.spec().partitions(), disks));
-      openHomesOrWarn(lineage);
+      recordMove(lineage.spec(), disks);
+      openHomesOrWarn(lineage, disks.keySet());
     }
   }
 
+  /** Records homes under a move number above any that the record or a disk knows. */
+  private void recordMove(LineageSpec spec, Map<Integer, Integer> changes) {
+    Homes homes = homesOf(spec.id());
+    long last = homes.lastMove();
+    for (Disk disk : working()) {
+      for (int partition = 0; partition < spec.partitions(); partition++) {
+        last = Math.max(last, moveOn(disk, spec, partition));
+      }
+    }
+    records.save(spec.id(), homes.with(spec.partitions(), changes, last + 1));
+  }
+
   /**
-   * Prepares a disk as the target of a move: opens the lineage there, and erases what it has of the
-   * given partitions.
+   * Prepares a disk as the target of a move: opens the lineage there, erases what it has of the
+   * given partitions, and notes that what it gets is no copy yet.
    */
   public Home prepare(SpreadLineage lineage, Disk disk, Collection<Integer> partitions)
       throws StoreException {
@@ -331,9 +387,8 @@ public final class Disks {
         throw new StoreException("the volume was closed or deleted");
       }
       PartitionMap map = lineage.map();
-      if (partitions.stream().anyMatch(p -> moved.betterHome(spec, p, map.entry(p)).isPresent())) {
-        throw new StoreException(
-            "its data were found on another disk, which becomes their home first");
+      if (partitions.stream().anyMatch(p -> mayBeElsewhere(spec, p, map.entry(p)))) {
+        throw new StoreException("its data may be on another disk, which becomes their home first");
       }
       // Without a record, a store on the first disk would claim all partitions.
       if (records.find(spec.id()).isEmpty()) {
@@ -342,6 +397,7 @@ public final class Disks {
       home = openHome(spec, disk);
     }
     for (int partition : partitions) {
+      disown(spec, disk, partition);
       eraseStray(spec, disk, partition);
     }
     return home;
@@ -363,9 +419,10 @@ public final class Disks {
         || (isUnknown && find(disk).filter(its -> its.store().allocatedBytes(id) > 0).isPresent());
   }
 
-  /** Whether a disk has data or a record of a partition. */
+  /** Whether a disk has data, a record or a move number of a partition. */
   public static boolean hasAnything(Disk disk, LineageSpec spec, int partition) {
     return disk.ledger().find(spec.id()).filter(its -> !its.record(partition).isNone()).isPresent()
+        || moveOn(disk, spec, partition) > HomeChoice.UNNUMBERED
         || units(disk, spec, partition).findAny().isPresent();
   }
 
@@ -378,24 +435,26 @@ public final class Disks {
     if (extents == null || !hasAnything(disk, spec, partition)) {
       return;
     }
-    // Erase the record first: if it outlived the data, a later resync would copy too little.
-    unlessHome(
-        spec,
-        disk,
-        partition,
-        () -> {
-          CompletableFuture<IoStatus> saved = new CompletableFuture<>();
-          disk.ledger()
-              .volume(spec.id(), spec.partitions())
-              .partition(partition)
-              .save(ReplicaRecord.NONE, () -> saved.complete(IoStatus.OK));
-          return saved.get(1, TimeUnit.MINUTES);
-        });
+    disown(spec, disk, partition);
     for (long unit : units(disk, spec, partition).toArray()) {
       unlessHome(spec, disk, partition, () -> extents.erase(unit));
     }
     // A power cut must not bring the units back once the disk is the partition's home.
     require(disk.call(extents::flushAndWait));
+  }
+
+  /** Comes before any change of the data: a record that outlived them would shorten a resync. */
+  private void disown(LineageSpec spec, Disk disk, int partition) throws StoreException {
+    unlessHome(
+        spec,
+        disk,
+        partition,
+        () -> {
+          LineageLedger ledger = disk.ledger().volume(spec.id(), spec.partitions());
+          ledger.partition(partition).save(ReplicaRecord.NONE, () -> {});
+          ledger.saveMove(partition, HomeChoice.NO_COPY).get(1, TimeUnit.MINUTES);
+          return IoStatus.OK;
+        });
   }
 
   private synchronized void unlessHome(
@@ -412,7 +471,7 @@ public final class Disks {
     }
   }
 
-  static LongStream units(Disk disk, LineageSpec spec, int partition) {
+  private static LongStream units(Disk disk, LineageSpec spec, int partition) {
     StripeLayout layout = new StripeLayout(spec.stripeUnitBytes(), spec.partitions());
     return disk.store()
         .find(spec.id())
@@ -420,25 +479,13 @@ public final class Disks {
         .orElseGet(LongStream::empty);
   }
 
-  /** Gives the partitions that nothing uses the disks of their {@link MovedCopies}. */
+  /** Records the homes that the disks know better, of partitions that nothing uses. */
   private void correctHomes(LineageSpec spec, PartitionMap map, IntPredicate isUnused) {
-    if (homesOf(spec.id()).equals(Homes.NOWHERE)) {
-      return;
-    }
-    Map<Integer, Integer> found = new HashMap<>();
-    IntStream.range(0, map.size())
-        .filter(isUnused)
-        .forEach(
-            p ->
-                moved
-                    .betterHome(spec, p, map.entry(p))
-                    .ifPresent(disk -> found.put(p, disk.number())));
+    Map<Integer, Integer> found = foundElsewhere(spec, map);
+    found.keySet().removeIf(partition -> !isUnused.test(partition));
     if (!found.isEmpty()) {
-      records.save(spec.id(), homesOf(spec.id()).with(map.size(), found));
-      LOG.warn(
-          "{} partitions of volume '{}' are found on other disks; one whose move was interrupted may be incomplete",
-          found.size(),
-          spec.name());
+      recordMove(spec, found);
+      LOG.warn("{} partitions of volume '{}' are found on other disks", found.size(), spec.name());
     }
   }
 
@@ -454,6 +501,7 @@ public final class Disks {
     List<Integer> homeless =
         IntStream.range(0, map.size())
             .filter(p -> homes.diskOf(p) == Homes.NONE && map.entry(p).replicas().contains(self))
+            .filter(p -> !mayBeElsewhere(spec, p, map.entry(p)))
             .boxed()
             .toList();
     if (homeless.isEmpty()) {
@@ -484,13 +532,13 @@ public final class Disks {
       }
     }
     if (!chosen.isEmpty()) {
-      records.save(spec.id(), homes.with(map.size(), chosen));
+      records.save(spec.id(), homes.with(map.size(), chosen, homes.lastMove()));
     }
   }
 
-  private void openHomesOrWarn(SpreadLineage lineage) {
+  private void openHomesOrWarn(SpreadLineage lineage, Set<Integer> moved) {
     try {
-      openHomes(lineage);
+      openHomes(lineage, moved);
     } catch (StoreException | UncheckedIOException e) {
       LOG.warn(
           "Volume '{}' can't use the data directory: {}", lineage.spec().name(), e.getMessage());
@@ -498,7 +546,7 @@ public final class Disks {
   }
 
   /** A failure of an added disk costs only its own partitions. */
-  private void openHomes(SpreadLineage lineage) throws StoreException {
+  private void openHomes(SpreadLineage lineage, Set<Integer> moved) throws StoreException {
     Homes homes = homesOf(lineage.spec().id());
     Map<Integer, Home> found = new HashMap<>();
     try {
@@ -509,9 +557,9 @@ public final class Disks {
         Home known = lineage.openHomes().get(disk.number());
         try {
           if (known != null && known.disk().equals(disk)) {
-            found.put(disk.number(), known);
+            found.put(disk.number(), numbered(known, lineage, moved));
           } else if (disk.answers()) {
-            found.put(disk.number(), openHome(lineage.spec(), disk));
+            found.put(disk.number(), numbered(openHome(lineage.spec(), disk), lineage, moved));
           }
         } catch (StoreException e) {
           if (disk.isFirst()) {
@@ -527,6 +575,38 @@ public final class Disks {
     } finally {
       lineage.set(homes, found);
     }
+  }
+
+  /**
+   * Gives a home the move numbers that it lacks, also after a crash at the end of a move. A record
+   * that may be out of date gives none.
+   */
+  private Home numbered(Home home, SpreadLineage lineage, Set<Integer> moved)
+      throws StoreException {
+    Homes homes = homesOf(lineage.spec().id());
+    if (!home.disk().isWorking()) {
+      return home;
+    }
+    List<CompletableFuture<?>> arrivals = new ArrayList<>();
+    PartitionMap map = lineage.map();
+    for (int p = 0; p < map.size(); p++) {
+      long move = home.ledger().move(p);
+      if (homes.diskOf(p) == home.disk().number()
+          && (move == HomeChoice.NO_COPY || (move == HomeChoice.UNNUMBERED && homes.lastMove() > 0))
+          && (moved.contains(p) || !HomeChoice.awaitsRecovery(map.entry(p), self))) {
+        CompletableFuture<?> saved = home.ledger().saveMove(p, Math.max(1, homes.lastMove()));
+        // Only a move leaves a copy behind that would win; other homes needn't wait for the disk.
+        if (move == HomeChoice.NO_COPY) {
+          arrivals.add(saved);
+        }
+      }
+    }
+    if (!arrivals.isEmpty()) {
+      CompletableFuture<?> all =
+          CompletableFuture.allOf(arrivals.toArray(CompletableFuture<?>[]::new));
+      home.disk().call(() -> all.thenApply(done -> true).get(1, TimeUnit.MINUTES));
+    }
+    return home;
   }
 
   private static Home openHome(LineageSpec spec, Disk disk) throws StoreException {

@@ -13,26 +13,33 @@ public final class Homes {
   public static final int UNKNOWN = -2;
 
   /** The homes of a lineage that this server has never stored. */
-  public static final Homes NOWHERE = new Homes(List.of(), NONE);
+  public static final Homes NOWHERE = new Homes(List.of(), NONE, 0);
 
   /** The homes of a lineage that was stored while the server had one disk. */
-  public static final Homes FIRST_DISK = new Homes(List.of(), Disk.FIRST);
+  public static final Homes FIRST_DISK = new Homes(List.of(), Disk.FIRST, 0);
 
-  public static final Homes UNREADABLE = new Homes(List.of(), UNKNOWN);
+  public static final Homes UNREADABLE = new Homes(List.of(), UNKNOWN, 0);
 
   private final int[] disks;
   private final int others;
+  private final long lastMove;
 
-  private Homes(List<Integer> disks, int others) {
+  private Homes(List<Integer> disks, int others, long lastMove) {
     this.disks = disks.stream().mapToInt(Integer::intValue).toArray();
     this.others = others;
+    this.lastMove = lastMove;
   }
 
   /**
    * @param disks by partition
    */
-  public static Homes of(List<Integer> disks) {
-    return new Homes(disks, UNKNOWN);
+  public static Homes of(List<Integer> disks, long lastMove) {
+    return new Homes(disks, UNKNOWN, lastMove);
+  }
+
+  /** The highest move number given out, also to disks that are away; 0 until a home changes. */
+  public long lastMove() {
+    return lastMove;
   }
 
   public int diskOf(int partition) {
@@ -47,9 +54,10 @@ public final class Homes {
   /**
    * @param changes new disks by partition
    */
-  Homes with(int partitions, Map<Integer, Integer> changes) {
+  Homes with(int partitions, Map<Integer, Integer> changes, long move) {
     return of(
-        IntStream.range(0, partitions).mapToObj(p -> changes.getOrDefault(p, diskOf(p))).toList());
+        IntStream.range(0, partitions).mapToObj(p -> changes.getOrDefault(p, diskOf(p))).toList(),
+        move);
   }
 
   /** The disks by partition. Empty for the constants. */

@@ -6,7 +6,7 @@
  * never taken for an empty one.
  *
  * <p>Replication and hosting call it on any thread. The area {@code disks} finds the disks and
- * changes homes. It may import {@code store}, {@code block} and the ledger.
+ * changes homes. It may import {@code store}, {@code block}, the ledger and the protocol's rules.
  */
 @NullMarked
 package io.sandrift.server.replication.disks;

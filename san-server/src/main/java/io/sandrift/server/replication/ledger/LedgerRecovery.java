@@ -120,7 +120,7 @@ final class LedgerRecovery {
       volume = volume(id);
     }
     if (volume != null) {
-      volume.packed().put(found.key().partition(), row, found.record());
+      volume.packed().put(found.key().partition(), row, found.record(), found.move());
     } else {
       orphanedRecords.add(row);
     }
@@ -143,8 +143,9 @@ final class LedgerRecovery {
           unsure++;
         }
         if (!record.equals(records.record(number))) {
-          records.put(number, records.row(number), record);
-          tables.records().put(records.row(number), new RecordRow(key, record).content());
+          long move = records.move(number);
+          records.put(number, records.row(number), record, move);
+          tables.records().put(records.row(number), new RecordRow(key, record, move).content());
           if (++changed % ROWS_PER_COMMIT == 0) {
             tables.records().commit();
           }

@@ -1,5 +1,6 @@
 package io.sandrift.server.replication.ledger;
 
+import io.sandrift.server.replication.protocol.HomeChoice;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
 import io.sandrift.volume.catalog.VolumeId;
 import java.io.IOException;
@@ -8,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 
 /** The ledgers of one volume's partitions, each made when it is asked for. Safe for all threads. */
 public final class LineageLedger {
@@ -48,6 +50,19 @@ public final class LineageLedger {
   public synchronized ReplicaRecord record(int number) {
     StoredPartition partition = partitions.get(number);
     return partition == null ? packed.record(number) : partition.record();
+  }
+
+  /** A partition's move number on this disk; see {@link HomeChoice}. */
+  public synchronized long move(int number) {
+    StoredPartition partition = partitions.get(number);
+    return partition == null ? packed.move(number) : partition.saved().move();
+  }
+
+  /** Completes once the move number is durable; not while the disk fails. */
+  public CompletableFuture<?> saveMove(int number, long move) {
+    CompletableFuture<Boolean> saved = new CompletableFuture<>();
+    stored(Objects.checkIndex(number, count)).saved().saveMove(move, () -> saved.complete(true));
+    return saved;
   }
 
   /** Whether a partition of a volume that isn't open has marks. */
@@ -93,7 +108,9 @@ public final class LineageLedger {
         StoredPartition partition = stored(number);
         ReplicaRecord record = partition.record();
         if (partition.saved().isDurable() && (record.isNone() || partition.marks().isEmpty())) {
-          partition.saved().retire(row -> packed.put(number, row, record));
+          partition
+              .saved()
+              .retire(row -> packed.put(number, row, record, partition.saved().move()));
           partition.marked().retire(regionRows);
           partitions.remove(number);
         }
@@ -107,7 +124,7 @@ public final class LineageLedger {
     StoredPartition partition = partitions.get(number);
     if (partition == null) {
       partition = writer.newPartition(new PartitionKey(id, number), flag);
-      partition.saved().restore(packed.row(number), packed.record(number));
+      partition.saved().restore(packed.row(number), packed.record(number), packed.move(number));
       packed.remove(number);
       partitions.put(number, partition);
       if (isRetired) {

@@ -5,7 +5,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The saved records of one volume's partitions, in 8 bytes each: equal records are kept once.
+ * The saved records and move numbers of one volume's partitions. Equal records are kept once.
  * Guarded by its {@link LineageLedger}.
  */
 final class PackedRecords {
@@ -16,19 +16,29 @@ final class PackedRecords {
   private int[] rows = {};
   private @Nullable ReplicaRecord[] records = {};
 
-  void put(int partition, int row, ReplicaRecord record) {
+  /** Empty until a partition has a move number. */
+  private long[] moves = {};
+
+  void put(int partition, int row, ReplicaRecord record, long move) {
     if (partition >= rows.length) {
       rows = Arrays.copyOf(rows, Math.max(8, 2 * Integer.highestOneBit(partition)));
       records = Arrays.copyOf(records, rows.length);
     }
     rows[partition] = row;
     records[partition] = shared(record);
+    if (move != move(partition)) {
+      moves = moves.length < rows.length ? Arrays.copyOf(moves, rows.length) : moves;
+      moves[partition] = move;
+    }
   }
 
   void remove(int partition) {
     if (partition < rows.length) {
       rows[partition] = LedgerTable.NO_ROW;
       records[partition] = null;
+    }
+    if (partition < moves.length) {
+      moves[partition] = 0;
     }
   }
 
@@ -44,6 +54,10 @@ final class PackedRecords {
   ReplicaRecord record(int partition) {
     ReplicaRecord record = partition < rows.length ? records[partition] : null;
     return record == null ? ReplicaRecord.NONE : record;
+  }
+
+  long move(int partition) {
+    return partition < moves.length ? moves[partition] : 0;
   }
 
   private ReplicaRecord shared(ReplicaRecord record) {

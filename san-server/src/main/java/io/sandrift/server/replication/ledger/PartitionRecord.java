@@ -11,6 +11,7 @@ final class PartitionRecord implements TableChange {
   private final GroupCommit commits;
   private final CommitWaiters waiters = new CommitWaiters();
   private volatile ReplicaRecord record = ReplicaRecord.NONE;
+  private volatile long move;
   private volatile boolean isRetired;
 
   /** Owned by the ledger's thread. */
@@ -21,13 +22,23 @@ final class PartitionRecord implements TableChange {
     this.commits = commits;
   }
 
-  void restore(int savedRow, ReplicaRecord saved) {
+  void restore(int savedRow, ReplicaRecord saved, long savedMove) {
     row = savedRow;
     record = saved;
+    move = savedMove;
   }
 
   ReplicaRecord get() {
     return record;
+  }
+
+  long move() {
+    return move;
+  }
+
+  synchronized void saveMove(long next, Runnable then) {
+    move = next;
+    save(record, then);
   }
 
   boolean isDurable() {
@@ -52,7 +63,7 @@ final class PartitionRecord implements TableChange {
     }
     synchronized (this) {
       waiters.stage();
-      table.put(row, new RecordRow(key, record).content());
+      table.put(row, new RecordRow(key, record, move).content());
     }
   }
 

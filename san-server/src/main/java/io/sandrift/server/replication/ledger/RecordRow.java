@@ -3,18 +3,21 @@ package io.sandrift.server.replication.ledger;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
 import java.nio.ByteBuffer;
 
-/** A row of the records: key, member (8 bytes), cleared (8), unsure (1). */
-record RecordRow(PartitionKey key, ReplicaRecord record) {
+/** A row of the records: key, member (8 bytes), cleared (8), unsure (1), move number (8). */
+record RecordRow(PartitionKey key, ReplicaRecord record, long move) {
 
   static RecordRow read(ByteBuffer row) {
     return new RecordRow(
-        PartitionKey.read(row), new ReplicaRecord(row.getLong(), row.getLong(), row.get() != 0));
+        PartitionKey.read(row),
+        new ReplicaRecord(row.getLong(), row.getLong(), row.get() != 0),
+        row.getLong());
   }
 
   ByteBuffer content() {
     return key.newRow()
         .putLong(record.member())
         .putLong(record.cleared())
-        .put((byte) (record.isUnsure() ? 1 : 0));
+        .put((byte) (record.isUnsure() ? 1 : 0))
+        .putLong(move);
   }
 }

@@ -4,7 +4,7 @@
  *
  * <pre>
  *   run.a, run.b          the boot in which the server last ran, and how that run ended
- *   records.a, records.b  a row for each replica's record
+ *   records.a, records.b  a row for each replica's record and move number
  *   regions.a, regions.b  a row for each span (1 GiB of a partition) that was ever marked: a bit
  *                         for each region of 16 MiB, durable before the region is written
  *   clean.a, clean.b      a row for each volume: whether all writes to it are synced

@@ -5,6 +5,7 @@ import io.sandrift.volume.partition.MissingDisk;
 import io.sandrift.volume.partition.PartitionEntry;
 import java.util.Collection;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -13,7 +14,8 @@ import java.util.stream.Stream;
  * The rules that detect a data directory or a catalog that was restored from an older copy. Pure.
  *
  * <p>Each server keeps a counter on its disk and in ZooKeeper, and raises both together. The side
- * with the lower value was restored.
+ * with the lower value was restored. So does each added disk, whose value is also noted in the data
+ * directory.
  */
 public final class Freshness {
   /** The rules that servers use. */
@@ -28,7 +30,10 @@ public final class Freshness {
    */
   public static final long JUMP = 1_000_000;
 
-  /** The same for a partition's count of losses. */
+  /** No counter reaches this value, so a disk that is expected to have it is old. */
+  public static final long UNREACHABLE = Long.MAX_VALUE;
+
+  /** What {@link #JUMP} is for a partition's count of losses. */
   private static final long LOSSES_JUMP = 1000;
 
   /** The result of comparing a server's disk with ZooKeeper. */
@@ -57,6 +62,29 @@ public final class Freshness {
     return inZooKeeper > sent && rules.has(SafetyRule.OLD_DISKS_LEAVE_THEIR_SETS)
         ? Age.OLD_DISK
         : Age.CURRENT;
+  }
+
+  /**
+   * Compares an added disk's counter with the values that were noted after it was raised.
+   *
+   * @param confirmed what ZooKeeper had when the disk's value was written
+   * @param inZooKeeper empty after a recovery of the catalog
+   */
+  public Age compareDisk(long value, long confirmed, OptionalLong inZooKeeper, long inDirectory) {
+    if (inZooKeeper.isPresent()
+        && confirmed > Math.max(inZooKeeper.getAsLong(), inDirectory)
+        && rules.has(SafetyRule.OLD_CATALOGS_ARE_REFUSED)) {
+      return Age.OLD_CATALOG;
+    }
+    boolean isOld =
+        (value < inZooKeeper.orElse(0) && rules.has(SafetyRule.OLD_DISKS_LEAVE_THEIR_SETS))
+            || (value < inDirectory && rules.has(SafetyRule.OLD_DISKS_LEAVE_THEIR_SETS));
+    return isOld ? Age.OLD_DISK : Age.CURRENT;
+  }
+
+  /** What is expected of an added disk whose server's data directory is old, and can't vouch. */
+  public long expectedOfDisk(OptionalLong inZooKeeper) {
+    return inZooKeeper.orElse(rules.has(SafetyRule.OLD_DISKS_LEAVE_THEIR_SETS) ? UNREACHABLE : 0);
   }
 
   /** Compares a number that only rises in ZooKeeper with the value that a server has saved. */

@@ -191,12 +191,12 @@ class DisksTest {
   @Test
   void aRecoveryWaitsWhileAnyDiskIsMissing() throws Exception {
     open(1, 1);
-    assertThat(disks.movedCopies().mayBeElsewhere(SPEC, 0, MAP.entry(0))).isFalse();
-    assertThat(disks.movedCopies().mayBeElsewhere(SPEC, 0, WAITING.entry(0))).isTrue();
+    assertThat(disks.mayBeElsewhere(SPEC, 0, MAP.entry(0))).isFalse();
+    assertThat(disks.mayBeElsewhere(SPEC, 0, WAITING.entry(0))).isTrue();
 
     disks.add(opened.get(2));
 
-    assertThat(disks.movedCopies().mayBeElsewhere(SPEC, 0, WAITING.entry(0))).isFalse();
+    assertThat(disks.mayBeElsewhere(SPEC, 0, WAITING.entry(0))).isFalse();
   }
 
   @Test
@@ -204,13 +204,13 @@ class DisksTest {
     SpreadLineage lineage = open(1, 1);
     storeOldCopy(opened.get(2), 1);
     disks.add(opened.get(2));
-    assertThat(disks.movedCopies().mayBeElsewhere(SPEC, 1, WAITING.entry(1))).isTrue();
+    assertThat(disks.mayBeElsewhere(SPEC, 1, WAITING.entry(1))).isTrue();
 
     disks.changeHomes(lineage, Map.of(1, Homes.NONE));
-    assertThat(disks.movedCopies().mayBeElsewhere(SPEC, 1, WAITING.entry(1))).isTrue();
+    assertThat(disks.mayBeElsewhere(SPEC, 1, WAITING.entry(1))).isTrue();
 
     disks.place(SPEC, WAITING);
-    assertThat(disks.movedCopies().mayBeElsewhere(SPEC, 1, WAITING.entry(1))).isFalse();
+    assertThat(disks.mayBeElsewhere(SPEC, 1, WAITING.entry(1))).isFalse();
     assertThat(lineage.diskOf(1)).isEqualTo(2);
   }
 
@@ -220,7 +220,7 @@ class DisksTest {
 
     givenUp.add(2);
 
-    assertThat(disks.movedCopies().mayBeElsewhere(SPEC, 0, WAITING.entry(0))).isFalse();
+    assertThat(disks.mayBeElsewhere(SPEC, 0, WAITING.entry(0))).isFalse();
   }
 
   @Test
@@ -231,7 +231,7 @@ class DisksTest {
     disks.add(opened.get(2));
 
     assertThatThrownBy(() -> disks.prepare(lineage, opened.get(2), List.of(1)))
-        .hasMessageContaining("found on another disk");
+        .hasMessageContaining("on another disk");
     assertThat(opened.get(2).store().allocatedBytes(ID)).isPositive();
   }
 
@@ -239,10 +239,61 @@ class DisksTest {
   void aMovedCopyOfALineageFromBeforeTheDisksIsFound() throws Exception {
     opened.get(0).store().replica(ID, UNIT);
     storeOldCopy(opened.get(1), 1);
+    disks.add(opened.get(2));
 
     SpreadLineage lineage = disks.open(SPEC, WAITING);
 
     assertThat(lineage.homes().toList()).containsExactly(Disk.FIRST, 1);
+  }
+
+  @Test
+  void aMovedCopyThatWasTrimmedWinsAgainstItsLargerSource() throws Exception {
+    disks.add(opened.get(2));
+    SpreadLineage lineage = open(1, 1);
+    storeOldCopy(opened.get(1), 1);
+    disks.prepare(lineage, opened.get(2), List.of(1));
+    disks.changeHomes(lineage, Map.of(1, 2));
+
+    assertThat(reopenWithTheFirstRecord().diskOf(1)).isEqualTo(2);
+  }
+
+  @Test
+  void anInterruptedMoveLosesAgainstItsTrimmedSource() throws Exception {
+    disks.add(opened.get(2));
+    disks.prepare(open(1, 1), opened.get(2), List.of(1));
+    storeOldCopy(opened.get(2), 1);
+
+    assertThat(reopenWithTheFirstRecord().diskOf(1)).isEqualTo(1);
+  }
+
+  @Test
+  void aMoveThatWasRecordedJustBeforeACrashGetsItsNumberAtTheNextOpening() throws Exception {
+    disks.add(opened.get(2));
+    disks.prepare(open(1, 1), opened.get(2), List.of(1));
+    storeOldCopy(opened.get(1), 1);
+    disks.close(ID);
+    saved.put(ID, Homes.of(List.of(1, 2), 1));
+    disks.open(SPEC, MAP);
+
+    assertThat(reopenWithTheFirstRecord().diskOf(1)).isEqualTo(2);
+  }
+
+  @Test
+  void aCopyThatWasRebuiltWinsAgainstTheDiskThatWasAway() throws Exception {
+    opened.get(2).store().replica(ID, UNIT);
+    opened.get(2).ledger().volume(ID, 2).saveMove(1, 5).get(1, TimeUnit.MINUTES);
+    saved.put(ID, Homes.of(List.of(1, 2), 5));
+    disks.changeHomes(disks.open(SPEC, MAP), Map.of(1, Homes.NONE));
+    disks.place(SPEC, MAP);
+    disks.add(opened.get(2));
+
+    assertThat(disks.chooseHome(SPEC, 1, WAITING.entry(1))).isEqualTo(1);
+  }
+
+  private SpreadLineage reopenWithTheFirstRecord() throws StoreException {
+    disks.close(ID);
+    saved.put(ID, Homes.of(List.of(1, 1), 0));
+    return disks.open(SPEC, WAITING);
   }
 
   private static void storeOldCopy(Disk disk, int partition) throws Exception {
@@ -270,7 +321,7 @@ class DisksTest {
     assertThat(disks.isUnused(1)).isFalse();
     saved.put(ID, Homes.UNREADABLE);
     assertThat(disks.isUnused(1)).isFalse();
-    saved.put(ID, Homes.of(List.of(2, 2)));
+    saved.put(ID, Homes.of(List.of(2, 2), 0));
     assertThat(disks.isUnused(1)).isTrue();
   }
 
@@ -284,7 +335,7 @@ class DisksTest {
   }
 
   private SpreadLineage open(Integer... homes) throws StoreException {
-    saved.put(ID, Homes.of(List.of(homes)));
+    saved.put(ID, Homes.of(List.of(homes), 0));
     return disks.open(SPEC, MAP);
   }
 

@@ -231,6 +231,18 @@ class LedgerTest {
   }
 
   @Test
+  void aMoveNumberOutlivesPackingAPowerCutAndLaterRecords() throws IOException {
+    ledger.volume(VOLUME, 2).saveMove(1, 9).orTimeout(1, TimeUnit.MINUTES).join();
+    ledger.pack(VOLUME);
+    Durably.save(partition(1), RECORD);
+    reboot();
+    reboot();
+
+    assertThat(ledger.volume(VOLUME, 2).move(1)).isEqualTo(9);
+    assertThat(ledger.volume(VOLUME, 2).move(0)).isZero();
+  }
+
+  @Test
   void aRegionStaysMarkedForSomeClearings() {
     saveAndMark();
     clear(Span.STICKY_CLEARINGS);
