@@ -78,15 +78,12 @@ public final class DiskCounters implements AutoCloseable {
    */
   public void distrustUnknown(DiskRegistry registry) {
     Map<Integer, Long> known = inZooKeeper();
-    Map<Integer, Long> expected =
+    Map<Integer, Long> unknown =
         registry.disks().stream()
-            .filter(disk -> disk != Disk.FIRST)
-            .collect(
-                Collectors.toMap(
-                    disk -> disk, disk -> Freshness.RULES.expectedOfDisk(find(known, disk))));
-    expected.entrySet().removeAll(known.entrySet());
-    if (!expected.isEmpty()) {
-      publish(expected);
+            .filter(disk -> disk != Disk.FIRST && Freshness.RULES.distrusts(find(known, disk)))
+            .collect(Collectors.toMap(disk -> disk, disk -> Freshness.UNREACHABLE));
+    if (!unknown.isEmpty()) {
+      publish(unknown);
     }
   }
 

@@ -321,6 +321,13 @@ public final class Disks {
     return new HomeChoice.Copy(disk.number(), move, units);
   }
 
+  private long highestMove(LineageSpec spec, int partition, int exceptDisk) {
+    return all().stream()
+        .filter(disk -> disk.number() != exceptDisk)
+        .mapToLong(disk -> moveOn(disk, spec, partition))
+        .reduce(HomeChoice.UNNUMBERED, Math::max);
+  }
+
   private static long moveOn(Disk disk, LineageSpec spec, int partition) {
     return disk.ledger()
         .find(spec.id())
@@ -366,10 +373,8 @@ public final class Disks {
   private void recordMove(LineageSpec spec, Map<Integer, Integer> changes) {
     Homes homes = homesOf(spec.id());
     long last = homes.lastMove();
-    for (Disk disk : working()) {
-      for (int partition = 0; partition < spec.partitions(); partition++) {
-        last = Math.max(last, moveOn(disk, spec, partition));
-      }
+    for (int partition = 0; partition < spec.partitions(); partition++) {
+      last = Math.max(last, highestMove(spec, partition, Homes.NONE));
     }
     records.save(spec.id(), homes.with(spec.partitions(), changes, last + 1));
   }
@@ -584,19 +589,23 @@ public final class Disks {
   private Home numbered(Home home, SpreadLineage lineage, Set<Integer> moved)
       throws StoreException {
     Homes homes = homesOf(lineage.spec().id());
-    if (!home.disk().isWorking()) {
+    if (!hasAdded() || !home.disk().isWorking()) {
       return home;
     }
     List<CompletableFuture<?>> arrivals = new ArrayList<>();
     PartitionMap map = lineage.map();
     for (int p = 0; p < map.size(); p++) {
-      long move = home.ledger().move(p);
-      if (homes.diskOf(p) == home.disk().number()
-          && (move == HomeChoice.NO_COPY || (move == HomeChoice.UNNUMBERED && homes.lastMove() > 0))
-          && (moved.contains(p) || !HomeChoice.awaitsRecovery(map.entry(p), self))) {
-        CompletableFuture<?> saved = home.ledger().saveMove(p, Math.max(1, homes.lastMove()));
-        // Only a move leaves a copy behind that would win; other homes needn't wait for the disk.
-        if (move == HomeChoice.NO_COPY) {
+      if (homes.diskOf(p) != home.disk().number()
+          || (!moved.contains(p) && HomeChoice.awaitsRecovery(map.entry(p), self))) {
+        continue;
+      }
+      long own = home.ledger().move(p);
+      long elsewhere = highestMove(lineage.spec(), p, home.disk().number());
+      long wanted = HomeChoice.numberOfHome(own, elsewhere, homes.lastMove());
+      if (wanted != own) {
+        CompletableFuture<?> saved = home.ledger().saveMove(p, wanted);
+        // A home that would be chosen without its number needn't wait for the disk.
+        if (own == HomeChoice.NO_COPY || elsewhere > HomeChoice.UNNUMBERED) {
           arrivals.add(saved);
         }
       }

@@ -73,18 +73,18 @@ public final class Freshness {
   public Age compareDisk(long value, long confirmed, OptionalLong inZooKeeper, long inDirectory) {
     if (inZooKeeper.isPresent()
         && confirmed > Math.max(inZooKeeper.getAsLong(), inDirectory)
-        && rules.has(SafetyRule.OLD_CATALOGS_ARE_REFUSED)) {
+        && rules.has(SafetyRule.DISKS_REFUSE_OLD_HOMES)) {
       return Age.OLD_CATALOG;
     }
     boolean isOld =
-        (value < inZooKeeper.orElse(0) && rules.has(SafetyRule.OLD_DISKS_LEAVE_THEIR_SETS))
-            || (value < inDirectory && rules.has(SafetyRule.OLD_DISKS_LEAVE_THEIR_SETS));
+        (value < inZooKeeper.orElse(0) && rules.has(SafetyRule.ZOOKEEPER_KNOWS_OLD_DISKS))
+            || (value < inDirectory && rules.has(SafetyRule.DATA_DIRECTORIES_KNOW_OLD_DISKS));
     return isOld ? Age.OLD_DISK : Age.CURRENT;
   }
 
-  /** What is expected of an added disk whose server's data directory is old, and can't vouch. */
-  public long expectedOfDisk(OptionalLong inZooKeeper) {
-    return inZooKeeper.orElse(rules.has(SafetyRule.OLD_DISKS_LEAVE_THEIR_SETS) ? UNREACHABLE : 0);
+  /** Whether an added disk counts as old when its server's data directory is, and can't vouch. */
+  public boolean distrusts(OptionalLong inZooKeeper) {
+    return inZooKeeper.isEmpty() && rules.has(SafetyRule.UNCOUNTED_DISKS_ARE_OLD);
   }
 
   /** Compares a number that only rises in ZooKeeper with the value that a server has saved. */

@@ -61,11 +61,11 @@ public final class HomeChoice {
     if (!awaitsRecovery(entry, self)) {
       return recorded;
     }
-    if (isDiskAway && rules.has(SafetyRule.OLD_CATALOGS_ARE_REFUSED)) {
+    if (isDiskAway && rules.has(SafetyRule.RECOVERIES_WAIT_FOR_ALL_DISKS)) {
       return WAIT;
     }
     // Among copies without numbers, the largest is the best guess.
-    boolean hasNumbers = rules.has(SafetyRule.OLD_CATALOGS_ARE_REFUSED);
+    boolean hasNumbers = rules.has(SafetyRule.HOMES_FOLLOW_MOVE_NUMBERS);
     return copies.get().stream()
         .map(copy -> hasNumbers ? copy : new Copy(copy.disk(), UNNUMBERED, copy.units()))
         .filter(copy -> copy.move() > UNNUMBERED || (copy.move() == UNNUMBERED && copy.units() > 0))
@@ -75,5 +75,18 @@ public final class HomeChoice {
                 .thenComparing(copy -> copy.disk() == recorded))
         .map(Copy::disk)
         .orElse(recorded);
+  }
+
+  /**
+   * The move number that a home must have before it is used. It also passes a disk that was the
+   * home in a history which a recovery has dropped: this one is rebuilt, and that one falls behind.
+   *
+   * @param elsewhere the highest number at the other disks
+   * @param lastMove the highest that the record has given out
+   */
+  public static long numberOfHome(long own, long elsewhere, long lastMove) {
+    boolean hasNeverMoved = own == UNNUMBERED && elsewhere <= UNNUMBERED && lastMove == 0;
+    long highest = Math.max(UNNUMBERED, elsewhere);
+    return own > highest || hasNeverMoved ? own : Math.max(lastMove, highest + 1);
   }
 }

@@ -86,6 +86,24 @@ enum SafetyRule {
   /** A data directory restored from an older copy lacks later writes, whatever its records say. */
   OLD_DISKS_LEAVE_THEIR_SETS,
 
+  /** An added disk may be restored while the data directory is lost. */
+  ZOOKEEPER_KNOWS_OLD_DISKS,
+
+  /** An added disk may be restored while a recovery has dropped its counter from ZooKeeper. */
+  DATA_DIRECTORIES_KNOW_OLD_DISKS,
+
+  /** Otherwise a disk whose counter nobody knows stays in sync, whatever its age and its homes. */
+  UNCOUNTED_DISKS_ARE_OLD,
+
+  /** ZooKeeper and the data directory, restored together, name homes that moves have emptied. */
+  DISKS_REFUSE_OLD_HOMES,
+
+  /** Size tells neither a newer copy from an older one, nor a finished move from a broken one. */
+  HOMES_FOLLOW_MOVE_NUMBERS,
+
+  /** The disk that is away may have the highest move number. */
+  RECOVERIES_WAIT_FOR_ALL_DISKS,
+
   /**
    * Otherwise a disk could be restored, undetected, to a state before writes whose marks were
    * cleared.

@@ -290,6 +290,18 @@ class DisksTest {
     assertThat(disks.chooseHome(SPEC, 1, WAITING.entry(1))).isEqualTo(1);
   }
 
+  @Test
+  void aHomeThatWasRebuiltAfterARecoveryPassesTheOneOfTheDroppedHistory() throws Exception {
+    disks.add(opened.get(2));
+    SpreadLineage lineage = open(1, 1);
+    disks.prepare(lineage, opened.get(2), List.of(1));
+    disks.changeHomes(lineage, Map.of(1, 2));
+    disks.close(ID);
+    open(1, 1);
+
+    assertThat(disks.chooseHome(SPEC, 1, WAITING.entry(1))).isEqualTo(1);
+  }
+
   private SpreadLineage reopenWithTheFirstRecord() throws StoreException {
     disks.close(ID);
     saved.put(ID, Homes.of(List.of(1, 1), 0));

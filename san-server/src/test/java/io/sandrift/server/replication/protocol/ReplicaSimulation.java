@@ -191,6 +191,18 @@ final class ReplicaSimulation {
                 "seed " + seed + ": " + end + "\n" + String.join("\n", simulation.world.lines()));
   }
 
+  /** A schedule in which each server has two disks; see {@link SimulatedDisks}. */
+  static Optional<String> violationWithDisks(long seed, SafetyRule.Book rules, boolean isRecorded) {
+    ReplicaSimulation simulation = new ReplicaSimulation(seed, rules, isRecorded);
+    simulation.faults.replaceAll(fault -> fault == Fault.NEW_DISK ? Fault.KILL : fault);
+    simulation.world.restores.beginWithDisks(simulation.partitions, rules);
+    return simulation
+        .run()
+        .map(
+            end ->
+                "seed " + seed + ": " + end + "\n" + String.join("\n", simulation.world.lines()));
+  }
+
   /**
    * A schedule that begins with blank entries. Servers open them late, and have many faults in
    * their first moments. Every other pair of seeds has restores instead of new disks.

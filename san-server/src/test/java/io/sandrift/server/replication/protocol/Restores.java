@@ -34,6 +34,7 @@ final class Restores {
 
   private final World world;
   private final Map<ServerId, Disk> disks = new HashMap<>();
+  private final Map<ServerId, SimulatedDisks> added = new HashMap<>();
   private final Set<ServerId> checked = new HashSet<>();
 
   /** The servers that have tried to start since a contradiction. */
@@ -52,10 +53,23 @@ final class Restores {
   }
 
   void begin(List<PartitionId> all, SafetyRule.Book rules) {
+    prepare(all, rules);
+    nextBackup();
+  }
+
+  /** Gives each server two added disks, to which things happen instead. */
+  void beginWithDisks(List<PartitionId> all, SafetyRule.Book rules) {
+    prepare(all, rules);
+    world
+        .servers()
+        .forEach(server -> added.put(server.id, new SimulatedDisks(world, server, all, rules)));
+    nextDiskEvent();
+  }
+
+  private void prepare(List<PartitionId> all, SafetyRule.Book rules) {
     partitions = all;
     freshness = new Freshness(rules);
     world.servers().forEach(server -> disks.put(server.id, new Disk()));
-    nextBackup();
   }
 
   /** Whether ZooKeeper's entries say nothing about the data just now. */
@@ -76,6 +90,9 @@ final class Restores {
     if (isContradicted) {
       waiting.add(server.id);
       recover();
+      return false;
+    }
+    if (added.containsKey(server.id) && !added.get(server.id).mayStart()) {
       return false;
     }
     if (age(server.id) == Freshness.Age.OLD_DISK) {
@@ -141,6 +158,9 @@ final class Restores {
     disk.sent = Math.max(disk.sent, counters.getOrDefault(server, 0L)) + 1;
     disk.confirmed = disk.sent;
     counters.put(server, disk.sent);
+    if (added.containsKey(server)) {
+      added.get(server).raiseCounters();
+    }
   }
 
   private Freshness.Age age(ServerId server) {
@@ -223,6 +243,41 @@ final class Restores {
                       : backUp(world.servers().get(world.random(disks.size()))));
             }
             nextBackup();
+          }
+        });
+  }
+
+  private void nextDiskEvent() {
+    SimulatedServer server = world.servers().get(world.random(disks.size()));
+    SimulatedDisks its = added.get(server.id);
+    int disk = world.random(2);
+    long delay = world.random(10 * World.MILLI, 8 * World.SECOND);
+    if (!its.isPending) {
+      switch (world.random(9)) {
+        case 0 -> atRest(delay, server, true, () -> its.lose(disk));
+        case 1, 2 -> atRest(delay, server, true, its.backUp(disk));
+        case 3, 4 -> atRest(delay, server, false, its.rememberHomes());
+        case 5 -> atRest(delay, server, false, its.backUpRecords());
+        default -> atRest(delay, server, false, () -> its.move(partitions.get(world.random(2))));
+      }
+    }
+    if (world.now() < ReplicaSimulation.TROUBLE) {
+      world.after(world.random(100 * World.MILLI, World.SECOND), this::nextDiskEvent);
+    }
+  }
+
+  /**
+   * @param losesData whether the event is left out unless other servers have all data
+   */
+  private void atRest(long delay, SimulatedServer server, boolean losesData, Runnable event) {
+    world.after(
+        delay,
+        () -> {
+          if (world.now() < ReplicaSimulation.TROUBLE
+              && isAtRest()
+              && added.values().stream().noneMatch(each -> each.isPending)
+              && (!losesData || partitions.stream().allMatch(p -> isKeptWithout(server, p)))) {
+            event.run();
           }
         });
   }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -79,6 +80,12 @@ class SafetyRuleTest {
       case ONLY_MEMBERS_LEAD -> seed(rule, 17);
       case UNSURE_COPIES_WAIT -> seed(rule, 283);
       case OLD_DISKS_LEAVE_THEIR_SETS -> seedWithRestores(rule, 9);
+      case ZOOKEEPER_KNOWS_OLD_DISKS -> seedWithDisks(rule, 0);
+      case DATA_DIRECTORIES_KNOW_OLD_DISKS -> seedWithDisks(rule, 0);
+      case UNCOUNTED_DISKS_ARE_OLD -> seedWithDisks(rule, 0);
+      case DISKS_REFUSE_OLD_HOMES -> seedWithDisks(rule, 0);
+      case HOMES_FOLLOW_MOVE_NUMBERS -> seedWithDisks(rule, 0);
+      case RECOVERIES_WAIT_FOR_ALL_DISKS -> seedWithDisks(rule, 0);
       case CLEARINGS_RAISE_THE_COUNTER -> seedWithRestores(rule, 465);
       case OLD_CATALOGS_ARE_REFUSED -> seedWithRestores(rule, 0);
       case MEMBERS_ARE_CHECKED_FIRST -> seedWithRestores(rule, 121);
@@ -122,31 +129,32 @@ class SafetyRuleTest {
   }
 
   private static Schedule seed(SafetyRule rule, long recorded) {
-    for (long next = recorded; next <= recorded + SEARCH; next++) {
-      long seed = next;
-      if (ReplicaSimulation.violation(seed, SafetyRule.Book.without(rule)).isPresent()) {
+    return search(rule, recorded, seed -> rules -> ReplicaSimulation.violation(seed, rules));
+  }
+
+  private static Schedule seedWithRestores(SafetyRule rule, long recorded) {
+    return search(
+        rule,
+        recorded,
+        seed -> rules -> ReplicaSimulation.violationWithRestores(seed, rules, false));
+  }
+
+  private static Schedule seedWithDisks(SafetyRule rule, long recorded) {
+    return search(
+        rule, recorded, seed -> rules -> ReplicaSimulation.violationWithDisks(seed, rules, false));
+  }
+
+  private static Schedule search(SafetyRule rule, long recorded, LongFunction<Schedule> schedules) {
+    for (long seed = recorded; seed <= recorded + SEARCH; seed++) {
+      if (schedules.apply(seed).violation(SafetyRule.Book.without(rule)).isPresent()) {
         if (seed != recorded) {
           System.out.println("Record seed " + seed + " for " + rule);
         }
-        return rules -> ReplicaSimulation.violation(seed, rules);
+        return schedules.apply(seed);
       }
     }
     throw new AssertionError(
         "no seed needs " + rule + "; raise -Dsandrift.search, or write a scene");
-  }
-
-  private static Schedule seedWithRestores(SafetyRule rule, long recorded) {
-    for (long next = recorded; next <= recorded + SEARCH; next++) {
-      long seed = next;
-      Schedule schedule = rules -> ReplicaSimulation.violationWithRestores(seed, rules, false);
-      if (schedule.violation(SafetyRule.Book.without(rule)).isPresent()) {
-        if (seed != recorded) {
-          System.out.println("Record seed " + seed + " for " + rule);
-        }
-        return schedule;
-      }
-    }
-    throw new AssertionError("no seed with restores needs " + rule + "; raise -Dsandrift.search");
   }
 
   private static Schedule scene(int servers, Consumer<Scene> script) {

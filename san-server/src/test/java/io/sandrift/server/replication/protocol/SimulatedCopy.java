@@ -415,6 +415,19 @@ final class SimulatedCopy implements LocalCopy {
     record = record.isNone() ? record : Freshness.OLD_COPY;
   }
 
+  /** Leaves only some data, and no record, as an interrupted move does. */
+  void forget() {
+    record = ReplicaRecord.NONE;
+    freeSome();
+  }
+
+  /** The operator has made it the only copy in sync. */
+  void trust(long epoch) {
+    record = ReplicaRecord.empty(epoch);
+    Arrays.fill(isForgotten, false);
+    writeBack();
+  }
+
   /** Its replica is dropped. */
   void takeBack() {
     dropped++;

@@ -1,0 +1,348 @@
+package io.sandrift.server.replication.protocol;
+
+import io.sandrift.volume.partition.PartitionEntry;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+
+/**
+ * The two added disks of a server: partitions move between them, and they are lost, restored, late,
+ * or newer than their records. {@link HomeChoice} and {@link Freshness} decide what a start makes
+ * of that. Each event stops the server, as the end of a move stops a replica.
+ *
+ * <p>A partition's {@link SimulatedCopy} holds what the disk in use has of it. What the other disk
+ * has is kept as an image.
+ */
+final class SimulatedDisks {
+
+  private static final List<Integer> DISKS = List.of(0, 1);
+
+  /** What a disk has of a partition. Loading it fills the partition's copy. */
+  private record Image(Runnable load, long units) {}
+
+  private static final class Disk {
+    long value;
+    long confirmed;
+    final Map<PartitionId, Image> images = new HashMap<>();
+    final Map<PartitionId, Long> moves = new HashMap<>();
+
+    Disk copy() {
+      Disk copy = new Disk();
+      copy.value = value;
+      copy.confirmed = confirmed;
+      copy.images.putAll(images);
+      copy.moves.putAll(moves);
+      return copy;
+    }
+
+    long move(PartitionId partition) {
+      return moves.getOrDefault(partition, HomeChoice.UNNUMBERED);
+    }
+  }
+
+  /** What ZooKeeper and the data directory know of the disks. */
+  private static final class Records {
+    final Map<PartitionId, Integer> homes = new HashMap<>();
+    final Map<Integer, Long> inZooKeeper = new HashMap<>();
+    final Map<Integer, Long> inDirectory = new HashMap<>();
+    long lastMove;
+
+    Records copy() {
+      Records copy = new Records();
+      copy.homes.putAll(homes);
+      copy.inZooKeeper.putAll(inZooKeeper);
+      copy.inDirectory.putAll(inDirectory);
+      copy.lastMove = lastMove;
+      return copy;
+    }
+  }
+
+  private final World world;
+  private final SimulatedServer server;
+  private final List<PartitionId> partitions;
+  private final Freshness freshness;
+  private final HomeChoice choice;
+  private final Disk[] disks = {new Disk(), new Disk()};
+  private final Map<PartitionId, Integer> inUse = new HashMap<>();
+  private Records records = new Records();
+
+  /** The records that the operator puts back when a disk refuses older ones. */
+  private Records newest;
+
+  private boolean isDirectoryOld;
+  private int away = -1;
+
+  /** Whether the server has yet to start after an event. */
+  boolean isPending;
+
+  SimulatedDisks(
+      World world, SimulatedServer server, List<PartitionId> partitions, SafetyRule.Book rules) {
+    this.world = world;
+    this.server = server;
+    this.partitions = partitions;
+    this.freshness = new Freshness(rules);
+    this.choice = new HomeChoice(rules);
+    partitions.forEach(partition -> inUse.put(partition, world.random(DISKS.size())));
+    records.homes.putAll(inUse);
+  }
+
+  // ---- What happens.
+
+  /** Moves a partition to the other disk. The server may be killed after any step. */
+  void move(PartitionId partition) {
+    int steps = world.random(4);
+    stop("moves " + partition.number() + " to its other disk, up to step " + steps);
+    int from = inUse.get(partition);
+    Disk target = disks[1 - from];
+    SimulatedCopy copy = server.copy(partition);
+    Image whole = imageOf(copy);
+    target.moves.put(partition, HomeChoice.NO_COPY);
+    if (steps == 0) {
+      Runnable part =
+          () -> {
+            whole.load().run();
+            copy.forget();
+          };
+      target.images.put(partition, new Image(part, whole.units()));
+      return;
+    }
+    target.images.put(partition, whole);
+    use(partition, 1 - from);
+    recordMove(partition, 1 - from);
+    if (steps > 1) {
+      target.moves.put(partition, records.lastMove);
+    }
+    if (steps > 2) {
+      disks[from].moves.put(partition, HomeChoice.NO_COPY);
+      disks[from].images.remove(partition);
+    }
+  }
+
+  /** A disk dies, is given up, and is replaced by an empty one. */
+  void lose(int disk) {
+    stop("loses disk " + disk);
+    disks[disk] = new Disk();
+    records.inZooKeeper.put(disk, 0L);
+    records.inDirectory.put(disk, 0L);
+    for (PartitionId partition : partitions) {
+      if (inUse.get(partition) == disk) {
+        server.copy(partition).replace();
+        world.replace(partition, freshness.withoutOldCopy(world.entry(partition), server.id));
+        recordMove(partition, disk);
+      }
+    }
+  }
+
+  /**
+   * Backs a disk up. What is returned puts it back, perhaps while ZooKeeper or the data directory
+   * lose their counters, unless no counter was raised in between.
+   */
+  Runnable backUp(int disk) {
+    Disk original = disks[disk];
+    Disk backup = original.copy();
+    on(disk).forEach(partition -> backup.images.put(partition, imageOf(server.copy(partition))));
+    return () -> {
+      if (disks[disk] != original || original.value == backup.value) {
+        return;
+      }
+      stop("gets disk " + disk + " back from a backup");
+      disks[disk] = backup;
+      for (PartitionId partition : on(disk)) {
+        load(partition, disk);
+        server.copy(partition).isRestored = true;
+      }
+      if (world.happens(0.5)) {
+        records.inZooKeeper.clear();
+      }
+      if (world.happens(0.5)) {
+        records.inDirectory.clear();
+        isDirectoryOld = true;
+      }
+    };
+  }
+
+  /** What is returned recovers the catalog without this server, with the homes of this moment. */
+  Runnable rememberHomes() {
+    Records old = records.copy();
+    return () -> {
+      stop("is given up by a recovery with older homes");
+      records = old;
+      records.inZooKeeper.clear();
+      records.inDirectory.clear();
+      isDirectoryOld = true;
+      if (world.happens(0.5)) {
+        away = world.random(DISKS.size());
+        world.after(world.random(World.SECOND, 3 * World.SECOND), () -> away = -1);
+      }
+    };
+  }
+
+  /** What is returned restores the records, but not the disks, if those have been used since. */
+  Runnable backUpRecords() {
+    Records old = records.copy();
+    return () -> {
+      if (DISKS.stream()
+          .allMatch(d -> disks[d].confirmed > old.inZooKeeper.getOrDefault(d, Long.MAX_VALUE))) {
+        stop("gets the records of its disks back from a backup");
+        newest = records;
+        records = old;
+      }
+    };
+  }
+
+  private void stop(String what) {
+    server.kill();
+    world.say(() -> server.id + "  " + what);
+    isPending = true;
+    world.after(world.random(10 * World.MILLI, World.SECOND), server::start);
+  }
+
+  // ---- What the server does.
+
+  /** Opens the disks; false if the server must wait. */
+  boolean mayStart() {
+    if (DISKS.stream().anyMatch(disk -> age(disk) == Freshness.Age.OLD_CATALOG)) {
+      world.say(() -> server.id + "  refuses its disks, and gets its newer records back");
+      records = newest;
+      return false;
+    }
+    if (isDirectoryOld) {
+      DISKS.stream()
+          .filter(disk -> freshness.distrusts(known(disk)))
+          .forEach(disk -> records.inZooKeeper.put(disk, Freshness.UNREACHABLE));
+    }
+    Predicate<PartitionId> isOld =
+        partition -> age(records.homes.get(partition)) == Freshness.Age.OLD_DISK;
+    Map<PartitionId, PartitionEntry> entries = new HashMap<>();
+    Map<PartitionId, Integer> chosen = new HashMap<>();
+    for (PartitionId partition : partitions) {
+      PartitionEntry entry = world.entry(partition);
+      entries.put(
+          partition, isOld.test(partition) ? freshness.withoutOldCopy(entry, server.id) : entry);
+      chosen.put(partition, choose(partition, entries.get(partition)));
+    }
+    if (chosen.containsValue(HomeChoice.WAIT)
+        || (away >= 0 && entries.values().stream().noneMatch(this::awaitsRecovery))) {
+      return false;
+    }
+    for (PartitionId partition : partitions) {
+      boolean isDoubted = isOld.test(partition);
+      open(partition, chosen.get(partition));
+      if (isDoubted) {
+        server.copy(partition).doubt();
+      }
+      world.replace(partition, recovered(partition, entries.get(partition)));
+    }
+    isDirectoryOld = false;
+    isPending = false;
+    return true;
+  }
+
+  private int choose(PartitionId partition, PartitionEntry entry) {
+    disks[inUse.get(partition)].images.put(partition, imageOf(server.copy(partition)));
+    return choice.choose(
+        entry,
+        server.id,
+        records.homes.get(partition),
+        away >= 0,
+        () ->
+            DISKS.stream()
+                .filter(disk -> disk != away)
+                .map(
+                    disk ->
+                        new HomeChoice.Copy(
+                            disk, disks[disk].move(partition), units(partition, disk)))
+                .toList());
+  }
+
+  private void open(PartitionId partition, int home) {
+    use(partition, home);
+    if (records.homes.get(partition) != home) {
+      recordMove(partition, home);
+    }
+    long own = disks[home].move(partition);
+    disks[home].moves.put(
+        partition, HomeChoice.numberOfHome(own, disks[1 - home].move(partition), records.lastMove));
+    server.copy(partition).isRestored = false;
+    world.touch(partition);
+  }
+
+  /** The operator continues at once from the chosen disk, which must then have all data. */
+  private PartitionEntry recovered(PartitionId partition, PartitionEntry entry) {
+    if (!awaitsRecovery(entry)) {
+      return entry;
+    }
+    world.say(
+        () ->
+            server.id + "  recovers " + partition.number() + " from disk " + inUse.get(partition));
+    PartitionEntry alone = world.entry(partition).afterLoss(List.of(server.id));
+    server.copy(partition).trust(alone.epoch());
+    return alone;
+  }
+
+  private boolean awaitsRecovery(PartitionEntry entry) {
+    return HomeChoice.awaitsRecovery(entry, server.id);
+  }
+
+  void raiseCounters() {
+    for (int number : DISKS) {
+      Disk disk = disks[number];
+      long known = known(number).stream().filter(v -> v != Freshness.UNREACHABLE).sum();
+      disk.value = Math.max(disk.value, Math.max(known, inDirectory(number))) + 1;
+      disk.confirmed = known;
+      records.inZooKeeper.put(number, disk.value);
+      records.inDirectory.put(number, disk.value);
+    }
+  }
+
+  private Freshness.Age age(int disk) {
+    return freshness.compareDisk(
+        disks[disk].value, disks[disk].confirmed, known(disk), inDirectory(disk));
+  }
+
+  private OptionalLong known(int disk) {
+    Long value = records.inZooKeeper.get(disk);
+    return value == null ? OptionalLong.empty() : OptionalLong.of(value);
+  }
+
+  private long inDirectory(int disk) {
+    return records.inDirectory.getOrDefault(disk, 0L);
+  }
+
+  private void recordMove(PartitionId partition, int home) {
+    for (Disk disk : disks) {
+      disk.moves.values().forEach(move -> records.lastMove = Math.max(records.lastMove, move));
+    }
+    records.lastMove++;
+    records.homes.put(partition, home);
+  }
+
+  private List<PartitionId> on(int disk) {
+    return partitions.stream().filter(partition -> inUse.get(partition) == disk).toList();
+  }
+
+  private void use(PartitionId partition, int disk) {
+    int before = inUse.put(partition, disk);
+    if (before != disk) {
+      disks[before].images.put(partition, imageOf(server.copy(partition)));
+      load(partition, disk);
+    }
+  }
+
+  private void load(PartitionId partition, int disk) {
+    SimulatedCopy copy = server.copy(partition);
+    disks[disk].images.getOrDefault(partition, new Image(copy::replace, 0)).load().run();
+    copy.isRestored = false;
+  }
+
+  private long units(PartitionId partition, int disk) {
+    Image image = disks[disk].images.get(partition);
+    return image == null ? 0 : image.units();
+  }
+
+  private static Image imageOf(SimulatedCopy copy) {
+    return new Image(copy.backUp(), copy.allocated().cardinality());
+  }
+}
