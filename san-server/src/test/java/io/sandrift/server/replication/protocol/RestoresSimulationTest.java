@@ -13,4 +13,11 @@ class RestoresSimulationTest {
         (seed, isRecorded) ->
             ReplicaSimulation.violationWithRestores(seed, SafetyRule.Book.ALL, isRecorded));
   }
+
+  @Test
+  void movedLostAndRestoredAddedDisksLoseNothing() {
+    Seeds.assertNoViolation(
+        (seed, isRecorded) ->
+            ReplicaSimulation.violationWithDisks(seed, SafetyRule.Book.ALL, isRecorded));
+  }
 }
