@@ -50,7 +50,7 @@ import picocli.CommandLine.Spec;
       ExitCode.OK_LINE,
       "1:a step has failed; the message says why",
       "2:the command line is wrong, or the token mistyped",
-      "4:the name or address is taken, or the data are another cluster's",
+      "4:the name or address is taken, the data are another cluster's, or the clocks are a day apart",
       "5:no machine of the token's cluster answers",
       "6:the token is used, expired or unknown; or this user may not do it"
     },
@@ -178,6 +178,13 @@ final class JoinCommand implements Runnable {
     options.settings(
         new MachineState(
             MachineState.Stage.JOINING, wanted, dataDir, new MachineState.Cluster("", "", 0)));
+    Optional<JoinClient.ClockDifference> clocks =
+        JoinClient.compareClocks(token.addresses(), token.fingerprint(), wanted);
+    if (clocks.filter(JoinClient.ClockDifference::breaksTls).isPresent()) {
+      throw new JoinRefusedException(
+          false, "certificates would be refused, because " + clocks.get());
+    }
+    clocks.ifPresent(difference -> local.tell("Warning: " + difference + "."));
     JoinMessages.Welcome welcome =
         ask(
             token,

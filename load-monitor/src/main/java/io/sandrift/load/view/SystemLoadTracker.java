@@ -35,6 +35,9 @@ public final class SystemLoadTracker implements Supplier<SystemLoad> {
   /** How long a dead server is still shown. */
   private static final Duration REMEMBERED = Duration.ofMinutes(5);
 
+  /** A sample that is older than the last by more wasn't overtaken: a clock was set back. */
+  private static final Duration OVERTAKEN = Duration.ofSeconds(10);
+
   /** Maximum number of expected sessions; beyond it the oldest is dropped. */
   private static final int MAX_EXPECTED = 10_000;
 
@@ -94,7 +97,8 @@ public final class SystemLoadTracker implements Supplier<SystemLoad> {
     }
     Sample last = server.sample;
     if (last != null
-        && (last.takenAt().isAfter(sample.takenAt())
+        && ((last.takenAt().isAfter(sample.takenAt())
+                && last.takenAt().isBefore(sample.takenAt().plus(OVERTAKEN)))
             || (last.takenAt().equals(sample.takenAt()) && last.sequence() == sample.sequence()))) {
       return;
     }

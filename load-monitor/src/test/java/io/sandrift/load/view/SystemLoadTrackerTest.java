@@ -104,6 +104,17 @@ class SystemLoadTrackerTest {
   }
 
   @Test
+  void aServerWhoseClockWasSetBackIsStillHeard() {
+    join(A);
+    tracker.heard(Samples.deep("a", 86_400, 1));
+    clock.advance(PATIENCE.plusSeconds(1));
+
+    tracker.heard(Samples.deep("a", 1, 1));
+
+    assertThat(server(A).liveness()).isEqualTo(Liveness.ALIVE);
+  }
+
+  @Test
   void aRepeatedSampleIsNoSignOfLife() {
     join(A);
     tracker.heard(Samples.deep("a", 1, 1));

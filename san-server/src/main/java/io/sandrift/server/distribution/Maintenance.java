@@ -1,8 +1,10 @@
 package io.sandrift.server.distribution;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.CheckedClock;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -21,16 +23,26 @@ public final class Maintenance {
   private static final Logger LOG = LoggerFactory.getLogger(Maintenance.class);
 
   private final DrainFlags flags;
-  private final InstantSource clock;
+  private volatile CheckedClock clock;
 
   Maintenance(DrainFlags flags, InstantSource clock) {
     this.flags = flags;
-    this.clock = clock;
+    this.clock = CheckedClock.trusting(clock);
+  }
+
+  /** Ends maintenances only by this clock from now on. */
+  public void checkBy(CheckedClock checked) {
+    clock = checked;
+  }
+
+  /** The end of a maintenance that begins now, and lasts at least that long by every clock. */
+  public Instant endAfter(long seconds) {
+    return clock.latest().truncatedTo(ChronoUnit.SECONDS).plusSeconds(seconds + 1);
   }
 
   /** When each maintenance ends. One whose time is over is left out, also without ZooKeeper. */
   public SortedMap<ServerId, Instant> ends() {
-    Instant now = clock.instant();
+    Instant now = clock.earliest();
     SortedMap<ServerId, Instant> ends = new TreeMap<>();
     flags
         .all()
@@ -64,9 +76,9 @@ public final class Maintenance {
     for (Map.Entry<ServerId, Drain> drain : flags.all().entrySet()) {
       Optional<Instant> until = Optional.ofNullable(drain.getValue().maintenanceUntil());
       isAnyLeft |= until.isPresent();
-      if (until.filter(end -> !end.isAfter(clock.instant())).isPresent()) {
+      if (until.filter(end -> !end.isAfter(clock.earliest())).isPresent()) {
         try {
-          flags.clearMaintenance(drain.getKey(), clock.instant());
+          flags.clearMaintenance(drain.getKey(), clock.earliest());
           LOG.info("The maintenance of {} is over", drain.getKey());
         } catch (DistributionException e) {
           LOG.debug("The maintenance of {} is ended later: {}", drain.getKey(), e.getMessage());

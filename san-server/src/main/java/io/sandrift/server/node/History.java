@@ -55,7 +55,7 @@ record History(
                 distribution::isRemoved,
                 server -> distribution.maintenance().ends().containsKey(server),
                 trail,
-                clock));
+                volumes.upkeep().clock()));
     Capacity capacity =
         new Capacity(
             self,
@@ -100,13 +100,14 @@ record History(
     return membership.longestRunning(Feature.HISTORY::isKnownTo);
   }
 
-  /** Warnings about space, and about a restored ZooKeeper. */
+  /** Warnings about space, clocks, and a restored ZooKeeper. */
   List<String> warnings() {
     return Stream.concat(
             alerts.open().stream()
                 .filter(
                     alert ->
                         alert.is(AlertType.CATALOG_OUTDATED)
+                            || alert.is(AlertType.CLOCK_WRONG)
                             || alert.is(AlertType.CATALOG_RESTORED)
                             || alert.is(AlertType.DISK_RESTORED))
                 .map(Alert::summary)

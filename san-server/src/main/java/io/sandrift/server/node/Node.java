@@ -14,6 +14,7 @@ import io.sandrift.volume.catalog.Volume;
 import java.net.InetSocketAddress;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -173,13 +174,15 @@ public final class Node implements AutoCloseable {
       throws SetupException {
     NodeLoad load = volumes.data().load();
     Distribution distribution = balancing.distribution();
+    distribution.maintenance().checkBy(volumes.upkeep().clock());
     load.open(storage.zookeeper(), cluster.membership());
     register(cluster.membership(), self);
     balancing.isolation().start();
     cluster.agreeOnUnits(volumes, parts);
     load.start(distribution, distribution::announcedIntakes);
     balancing.startDistribution();
-    volumes.forgetDeleted(storage, cluster, clock, parts);
+    InstantSource earliest = volumes.upkeep().clock()::earliest;
+    volumes.forgetDeleted(storage, cluster, earliest.withZone(clock.getZone()), parts);
     parts.add(new MapUpgrade(storage, cluster, volumes)).start();
     cluster.portals().server().distributeBy(distribution);
     balancing.startRepartition(settings);

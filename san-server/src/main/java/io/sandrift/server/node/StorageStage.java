@@ -5,6 +5,8 @@ import io.sandrift.load.ensemble.Ensemble;
 import io.sandrift.load.ensemble.EnsembleException;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.hosting.SingleCopyLosses;
+import io.sandrift.server.node.member.JoinClient;
+import io.sandrift.server.node.setup.ClusterDirectory;
 import io.sandrift.server.node.setup.DataDirectory;
 import io.sandrift.server.node.setup.DataIdentity;
 import io.sandrift.server.node.setup.DiskOwner;
@@ -24,6 +26,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.UUID;
@@ -188,7 +192,7 @@ record StorageStage(
       throws SetupException {
     CuratorFramework client =
         parts.add(ensemble.client(settings.get(ServerSettings.ZOOKEEPER_SESSION_TIMEOUT), gate));
-    awaitConnection(ensemble, client);
+    awaitConnection(settings, ensemble, client);
     try {
       settle(ensemble, client, directory.zookeeperAccess());
     } catch (EnsembleException e) {
@@ -210,7 +214,7 @@ record StorageStage(
     Ensemble ensemble = ZooKeeperAccess.ofSettings(settings);
     try (CuratorFramework client =
         ensemble.client(settings.get(ServerSettings.ZOOKEEPER_SESSION_TIMEOUT))) {
-      awaitConnection(ensemble, client);
+      awaitConnection(settings, ensemble, client);
       ensemble.settleAgain(client);
       if (!isKnownByItsDisks) {
         DataIdentity.requireMayBeginEmpty(client, settings);
@@ -220,8 +224,8 @@ record StorageStage(
     }
   }
 
-  private static void awaitConnection(Ensemble ensemble, CuratorFramework client)
-      throws SetupException {
+  private static void awaitConnection(
+      NodeSettings settings, Ensemble ensemble, CuratorFramework client) throws SetupException {
     client.start();
     try {
       if (client.blockUntilConnected((int) ZOOKEEPER_LIMIT.toMillis(), TimeUnit.MILLISECONDS)) {
@@ -229,6 +233,10 @@ record StorageStage(
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
+    }
+    Optional<String> clocks = JoinClient.clockObstacle(ClusterDirectory.of(settings));
+    if (clocks.isPresent()) {
+      throw new SetupException(clocks.get());
     }
     throw new SetupException(
         "no ZooKeeper answers at "
@@ -239,7 +247,8 @@ record StorageStage(
             + (ensemble.tls() == null
                 ? ""
                 : ", or zookeeper.tls: its certificate must be for the host that"
-                    + " zookeeper.connect names, and come from the authority"));
+                    + " zookeeper.connect names, come from the authority, and be valid by this machine's clock, which says "
+                    + Instant.now().truncatedTo(ChronoUnit.SECONDS)));
   }
 
   /**

@@ -1,9 +1,14 @@
 package io.sandrift.server.node;
 
+import io.sandrift.load.ensemble.roster.EnsembleState;
+import io.sandrift.load.ensemble.roster.RosterZnodes;
+import io.sandrift.load.task.Worker;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.state.ConnectionState;
 import org.apache.curator.framework.state.ConnectionStateListener;
@@ -16,6 +21,7 @@ final class ZooKeeperLink implements ZooKeeperStatus, AutoCloseable {
   private final String connectString;
   private final InstantSource clock;
   private final ConnectionStateListener listener = this::changed;
+  private final Worker reading = new Worker("ensemble-status");
   private volatile @Nullable Instant awaySince;
 
   /**
@@ -39,7 +45,23 @@ final class ZooKeeperLink implements ZooKeeperStatus, AutoCloseable {
   }
 
   @Override
+  public Optional<EnsembleState> ensemble() {
+    if (awaySince != null) {
+      return Optional.empty();
+    }
+    CompletableFuture<Optional<EnsembleState>> read =
+        reading.submit(() -> new RosterZnodes(zookeeper).read());
+    Optional<EnsembleState> found =
+        read.exceptionally(failure -> Optional.empty())
+            .completeOnTimeout(Optional.empty(), 1, TimeUnit.SECONDS)
+            .join();
+    read.cancel(false);
+    return found;
+  }
+
+  @Override
   public void close() {
+    reading.close();
     zookeeper.getConnectionStateListenable().removeListener(listener);
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.ensemble.FreshZooKeeper;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.CheckedClock;
 import java.time.Instant;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -68,5 +69,17 @@ class MaintenanceTest {
     assertThat(maintenance.begin(A, END, "ann")).isFalse();
     assertThat(maintenance.ends()).isEmpty();
     assertThat(flags.find(A).isRemoval()).isTrue();
+  }
+
+  @Test
+  void aClockThatOthersContradictEndsNoMaintenance() {
+    maintenance.begin(A, END, "ann");
+    Instant sure = now;
+    maintenance.checkBy(CheckedClock.trusting(() -> sure));
+    now = END.plusSeconds(86_400);
+
+    maintenance.endOverdue();
+
+    assertThat(maintenance.ends()).containsKey(A);
   }
 }

@@ -1,5 +1,6 @@
 package io.sandrift.volume.catalog;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
@@ -31,13 +32,31 @@ public record VolumeStatus(
    * @param target the target that it had
    * @param trashedUntil null once only its snapshots are left
    * @param keepsSnapshots whether its snapshots stay usable, and outlive the trash
+   * @param order higher than that of all earlier deletions, whatever the clocks said. It is at
+   *     least the time in milliseconds, which stands in for it in the records of older versions
    */
   public record Deletion(
       Instant at,
       VolumeName name,
       VolumeName target,
       @Nullable Instant trashedUntil,
-      boolean keepsSnapshots) {}
+      boolean keepsSnapshots,
+      long order) {
+
+    @JsonCreator
+    public Deletion {
+      order = Math.max(order, at.toEpochMilli());
+    }
+
+    public Deletion(
+        Instant at,
+        VolumeName name,
+        VolumeName target,
+        @Nullable Instant trashedUntil,
+        boolean keepsSnapshots) {
+      this(at, name, target, trashedUntil, keepsSnapshots, 0);
+    }
+  }
 
   public static VolumeStatus of(VolumeName name) {
     return new VolumeStatus(name, name, "", false, 0, null, null);

@@ -73,6 +73,13 @@ public final class VolumeTransitions {
    * and its schedules rest.
    */
   public Volume trash(Volume seen, Duration retention, boolean keepsSnapshots) {
+    return trash(seen, retention, keepsSnapshots, 0);
+  }
+
+  /**
+   * @param order the least {@link Deletion#order}
+   */
+  public Volume trash(Volume seen, Duration retention, boolean keepsSnapshots, long order) {
     return change(
         "delete",
         seen,
@@ -86,7 +93,7 @@ public final class VolumeTransitions {
           Instant at = clock.instant().truncatedTo(ChronoUnit.MILLIS);
           Deletion deletion =
               new Deletion(
-                  at, now.name(), now.status().target(), at.plus(retention), keepsSnapshots);
+                  at, now.name(), now.status().target(), at.plus(retention), keepsSnapshots, order);
           return now.with(
               now.name().reservedFor(now.id()),
               now.status().withDeletion(deletion).withTarget(now.name().substituteFor(now.id())));

@@ -45,6 +45,11 @@ public final class QemuImg implements AutoCloseable {
     if (format == VirtualDisk.QCOW2 || format == VirtualDisk.VMDK) {
       options.putNull("backing");
     }
+    if (format == VirtualDisk.VHD) {
+      // By default, qemu-img takes the smaller size by cylinders, unless it knows the image's
+      // maker.
+      options.put("force_size_calc", "current_size");
+    }
     return new QemuImg(format, "json:" + options);
   }
 

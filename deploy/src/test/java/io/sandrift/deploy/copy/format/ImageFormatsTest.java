@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -85,6 +86,24 @@ class ImageFormatsTest {
     run("qemu-img create -f vmdk parent 4M");
     run("qemu-img create " + creation);
     assertThatIOException().isThrownBy(() -> converted(file)).withMessageContaining(why);
+  }
+
+  @Test
+  void aVhdHasTheSizeInItsFooterWhoeverMadeIt() throws Exception {
+    run("qemu-img convert -f raw -O vpc -o force_size guest.raw disk");
+    byte[] image = Files.readAllBytes(files.resolve("disk"));
+    ByteBuffer footer = ByteBuffer.wrap(image, 0, 512).slice();
+    footer.put(28, "vbox".getBytes(StandardCharsets.US_ASCII));
+    footer
+        .putShort(56, (short) (SIZE / 512 / 17 / 4))
+        .put(58, (byte) 4)
+        .put(59, (byte) 17)
+        .putInt(64, 0);
+    footer.putInt(64, ~IntStream.range(0, 512).map(at -> image[at] & 0xff).sum());
+    System.arraycopy(image, 0, image, image.length - 512, 512);
+    Files.write(files.resolve("disk"), image);
+
+    assertThat(Arrays.mismatch(converted("disk"), guest)).isEqualTo(-1);
   }
 
   @Test

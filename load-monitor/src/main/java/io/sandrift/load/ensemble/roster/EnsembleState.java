@@ -58,6 +58,27 @@ public record EnsembleState(
                 .formatted(String.join(", ", down), summary()));
   }
 
+  /** Says what safety the removal of a machine costs; empty if it costs none. */
+  public Optional<String> costOfRemoving(Machine machine) {
+    List<Machine> staying =
+        roster.machines().stream()
+            .filter(each -> !each.leaving() && !each.equals(machine))
+            .toList();
+    int voters = VoterPlan.votersAmong(staying.size());
+    long spare = Math.min(voters, staying.stream().filter(this::runs).count()) - (voters / 2 + 1);
+    boolean losesVoters = voters < VoterPlan.votersAmong(staying.size() + 1);
+    if (machine.leaving() || !(losesVoters || spare < spareVoters())) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "without %s, %s; add a machine or a witness first to avoid that"
+            .formatted(
+                machine.name(),
+                spare > 0
+                    ? "only one machine may fail, not two"
+                    : "the cluster has no failover: the loss of one more machine can stop all volumes"));
+  }
+
   /** Says in one sentence which failures the ensemble survives. */
   public String summary() {
     List<Machine> voters = roster.machines().stream().filter(this::votes).toList();

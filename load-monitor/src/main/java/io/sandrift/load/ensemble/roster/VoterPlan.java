@@ -46,6 +46,10 @@ public final class VoterPlan {
     return roles(seats).equals(roles(state.seats())) ? Optional.empty() : Optional.of(seats);
   }
 
+  static int votersAmong(int machines) {
+    return machines < 3 ? 1 : machines < 5 ? 3 : 5;
+  }
+
   private static List<Seat> roles(List<Seat> seats) {
     return seats.stream().map(seat -> new Seat(seat.number(), "", seat.voter())).toList();
   }
@@ -56,7 +60,7 @@ public final class VoterPlan {
         state.roster().machines().stream().filter(each -> !each.leaving()).toList();
     List<Machine> candidates =
         staying.stream().filter(each -> state.votes(each) || state.runs(each)).toList();
-    int count = Math.min(candidates.size(), staying.size() < 3 ? 1 : staying.size() < 5 ? 3 : 5);
+    int count = Math.min(candidates.size(), votersAmong(staying.size()));
     if (count % 2 == 0 && count > candidates.stream().filter(state::votes).count()) {
       // Growing to an even number would add a machine that must not fail.
       count--;

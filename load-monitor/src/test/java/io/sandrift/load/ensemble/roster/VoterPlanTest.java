@@ -86,4 +86,23 @@ class VoterPlanTest {
     assertThat(Seat.parse(seats.get(1).line() + "\n" + seats.get(0).line() + "\nversion=100000002"))
         .isEqualTo(seats);
   }
+
+  @ParameterizedTest
+  @CsvSource({"2, ''", "3, has no failover", "4, ''", "5, only one machine may fail", "6, ''"})
+  void aRemovalNamesTheSafetyThatItCosts(int count, String cost) {
+    List<Machine> machines = new ArrayList<>();
+    List<Seat> seats = new ArrayList<>();
+    Map<Integer, Presence> running = new HashMap<>();
+    for (int number = 1; number <= count; number++) {
+      machines.add(new Machine(number, "m" + number, "192.0.2." + number, "", false, "", false));
+      seats.add(new Seat(number, "192.0.2." + number, number <= VoterPlan.votersAmong(count)));
+      running.put(number, new Presence(false, 0, ""));
+    }
+    EnsembleState state = new EnsembleState(new Roster(99, machines, List.of()), seats, 1, running);
+
+    String words = state.costOfRemoving(machines.get(0)).orElse("");
+
+    assertThat(words).contains(cost);
+    assertThat(words.isEmpty()).isEqualTo(cost.isEmpty());
+  }
 }

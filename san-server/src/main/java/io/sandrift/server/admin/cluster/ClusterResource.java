@@ -111,7 +111,17 @@ public final class ClusterResource implements AdminResource {
     causes.addAll(VolumeProblems.byCause(volumes, redundancies::advice));
     causes.forEach(answer.putArray("causes")::add);
     problems.addAll(VolumeProblems.byVolume(volumes, redundancies::advice));
-    answer.set("notes", Views.names(notes(volumes)));
+    List<String> notes = notes(volumes);
+    coordination
+        .ensemble()
+        .ifPresent(
+            ensemble -> {
+              zookeeper.put("canFailOver", ensemble.spareVoters() > 0);
+              if (ensemble.spareVoters() == 0) {
+                notes.add(0, "the cluster can't fail over. " + ensemble.summary());
+              }
+            });
+    answer.set("notes", Views.names(notes));
     byState(volumes, doubt.isEmpty(), mostNames, answer);
     boolean isFailing = volumes.stream().anyMatch(this::isFailing);
     problems.forEach(words::add);

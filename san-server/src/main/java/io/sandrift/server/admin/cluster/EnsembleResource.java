@@ -65,6 +65,13 @@ public final class EnsembleResource implements AdminResource {
         .put("witness", machine.witness())
         .put("hasServer", hasServer(machine))
         .put("leaving", machine.leaving());
+    state.costOfRemoving(machine).ifPresent(cost -> view.put("removalCost", cost));
+    if (state.votes(machine) && state.runs(machine) && state.spareVoters() == 0) {
+      view.put(
+          "stopCost",
+          "ZooKeeper needs machine %s: while that is off, logins, failovers and changes wait"
+              .formatted(machine.name()));
+    }
     Presence presence = state.running().get(machine.number());
     if (presence != null) {
       view.put("certificateEnd", Instant.ofEpochMilli(presence.certificateEndMillis()).toString());

@@ -115,12 +115,7 @@ public final class ServerRemoval implements OperationSource {
         planDespiteTrash(
             () -> repartitioner.plan(request),
             () -> repartitioner.planWithoutTrash(request),
-            () -> {
-              trash.fitWithout(server, gone.running(), distribution::isRemoved);
-              if (repartitioner.plan(request) instanceof Planning.Refused) {
-                trash.giveWayAt(server);
-              }
-            });
+            () -> trash.fitWithout(server, gone.running(), distribution::isRemoved));
     if (planning instanceof Planning.Refused refused) {
       throw new Problem(409, "plan-refused", refused.reason());
     }
@@ -135,9 +130,9 @@ public final class ServerRemoval implements OperationSource {
     return true;
   }
 
-  /** Purges only if the trash is all that stands in the plan's way. */
+  /** If only the trash is in the way, it gets fewer replicas. Purging it is left to the user. */
   static Planning planDespiteTrash(
-      Supplier<Planning> plan, Supplier<Planning> planWithoutTrash, Runnable purge) {
+      Supplier<Planning> plan, Supplier<Planning> planWithoutTrash, Runnable fitTrash) {
     Planning planning = plan.get();
     if (planning instanceof Planning.Planned) {
       return planning;
@@ -145,8 +140,14 @@ public final class ServerRemoval implements OperationSource {
     if (planWithoutTrash.get() instanceof Planning.Refused refused) {
       return refused;
     }
-    purge.run();
-    return plan.get();
+    fitTrash.run();
+    planning = plan.get();
+    return planning instanceof Planning.Refused refused
+        ? new Planning.Refused(
+            "deleted volumes are in the way ("
+                + refused.reason()
+                + "); see 'sandrift trash list', and restore them or run 'sandrift trash empty'")
+        : planning;
   }
 
   private static void change(Runnable change) {

@@ -24,7 +24,6 @@ import io.sandrift.volume.text.Words;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -38,7 +37,6 @@ public final class ServersResource implements AdminResource {
   private static final Duration QUESTION_LIMIT = Duration.ofSeconds(5);
   private static final Duration LONGEST_MAINTENANCE = Duration.ofDays(7);
 
-  private final InstantSource clock;
   private final Distribution distribution;
   private final ServerStatus status;
   private final ServerRemoval removal;
@@ -52,7 +50,7 @@ public final class ServersResource implements AdminResource {
       GoneServers gone,
       RedundancyQuery redundancies,
       InstantSource clock) {
-    this.clock = clock;
+
     this.gone = Objects.requireNonNull(gone);
     this.redundancies = Objects.requireNonNull(redundancies);
     this.distribution = Objects.requireNonNull(distribution);
@@ -131,7 +129,7 @@ public final class ServersResource implements AdminResource {
           "the version of %s would rebuild the copies anyway; finish the upgrade, or use 'sandrift server drain'"
               .formatted(Words.listed(older)));
     }
-    Instant until = clock.instant().truncatedTo(ChronoUnit.SECONDS).plusSeconds(seconds + 1);
+    Instant until = distribution.maintenance().endAfter(seconds);
     try {
       if (!distribution.maintenance().begin(server, until, exchange.caller().name())) {
         throw new Problem(

@@ -1,5 +1,6 @@
 package io.sandrift.server.admin.http;
 
+import io.sandrift.load.ensemble.roster.EnsembleState;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -53,5 +54,10 @@ public interface ZooKeeperStatus {
             words -> {
               throw new Problem(503, "zookeeper-away", words);
             });
+  }
+
+  /** The ensemble, if Sandrift runs it and it answers in time. Blocks for a moment. */
+  default Optional<EnsembleState> ensemble() {
+    return Optional.empty();
   }
 }

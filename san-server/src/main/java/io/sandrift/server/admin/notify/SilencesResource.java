@@ -76,7 +76,7 @@ public final class SilencesResource implements AdminResource {
     if (tables.silences(now).size() >= MOST) {
       throw new Problem(409, "a cluster has at most " + MOST + " silences; end some");
     }
-    tables.add(silence, now);
+    tables.add(silence);
     exchange.created(PATH + "/" + silence.id(), view(silence));
   }
 

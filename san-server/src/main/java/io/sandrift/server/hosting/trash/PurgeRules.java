@@ -35,7 +35,7 @@ final class PurgeRules {
     return deleted.stream()
         .filter(Volume::isInTrash)
         .sorted(
-            Comparator.comparing((Volume volume) -> volume.deletion().at())
+            Comparator.comparing((Volume volume) -> volume.deletion().order())
                 .thenComparing(Volume::id))
         .toList();
   }

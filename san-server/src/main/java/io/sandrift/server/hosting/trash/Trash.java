@@ -92,8 +92,9 @@ public final class Trash {
     if (volume.isDeleted() || (bypasses && !keepsSnapshots)) {
       return end(volume, keepsSnapshots);
     }
+    long last = list().stream().mapToLong(each -> each.deletion().order()).max().orElse(0);
     Volume trashed =
-        transitions.trash(volume, bypasses ? Duration.ZERO : retention, keepsSnapshots);
+        transitions.trash(volume, bypasses ? Duration.ZERO : retention, keepsSnapshots, last + 1);
     return bypasses ? end(trashed, true) : Optional.of(trashed);
   }
 
@@ -153,12 +154,6 @@ public final class Trash {
         unheld(list()).stream().filter(volume -> volume.lineage().equals(lineage)).findFirst();
     oldest.ifPresent(volume -> purge(volume, "its relatives have reached a limit"));
     return oldest.isPresent();
-  }
-
-  /** Purges the trash that has copies at a running server, if that can't be emptied otherwise. */
-  public void giveWayAt(ServerId server) {
-    whollyInTrashAt(server).forEach(volume -> purgeFor(server, volume));
-    mirror.catchUp();
   }
 
   /**

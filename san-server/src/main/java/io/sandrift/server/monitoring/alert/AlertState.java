@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
@@ -63,16 +64,27 @@ record AlertState(Map<String, Presence> servers, List<Alert> alerts, List<JsonNo
           if (!next.containsKey(id) && was.state() == State.RUNNING) {
             next.put(id, new Presence(State.LOST, was.startedMillis(), now));
             news.add(serverEvent(now, id, "lost", "was lost: it left the cluster without notice"));
-          } else if (now - was.sinceMillis() < FORGOTTEN_AFTER.toMillis()) {
+          } else {
             next.putIfAbsent(id, was);
           }
         });
+    return with(next, alerts, news);
+  }
+
+  /** Drops the servers that have been away for long, with their alerts. */
+  AlertState forgetting(long now) {
+    Map<String, Presence> next = new HashMap<>(servers);
+    next.values()
+        .removeIf(
+            was ->
+                was.state() != State.RUNNING
+                    && now - was.sinceMillis() >= FORGOTTEN_AFTER.toMillis());
     return with(
         next,
         alerts.stream()
             .filter(alert -> alert.server().isEmpty() || next.containsKey(alert.server()))
             .toList(),
-        news);
+        List.of());
   }
 
   private Presence present(Member member, long now, List<JsonNode> news) {
@@ -154,18 +166,29 @@ record AlertState(Map<String, Presence> servers, List<Alert> alerts, List<JsonNo
     return isKnown ? this : with(servers, alerts, List.of(outage.raised(), outage.cleared(now)));
   }
 
-  /** An alert for each server that has been stopped or lost for a while. */
-  Stream<Alert> serversDown(long now) {
+  /**
+   * An alert for each server that has been stopped or lost for a while.
+   *
+   * @param missedMillis how long the caller has missed a server, since the recorded time may be
+   *     from a wrong clock
+   */
+  Stream<Alert> serversDown(long now, ToLongFunction<String> missedMillis) {
     return new TreeMap<>(servers)
         .entrySet().stream()
             .filter(each -> each.getValue().state() != State.RUNNING)
             .filter(
                 each ->
-                    now - each.getValue().sinceMillis() >= AlertType.SERVER_DOWN.delay.toMillis())
+                    Math.max(
+                            now - each.getValue().sinceMillis(),
+                            missedMillis.applyAsLong(each.getKey()))
+                        >= AlertType.SERVER_DOWN.delay.toMillis())
             .map(
                 each ->
                     Alert.since(
-                        Instant.ofEpochMilli(each.getValue().sinceMillis()),
+                        Instant.ofEpochMilli(
+                            each.getValue().sinceMillis() <= now
+                                ? each.getValue().sinceMillis()
+                                : now - missedMillis.applyAsLong(each.getKey())),
                         AlertType.SERVER_DOWN,
                         each.getKey(),
                         "server %s %s; start it, or run 'sandrift server remove %s' if it won't come back"

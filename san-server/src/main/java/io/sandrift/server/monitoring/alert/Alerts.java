@@ -4,17 +4,19 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.BootClock;
+import io.sandrift.load.task.CheckedClock;
 import io.sandrift.server.monitoring.audit.AuditKind;
 import io.sandrift.server.monitoring.audit.AuditQuery;
 import io.sandrift.server.monitoring.audit.AuditTrail;
 import io.sandrift.volume.catalog.Znodes;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -42,9 +44,14 @@ public final class Alerts implements AutoCloseable {
   private final Predicate<ServerId> isRemoved;
   private final Predicate<ServerId> isInMaintenance;
   private final AuditTrail trail;
-  private final InstantSource clock;
+  private final CheckedClock clock;
   private final AlertStateZnode znode;
   private final Map<String, Debounce> debounces = new HashMap<>();
+
+  private final long begunUptime = BootClock.SYSTEM.uptimeMillis();
+
+  /** The uptime at which this server saw each absent one leave. */
+  private final Map<String, Long> missedSince = new ConcurrentHashMap<>();
 
   /** The ids of the events that the audit log has; null until it was read. */
   private @Nullable Set<String> copied;
@@ -60,7 +67,7 @@ public final class Alerts implements AutoCloseable {
       Predicate<ServerId> isRemoved,
       Predicate<ServerId> isInMaintenance,
       AuditTrail trail,
-      InstantSource clock) {
+      CheckedClock clock) {
     this.self = self;
     this.zookeeper = zookeeper;
     this.membership = membership;
@@ -76,7 +83,23 @@ public final class Alerts implements AutoCloseable {
    * @param onNews called on Curator's thread when {@link #copyEvents} has work; must not block
    */
   public void start(Runnable onNews) {
+    membership.addListener(
+        new Membership.Listener() {
+          @Override
+          public void present(Member member) {
+            missedSince.remove(member.id().value());
+          }
+
+          @Override
+          public void gone(ServerId id) {
+            missedSince.put(id.value(), BootClock.SYSTEM.uptimeMillis());
+          }
+        });
     znode.start(onNews);
+  }
+
+  public CheckedClock clock() {
+    return clock;
   }
 
   /**
@@ -93,7 +116,9 @@ public final class Alerts implements AutoCloseable {
                 .map(Instant::toEpochMilli)
                 .map(since -> Alert.of(AWAY, "", since, since))
                 .stream(),
-            state.serversDown(clock.millis()).filter(alert -> isMissed(alert.server())),
+            state
+                .serversDown(clock.millis(), this::missedFor)
+                .filter(alert -> isMissed(alert.server())),
             state.alerts().stream()
                 .filter(alert -> alert.server().isEmpty() || isRunning(alert.server())))
         .flatMap(alerts -> alerts)
@@ -103,6 +128,10 @@ public final class Alerts implements AutoCloseable {
   /** Whether the server is down, or in maintenance. On any thread; doesn't block. */
   public boolean isAbsent(String server) {
     return isMissed(server) || isInMaintenance.test(new ServerId(server));
+  }
+
+  private long missedFor(String server) {
+    return BootClock.SYSTEM.uptimeMillis() - missedSince.getOrDefault(server, begunUptime);
   }
 
   private boolean isMissed(String server) {
@@ -172,7 +201,8 @@ public final class Alerts implements AutoCloseable {
     znode.change(
         old -> {
           List<Member> members = membership.members();
-          AlertState next = old.withMembers(members, clock.millis());
+          AlertState next =
+              old.withMembers(members, clock.millis()).forgetting(clock.earliest().toEpochMilli());
           return next.equals(old) || areRegistered(members) ? next : old;
         });
   }
@@ -190,7 +220,7 @@ public final class Alerts implements AutoCloseable {
 
   /** Reports that this server stops, so that it doesn't count as lost. On any thread. */
   public void reportStop(Member member) throws Exception {
-    znode.change(old -> old.withStopped(member, clock.millis()));
+    znode.change(old -> old.withStopped(member, clock.latest().toEpochMilli()));
   }
 
   /** Copies new events to the audit log. May be called on a thread of its own. */

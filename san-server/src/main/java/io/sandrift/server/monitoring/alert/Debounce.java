@@ -38,6 +38,9 @@ final class Debounce {
 
   /** Returns the alerts that should be open, given the alerts that are open now. */
   List<Alert> next(List<Alert> open, List<Finding> findings, long nowMillis) {
+    // What lies in the future was noted before the clock was set back.
+    seen.values().removeIf(its -> its.last() > nowMillis);
+    calmSince.values().removeIf(since -> since > nowMillis);
     Map<String, Alert> unseen = new HashMap<>();
     open.forEach(alert -> unseen.put(alert.name(), alert));
     List<Alert> next = new ArrayList<>();
@@ -51,7 +54,7 @@ final class Debounce {
       if (alert != null) {
         boolean isStale =
             !alert.summary().equals(finding.summary())
-                && nowMillis - alert.updatedMillis() >= RENEWAL.toMillis();
+                && Math.abs(nowMillis - alert.updatedMillis()) >= RENEWAL.toMillis();
         next.add(isStale ? Alert.of(finding, server, alert.sinceMillis(), nowMillis) : alert);
       } else if (nowMillis - its.first() >= finding.type().delay.toMillis()) {
         next.add(Alert.of(finding, server, nowMillis, nowMillis));

@@ -77,7 +77,7 @@ public final class Notifications implements AutoCloseable {
     this.clock = clock;
     this.sender = sender;
     this.pause = Collections.min(List.of(groupWait, LONGEST_PAUSE));
-    this.tables = new NotifyTables(zookeeper);
+    this.tables = new NotifyTables(zookeeper, alerts.clock()::earliest);
     this.notifier = new Notifier(self, new Environment(), (int) groupWait.dividedBy(pause), clock);
   }
 
@@ -125,7 +125,7 @@ public final class Notifications implements AutoCloseable {
         return true;
       }
       for (Channel channel : tables.channels()) {
-        tables.store(channel.id(), latest.getOrDefault(channel.id(), Outbox.EMPTY), clock.millis());
+        tables.store(channel.id(), latest.getOrDefault(channel.id(), Outbox.EMPTY));
       }
     } catch (CatalogException e) {
       LOG.warn("The record of sent messages is stored with the next one: {}", e.getMessage());

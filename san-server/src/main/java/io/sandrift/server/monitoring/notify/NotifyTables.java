@@ -9,6 +9,7 @@ import io.sandrift.server.monitoring.notify.policy.Silence;
 import io.sandrift.volume.catalog.CatalogException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +31,13 @@ public final class NotifyTables implements AutoCloseable {
   private final ZnodeTable<Silence> silences;
   private final ZnodeTable<Outbox> outboxes;
 
-  NotifyTables(CuratorFramework zookeeper) {
+  private final InstantSource earliest;
+
+  /**
+   * @param earliest decides what is old enough to be deleted
+   */
+  NotifyTables(CuratorFramework zookeeper, InstantSource earliest) {
+    this.earliest = earliest;
     channels = table(zookeeper, ZnodeTree.CHANNELS, Channel.class);
     silences = table(zookeeper, ZnodeTree.SILENCES, Silence.class);
     outboxes = table(zookeeper, ZnodeTree.OUTBOXES, Outbox.class);
@@ -89,10 +96,10 @@ public final class NotifyTables implements AutoCloseable {
   }
 
   /** Adds a silence, and deletes those that have ended. */
-  public void add(Silence silence, Instant now) {
+  public void add(Silence silence) {
     silences.put(silence.id(), silence);
     silences.cached().values().stream()
-        .filter(each -> !each.holdsAt(now))
+        .filter(each -> !each.holdsAt(earliest.instant()))
         .forEach(each -> silences.delete(each.id()));
   }
 
@@ -105,14 +112,14 @@ public final class NotifyTables implements AutoCloseable {
   }
 
   /** Heartbeats alone are not worth a write, so an outbox that was told nothing isn't stored. */
-  void store(String channelId, Outbox outbox, long now) {
+  void store(String channelId, Outbox outbox) {
     if (outbox.told().isEmpty() || outboxes.cached(channelId).equals(Optional.of(outbox))) {
       return;
     }
     outboxes.update(
         channelId,
         before -> {
-          Outbox merged = before.orElse(Outbox.EMPTY).merged(outbox, now);
+          Outbox merged = before.orElse(Outbox.EMPTY).merged(outbox, earliest.millis());
           if (Json.bytes(merged).length > MOST_OUTBOX_BYTES) {
             LOG.warn(
                 "The messages for channel {} are too many for ZooKeeper; the servers keep them in memory",

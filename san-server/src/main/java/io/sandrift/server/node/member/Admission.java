@@ -45,6 +45,9 @@ final class Admission {
   }
 
   JoinMessages.Answer answer(JoinMessages.Request request) {
+    if (request.secret().isEmpty()) {
+      return new JoinMessages.Answer(JoinMessages.Outcome.BAD_TOKEN, "", null, clock.millis());
+    }
     Machine joiner = request.machine();
     if (!zookeeper.getZookeeperClient().isConnected()) {
       return new JoinMessages.Answer(

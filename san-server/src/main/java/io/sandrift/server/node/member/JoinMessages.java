@@ -24,6 +24,7 @@ public final class JoinMessages {
   private JoinMessages() {}
 
   /**
+   * @param secret empty to ask only for the time
    * @param machine the joiner, without a number
    * @param clusterId the cluster that it belongs to already; empty if none
    * @param dataId the id of the data that it holds; empty if none
@@ -62,7 +63,14 @@ public final class JoinMessages {
     UNAVAILABLE
   }
 
-  record Answer(Outcome outcome, String reason, @Nullable Welcome welcome) {}
+  /**
+   * @param millis the sender's clock; null from older versions
+   */
+  record Answer(Outcome outcome, String reason, @Nullable Welcome welcome, @Nullable Long millis) {
+    Answer(Outcome outcome, String reason, @Nullable Welcome welcome) {
+      this(outcome, reason, welcome, null);
+    }
+  }
 
   static void send(Socket socket, Object message) throws IOException {
     byte[] json = Json.stored(FORMAT, message);

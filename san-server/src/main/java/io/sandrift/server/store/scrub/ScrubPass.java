@@ -56,7 +56,8 @@ record ScrubPass(
   }
 
   long millisUntilDue(Duration interval, long now) {
-    return interval.isZero() ? Long.MAX_VALUE : beganMillis + interval.toMillis() - now;
+    // A pass with a date in the future must not put off the next one for longer.
+    return interval.isZero() ? Long.MAX_VALUE : interval.toMillis() - Math.abs(now - beganMillis);
   }
 
   ScrubPass begun(long rate, long now) {

@@ -12,28 +12,35 @@ class ServerRemovalTest {
       new Planning.Planned(new Plan("remove a", List.of(), 0, List.of()));
   private static final Planning REFUSED = new Planning.Refused("too few servers");
 
-  private boolean isPurged;
+  private boolean isFitted;
 
   @Test
   void aRemovalThatIsRefusedAnywayLeavesTheTrashAlone() {
     assertThat(plan(REFUSED, REFUSED)).isEqualTo(REFUSED);
-    assertThat(isPurged).isFalse();
+    assertThat(isFitted).isFalse();
   }
 
   @Test
   void aRemovalThatFitsLeavesTheTrashAlone() {
     assertThat(plan(PLANNED, PLANNED)).isEqualTo(PLANNED);
-    assertThat(isPurged).isFalse();
+    assertThat(isFitted).isFalse();
   }
 
   @Test
-  void theTrashGivesWayIfItIsTheOnlyObstacle() {
+  void aTrashThatFitsNowhereIsNamedInTheRefusal() {
+    Planning planning = ServerRemoval.planDespiteTrash(() -> REFUSED, () -> PLANNED, () -> {});
+
+    assertThat(((Planning.Refused) planning).reason()).contains("'sandrift trash empty'");
+  }
+
+  @Test
+  void theTrashGetsFewerReplicasIfItIsTheOnlyObstacle() {
     assertThat(plan(REFUSED, PLANNED)).isEqualTo(PLANNED);
-    assertThat(isPurged).isTrue();
+    assertThat(isFitted).isTrue();
   }
 
   private Planning plan(Planning withTrash, Planning withoutTrash) {
     return ServerRemoval.planDespiteTrash(
-        () -> isPurged ? withoutTrash : withTrash, () -> withoutTrash, () -> isPurged = true);
+        () -> isFitted ? withoutTrash : withTrash, () -> withoutTrash, () -> isFitted = true);
   }
 }

@@ -110,7 +110,8 @@ class TrashTest {
 
   @Test
   void aServersRemovalSparesACloneWhoseLineageStays() {
-    trash.giveWayAt(SERVERS.get(0));
+    trash.purgeLostWith(SERVERS.get(0), other -> true);
+
     assertThat(trash.list()).containsExactly(clone);
   }
 
@@ -145,6 +146,24 @@ class TrashTest {
 
     purgeOnce(refusing(clone));
     assertThat(trash.list()).isEmpty();
+  }
+
+  @Test
+  void theOrderOfDeletionsDoesNotDependOnTheClocks() {
+    InstantSource behind = InstantSource.offset(CLOCK, Duration.ofDays(-30));
+    Trash elsewhere =
+        new Trash(
+            new VolumeTransitions(zookeeper, behind),
+            new Lineages(zookeeper, behind),
+            mirror,
+            Duration.ofDays(1),
+            () -> {},
+            id -> {},
+            List::of);
+
+    Volume last = elsewhere.delete(placed("last"), false, false).orElseThrow();
+
+    assertThat(trash.list()).containsExactly(db, clone, last);
   }
 
   private void purgeOnce() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.redundancy.MaintenanceEffect;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
@@ -134,5 +135,24 @@ class AlertStateTest {
         Set.of(),
         "1",
         Instant.ofEpochSecond(number));
+  }
+
+  @Test
+  void aServerIsDownWhateverItsClockSaid() {
+    see(process(1));
+    board = board.withStopped(process(1), now + Duration.ofDays(30).toMillis());
+
+    assertThat(board.serversDown(now, server -> 9_000)).isEmpty();
+    assertThat(board.serversDown(now, server -> 10_000)).hasSize(1);
+  }
+
+  @Test
+  void aClockThatIsSetBackHoldsNoAlertUp() {
+    find(1, MISSING);
+    now -= 900_000;
+
+    find(4, MISSING);
+
+    assertThat(actions()).containsExactly("alert raised");
   }
 }

@@ -178,6 +178,23 @@ class MachineKeysTest {
     }
   }
 
+  @Test
+  void aClockThatBreaksTlsIsNamedAndNoSecretIsSent() throws Exception {
+    now = now.minus(Duration.ofDays(400));
+    keys.renewIfDue(STATE);
+
+    try (JoinListener listener = listen()) {
+      assertThatThrownBy(() -> join(keys.fingerprint())).hasMessageContaining("isn't valid");
+      JoinClient.ClockDifference difference =
+          JoinClient.compareClocks(List.of(ADDRESS), keys.fingerprint(), STATE.machine())
+              .orElseThrow();
+
+      assertThat(difference.breaksTls()).isTrue();
+      assertThat(difference.toString()).contains("400 days ahead of");
+      assertThat(heard).extracting(JoinMessages.Request::secret).containsExactly("");
+    }
+  }
+
   private static String certificatesIn(Path file) throws IOException {
     return Files.readString(file).replaceAll("(?s)-----BEGIN PRIVATE.*", "");
   }
@@ -198,7 +215,7 @@ class MachineKeysTest {
                         request -> {
                           heard.add(request);
                           return new JoinMessages.Answer(
-                              JoinMessages.Outcome.CONFLICT, "heard", null);
+                              JoinMessages.Outcome.CONFLICT, "heard", null, now.toEpochMilli());
                         },
                         told::add),
                 Objects::nonNull);

@@ -54,6 +54,10 @@ final class DrainProgress {
     String path = ServerListCommand.SERVERS + "/" + ApiPaths.encoded(server);
     JsonNode drained = awaitSessions(client, path, begun);
     tellWhoNeedsIt(drained);
+    new MachineRemoval(client, server)
+        .find()
+        .map(machine -> machine.path("stopCost").textValue())
+        .ifPresent(this::tell);
     JsonNode volumes = drained.path("onlyCopyOf");
     if (volumes.isEmpty()) {
       return drained;

@@ -6,10 +6,13 @@ import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminOption;
 import io.sandrift.volume.cli.ApiPaths;
+import io.sandrift.volume.cli.Consent;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.OperationWatch;
 import io.sandrift.volume.cli.RateConverter;
 import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -25,7 +28,8 @@ import picocli.CommandLine.Spec;
       "Empty a server for good: move its sessions and its partitions to the others.",
       "Can be repeated after it was cut off. When it has ended, stop the server.",
       "Of a server that is gone for good, the copies are made anew from the others, at once.",
-      "A machine or witness that has joined with a token also leaves ZooKeeper, and erases its keys."
+      "A machine or witness that has joined with a token also leaves ZooKeeper, and erases its keys.",
+      "Says first if that ends failover, and asks at a terminal."
     },
     mixinStandardHelpOptions = true,
     sortOptions = false,
@@ -57,6 +61,7 @@ public final class ServerRemoveCommand implements Runnable {
       description = "The most to copy each second (default: no limit).")
   private ByteSize rate = new ByteSize(0);
 
+  @Mixin private Consent consent = new Consent();
   @Mixin private AdminOption admin = new AdminOption();
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -66,10 +71,19 @@ public final class ServerRemoveCommand implements Runnable {
     AdminClient client = admin.connect();
     MachineRemoval machine = new MachineRemoval(client, server);
     Optional<JsonNode> member = machine.find();
-    if (member.isPresent() && !member.get().path("hasServer").asBoolean()) {
-      machine.begin();
-    } else {
+    boolean hasServer = member.isEmpty() || member.get().path("hasServer").asBoolean();
+    List<String> costs = new ArrayList<>();
+    member.map(its -> its.path("removalCost").textValue()).ifPresent(costs::add);
+    if (hasServer && !isRunning(client) && !client.get("/v1/trash").path("volumes").isEmpty()) {
+      costs.add(
+          server
+              + " isn't running, so volumes in the trash that have data only there are purged; start it first to keep them");
+    }
+    consent.require(costs, spec.commandLine().getErr());
+    if (hasServer) {
       empty(client, out);
+    } else {
+      machine.begin();
     }
     if (member.isPresent()) {
       machine.awaitVoteGivenUp();
@@ -80,6 +94,17 @@ public final class ServerRemoveCommand implements Runnable {
       out.println(server + " owns nothing and serves nobody; it can be stopped now, or stay off");
     }
     out.flush();
+  }
+
+  private boolean isRunning(AdminClient client) {
+    return client
+        .get(ServerListCommand.SERVERS)
+        .path("servers")
+        .valueStream()
+        .anyMatch(
+            each ->
+                each.path("id").asText().equals(server)
+                    && !each.path("state").asText().equals("gone"));
   }
 
   private void empty(AdminClient client, PrintWriter out) {

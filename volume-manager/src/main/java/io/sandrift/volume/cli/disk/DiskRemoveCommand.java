@@ -3,8 +3,10 @@ package io.sandrift.volume.cli.disk;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.Consent;
 import io.sandrift.volume.cli.ExitCode;
 import java.io.PrintWriter;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -46,10 +48,15 @@ final class DiskRemoveCommand implements Runnable {
   @Option(names = "--no-wait", description = "Return at once; the server goes on.")
   private boolean isDetached;
 
+  @Mixin private Consent consent = new Consent();
   @Mixin private AdminMixin admin = new AdminMixin();
 
   @Override
   public void run() {
+    if (acceptsLoss) {
+      consent.require(
+          List.of("if " + disk + " is dead, data that only it has are lost for good"), admin.err());
+    }
     DiskCalls calls = new DiskCalls(admin);
     JsonNode answer =
         calls.change(

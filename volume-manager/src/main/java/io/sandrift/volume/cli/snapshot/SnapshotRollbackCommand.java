@@ -2,6 +2,8 @@ package io.sandrift.volume.cli.snapshot;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.volume.cli.Consent;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -35,10 +37,18 @@ final class SnapshotRollbackCommand implements Runnable {
           "Take no snapshot of the state before. What was written since the last one is lost.")
   private boolean dropsStateBefore;
 
+  @Mixin private Consent consent = new Consent();
   @Mixin private SnapshotMixin shared = new SnapshotMixin();
 
   @Override
   public void run() {
+    if (dropsStateBefore) {
+      consent.require(
+          List.of(
+              "what was written to '%s' since its last snapshot is lost for good"
+                  .formatted(snapshot.name().volume())),
+          shared.err());
+    }
     JsonNode answer =
         shared
             .connect()

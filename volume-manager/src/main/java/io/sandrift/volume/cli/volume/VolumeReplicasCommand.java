@@ -6,6 +6,7 @@ import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.CommandFailure;
+import io.sandrift.volume.cli.Consent;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.NameConverter;
 import io.sandrift.volume.cli.TextTable;
@@ -14,6 +15,7 @@ import io.sandrift.volume.cli.Warnings;
 import io.sandrift.volume.text.Visible;
 import io.sandrift.volume.text.Words;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -54,12 +56,25 @@ final class VolumeReplicasCommand implements Runnable {
       description = "How long to wait while nothing advances (default ${DEFAULT-VALUE}).")
   private int timeoutSeconds = 120;
 
+  @Mixin private Consent consent = new Consent();
   @Mixin private VolumeMixin shared = new VolumeMixin();
 
   @Override
   public void run() {
     AdminClient client = shared.connect();
     String path = ApiPaths.VOLUMES + "/" + name;
+    int before = client.get(path).path("replicas").asInt();
+    if (replicas >= 1 && replicas < before) {
+      consent.require(
+          List.of(
+              "volume '%s' goes from %d copies to %d, so the loss of %s can lose its data"
+                  .formatted(
+                      name,
+                      before,
+                      replicas,
+                      replicas == 1 ? "one server or disk" : "two servers")),
+          shared.err());
+    }
     JsonNode changed =
         client.put(
             path + "/properties", JsonNodeFactory.instance.objectNode().put("replicas", replicas));

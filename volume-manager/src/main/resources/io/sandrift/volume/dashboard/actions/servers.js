@@ -153,10 +153,12 @@ export const removeServer = {
   role: "operator",
   isDangerous: true,
   async open(id) {
-    const [server, { total }] = await Promise.all([
+    const [server, { total }, { machines }] = await Promise.all([
       get(`/v1/servers/${id}?names=5`),
       get(`/v1/volumes?server=${id}&limit=1`),
+      get("/v1/ensemble"),
     ]);
+    const cost = machines.find(({ name }) => name === id)?.removalCost;
     const moves = server.state === "gone" ? null : await previewMoves({ remove: [id] });
     return {
       title: `Remove ${id} from the cluster`,
@@ -167,8 +169,9 @@ export const removeServer = {
           ...(moves?.numbers ?? []),
         ],
         notes: [
+          ...(cost ? [`Warning: ${cost}.`] : []),
           moves?.summary ??
-            "Its copies are given up, and made anew from the other replicas. That is refused if it has the only copy of any data.",
+            "Its copies are given up, and made anew from the other replicas. That is refused if it has the only copy of a volume in use. Volumes in the trash that have data only there are purged.",
         ],
         command: ["server", "remove", id],
         async run() {
