@@ -218,14 +218,15 @@ class ImmutableBackupIT {
   @Test
   void anObjectsVersionsStayTogetherInALongList() {
     VersionedStore store = store("long", "locked");
-    IntStream.range(0, 334 * 3)
-        .parallel()
-        .forEach(i -> store.put("a" + (1000 + i / 3), new byte[1]));
+    store.put("a", new byte[] {7});
+    IntStream.range(0, 1001).forEach(i -> store.put("a", new byte[1]));
+    store.delete("a");
     store.put("z\u00e4 +", new byte[1]);
 
     VersionedStore.Versions first = store.versions("", "");
 
-    assertThat(first.versions()).hasSize(1002).doesNotHaveDuplicates();
+    assertThat(first.versions()).hasSize(1003).doesNotHaveDuplicates();
+    assertThat(store.read(first.versions().get(0))).contains(new byte[] {7});
     assertThat(store.versions("", first.next()).versions())
         .extracting(VersionedStore.Version::name)
         .containsExactly("z\u00e4 +");

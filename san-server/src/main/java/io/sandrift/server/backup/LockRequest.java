@@ -80,16 +80,15 @@ public record LockRequest(@Nullable Duration period, @Nullable Instant asOf) {
   /** What the user should know of a store with immutable backups. Blocks. */
   List<String> warnings(ImmutableStore store, boolean writes) {
     List<String> warnings = new ArrayList<>();
-    if (asOf == null) {
-      Targets.BRIEFLY
-          .call(store::tampered)
-          .ifPresent(
-              time ->
-                  warnings.add(
-                      "somebody has deleted or overwritten records of backups, first at "
-                          + time.truncatedTo(ChronoUnit.SECONDS)
-                          + ". Locked backups are whole, but others may be forged; repeat with --as-of and a time before the intrusion"));
-    }
+    Targets.BRIEFLY
+        .call(store::tampered)
+        .filter(time -> asOf == null || !time.isAfter(asOf))
+        .ifPresent(
+            time ->
+                warnings.add(
+                    "somebody has deleted or overwritten records of backups, first at "
+                        + time.truncatedTo(ChronoUnit.SECONDS)
+                        + ". Locked backups are whole, but others may be forged; repeat with --as-of and a time before the intrusion"));
     if (writes && period == null && store.period().isZero()) {
       warnings.add("earlier backups there are immutable, but new ones only with --immutable-for");
     } else if (locks() && store.period().toDays() == 0) {

@@ -19,11 +19,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * A bucket with locked backups, as it is beneath what an intruder may have done. With the
  * credentials and the key, one can hide objects behind delete markers, and add versions and objects
- * that look right. One can't erase a locked version, or add an older one. So:
+ * that look right. One can't erase a locked version. So:
  *
  * <ul>
  *   <li>Delete markers count for nothing. Sandrift erases versions here, and sets none.
- *   <li>A root and the marker are their oldest versions.
+ *   <li>A root and the marker are their oldest intact versions. MinIO lets a client backdate one.
  *   <li>A piece or a page is whichever version has the right hash.
  *   <li>Only the time at which it was stored tells a forged root from a true one.
  * </ul>
@@ -128,9 +128,9 @@ public final class ImmutableStore implements ObjectStore {
         .min(Instant::compareTo);
   }
 
-  /** A reader for each version of a piece or a page, oldest first. */
+  /** A reader for each version of an object, oldest first. */
   List<Supplier<Optional<byte[]>>> candidates(String name) {
-    return contents(store.versionsOf(name)).stream()
+    return contents(store.versionsOf(name.equals(Repository.MARKER) ? MARKER : name)).stream()
         .<Supplier<Optional<byte[]>>>map(version -> () -> store.read(version))
         .toList();
   }

@@ -251,8 +251,10 @@ final class S3Store implements VersionedStore {
             }
           }
           String key = next(result, "NextKeyMarker");
+          // MinIO appends a note of its own to the name.
           return new Cursor(
-              key.isEmpty() ? "" : nameOf.apply(key), text(result, "NextVersionIdMarker"));
+              key.isEmpty() ? "" : nameOf.apply(key).replaceFirst("\\[minio_cache:[^\\[]*$", ""),
+              text(result, "NextVersionIdMarker"));
         });
   }
 
