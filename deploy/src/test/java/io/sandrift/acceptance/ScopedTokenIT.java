@@ -32,10 +32,12 @@ class ScopedTokenIT {
   @TempDir static Path directory;
   private static RunningCluster cluster;
   private static String token;
+  private static String firstQuota;
 
   @BeforeAll
   static void start() throws Exception {
     cluster = RunningCluster.start(1, directory);
+    firstQuota = cluster.get(cluster.server(1), "/v1/quota");
     cluster.createVolume("foreign", MIB);
     cluster.sandrift("snapshot", "create", "foreign:monday");
     token = user("k8s", "0");
@@ -75,6 +77,11 @@ class ScopedTokenIT {
             "POST /v1/volumes",
             "GET /v1/snapshots",
             "POST /v1/snapshots");
+  }
+
+  @Test
+  void aServerThatHasJustStartedKnowsItsFreeSpace() throws Exception {
+    assertThat(JSON.readTree(firstQuota).path("freeBytes").asLong()).isPositive();
   }
 
   @Test

@@ -91,7 +91,7 @@ public final class OrderlyExpiry implements ZookeeperFactory {
   private HostProvider hosts(String connectString) {
     List<InetSocketAddress> named = new ConnectStringParser(connectString).getServerAddresses();
     if (fallback == null) {
-      return new StaticHostProvider(named);
+      return new PacedAttempts(new StaticHostProvider(named), System::nanoTime);
     }
     InetSocketAddress local =
         new InetSocketAddress(named.get(0).getHostString(), named.get(0).getPort());

@@ -43,7 +43,8 @@ final class PacedAttempts implements HostProvider {
       isSearching = true;
       searchStartNanos = nanoTime.getAsLong();
     }
-    InetSocketAddress next = hosts.next(spinDelay);
+    // With a delay, a list of hosts would sleep for a second after each round.
+    InetSocketAddress next = hosts.next(0);
     if (hasConnected && nanoTime.getAsLong() - searchStartNanos < HURRY_FOR.toNanos()) {
       Thread.currentThread().interrupt();
     }

@@ -11,8 +11,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.curator.test.TestingServer;
 import org.apache.zookeeper.Watcher.Event.KeeperState;
 import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.client.StaticHostProvider;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class PacedAttemptsTest {
 
@@ -45,6 +47,18 @@ class PacedAttemptsTest {
     now += PacedAttempts.HURRY_FOR.toNanos();
     attempts.next(0);
     assertThat(Thread.interrupted()).isFalse();
+  }
+
+  @Test
+  @Timeout(60)
+  void aListOfHostsAddsNoPauseOfItsOwn() {
+    InetSocketAddress only = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
+    PacedAttempts attempts = new PacedAttempts(new StaticHostProvider(List.of(only)), () -> now);
+    long anHour = Duration.ofHours(1).toMillis();
+
+    attempts.next(anHour);
+
+    assertThat(attempts.next(anHour)).isEqualTo(only);
   }
 
   /** The clock stands still, so every attempt interrupts the client's thread. */

@@ -9,7 +9,6 @@ import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.Scope;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.monitoring.trend.Capacity;
-import io.sandrift.server.monitoring.trend.Space;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Supplier;
@@ -43,7 +42,7 @@ public final class QuotaResource implements AdminResource {
     ObjectNode answer =
         Json.MAPPER
             .createObjectNode()
-            .put("freeBytes", Space.total(capacity.servers().values(), 0).freeBytes())
+            .put("freeBytes", capacity.freeBytes())
             .put("full", capacity.isFull());
     clusterId.get().ifPresent(id -> answer.put("clusterId", id.toString()));
     Scope scope = exchange.caller().scope();

@@ -1,6 +1,7 @@
 package io.sandrift.server.monitoring.trend;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.monitor.LoadMonitor;
 import io.sandrift.load.sample.Sample;
 import io.sandrift.load.view.Liveness;
 import io.sandrift.load.view.ServerLoad;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -29,6 +31,8 @@ public final class Capacity {
 
   private static final int MOST_WARNINGS = 10;
   private static final Duration FORECAST_LIFE = Duration.ofMinutes(1);
+  private static final Duration FIRST_SAMPLE_LIMIT = LoadMonitor.WINDOW.multipliedBy(2);
+  private static final Duration LOOK_EVERY = Duration.ofMillis(20);
 
   private final ServerId self;
   private final Supplier<SystemLoad> load;
@@ -135,6 +139,15 @@ public final class Capacity {
       }
     }
     return spaces;
+  }
+
+  /** The cluster's free space. Right after the start, this waits for the server's first sample. */
+  public long freeBytes() {
+    long end = System.nanoTime() + FIRST_SAMPLE_LIMIT.toNanos();
+    while (own().isEmpty() && end - System.nanoTime() > 0) {
+      LockSupport.parkNanos(LOOK_EVERY.toNanos());
+    }
+    return Space.total(servers().values(), 0).freeBytes();
   }
 
   /** Whether no server has room for new data. False while one hasn't reported its space. */

@@ -48,6 +48,8 @@ public enum Feature {
   DISKS(3, "disks"),
   /** Honouring holds, and creating an independent clone together with its snapshot. */
   HOLDS(4),
+  /** Honouring a volume's cache mode. */
+  CACHE_MODES(4),
   /** Schedules with a time of day and a zone. */
   TIMES_OF_DAY(4),
   NOTIFICATIONS(3, "notify-1"),
