@@ -214,7 +214,7 @@ groups:
 
       # These two pass on alerts that only the servers can judge.
       - alert: SandriftCriticalAlert
-        expr: max by (job, alert) (sandrift_alerts{alert=~"DiskMissing|DiskHung|DiskFailed|DiskFull|BackupVerificationFailed"}) > 0
+        expr: max by (job, alert) (sandrift_alerts{alert=~"DiskMissing|DiskHung|DiskFailed|DiskFull|BackupVerificationFailed|BackupAfterLoss"}) > 0
         for: 1m
         labels:
           severity: critical
@@ -224,7 +224,7 @@ groups:
           runbook: docs/operating.md#troubleshooting
 
       - alert: SandriftWarningAlert
-        expr: max by (job, alert) (sandrift_alerts{alert=~"BackupOverdue|BackupFailed|CertificateExpiring|ClockWrong|ZooKeeperMemberDown|ServerImpaired"}) > 0
+        expr: max by (job, alert) (sandrift_alerts{alert=~"BackupOverdue|BackupFailed|StandbyBehind|CertificateExpiring|ClockWrong|ZooKeeperMemberDown|ServerImpaired"}) > 0
         for: 1m
         labels:
           severity: warning

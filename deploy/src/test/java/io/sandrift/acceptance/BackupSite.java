@@ -11,16 +11,22 @@ import io.sandrift.client.InitiatorOptions;
 import io.sandrift.load.json.Json;
 import io.sandrift.server.node.Node;
 import io.sandrift.server.node.Running;
+import io.sandrift.server.node.setup.ZooKeeperAccess;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.server.settings.SettingsReader;
 import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.partition.PartitionMaps;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import org.apache.curator.framework.CuratorFramework;
 
 /**
  * A cluster of one server inside the test's process, and a host that reads and writes its volumes.
@@ -29,11 +35,13 @@ final class BackupSite implements AutoCloseable {
 
   static final int MIB = 1 << 20;
 
+  private final Path data;
   private final Node node;
   private final Running running;
   private final Initiator host = new Initiator(InitiatorOptions.DEFAULT);
 
   BackupSite(Path data) throws Exception {
+    this.data = data;
     node =
         new Node(
             new SettingsReader()
@@ -107,6 +115,22 @@ final class BackupSite implements AutoCloseable {
     assertThat(Arrays.mismatch(content(volume), expected))
         .as("first wrong byte of " + volume)
         .isEqualTo(-1);
+  }
+
+  /** Counts a loss of data in the volume's map, as a replaced disk does. */
+  void countLoss(String volume) throws Exception {
+    try (CuratorFramework zookeeper =
+        ZooKeeperAccess.inside(running.zookeeper(), data.resolve("zookeeper-password"))
+            .client(Duration.ofSeconds(20))) {
+      zookeeper.start();
+      PartitionMaps maps = new PartitionMaps(zookeeper);
+      VolumeName name = new VolumeName(volume);
+      PartitionMap map = maps.find(name).orElseThrow();
+      List<PartitionEntry> entries =
+          map.entries().stream().map(entry -> entry.withMoreLosses(1)).toList();
+      assertThat(maps.replace(name, new PartitionMap(map.volume(), map.version(), entries)))
+          .isPresent();
+    }
   }
 
   @Override

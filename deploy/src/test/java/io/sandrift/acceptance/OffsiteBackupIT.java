@@ -3,6 +3,7 @@ package io.sandrift.acceptance;
 import static io.sandrift.acceptance.BackupSite.MIB;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.client.BlockDevice;
@@ -274,5 +275,107 @@ class OffsiteBackupIT {
     assertThat(site.run("audit -o json") + site.run("backup status -o json"))
         .contains("backup-targets")
         .doesNotContain(Files.readString(files.resolve("nas.key")).strip());
+  }
+
+  private void assertRestores(String arguments, byte[] expected) throws IOException {
+    site.run("backup restore nas " + arguments + " --as restored");
+    site.run("access open restored");
+    site.assertHolds("restored", expected);
+  }
+
+  @Test
+  @Tag("long")
+  void aNameMeansItsLivingVolumeAfterASwap() throws Exception {
+    site.run("volume create next --size 1MiB");
+    site.write("next", 0, 4096, 2);
+    backUp("next");
+    backUp("db");
+    byte[] next = site.content("next");
+    site.run("volume rename db old");
+    site.run("volume rename next db");
+
+    assertThat(site.run("backup list nas old")).contains("renamed to old");
+    assertRestores("db", next);
+  }
+
+  @Test
+  @Tag("long")
+  void aNameOfSeveralVolumesIsNotGuessed() throws Exception {
+    String first = backUp("db");
+    site.run("volume delete db --force --now --yes");
+    site.run("volume create db --size 1MiB");
+    assertThat(site.run(4, "backup restore nas db --as a")).contains("has no backup there", first);
+
+    String second = backUp("db");
+    assertThat(site.run("backup restore nas db --as b"))
+        .contains("Taking backup " + second, "an earlier volume", first);
+
+    site.run("volume delete db --force --now --yes");
+    assertThat(site.run(4, "backup restore nas db")).contains("several volumes", first, second);
+  }
+
+  @Test
+  @Tag("long")
+  void aBackupThatRunsWhileDamageIsFoundIsWhole() throws Exception {
+    backUp("db");
+    Files.delete(
+        objects().stream()
+            .max(Comparator.comparingLong(file -> file.toFile().length()))
+            .orElseThrow());
+    site.write("db", 3 * MIB, 3 * MIB, 2);
+    site.run("backup create db --to nas --rate 1MiB/s --no-wait");
+    site.eventually("backup status", "[1-9][.0-9]* ?MiB read|[1-9] %|; 0 %");
+
+    site.run(1, "backup verify nas");
+
+    site.eventually("backup status", "db +nas .* ok\\s*$");
+    assertRestores("db", site.content("db"));
+  }
+
+  @Test
+  @Tag("long")
+  void aPieceThatVanishesDuringItsBackupIsSentAgain() throws Exception {
+    site.run("backup create db --to nas --rate 1MiB/s --no-wait");
+    Files.delete(
+        await()
+            .ignoreExceptions()
+            .until(
+                () ->
+                    objects().stream()
+                        .filter(file -> !file.toString().contains("partial"))
+                        .toList(),
+                found -> !found.isEmpty())
+            .get(0));
+
+    site.eventually("backup status", "db +nas .* ok\\s*$");
+    assertRestores("db", site.content("db"));
+  }
+
+  @Test
+  @Tag("long")
+  void aLossMarksBackupsAndHoldsStandbysUntilItIsAccepted() throws Exception {
+    String whole = backUp("db");
+    site.run("backup follow nas db --as standby");
+    site.countLoss("db");
+    site.eventually("cluster alerts", "BackupAfterLoss.*db");
+
+    backUp("db");
+    assertThat(site.run("backup list nas")).contains("lost after " + whole);
+    assertThat(site.run("backup restore nas db --as copy")).contains("--backup " + whole);
+    site.eventually("cluster alerts", "StandbyBehind.*standby");
+    assertThat(site.json("backup status").at("/standbys/0/backup").asText()).isEqualTo(whole);
+
+    String accepted = site.json("backup accept-loss db").at("/jobs/0/backup").asText();
+    site.eventually("backup status", "db +nas .* ok");
+    site.eventually("backup status -o json", "\"newest\" ?: ?\"" + accepted);
+    assertThat(site.run("backup promote standby")).contains(accepted).doesNotContain("behind");
+  }
+
+  @Test
+  @Tag("long")
+  void aScheduleSaysWhatItReplaces() {
+    site.run("backup schedule db --to nas --every 1d --keep 30");
+    assertThat(site.run("backup schedule db --to nas --every 1h --keep 2"))
+        .contains("replaces 'every 1d keep 30'");
   }
 }

@@ -34,7 +34,11 @@ public final class BackupHealth {
   /** The volumes that could have backups: all but deleted, incomplete and standby ones. */
   private Stream<Volume> volumes() {
     return host.mirror().volumes().stream()
-        .filter(volume -> !volume.isDeleted() && host.imports().cached(volume.id()).isEmpty());
+        .filter(
+            volume ->
+                !volume.isDeleted()
+                    && !volume.isBeingCopied()
+                    && host.imports().cached(volume.id()).isEmpty());
   }
 
   /** One for each volume and target with a schedule, a backup or a failure. */
@@ -59,7 +63,7 @@ public final class BackupHealth {
             its ->
                 !its.schedules().isEmpty()
                     || its.status().newest() != null
-                    || its.status().failure() != null);
+                    || its.failure(host.clock().instant()).isPresent());
   }
 
   public List<Volume> withoutBackup() {
@@ -85,11 +89,12 @@ public final class BackupHealth {
     List<Trouble> found = new ArrayList<>();
     coverages()
         .forEach(
-            coverage -> add(found, coverage.volume().name().value(), coverage.status().failure()));
-    tables
-        .standbys()
-        .cached()
-        .values()
+            coverage ->
+                add(
+                    found,
+                    coverage.volume().name().value(),
+                    coverage.failure(host.clock().instant()).orElse(null)));
+    standbys()
         .forEach(standby -> add(found, nameOf(standby.volume().toString()), standby.failure()));
     tables.targets().cached().values().stream()
         .filter(target -> !target.collectionFailure().isEmpty())
@@ -117,8 +122,42 @@ public final class BackupHealth {
                 add(
                     found,
                     coverage.volume().name().value(),
-                    coverage.status().verified().failure()));
+                    coverage.verificationFailure().orElse(null)));
     return found;
+  }
+
+  /** Whether the volume may have lost data since a backup, and nobody has accepted that. */
+  public boolean hasLoss(Coverage coverage) {
+    return coverage.status().newest() != null
+        && coverage.status().hasLoss(host.countedLosses(coverage.volume()));
+  }
+
+  public List<Trouble> afterLoss() {
+    return coverages().stream()
+        .filter(this::hasLoss)
+        .map(
+            coverage ->
+                new Trouble(
+                    coverage.volume().name().value(),
+                    "the earlier backups stay, and standbys wait, until you replace the volume or run 'sandrift backup accept-loss'"))
+        .toList();
+  }
+
+  public List<Trouble> behind() {
+    return standbys()
+        .filter(standby -> standby.behind() != null)
+        .map(
+            standby ->
+                new Trouble(nameOf(standby.volume().toString()), String.valueOf(standby.behind())))
+        .toList();
+  }
+
+  /** Without those in the trash. */
+  private Stream<Standby> standbys() {
+    return tables.standbys().cached().values().stream()
+        .filter(
+            standby ->
+                host.mirror().volume(standby.volume()).filter(its -> !its.isDeleted()).isPresent());
   }
 
   private static void add(

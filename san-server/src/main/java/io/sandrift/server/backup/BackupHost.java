@@ -3,6 +3,7 @@ package io.sandrift.server.backup;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.CheckedClock;
 import io.sandrift.server.hosting.InternalDisks;
 import io.sandrift.server.hosting.snapshot.Snapshots;
 import io.sandrift.server.iscsi.access.AccessLists;
@@ -15,9 +16,9 @@ import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.lineage.Point;
 import io.sandrift.volume.mirror.CatalogMirror;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 import java.util.function.UnaryOperator;
@@ -29,6 +30,7 @@ import org.apache.curator.framework.CuratorFramework;
  * @param roomCheck throws if a volume's servers are too full for a snapshot
  * @param admission gives a restored volume as many of its copies as the cluster can hold
  * @param slowdown the hosts' latency at the busiest server, relative to light load
+ * @param countsLosses whether all servers count every loss of data
  */
 public record BackupHost(
     ServerId self,
@@ -45,7 +47,8 @@ public record BackupHost(
     Consumer<Volume> roomCheck,
     UnaryOperator<VolumeSpec> admission,
     DoubleSupplier slowdown,
-    InstantSource clock) {
+    BooleanSupplier countsLosses,
+    CheckedClock clock) {
 
   /** The running servers that know backups. */
   List<Member> ableServers() {
@@ -63,13 +66,18 @@ public record BackupHost(
         .orElseThrow(() -> BackupException.conflict("volume '" + part.name() + "' was deleted"));
   }
 
-  /** The volume's {@link LossStamp}. Blocks. */
-  long losses(Volume volume) {
+  /** Blocks. */
+  LossCount losses(Volume volume) {
     mirror.catchUp();
     return mirror
         .map(volume.lineage())
-        .map(map -> LossStamp.read(zookeeper, map.unpack()))
-        .orElse(0L);
+        .map(map -> LossCount.read(zookeeper, map.unpack(), countsLosses.getAsBoolean()))
+        .orElse(LossCount.of(0));
+  }
+
+  /** {@link LossCount#count} from the copy in memory. */
+  long countedLosses(Volume volume) {
+    return mirror.map(volume.lineage()).map(map -> map.unpack().losses()).orElse(0L);
   }
 
   Optional<Point> snapshot(Volume volume, String name) {

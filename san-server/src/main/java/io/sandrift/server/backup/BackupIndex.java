@@ -7,16 +7,14 @@ import io.sandrift.volume.backup.format.Repository;
 import io.sandrift.volume.backup.format.Root;
 import io.sandrift.volume.backup.retention.TargetLedger;
 import io.sandrift.volume.backup.transfer.Window;
-import io.sandrift.volume.text.Words;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -25,9 +23,6 @@ import org.jspecify.annotations.Nullable;
  * thread; blocks.
  */
 public final class BackupIndex {
-
-  /** The length of the id's prefix that gives its time, to the second. */
-  private static final int TIME_CHARACTERS = 15;
 
   /**
    * One backup.
@@ -38,18 +33,24 @@ public final class BackupIndex {
 
   private final Repository repository;
   private final Set<BackupName> deleted;
+  private @Nullable List<BackupName> listed;
 
   BackupIndex(Repository repository, TargetLedger ledger) {
     this.repository = repository;
     this.deleted = ledger.deleted();
   }
 
+  /** Lists the target once. */
   List<BackupName> names() {
-    return repository.backups().stream().filter(name -> !deleted.contains(name)).toList();
+    if (listed == null) {
+      listed = repository.backups().stream().filter(name -> !deleted.contains(name)).toList();
+    }
+    return listed;
   }
 
   List<BackupName> namesOf(String volume) {
-    return repository.backupsOf(volume).stream().filter(name -> !deleted.contains(name)).toList();
+    return (listed == null ? repository.backupsOf(volume) : listed)
+        .stream().filter(name -> name.volume().equals(volume) && !deleted.contains(name)).toList();
   }
 
   /** Reads the roots of those backups that still exist. */
@@ -66,7 +67,7 @@ public final class BackupIndex {
 
   private Optional<Entry> entry(BackupName name) {
     try {
-      return repository.root(name).map(root -> new Entry(name, root));
+      return repository.listedRoot(name).map(root -> new Entry(name, root));
     } catch (DamageException e) {
       return Optional.of(new Entry(name, null));
     }
@@ -78,70 +79,51 @@ public final class BackupIndex {
 
   /** The newest of one volume's backups whose root can be read. */
   Optional<Root> newest(List<BackupName> ofVolume) {
-    TreeMap<String, List<BackupName>> bySecond =
-        ofVolume.stream()
-            .collect(Collectors.groupingBy(BackupIndex::second, TreeMap::new, Collectors.toList()));
-    for (List<BackupName> names : bySecond.descendingMap().values()) {
-      Optional<Root> newest =
-          names.stream().flatMap(name -> entry(name).map(Entry::root).stream()).max(Root.BY_AGE);
-      if (newest.isPresent()) {
-        return newest;
-      }
-    }
-    return Optional.empty();
+    return readable(ofVolume).stream().max(Root.BY_DESCENT);
   }
 
-  private static String second(BackupName name) {
-    return name.id().substring(0, TIME_CHARACTERS);
-  }
-
-  /**
-   * The backups of the volume with this id, or of the volumes whose newest backup has this name. A
-   * name may have been used by several volumes in turn.
-   */
-  List<BackupName> ofVolume(String nameOrId) {
-    List<BackupName> found = new ArrayList<>();
+  /** Of each of these volumes, the backup with the latest date that can be read. */
+  List<Root> latestOfEach(Predicate<String> volumes) {
+    List<Root> latest = new ArrayList<>();
     byVolume(names())
         .forEach(
             (volume, names) -> {
-              if (volume.equals(nameOrId)
-                  || newest(names).filter(root -> root.volumeName().equals(nameOrId)).isPresent()) {
-                found.addAll(names);
+              if (volumes.test(volume)) {
+                names.stream()
+                    .sorted(Comparator.comparing(BackupName::id).reversed())
+                    .map(name -> entry(name).map(Entry::root))
+                    .filter(Optional::isPresent)
+                    .findFirst()
+                    .ifPresent(root -> latest.add(root.orElseThrow()));
               }
             });
-    if (found.isEmpty()) {
-      throw BackupException.notFound(
-          "the target has no backup of '%s'; 'sandrift backup list' shows all"
-              .formatted(Words.shortened(nameOrId, 70)));
-    }
-    return found;
+    latest.sort(Root.BY_AGE);
+    return latest;
   }
 
   /**
-   * @param id empty for the newest
+   * The newest of a volume's backups. It may have a damaged root, so that nobody gets older data
+   * without asking for them.
    */
-  BackupName find(String volume, String id) {
-    if (!id.isEmpty()) {
-      return read(names().stream().filter(name -> name.id().equals(id)).toList()).stream()
-          .filter(
-              entry ->
-                  entry.name().volume().equals(volume)
-                      || (entry.root() != null && entry.root().volumeName().equals(volume)))
-          .map(Entry::name)
-          .findAny()
-          .or(() -> ofVolume(volume).stream().filter(name -> name.id().equals(id)).findAny())
-          .orElseThrow(
-              () ->
-                  BackupException.notFound(
-                      "'%s' has no backup %s".formatted(volume, Words.shortened(id, 40))));
-    }
-    List<BackupName> names = ofVolume(volume);
-    BackupName last = Collections.max(names, Comparator.comparing(BackupName::id));
-    // A damaged root is returned too, so that nobody gets older data without asking for them.
-    return newest(names)
-        .map(Root::name)
-        .filter(name -> second(name).equals(second(last)))
-        .orElse(last);
+  BackupName last(String volume) {
+    List<Entry> entries = read(namesOf(volume));
+    Optional<BackupName> newest =
+        entries.stream()
+            .map(Entry::root)
+            .filter(Objects::nonNull)
+            .max(Root.BY_DESCENT)
+            .map(Root::name);
+    return entries.stream()
+        .filter(entry -> entry.root() == null)
+        .map(Entry::name)
+        .filter(name -> newest.isEmpty() || second(name).compareTo(second(newest.get())) >= 0)
+        .max(Comparator.comparing(BackupName::id))
+        .or(() -> newest)
+        .orElseThrow(() -> BackupException.notFound("the backup was just deleted"));
+  }
+
+  private static String second(BackupName name) {
+    return name.id().substring(0, name.id().lastIndexOf('-'));
   }
 
   static Map<String, List<BackupName>> byVolume(List<BackupName> names) {

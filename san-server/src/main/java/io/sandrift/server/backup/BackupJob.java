@@ -31,6 +31,9 @@ public record BackupJob(
   /** The failure of a job that a user has ended. */
   public static final String CANCELLED = "cancelled";
 
+  /** The prefix of the note of a job that waits for a target or a volume. */
+  static final String WAITING = "waiting: ";
+
   /** What a job does. */
   public enum Kind {
     CREATE,
@@ -79,7 +82,7 @@ public record BackupJob(
    * Where a transfer goes on.
    *
    * @param snapshot the number of the snapshot that a backup reads
-   * @param losses the volume's {@link LossStamp} when the transfer began
+   * @param losses the volume's {@link LossCount} when the transfer began
    * @param incremental whether only differences are transferred
    * @param top a backup's tree so far
    * @param skipped the damaged pieces that a restore has left out
@@ -113,6 +116,10 @@ public record BackupJob(
 
   public String operation() {
     return "backup-" + id;
+  }
+
+  boolean waits() {
+    return progress.note().startsWith(WAITING);
   }
 
   boolean concerns(String volume) {

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param selector a volume's id, a service class or a label selector
  * @param verifyEvery null if backups aren't verified by the clock
  * @param bytesPerSecond the limit for each job; 0 for none
+ * @param prunes whether earlier backups lose the rules under which they were made
  */
 public record BackupSchedule(
     String target,
@@ -25,7 +26,8 @@ public record BackupSchedule(
     List<RetentionRule> rules,
     @Nullable Interval verifyEvery,
     long bytesPerSecond,
-    Instant since) {
+    Instant since,
+    boolean prunes) {
 
   private static final int MOST_RULES = 8;
 

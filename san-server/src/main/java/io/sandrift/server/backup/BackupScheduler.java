@@ -4,9 +4,7 @@ import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.task.Rounds;
 import io.sandrift.load.task.Worker;
-import io.sandrift.volume.backup.format.WrongKeyException;
 import io.sandrift.volume.backup.retention.TargetLedger;
-import io.sandrift.volume.backup.target.TargetException;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.VolumeId;
 import java.time.Duration;
@@ -15,8 +13,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,11 +29,11 @@ final class BackupScheduler implements AutoCloseable {
   private static final Duration COLLECT_EVERY = Duration.ofHours(1);
   private static final Duration LOOK_EVERY = Duration.ofSeconds(10);
 
-  /** The maximum number of queued jobs for each server, kind and target; further volumes wait. */
+  /**
+   * The maximum number of queued jobs for each server, kind and target, not counting those that
+   * wait.
+   */
   private static final int MOST_QUEUED = 4;
-
-  /** The prefix of a standby volume's failure message that is retried without a pause. */
-  private static final String UNREADABLE = "the target can't be read: ";
 
   private static final int ENDED_JOBS_KEPT = 100;
 
@@ -48,10 +44,9 @@ final class BackupScheduler implements AutoCloseable {
   private final BackupTables tables;
   private final BackupHealth health;
   private final JobSnapshots snapshots;
-  private final Restores restores;
+  private final StandbyWatch standbys;
   private final Worker thread = new Worker("backup-schedules");
-  private final Worker looking = new Worker("backup-standbys", 4);
-  private final Set<String> beingLookedAt = ConcurrentHashMap.newKeySet();
+
   private long lookedAtNanos = System.nanoTime() - LOOK_EVERY.toNanos();
 
   BackupScheduler(
@@ -59,12 +54,12 @@ final class BackupScheduler implements AutoCloseable {
       BackupTables tables,
       BackupHealth health,
       JobSnapshots snapshots,
-      Restores restores) {
+      StandbyWatch standbys) {
     this.host = host;
     this.tables = tables;
     this.health = health;
     this.snapshots = snapshots;
-    this.restores = restores;
+    this.standbys = standbys;
   }
 
   void start() {
@@ -78,10 +73,11 @@ final class BackupScheduler implements AutoCloseable {
     boolean hasTargets = !tables.targets().cached().isEmpty();
     if (Membership.isFirst(host.self(), servers.stream().map(Member::id).toList())) {
       try {
+        adoptEarlierBackups();
         queueDueJobs(host.clock().instant(), MOST_QUEUED * servers.size());
         if (!hasTargets || System.nanoTime() - lookedAtNanos >= LOOK_EVERY.toNanos()) {
           lookedAtNanos = System.nanoTime();
-          tables.standbys().cached().forEach(this::look);
+          standbys.look();
           tidy();
         }
       } catch (CatalogException e) {
@@ -101,7 +97,7 @@ final class BackupScheduler implements AutoCloseable {
       queueIfDue(BackupJob.Kind.VERIFY, coverage, its -> its.isVerificationDue(now), most);
     }
     for (BackupTarget target : tables.targets().cached().values()) {
-      if (target.writable() && isCollectionDue(target, now)) {
+      if (target.writable() && host.clock().doubt().isEmpty() && isCollectionDue(target, now)) {
         tables.queue(
             new BackupJob.Order(BackupJob.Kind.COLLECT, target.name(), "", now, 0, false),
             List.of());
@@ -117,7 +113,7 @@ final class BackupScheduler implements AutoCloseable {
     String volume = seen.status().volume();
     List<BackupJob> queued = tables.unfinished(kind, target).toList();
     // The status is read after the jobs, because a job records its result before it ends.
-    if (queued.size() < most
+    if (queued.stream().filter(job -> !job.waits()).count() < most
         && queued.stream().noneMatch(job -> job.concerns(volume))
         && isDue.test(
             new Coverage(seen.volume(), tables.status(target, volume), seen.schedules()))) {
@@ -130,41 +126,37 @@ final class BackupScheduler implements AutoCloseable {
 
   private boolean isCollectionDue(BackupTarget target, Instant now) {
     TargetLedger ledger = tables.ledgers().cached(target.repository()).orElse(null);
-    if (ledger == null || !ledger.hasGarbage()) {
+    if (ledger == null || (!ledger.hasGarbage() && target.collectionFailure().isEmpty())) {
       return false;
     }
     boolean isPressing = ledger.deleted().size() >= TargetLedger.MOST_DELETED / 2;
     Instant recently = now.minus(isPressing ? Coverage.RETRY_AFTER : COLLECT_EVERY);
-    return Instant.ofEpochMilli(ledger.generation()).isBefore(recently)
+    // A date in the future is from a clock that was ahead.
+    Predicate<Instant> isLongAgo =
+        time -> time.isBefore(recently) || time.isAfter(now.plus(COLLECT_EVERY));
+    return isLongAgo.test(Instant.ofEpochMilli(ledger.generation()))
         && tables.jobs().cached().values().stream()
             .filter(
                 job ->
                     job.order().kind() == BackupJob.Kind.COLLECT
                         && job.order().target().equals(target.name()))
-            .allMatch(job -> job.hasEnded() && job.order().at().isBefore(recently));
+            .allMatch(job -> job.hasEnded() && isLongAgo.test(job.order().at()));
   }
 
-  private void look(String volume, Standby standby) {
-    BackupStatus.Failure last = standby.failure();
-    boolean wasUnreadable = last != null && last.reason().startsWith(UNREADABLE);
-    if ((wasUnreadable || Coverage.mayRetry(last, host.clock().instant()))
-        && beingLookedAt.add(volume)) {
-      looking.execute(
-          () -> {
-            try {
-              restores.update(volume);
-            } catch (TargetException | BackupException | WrongKeyException e) {
-              BackupStatus.Failure failure =
-                  new BackupStatus.Failure(host.clock().instant(), UNREADABLE + e.getMessage());
-              if (!wasUnreadable) {
-                tables.changeStandby(volume, its -> its.failed(failure));
-              }
-            } catch (CatalogException e) {
-              log.debug("Standby volumes wait for ZooKeeper: {}", e.getMessage());
-            } finally {
-              beingLookedAt.remove(volume);
-            }
-          });
+  /**
+   * Backups of version 0.2 name neither their rules nor a count of losses, so the first ones seen
+   * are noted.
+   */
+  void adoptEarlierBackups() {
+    for (Coverage coverage : health.coverages()) {
+      BackupStatus seen = coverage.status();
+      if (seen.newest() != null && seen.notes().firstRules() == null) {
+        tables.changeStatus(
+            seen.target(),
+            seen.volume(),
+            status ->
+                status.adopting(host.countedLosses(coverage.volume()), coverage.rules().toList()));
+      }
     }
   }
 
@@ -211,6 +203,6 @@ final class BackupScheduler implements AutoCloseable {
   @Override
   public void close() {
     thread.close();
-    looking.close();
+    standbys.close();
   }
 }

@@ -1,10 +1,13 @@
 package io.sandrift.server.backup;
 
+import io.sandrift.volume.backup.retention.RetentionRule;
 import io.sandrift.volume.backup.transfer.PieceRanges;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param lastScheduled when a schedule last took one
  * @param failure of the last backup job; null if that succeeded
  * @param verification null if there was none
+ * @param noted null if version 0.2 wrote this
  */
 public record BackupStatus(
     String target,
@@ -23,13 +27,33 @@ public record BackupStatus(
     @Nullable Newest newest,
     @Nullable Instant lastScheduled,
     @Nullable Failure failure,
-    @Nullable Verified verification) {
+    @Nullable Verified verification,
+    @Nullable Notes noted) {
 
   /** The newest backup. */
   public record Newest(String id, Instant taken) {}
 
-  /** A job that has failed. */
-  public record Failure(Instant at, String reason) {}
+  /**
+   * A job that has failed.
+   *
+   * @param scheduled whether a schedule began it
+   */
+  public record Failure(Instant at, String reason, boolean scheduled) {}
+
+  /**
+   * What backups can't say themselves.
+   *
+   * @param losses the volume's count of losses at its last whole backup, or as it was accepted;
+   *     null if unknown
+   * @param firstRules those of its backups that name no rules; null until they are noted
+   * @param origin the volume that it was restored from; may be empty
+   * @param doubted the backup that was running when damage was last found; may be empty
+   */
+  record Notes(
+      @Nullable Long losses,
+      @Nullable List<RetentionRule> firstRules,
+      String origin,
+      String doubted) {}
 
   /**
    * The results of verifications.
@@ -51,11 +75,11 @@ public record BackupStatus(
       return !damaged.isEmpty();
     }
 
-    Verified retaining(Set<String> ids) {
+    Verified retaining(Predicate<String> ids) {
       Map<String, Instant> keptTimes = new HashMap<>(times);
       Map<String, PieceRanges> keptDamage = new HashMap<>(damaged);
-      keptTimes.keySet().retainAll(ids);
-      keptDamage.keySet().retainAll(ids);
+      keptTimes.keySet().removeIf(ids.negate());
+      keptDamage.keySet().removeIf(ids.negate());
       return new Verified(at, keptTimes, keptDamage, failure);
     }
 
@@ -69,7 +93,7 @@ public record BackupStatus(
   }
 
   static BackupStatus empty(String target, String volume) {
-    return new BackupStatus(target, volume, null, null, null, null);
+    return new BackupStatus(target, volume, null, null, null, null, null);
   }
 
   public Verified verified() {
@@ -82,18 +106,61 @@ public record BackupStatus(
 
   BackupStatus made(Newest backup, boolean isScheduled) {
     return new BackupStatus(
-        target, volume, backup, isScheduled ? backup.taken() : lastScheduled, null, verification);
+        target,
+        volume,
+        backup,
+        isScheduled ? backup.taken() : lastScheduled,
+        null,
+        verification,
+        noted);
   }
 
   BackupStatus withNewest(@Nullable Newest backup) {
-    return new BackupStatus(target, volume, backup, lastScheduled, failure, verification);
+    return new BackupStatus(target, volume, backup, lastScheduled, failure, verification, noted);
   }
 
   BackupStatus failed(Failure latest) {
-    return new BackupStatus(target, volume, newest, lastScheduled, latest, verification);
+    return new BackupStatus(target, volume, newest, lastScheduled, latest, verification, noted);
   }
 
   BackupStatus with(Verified results) {
-    return new BackupStatus(target, volume, newest, lastScheduled, failure, results);
+    return new BackupStatus(target, volume, newest, lastScheduled, failure, results, noted);
+  }
+
+  Notes notes() {
+    return noted == null ? new Notes(null, null, "", "") : noted;
+  }
+
+  private BackupStatus with(Notes notes) {
+    return new BackupStatus(target, volume, newest, lastScheduled, failure, verification, notes);
+  }
+
+  /** Whether a volume with this count of losses has had one that nobody has accepted. */
+  boolean hasLoss(long count) {
+    Long known = notes().losses();
+    return known != null && count > known;
+  }
+
+  BackupStatus accepting(long losses) {
+    return with(new Notes(losses, notes().firstRules(), notes().origin(), notes().doubted()));
+  }
+
+  /** Notes how things stand, unless that is known. */
+  BackupStatus adopting(long losses, List<RetentionRule> rules) {
+    Notes its = notes();
+    return with(
+        new Notes(
+            Objects.requireNonNullElse(its.losses(), losses),
+            Objects.requireNonNullElse(its.firstRules(), rules),
+            its.origin(),
+            its.doubted()));
+  }
+
+  BackupStatus restoredFrom(String origin) {
+    return with(new Notes(notes().losses(), notes().firstRules(), origin, notes().doubted()));
+  }
+
+  BackupStatus doubting(String backup) {
+    return with(new Notes(notes().losses(), notes().firstRules(), notes().origin(), backup));
   }
 }

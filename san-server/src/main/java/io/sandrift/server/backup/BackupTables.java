@@ -8,7 +8,9 @@ import io.sandrift.volume.backup.retention.TargetLedger;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.UnavailableException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -118,6 +120,28 @@ record BackupTables(
         BackupStatus.key(target, volume),
         before ->
             Optional.of(change.apply(before.orElseGet(() -> BackupStatus.empty(target, volume)))));
+  }
+
+  /** Makes the running backups check their pieces, since they can't know of the latest damage. */
+  void doubtRunningBackups(String target, TargetLedger ledger) {
+    ledger.users().values().stream()
+        .map(TargetLedger.User::writes)
+        .filter(Objects::nonNull)
+        .forEach(
+            backup ->
+                changeStatus(target, backup.volume(), status -> status.doubting(backup.id())));
+  }
+
+  /** Queues a verification of a volume's backups, unless one is queued. */
+  void queueVerification(BackupJob after, String volume, String name, Instant now) {
+    BackupJob.Order order = after.order();
+    if (unfinished(BackupJob.Kind.VERIFY, order.target())
+        .noneMatch(other -> other.concerns(volume))) {
+      queue(
+          new BackupJob.Order(
+              BackupJob.Kind.VERIFY, order.target(), "", now, order.bytesPerSecond(), false),
+          List.of(new BackupJob.Part(volume, name, null, null, false)));
+    }
   }
 
   void changeStandby(String volume, UnaryOperator<Standby> change) {

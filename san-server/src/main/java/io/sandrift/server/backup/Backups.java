@@ -4,10 +4,11 @@ import io.sandrift.load.task.Worker;
 import io.sandrift.volume.backup.format.BackupName;
 import io.sandrift.volume.backup.retention.TargetLedger;
 import io.sandrift.volume.catalog.Volume;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * The backups of a cluster, as one server offers them. Safe for all threads; blocks on ZooKeeper
@@ -20,6 +21,7 @@ public final class Backups implements AutoCloseable {
 
   private static final int MOST_VOLUMES_AT_ONCE = 64;
 
+  private final BackupHost host;
   private final BackupTables tables;
   private final Targets targets;
   private final BackupHealth health;
@@ -29,11 +31,12 @@ public final class Backups implements AutoCloseable {
   private final Worker requests = new Worker("backup-requests", 4);
 
   public Backups(BackupHost host) {
+    this.host = host;
     this.tables = BackupTables.of(host.zookeeper());
     this.targets = new Targets(host, tables);
     this.health = new BackupHealth(host, tables);
     JobSnapshots snapshots = new JobSnapshots(host, tables);
-    this.restores = new Restores(host, tables, targets, snapshots, requests);
+    this.restores = new Restores(host, tables, targets, snapshots);
     JobTask restore = new RestoreTask(host, tables, snapshots);
     this.runner =
         new JobRunner(
@@ -46,7 +49,9 @@ public final class Backups implements AutoCloseable {
                 BackupJob.Kind.FOLLOW, restore,
                 BackupJob.Kind.VERIFY, new VerifyTask(host, tables),
                 BackupJob.Kind.COLLECT, new CollectTask(host, tables, targets)));
-    this.scheduler = new BackupScheduler(host, tables, health, snapshots, restores);
+    this.scheduler =
+        new BackupScheduler(
+            host, tables, health, snapshots, new StandbyWatch(host, tables, targets, restores));
   }
 
   /** Reads the tables. Jobs are led once this server is a member. */
@@ -84,6 +89,14 @@ public final class Backups implements AutoCloseable {
     return List.copyOf(tables.jobs().cached().values());
   }
 
+  /** Asks ZooKeeper, because another server may just have begun the job. */
+  public Optional<BackupJob> job(String operation) {
+    tables.sync();
+    return Optional.of(operation)
+        .filter(its -> its.matches("backup-[0-9a-f-]{24}"))
+        .flatMap(its -> tables.jobs().read(its.substring(its.indexOf('-') + 1)));
+  }
+
   public BackupStatus status(String target, String volume) {
     return tables.cachedStatus(target, volume);
   }
@@ -92,14 +105,53 @@ public final class Backups implements AutoCloseable {
     return List.copyOf(tables.schedules().cached().values());
   }
 
-  /** Sets a schedule, in place of the one for the same volumes and target. */
-  public void schedule(BackupSchedule schedule) {
+  /** Sets a schedule, and returns the one for the same volumes and target that it replaces. */
+  public Optional<BackupSchedule> schedule(BackupSchedule schedule) {
     targets.writable(schedule.target());
+    scheduler.adoptEarlierBackups();
+    Optional<BackupSchedule> replaced = tables.schedules().read(schedule.id());
     tables.schedules().put(schedule.id(), schedule);
+    return replaced;
+  }
+
+  /**
+   * Accepts a volume as it is after a loss of data, and begins the backups that tell its standbys.
+   */
+  public List<BackupJob> acceptLoss(Volume volume, String by) {
+    long losses = host.losses(volume).count();
+    String id = volume.id().toString();
+    List<BackupJob> begun = new ArrayList<>();
+    for (BackupTarget target : targets.all()) {
+      if (target.writable() && tables.status(target.name(), id).hasLoss(losses)) {
+        // Refused while a backup runs, which may have been marked already.
+        requireIdle(target.name(), volume);
+        tables.changeStatus(target.name(), id, status -> status.accepting(losses));
+        begun.add(
+            create(
+                new BackupJob.Order(
+                    BackupJob.Kind.CREATE, target.name(), by, host.clock().instant(), 0, false),
+                List.of(volume)));
+      }
+    }
+    return begun;
+  }
+
+  private void requireIdle(String target, Volume volume) {
+    tables
+        .unfinished(BackupJob.Kind.CREATE, target)
+        .filter(job -> job.concerns(volume.id().toString()))
+        .findAny()
+        .ifPresent(
+            job -> {
+              throw BackupException.conflict(
+                  "volume '%s' is being backed up; see 'sandrift operation show %s'"
+                      .formatted(volume.name(), job.operation()));
+            });
   }
 
   public void removeSchedule(String id) {
-    if (tables.schedules().cached(id).isEmpty() || !tables.schedules().delete(id)) {
+    scheduler.adoptEarlierBackups();
+    if (!id.matches("[a-z0-9-]+") || !tables.schedules().delete(id)) {
       throw BackupException.notFound(
           "there is no such schedule; 'sandrift backup status' shows all");
     }
@@ -114,15 +166,7 @@ public final class Backups implements AutoCloseable {
       throw new IllegalArgumentException(
           "name 1 to " + MOST_VOLUMES_AT_ONCE + " volumes, each once");
     }
-    for (BackupJob other : tables.unfinished(BackupJob.Kind.CREATE, order.target()).toList()) {
-      for (Volume volume : volumes) {
-        if (other.concerns(volume.id().toString())) {
-          throw BackupException.conflict(
-              "volume '%s' is being backed up; see 'sandrift operation show %s'"
-                  .formatted(volume.name(), other.operation()));
-        }
-      }
-    }
+    volumes.forEach(volume -> requireIdle(order.target(), volume));
     return tables.queue(
         order, volumes.stream().map(volume -> BackupJob.Part.of(volume, null)).toList());
   }
@@ -133,12 +177,17 @@ public final class Backups implements AutoCloseable {
    * @param volume a name or an id; empty for all
    */
   public List<BackupIndex.Entry> list(String target, String volume) {
-    BackupIndex index = index(targets.get(target));
-    return index.read(volume.isEmpty() ? index.names() : index.ofVolume(volume));
+    BackupTarget found = targets.get(target);
+    BackupIndex index = index(found);
+    return index.read(volume.isEmpty() ? index.names() : named(found, index, volume).all());
+  }
+
+  private NamedBackups named(BackupTarget target, BackupIndex index, String volume) {
+    return new NamedBackups(host, tables, target, index, volume);
   }
 
   private BackupIndex index(BackupTarget target) {
-    return new BackupIndex(targets.open(target, Targets.BRIEFLY), tables.ledger(target).read());
+    return new BackupIndex(targets.open(target), tables.ledger(target).read());
   }
 
   /**
@@ -146,13 +195,14 @@ public final class Backups implements AutoCloseable {
    * @param backup an id; empty for all of the volume
    */
   public BackupJob verify(BackupJob.Order order, String volume, String backup) {
-    BackupIndex index = index(targets.get(order.target()));
+    BackupTarget target = targets.get(order.target());
+    BackupIndex index = index(target);
     if (!backup.isEmpty()) {
-      BackupName name = index.find(volume, backup);
+      BackupName name = named(target, index, volume).find(backup);
       return tables.queue(
           order, List.of(new BackupJob.Part(name.volume(), volume, name, null, false)));
     }
-    List<BackupName> names = volume.isEmpty() ? List.of() : index.ofVolume(volume);
+    List<BackupName> names = volume.isEmpty() ? List.of() : named(target, index, volume).all();
     return tables.queue(
         order,
         names.stream()
@@ -166,7 +216,7 @@ public final class Backups implements AutoCloseable {
   public void delete(BackupJob.Order collection, String volume, String backup) {
     BackupTarget target = targets.writable(collection.target());
     BackupIndex index = index(target);
-    BackupName name = index.find(volume, backup);
+    BackupName name = named(target, index, volume).find(backup);
     TargetLedger.Store ledger = tables.ledger(target);
     if (ledger.read().deleted().size() >= TargetLedger.MOST_DELETED) {
       throw BackupException.conflict(
@@ -179,8 +229,10 @@ public final class Backups implements AutoCloseable {
             .newest(rest)
             .map(root -> new BackupStatus.Newest(root.name().id(), root.taken()))
             .orElse(null);
-    Set<String> ids = rest.stream().map(BackupName::id).collect(Collectors.toSet());
-    ledger.update(before -> before.delete(List.of(name)));
+    TargetLedger after = ledger.update(before -> before.delete(List.of(name)));
+    if (tables.status(target.name(), name.volume()).damageOf(name.id()).hasAny()) {
+      tables.doubtRunningBackups(target.name(), after);
+    }
     tables.changeStatus(
         target.name(),
         name.volume(),
@@ -188,7 +240,7 @@ public final class Backups implements AutoCloseable {
             (status.newest() != null && status.newest().id().equals(name.id())
                     ? status.withNewest(newest)
                     : status)
-                .with(status.verified().retaining(ids)));
+                .with(status.verified().retaining(id -> !id.equals(name.id()))));
     if (tables.unfinished(BackupJob.Kind.COLLECT, target.name()).findAny().isEmpty()) {
       tables.queue(collection, List.of());
     }
@@ -202,9 +254,7 @@ public final class Backups implements AutoCloseable {
   /** Asks a job to end. Its leader cleans up. */
   public void cancel(String operation) {
     BackupJob job =
-        jobs().stream()
-            .filter(each -> each.operation().equals(operation))
-            .findAny()
+        job(operation)
             .orElseThrow(
                 () ->
                     BackupException.notFound(

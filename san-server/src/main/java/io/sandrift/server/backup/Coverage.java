@@ -1,5 +1,6 @@
 package io.sandrift.server.backup;
 
+import io.sandrift.volume.backup.format.Root;
 import io.sandrift.volume.backup.retention.RetentionRule;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.schedule.Interval;
@@ -8,7 +9,9 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -19,12 +22,13 @@ import org.jspecify.annotations.Nullable;
  */
 public record Coverage(Volume volume, BackupStatus status, List<BackupSchedule> schedules) {
 
+  private static final Duration USERS_FAILURE_SHOWN = Duration.ofDays(1);
   static final Duration RETRY_AFTER = Duration.ofMinutes(5);
 
   private static final Duration LEAST_GRACE = Duration.ofMinutes(10);
   private static final Duration MOST_GRACE = Duration.ofHours(6);
 
-  private Stream<RetentionRule> rules() {
+  Stream<RetentionRule> rules() {
     return schedules.stream().flatMap(schedule -> schedule.rules().stream());
   }
 
@@ -53,7 +57,9 @@ public record Coverage(Volume volume, BackupStatus status, List<BackupSchedule> 
             .map(BackupSchedule::verifyEvery)
             .anyMatch(
                 every ->
-                    every != null && (last == null || !now.isBefore(last.plus(every.length()))));
+                    every != null
+                        && (last == null
+                            || Duration.between(last, now).abs().compareTo(every.length()) >= 0));
   }
 
   static boolean mayRetry(BackupStatus.@Nullable Failure failure, Instant now) {
@@ -66,12 +72,50 @@ public record Coverage(Volume volume, BackupStatus status, List<BackupSchedule> 
     if (interval == null) {
       return false;
     }
-    Duration grace =
-        Collections.max(List.of(LEAST_GRACE, Collections.min(List.of(interval, MOST_GRACE))));
     Instant scheduled = Collections.min(schedules.stream().map(BackupSchedule::since).toList());
-    Instant wanted = Collections.max(List.of(scheduled, volume.created()));
-    Instant due = status.newest() == null ? wanted : status.newest().taken().plus(interval);
-    return now.isAfter(Collections.max(List.of(due, wanted)).plus(grace));
+    Instant taken = status.newest() == null ? Instant.EPOCH : status.newest().taken();
+    // A date in the future says nothing about how long ago that was.
+    UnaryOperator<Instant> past =
+        time -> time.isAfter(now.plus(LEAST_GRACE)) ? Instant.EPOCH : time;
+    Instant due =
+        Collections.max(
+            List.of(
+                past.apply(scheduled),
+                past.apply(volume.created()),
+                past.apply(taken).plus(interval)));
+    return now.isAfter(due.plus(grace(interval)));
+  }
+
+  static Duration grace(Duration interval) {
+    return Collections.max(List.of(LEAST_GRACE, Collections.min(List.of(interval, MOST_GRACE))));
+  }
+
+  /**
+   * Why the last backup failed. Without a schedule to try again, only a user's counts, for a day.
+   */
+  public Optional<BackupStatus.Failure> failure(Instant now) {
+    return Optional.ofNullable(status.failure())
+        .filter(
+            its ->
+                !schedules.isEmpty()
+                    || (!its.scheduled()
+                        && Duration.between(its.at(), now).abs().compareTo(USERS_FAILURE_SHOWN)
+                            < 0));
+  }
+
+  /** Why the last scheduled verification couldn't finish, while a schedule wants one. */
+  public Optional<BackupStatus.Failure> verificationFailure() {
+    return Optional.ofNullable(status.verified().failure())
+        .filter(its -> schedules.stream().anyMatch(schedule -> schedule.verifyEvery() != null));
+  }
+
+  /** The rules that keep a backup besides the schedules' present ones. */
+  List<RetentionRule> madeUnder(Root backup) {
+    return schedules.stream()
+            .anyMatch(schedule -> schedule.prunes() && backup.taken().isBefore(schedule.since()))
+        ? List.of()
+        : RetentionRule.of(backup)
+            .orElse(Objects.requireNonNullElse(status.notes().firstRules(), List.of()));
   }
 
   /** The lowest of its schedules' limits; 0 for none. */

@@ -1,6 +1,7 @@
 package io.sandrift.server.backup;
 
 import io.sandrift.load.ensemble.ZnodeTree;
+import io.sandrift.load.json.Json;
 import io.sandrift.server.hosting.snapshot.ChangedRanges;
 import io.sandrift.server.iscsi.access.AccessList;
 import io.sandrift.volume.backup.format.BackupName;
@@ -24,7 +25,6 @@ import io.sandrift.volume.lineage.SnapshotName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
@@ -97,34 +97,87 @@ final class CreateTask implements JobTask {
                         "the backup's snapshot of '" + volume.name() + "' was deleted"));
     BackupName name = new BackupName(part.volume(), job.id());
     TargetLedger.Store ledger = tables.ledger(target);
-    BackupName candidate = chooseBase(new BackupIndex(repository, ledger.read()), volume, job.id());
+    BackupIndex index = new BackupIndex(repository, ledger.read());
+    Root previous =
+        index
+            .newest(
+                index.namesOf(part.volume()).stream().filter(other -> !other.equals(name)).toList())
+            .orElse(null);
+    BackupName candidate = previous == null ? relative(index, volume) : previous.name();
     BackupRegistration registration =
         BackupRegistration.register(repository, ledger, job.id(), name, candidate, host.clock());
-    ObjectId top;
     try (DiskPieces pieces =
         new DiskPieces(host.disks().open(volume, snapshot, "backup/" + job.id()), volume)) {
-      top = send(control, target, registration, part, volume, snapshot, pieces, threads);
+      ObjectId top = send(control, target, registration, part, volume, snapshot, pieces, threads);
+      long stored = Objects.requireNonNull(current(control, part).checkpoint()).losses();
+      LossCount losses = host.losses(volume);
+      if (!losses.isUnchangedSince(stored)) {
+        throw new BeginAgainException(
+            "the backup begins again, because the volume may have lost data");
+      }
+      NewPieces sent = new NewPieces(repository, control, threads);
+      if (!target.location().needsCredentials()) {
+        sent.requirePresent(
+            top, registration.base(), () -> control.save(fromScratch(part, snapshot, stored)));
+      }
+      Coverage coverage = coverage(target, volume);
+      Root root =
+          new Root(
+              name,
+              volume.name().value(),
+              volume.lineage().toString(),
+              snapshot.number(),
+              stored,
+              snapshot.taken().toEpochMilli(),
+              job.order().by().isEmpty(),
+              snapshot.sizeBytes(),
+              VolumeProperties.write(volume.spec()).put("sizeBytes", snapshot.sizeBytes()),
+              access(host.access().of(volume.id())),
+              top,
+              new Root.Descent(
+                  Math.max(snapshot.number(), previous == null ? 0 : previous.sequence() + 1),
+                  previous == null ? "" : beforeLoss(previous, coverage.status(), losses),
+                  Json.MAPPER.valueToTree(coverage.rules().toList())));
+      repository.requireWriter(targets.cluster());
+      registration.commit(root);
+      tables.changeStatus(
+          target.name(),
+          part.volume(),
+          status ->
+              root.followsLoss()
+                  ? status.adopting(-1, coverage.rules().toList())
+                  : status
+                      .adopting(losses.count(), coverage.rules().toList())
+                      .accepting(losses.count()));
+      if (isDoubted(target, name)) {
+        sent.mend(root, pieces);
+      }
     }
-    long losses = Objects.requireNonNull(current(control, part).checkpoint()).losses();
-    if (host.losses(volume) != losses) {
-      throw new BeginAgainException(
-          "the backup begins again, because the volume may have lost data");
-    }
-    repository.requireWriter(targets.cluster());
-    registration.commit(
-        new Root(
-            name,
-            volume.name().value(),
-            volume.lineage().toString(),
-            snapshot.number(),
-            losses,
-            snapshot.taken().toEpochMilli(),
-            job.order().by().isEmpty(),
-            snapshot.sizeBytes(),
-            VolumeProperties.write(volume.spec()).put("sizeBytes", snapshot.sizeBytes()),
-            access(host.access().of(volume.id())),
-            top));
     control.save(current(control, part).finished());
+  }
+
+  private boolean isDoubted(BackupTarget target, BackupName backup) {
+    tables.sync();
+    return tables.status(target.name(), backup.volume()).notes().doubted().equals(backup.id());
+  }
+
+  /**
+   * See {@link Root.Descent#beforeLoss}. The backups tell if the cluster has forgotten the target.
+   */
+  static String beforeLoss(Root previous, BackupStatus status, LossCount losses) {
+    boolean hasLoss =
+        status.notes().losses() == null
+            ? previous.followsLoss() || losses.hasRisenSince(previous.losses())
+            : status.hasLoss(losses.count());
+    if (!hasLoss) {
+      return "";
+    }
+    return previous.followsLoss() ? previous.beforeLoss() : previous.name().id();
+  }
+
+  private static BackupJob.Part fromScratch(BackupJob.Part part, Point snapshot, long losses) {
+    return part.at(
+        new BackupJob.Checkpoint(snapshot.number(), losses, false, null, 0, PieceRanges.NONE));
   }
 
   private static BackupJob.Part current(JobControl control, BackupJob.Part part) {
@@ -134,37 +187,25 @@ final class CreateTask implements JobTask {
         .orElseThrow();
   }
 
-  /**
-   * The volume's own newest backup, or else a relative's, or else that of an earlier volume of its
-   * name.
-   */
-  private @Nullable BackupName chooseBase(BackupIndex index, Volume volume, String job) {
-    List<BackupName> own =
-        index.namesOf(volume.id().toString()).stream()
-            .filter(name -> !name.id().equals(job))
-            .toList();
+  /** The base of a volume's first backup: that of a clone, or of an earlier volume of its name. */
+  private @Nullable BackupName relative(BackupIndex index, Volume volume) {
+    // Other live volumes are known to be unrelated without reading their roots.
     return index
-        .newest(own)
-        .or(
-            () ->
-                BackupIndex.byVolume(index.names()).entrySet().stream()
-                    .filter(other -> !other.getKey().equals(volume.id().toString()))
-                    // Other live volumes are known to be unrelated without reading their roots.
-                    .filter(
-                        other ->
-                            host.mirror()
-                                .volume(VolumeId.parse(other.getKey()))
-                                .filter(
-                                    known ->
-                                        !known.isDeleted()
-                                            && !known.lineage().equals(volume.lineage()))
-                                .isEmpty())
-                    .flatMap(other -> index.newest(other.getValue()).stream())
-                    .filter(
-                        root ->
-                            root.lineage().equals(volume.lineage().toString())
-                                || root.volumeName().equals(volume.name().value()))
-                    .max(Root.BY_AGE))
+        .latestOfEach(
+            other ->
+                !other.equals(volume.id().toString())
+                    && host.mirror()
+                        .volume(VolumeId.parse(other))
+                        .filter(
+                            known ->
+                                !known.isDeleted() && !known.lineage().equals(volume.lineage()))
+                        .isEmpty())
+        .stream()
+        .filter(
+            root ->
+                root.lineage().equals(volume.lineage().toString())
+                    || root.volumeName().equals(volume.name().value()))
+        .max(Root.BY_AGE)
         .map(Root::name)
         .orElse(null);
   }
@@ -183,10 +224,10 @@ final class CreateTask implements JobTask {
         base == null
             ? PieceRanges.NONE
             : tables.status(target.name(), base.name().volume()).damageOf(base.name().id());
-    long losses = host.losses(volume);
+    LossCount losses = host.losses(volume);
     // After a loss, as by a replaced disk, the base's snapshot may no longer equal its backup.
     Point since =
-        base == null || damaged.hasAny() || base.losses() != losses
+        base == null || damaged.hasAny() || !losses.isUnchangedSince(base.losses())
             ? null
             : snapshotOf(base, volume);
     BackupJob.Checkpoint saved = part.checkpoint();
@@ -195,7 +236,7 @@ final class CreateTask implements JobTask {
             ? saved
             : new BackupJob.Checkpoint(
                 snapshot.number(),
-                losses,
+                losses.toStore(),
                 since != null,
                 since == null ? null : Objects.requireNonNull(base).top(),
                 0,
@@ -224,17 +265,14 @@ final class CreateTask implements JobTask {
                             PieceRanges.NONE)));
               });
     } catch (DamageException e) {
-      control.save(
-          part.at(
-              new BackupJob.Checkpoint(
-                  snapshot.number(), start.losses(), false, null, 0, PieceRanges.NONE)));
+      control.save(fromScratch(part, snapshot, start.losses()));
       throw new BeginAgainException("the whole volume is read, because " + e.getMessage(), e);
     }
   }
 
   /** What was read before a loss of data must not be joined with what is read after it. */
-  static boolean canContinue(BackupJob.Checkpoint saved, long losses, boolean knowsChanges) {
-    return saved.losses() == losses && (knowsChanges || !saved.incremental());
+  static boolean canContinue(BackupJob.Checkpoint saved, LossCount losses, boolean knowsChanges) {
+    return losses.isUnchangedSince(saved.losses()) && (knowsChanges || !saved.incremental());
   }
 
   /** The snapshot that a backup of this volume was made from, if it still exists. */
@@ -294,13 +332,17 @@ final class CreateTask implements JobTask {
     List<BackupName> names = new ArrayList<>(index.namesOf(volume));
     List<Root> roots =
         index.readable(isScheduled ? names : List.of(new BackupName(volume, job.id())));
-    BackupStatus status = tables.status(target.name(), volume);
-    if (isScheduled && ledger.read().deleted().size() < TargetLedger.MOST_DELETED) {
+    Coverage coverage = host.findVolume(volume).map(found -> coverage(target, found)).orElse(null);
+    if (isScheduled
+        && coverage != null
+        && host.clock().doubt().isEmpty()
+        && ledger.read().deleted().size() < TargetLedger.MOST_DELETED) {
       List<BackupName> expired =
           RetentionRule.expired(
-                  rules(target, volume),
+                  coverage.rules().toList(),
                   roots,
-                  root -> status.damageOf(root.name().id()).hasAny(),
+                  coverage::madeUnder,
+                  root -> coverage.status().damageOf(root.name().id()).hasAny(),
                   host.clock().instant())
               .stream()
               .map(Root::name)
@@ -320,20 +362,18 @@ final class CreateTask implements JobTask {
                     before ->
                         before
                             .made(new BackupStatus.Newest(job.id(), root.taken()), isScheduled)
-                            .with(before.verified().retaining(ids))));
+                            .with(before.verified().retaining(ids::contains))));
   }
 
   /** Reads the schedules from ZooKeeper, because a user may just have asked to keep more. */
-  private List<RetentionRule> rules(BackupTarget target, String id) {
-    Optional<Volume> volume = host.findVolume(id);
-    return Znodes.children(host.zookeeper(), ZnodeTree.BACKUP_SCHEDULES.path()).stream()
-        .flatMap(key -> tables.schedules().read(key).stream())
-        .filter(
-            schedule ->
-                schedule.target().equals(target.name())
-                    && volume.filter(schedule::covers).isPresent())
-        .flatMap(schedule -> schedule.rules().stream())
-        .toList();
+  private Coverage coverage(BackupTarget target, Volume volume) {
+    return new Coverage(
+        volume,
+        tables.status(target.name(), volume.id().toString()),
+        Znodes.children(host.zookeeper(), ZnodeTree.BACKUP_SCHEDULES.path()).stream()
+            .flatMap(key -> tables.schedules().read(key).stream())
+            .filter(schedule -> schedule.target().equals(target.name()) && schedule.covers(volume))
+            .toList());
   }
 
   @Override
@@ -351,7 +391,8 @@ final class CreateTask implements JobTask {
           job.failure().equals(BackupJob.CANCELLED) && !job.order().by().isEmpty();
       if (!job.failure().isEmpty() && !isWithdrawn) {
         BackupStatus.Failure failure =
-            new BackupStatus.Failure(host.clock().instant(), job.failure());
+            new BackupStatus.Failure(
+                host.clock().instant(), job.failure(), job.order().by().isEmpty());
         tables.changeStatus(
             target.name(),
             part.volume(),
@@ -363,31 +404,14 @@ final class CreateTask implements JobTask {
       snapshots.sweepAfter(job, part.volume());
       if (part.done()
           && tables.status(target.name(), part.volume()).verified().hasDamage()
-          && wasFull(part)) {
-        verifyAgain(job, part);
+          && (wasFull(part) || isDoubted(target, new BackupName(part.volume(), job.id())))) {
+        // The backup has sent damaged pieces again, which may have mended the earlier backups.
+        tables.queueVerification(job, part.volume(), part.name(), host.clock().instant());
       }
     }
   }
 
   private static boolean wasFull(BackupJob.Part part) {
     return part.checkpoint() != null && !part.checkpoint().incremental();
-  }
-
-  /** The backup has sent damaged pieces again, which may have mended the earlier backups. */
-  private void verifyAgain(BackupJob job, BackupJob.Part part) {
-    String target = job.order().target();
-    if (tables
-        .unfinished(BackupJob.Kind.VERIFY, target)
-        .noneMatch(other -> other.concerns(part.volume()))) {
-      tables.queue(
-          new BackupJob.Order(
-              BackupJob.Kind.VERIFY,
-              target,
-              "",
-              host.clock().instant(),
-              job.order().bytesPerSecond(),
-              false),
-          List.of(new BackupJob.Part(part.volume(), part.name(), null, null, false)));
-    }
   }
 }

@@ -21,11 +21,12 @@ import java.util.function.UnaryOperator;
  * A leader's hold on one job: it saves progress, paces the work, waits for a target that is away,
  * and ends the work when the job is cancelled or has another leader. Safe for all threads.
  */
-final class JobControl implements Supervisor, Repository.Retry {
+final class JobControl implements Supervisor {
 
   /** How long a job waits for a target, a volume or ZooKeeper before it fails. */
   static final Duration PATIENCE = Duration.ofHours(1);
 
+  private static final Duration HANGS_AFTER = Duration.ofSeconds(10);
   private static final long CHECKPOINT_NANOS = TimeUnit.SECONDS.toNanos(3);
   private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -44,8 +45,9 @@ final class JobControl implements Supervisor, Repository.Retry {
   private volatile BackupJob job;
   private volatile double share;
   private volatile long savedAtNanos = System.nanoTime();
-  private volatile long workedAtNanos = System.nanoTime();
+
   private volatile boolean isWaiting;
+  private volatile boolean hasWorked;
 
   JobControl(
       BackupJob job,
@@ -157,23 +159,48 @@ final class JobControl implements Supervisor, Repository.Retry {
   public void read(long bytes) {
     readBytes.addAndGet(bytes);
     readMeter.accept(bytes);
-    workedAtNanos = System.nanoTime();
+    hasWorked = true;
   }
 
   @Override
   public void written(long bytes) {
     writtenBytes.addAndGet(bytes);
     writeMeter.accept(bytes);
-    workedAtNanos = System.nanoTime();
+    hasWorked = true;
   }
 
-  /** Whether nothing was moved for so long that further attempts are pointless. */
-  boolean isOutOfPatience() {
-    return System.nanoTime() - workedAtNanos > PATIENCE.toNanos();
+  /** Whether this leader has moved any data. */
+  boolean hasWorked() {
+    return hasWorked;
   }
 
-  @Override
-  public <T> T call(Supplier<T> request) {
+  boolean isWaitingForTarget() {
+    return isWaiting;
+  }
+
+  /** Runs the job's requests to its target, and waits for one that fails or hangs. */
+  Repository.Retry patiently(TargetCalls calls) {
+    return new Repository.Retry() {
+      @Override
+      public <T> T call(Supplier<T> request) {
+        return repeat(
+            () ->
+                calls.call(
+                    request,
+                    time -> {
+                      check();
+                      if (time.compareTo(PATIENCE) > 0) {
+                        throw calls.silent();
+                      }
+                      if (time.compareTo(HANGS_AFTER) > 0) {
+                        beginWaiting(calls.silent());
+                      }
+                    }));
+      }
+    };
+  }
+
+  private <T> T repeat(Supplier<T> request) {
     long began = System.nanoTime();
     for (long wait = STEP_NANOS / 4; ; wait = Math.min(2 * wait, LONGEST_PAUSE_NANOS)) {
       check();
@@ -185,18 +212,24 @@ final class JobControl implements Supervisor, Repository.Retry {
         if (!e.isTransient() || System.nanoTime() - began > PATIENCE.toNanos()) {
           throw e;
         }
-        if (System.nanoTime() - began > CHECKPOINT_NANOS && !isWaiting) {
-          isWaiting = true;
-          tellWaiting(e);
+        if (System.nanoTime() - began > CHECKPOINT_NANOS) {
+          beginWaiting(e);
         }
         pause(wait + ThreadLocalRandom.current().nextLong(wait / 2));
       }
     }
   }
 
+  private void beginWaiting(TargetException cause) {
+    if (!isWaiting) {
+      isWaiting = true;
+      tellWaiting(cause);
+    }
+  }
+
   void tellWaiting(RuntimeException cause) {
     try {
-      save("waiting: " + cause.getMessage(), own -> own);
+      save(BackupJob.WAITING + cause.getMessage(), own -> own);
     } catch (CatalogException zookeeperIsAway) {
       // The note is only for display.
     }

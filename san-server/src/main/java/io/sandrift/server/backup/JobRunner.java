@@ -9,6 +9,8 @@ import io.sandrift.volume.backup.transfer.Window;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.lineage.LineageException;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -17,6 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -24,6 +27,10 @@ import org.slf4j.event.Level;
 /**
  * Leads this server's share of the jobs. A job whose leader is no longer a member goes to another
  * server, which continues from its checkpoint.
+ *
+ * <p>A job that waits gives up its place. If it waits for a volume, it <em>rests</em>: its thread
+ * ends, and it is tried again after the others. If it waits for its target, it holds up only jobs
+ * of that target.
  */
 final class JobRunner implements AutoCloseable {
 
@@ -36,14 +43,22 @@ final class JobRunner implements AutoCloseable {
   private static final int MOST_ALIKE = 2;
 
   private static final Duration RETRY_PAUSE = Duration.ofSeconds(2);
+  private static final Duration LONGEST_REST = Duration.ofSeconds(30);
+
+  /** Those that wait for their targets included. */
+  private static final int MOST_THREADS = 32;
+
+  /** Since when a job has moved no data, and when it is tried again. */
+  private record Rest(long sinceNanos, long untilNanos) {}
 
   private final BackupHost host;
   private final BackupTables tables;
   private final Targets targets;
   private final Map<BackupJob.Kind, JobTask> tasks;
   private final Worker claiming = new Worker("backup-claims");
-  private final Worker leading = new Worker("backup-jobs", MOST_JOBS);
-  private final Map<String, BackupJob.Order> running = new ConcurrentHashMap<>();
+  private final Worker leading = new Worker("backup-jobs", MOST_THREADS);
+  private final Map<String, JobControl> running = new ConcurrentHashMap<>();
+  private final Map<String, Rest> resting = new ConcurrentHashMap<>();
   private final LongAdder readBytes = new LongAdder();
   private final LongAdder writtenBytes = new LongAdder();
 
@@ -74,7 +89,8 @@ final class JobRunner implements AutoCloseable {
     Set<String> alive = servers.stream().map(JobRunner::process).collect(Collectors.toSet());
     String self = host.membership().find(host.self()).map(JobRunner::process).orElse(null);
     List<BackupJob> jobs = tables.unfinished().toList();
-    for (BackupJob job : jobs) {
+    resting.keySet().retainAll(jobs.stream().map(BackupJob::id).collect(Collectors.toSet()));
+    for (BackupJob job : inTurn(jobs)) {
       String leader = alive.contains(job.leader()) ? job.leader() : chosen(job, servers);
       if (leader.equals(self) && !running.containsKey(job.id()) && hasRoomFor(job)) {
         try {
@@ -86,6 +102,17 @@ final class JobRunner implements AutoCloseable {
       }
     }
     return !jobs.isEmpty();
+  }
+
+  /** The jobs that don't rest, and then those whose rest has been over for longest. */
+  private List<BackupJob> inTurn(List<BackupJob> jobs) {
+    long now = System.nanoTime();
+    Map<String, Long> left = new HashMap<>();
+    resting.forEach((id, rest) -> left.put(id, rest.untilNanos() - now));
+    return jobs.stream()
+        .filter(job -> !job.failure().isEmpty() || left.getOrDefault(job.id(), 0L) <= 0)
+        .sorted(Comparator.comparing(job -> left.getOrDefault(job.id(), Long.MIN_VALUE)))
+        .toList();
   }
 
   private static String process(Member member) {
@@ -108,12 +135,16 @@ final class JobRunner implements AutoCloseable {
     }
     long alike =
         running.values().stream()
+            .map(control -> control.job().order())
             .filter(
                 other ->
                     other.kind() == job.order().kind()
                         && other.target().equals(job.order().target()))
             .count();
-    return running.size() < MOST_JOBS && (alike < MOST_ALIKE || !job.failure().isEmpty());
+    long working =
+        running.values().stream().filter(control -> !control.isWaitingForTarget()).count();
+    return running.size() < MOST_THREADS
+        && (!job.failure().isEmpty() || (working < MOST_JOBS && alike < MOST_ALIKE));
   }
 
   private void claim(BackupJob seen, String self) {
@@ -127,17 +158,21 @@ final class JobRunner implements AutoCloseable {
         .filter(job -> job.leader().equals(self) && !job.hasEnded())
         .ifPresent(
             job -> {
-              running.put(job.id(), job.order());
-              leading.execute(() -> lead(job));
+              JobControl control =
+                  new JobControl(
+                      job, tables, host, leading::isClosed, readBytes::add, writtenBytes::add);
+              running.put(job.id(), control);
+              leading.execute(() -> lead(job, control));
             });
   }
 
-  private void lead(BackupJob job) {
-    JobControl control =
-        new JobControl(job, tables, host, leading::isClosed, readBytes::add, writtenBytes::add);
+  private void lead(BackupJob job, JobControl control) {
     JobTask task = Objects.requireNonNull(tasks.get(job.order().kind()));
     try {
       String failure = job.failure().isEmpty() ? work(control, task) : job.failure();
+      if (failure == null) {
+        return;
+      }
       // The outcome is saved first, so that only the rightful leader cleans up after a failure.
       BackupJob outcome =
           control.save(
@@ -171,35 +206,37 @@ final class JobRunner implements AutoCloseable {
     }
   }
 
-  /** Returns why the job has failed; empty if it hasn't. */
-  private String work(JobControl control, JobTask task) {
+  /** Returns why the job has failed; empty if it is done, and null if it rests. */
+  private @Nullable String work(JobControl control, JobTask task) {
     try (Worker threads = new Worker("backup-pieces", Window.TASKS)) {
-      while (true) {
-        try {
-          BackupTarget target = targets.get(control.job().order().target());
-          task.run(control, target, targets.open(target, control), threads);
-          return "";
-        } catch (CatalogException | BeginAgainException e) {
-          if (control.isOutOfPatience()) {
-            throw e;
-          }
-          control.tellWaiting(e);
-          control.pause(RETRY_PAUSE.toNanos());
-        }
-      }
+      BackupTarget target = targets.get(control.job().order().target());
+      task.run(
+          control,
+          target,
+          targets.open(target, control.patiently(targets.calls(target.location()))),
+          threads);
+      return "";
+    } catch (CatalogException | BeginAgainException e) {
+      return rest(control, e) ? null : String.valueOf(e.getMessage());
     } catch (JobControl.LeadLostException e) {
       throw e;
-    } catch (BackupException
-        | TargetException
-        | LineageException
-        | CatalogException
-        | BeginAgainException
-        | WrongKeyException e) {
+    } catch (BackupException | TargetException | LineageException | WrongKeyException e) {
       return String.valueOf(e.getMessage());
     } catch (RuntimeException e) {
       log.warn("Backup job {} has failed", control.job().id(), e);
       return e.toString();
     }
+  }
+
+  /** Returns false if nothing was moved for so long that further attempts are pointless. */
+  private boolean rest(JobControl control, RuntimeException cause) {
+    long now = System.nanoTime();
+    Rest last = resting.get(control.job().id());
+    long since = last == null || control.hasWorked() ? now : last.sinceNanos();
+    long pause = Math.min(LONGEST_REST.toNanos(), RETRY_PAUSE.toNanos() + (now - since) / 8);
+    resting.put(control.job().id(), new Rest(since, now + pause));
+    control.tellWaiting(cause);
+    return now - since <= JobControl.PATIENCE.toNanos();
   }
 
   /** Waits briefly, so that jobs log out of their volumes before these are closed. */

@@ -1,6 +1,7 @@
 package io.sandrift.server.backup;
 
 import io.sandrift.volume.backup.format.ImmutableStore;
+import io.sandrift.volume.backup.format.Repository;
 import io.sandrift.volume.backup.target.ObjectStore;
 import io.sandrift.volume.backup.target.TargetException;
 import io.sandrift.volume.backup.target.VersionedStore;
@@ -51,11 +52,12 @@ public record LockRequest(@Nullable Duration period, @Nullable Instant asOf) {
    *
    * @param earlier those with which the target was added before
    */
-  ImmutableStore.@Nullable Terms found(ObjectStore store, ImmutableStore.@Nullable Terms earlier) {
+  ImmutableStore.@Nullable Terms found(
+      ObjectStore store, ImmutableStore.@Nullable Terms earlier, Repository.Retry retry) {
     Optional<Instant> since = Optional.empty();
     if (store instanceof VersionedStore versioned) {
       try {
-        since = Targets.BRIEFLY.call(() -> ImmutableStore.since(versioned));
+        since = retry.call(() -> ImmutableStore.since(versioned));
       } catch (TargetException e) {
         // Many stores have no versions, and many credentials may not list them.
         if (e.isTransient() || locks() || asOf != null || earlier != null) {
@@ -78,9 +80,9 @@ public record LockRequest(@Nullable Duration period, @Nullable Instant asOf) {
   }
 
   /** What the user should know of a store with immutable backups. Blocks. */
-  List<String> warnings(ImmutableStore store, boolean writes) {
+  List<String> warnings(ImmutableStore store, boolean writes, Repository.Retry retry) {
     List<String> warnings = new ArrayList<>();
-    Targets.BRIEFLY
+    retry
         .call(store::tampered)
         .filter(time -> asOf == null || !time.isAfter(asOf))
         .ifPresent(

@@ -10,6 +10,7 @@ import io.sandrift.volume.backup.transfer.PieceRanges;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.SnapshotName;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
@@ -66,11 +67,17 @@ final class RestoreTask implements JobTask {
       }
       PieceRanges skipped =
           Objects.requireNonNull(control.job().parts().get(0).checkpoint()).skipped();
-      control.conclude(
-          skipped.hasAny()
-              ? "damaged data were replaced by zeros: " + skipped.describe(root.sizeBytes())
-              : "");
+      List<String> notes = new ArrayList<>(Restores.lossWarning(root).stream().toList());
+      if (skipped.hasAny()) {
+        notes.add("damaged data were replaced by zeros: " + skipped.describe(root.sizeBytes()));
+        tables.queueVerification(job, name.volume(), root.volumeName(), host.clock().instant());
+      }
+      control.conclude(String.join("; ", notes));
     } catch (DamageException e) {
+      // Other backups may use the same pieces. A standby that fails again has asked already.
+      if (!tables.status(target.name(), name.volume()).damageOf(name.id()).hasAny()) {
+        tables.queueVerification(job, name.volume(), part.name(), host.clock().instant());
+      }
       throw repository.backupsOf(name.volume()).contains(name)
           ? BackupException.conflict(
               "backup %s is damaged: %s%s"
@@ -140,7 +147,7 @@ final class RestoreTask implements JobTask {
                       offset -> host.snapshots().changesUntilNow(null, volume, offset)),
                   from);
       requireClosed(control.job(), part);
-      if (host.losses(volume) != start.losses()) {
+      if (!host.losses(volume).isUnchangedSince(start.losses())) {
         throw new BeginAgainException(
             "the whole volume is compared, because it may have lost data");
       }
@@ -156,16 +163,16 @@ final class RestoreTask implements JobTask {
   static BackupJob.Checkpoint start(
       BackupJob.@Nullable Checkpoint saved,
       Standby.@Nullable Applied applied,
-      long losses,
+      LossCount losses,
       BooleanSupplier isUnchanged) {
-    if (saved != null && saved.losses() == losses) {
+    if (saved != null && losses.isUnchangedSince(saved.losses())) {
       return saved;
     }
     boolean isIncremental =
         saved == null
-            && (applied == null || applied.losses() == losses)
+            && (applied == null || losses.isUnchangedSince(applied.losses()))
             && isUnchanged.getAsBoolean();
-    return new BackupJob.Checkpoint(0, losses, isIncremental, null, 0, PieceRanges.NONE);
+    return new BackupJob.Checkpoint(0, losses.toStore(), isIncremental, null, 0, PieceRanges.NONE);
   }
 
   /** All jobs of a volume share one name, so that each fences those before it. */
@@ -225,7 +232,13 @@ final class RestoreTask implements JobTask {
             !standby.job().equals(control.job().id())
                 ? standby
                 : standby.having(
-                    new Standby.Applied(root.name().id(), root.taken(), root.top(), name, losses)));
+                    new Standby.Applied(
+                        root.name().id(),
+                        root.taken(),
+                        root.top(),
+                        name,
+                        losses,
+                        root.sequence())));
   }
 
   @Override
@@ -234,7 +247,7 @@ final class RestoreTask implements JobTask {
     if (isStandby(job)) {
       if (!job.failure().isEmpty()) {
         BackupStatus.Failure failure =
-            new BackupStatus.Failure(host.clock().instant(), job.failure());
+            new BackupStatus.Failure(host.clock().instant(), job.failure(), true);
         tables.changeStandby(part.volume(), standby -> standby.failed(failure));
       }
       snapshots.sweepAfter(job, part.volume());

@@ -36,27 +36,20 @@ public final class Restores {
   /**
    * A job that has begun.
    *
-   * @param warnings what differs from the original volume
+   * @param warnings what differs from the original volume, or from what the user may expect
    */
-  public record Begun(BackupJob job, List<String> warnings) {}
+  public record Begun(BackupJob job, Root backup, List<String> warnings) {}
 
   private final BackupHost host;
   private final BackupTables tables;
   private final Targets targets;
   private final JobSnapshots snapshots;
-  private final Worker looking;
 
-  Restores(
-      BackupHost host,
-      BackupTables tables,
-      Targets targets,
-      JobSnapshots snapshots,
-      Worker looking) {
+  Restores(BackupHost host, BackupTables tables, Targets targets, JobSnapshots snapshots) {
     this.host = host;
     this.tables = tables;
     this.targets = targets;
     this.snapshots = snapshots;
-    this.looking = looking;
   }
 
   /** Whether an import mark is that of a standby volume. */
@@ -102,16 +95,31 @@ public final class Restores {
    */
   public Begun begin(BackupJob.Order order, String source, String backup, @Nullable VolumeName as) {
     BackupTarget target = targets.get(order.target());
-    Repository repository = targets.open(target, Targets.BRIEFLY);
+    Repository repository = targets.open(target);
+    BackupIndex index = new BackupIndex(repository, tables.ledger(target).read());
+    NamedBackups named = new NamedBackups(host, tables, target, index, source);
+    BackupName found = named.find(backup);
     BackupName name =
-        new BackupIndex(repository, tables.ledger(target).read()).find(source, backup);
+        order.kind() == BackupJob.Kind.FOLLOW
+            ? newestWhole(index.readable(index.namesOf(found.volume())))
+                .map(Root::name)
+                .orElse(found)
+            : found;
     Root root =
         repository
             .root(name)
             .orElseThrow(() -> BackupException.notFound("the backup was just deleted"));
+    List<String> warnings = new ArrayList<>();
+    named.warning().filter(warning -> backup.isEmpty()).ifPresent(warnings::add);
+    lossWarning(root).ifPresent(warnings::add);
+    // A renamed volume doesn't come back under its old name unasked.
+    String ownName =
+        host.findVolume(name.volume())
+            .map(volume -> volume.name().value())
+            .filter(source::equals)
+            .orElse(root.volumeName());
     VolumeSpec original =
-        VolumeProperties.read(
-            as == null ? new VolumeName(root.volumeName()) : as, root.properties());
+        VolumeProperties.read(as == null ? new VolumeName(ownName) : as, root.properties());
     original.name().requireUnreserved();
     Optional<Volume> existing = host.catalog().find(original.name());
     existing.ifPresent(volume -> requireUnfinished(order, volume, root, original));
@@ -122,7 +130,6 @@ public final class Restores {
         BackupJob.queued(
             order,
             List.of(new BackupJob.Part(id.toString(), spec.name().value(), name, null, false)));
-    List<String> warnings = new ArrayList<>();
     if (spec.live().replicas() < original.live().replicas()) {
       warnings.add(
           "the volume had %d copies, and gets %d"
@@ -140,10 +147,24 @@ public final class Restores {
           .standbys()
           .put(
               id.toString(),
-              new Standby(id, target.name(), name.volume(), null, job.id(), false, null));
+              new Standby(id, target.name(), name.volume(), null, job.id(), false, null, null));
     }
     tables.jobs().create(job.id(), job);
-    return new Begun(job, warnings);
+    tables.changeStatus(target.name(), id.toString(), status -> status.restoredFrom(name.volume()));
+    return new Begun(job, root, warnings);
+  }
+
+  static Optional<String> lossWarning(Root root) {
+    return Optional.of(root)
+        .filter(Root::followsLoss)
+        .map(
+            its ->
+                "the volume may have lost data before backup %s; for the last one before the loss, say --backup %s"
+                    .formatted(its.name().id(), its.beforeLoss()));
+  }
+
+  private static Optional<Root> newestWhole(List<Root> backups) {
+    return backups.stream().filter(root -> !root.followsLoss()).max(Root.BY_DESCENT);
   }
 
   private void requireUnfinished(
@@ -228,7 +249,7 @@ public final class Restores {
    * Queues a job if the target has a newer backup than a standby volume, and returns the one that
    * runs.
    */
-  Optional<BackupJob> update(String volumeId) {
+  Optional<BackupJob> update(String volumeId, BackupIndex index) {
     Volume volume = host.findVolume(volumeId).orElse(null);
     if (volume == null || running(volume).isPresent()) {
       return Optional.ofNullable(volume).flatMap(this::running);
@@ -237,13 +258,22 @@ public final class Restores {
     if (standby == null) {
       return Optional.empty();
     }
-    BackupTarget target = targets.get(standby.target());
-    BackupIndex index =
-        new BackupIndex(targets.open(target, Targets.BRIEFLY), tables.ledger(target).read());
-    Optional<Root> newer =
-        index
-            .newest(index.namesOf(standby.source()))
-            .filter(root -> standby.needs(root.taken(), host.losses(volume)));
+    List<Root> others = index.latestOfEach(id -> !id.equals(standby.source()));
+    List<BackupName> names = index.namesOf(standby.source());
+    List<Root> backups = index.readable(names);
+    String behind =
+        backups.size() < names.size()
+                && backups.stream().map(Root::name).noneMatch(index.last(standby.source())::equals)
+            ? "the root of a newer backup is damaged"
+            : StandbyWatch.behind(
+                backups.stream().max(Root.BY_DESCENT).orElse(null), others, host.clock().instant());
+    tables.changeStandby(volumeId, its -> its.lookedAt(behind));
+    Standby.Applied applied = standby.applied();
+    boolean isIntact =
+        applied != null
+            && !standby.isInDoubt(host.losses(volume))
+            && host.snapshot(volume, applied.snapshot()).isPresent();
+    Optional<Root> newer = newestWhole(backups).filter(root -> standby.needs(root, isIntact));
     if (newer.isEmpty()) {
       tables.changeStandby(volumeId, its -> its.failed(null));
     }
@@ -280,15 +310,19 @@ public final class Restores {
    * lost with the first site.
    */
   public Optional<BackupJob> catchUp(Volume volume) {
-    return looking
-        .submit(
-            () -> {
-              targets.open(targets.get(standby(volume).target()), Targets.BRIEFLY);
-              return update(volume.id().toString());
-            })
-        .exceptionally(failure -> Optional.empty())
-        .completeOnTimeout(Optional.empty(), LOOK_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
-        .join();
+    try (Worker looking = new Worker("backup-promotion")) {
+      return looking
+          .submit(
+              () -> {
+                BackupTarget target = targets.get(standby(volume).target());
+                return update(
+                    volume.id().toString(),
+                    new BackupIndex(targets.open(target), tables.ledger(target).read()));
+              })
+          .exceptionally(failure -> Optional.empty())
+          .completeOnTimeout(Optional.empty(), LOOK_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+          .join();
+    }
   }
 
   /** Opens a standby volume to hosts with its last complete backup, and returns its last state. */

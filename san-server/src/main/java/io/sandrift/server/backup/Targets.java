@@ -30,9 +30,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -43,26 +40,6 @@ public final class Targets {
       Topic.json("backup.probe", Probe.class, ProbeResult.class);
   private static final Duration PROBE_LIMIT = Duration.ofSeconds(20);
   private static final Pattern NAME = Pattern.compile("[a-z0-9]([a-z0-9-]{0,28}[a-z0-9])?");
-  private static final int ATTEMPTS = 4;
-
-  /** For requests that somebody waits for: a failure that comes at once is tried a few times. */
-  static final Repository.Retry BRIEFLY =
-      new Repository.Retry() {
-        @Override
-        public <T> T call(Supplier<T> request) {
-          long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(3);
-          for (int attempt = 1; ; attempt++) {
-            try {
-              return request.get();
-            } catch (TargetException e) {
-              if (!e.isTransient() || attempt == ATTEMPTS || System.nanoTime() - end > 0) {
-                throw e;
-              }
-              LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50L * attempt));
-            }
-          }
-        }
-      };
 
   /** What this cluster wants to do at a target. */
   public enum Use {
@@ -95,6 +72,9 @@ public final class Targets {
   private final SecretCipher cipher;
   private final PeerRpc rpc;
   private final Map<String, Opened> opened = new ConcurrentHashMap<>();
+
+  /** By location, since a target may be added again at another. */
+  private final Map<TargetLocation, TargetCalls> calls = new ConcurrentHashMap<>();
 
   Targets(BackupHost host, BackupTables tables) {
     this.host = host;
@@ -146,19 +126,20 @@ public final class Targets {
     }
     TargetLocation location = typed.addressed(secrets.accessKeyId(), secrets.secretAccessKey());
     ObjectStore plain = location.open(secrets.accessKeyId(), secrets.secretAccessKey());
+    Repository.Retry briefly = calls(location).briefly();
     ImmutableStore.Terms earlier =
         tables.targets().read(name).map(BackupTarget::locks).orElse(null);
-    ImmutableStore.Terms terms = request.found(plain, earlier);
+    ImmutableStore.Terms terms = request.found(plain, earlier, briefly);
     if (terms != null || request.locks() || location.bucketInHost()) {
       requireNoOlderServers();
     }
     ObjectStore store = view(plain, terms);
-    Optional<Repository> found = Repository.find(store, secrets.key(), BRIEFLY);
+    Optional<Repository> found = Repository.find(store, secrets.key(), briefly);
     requireNoClash(name, found.map(Repository::id).orElse(""), use);
     if (found.isEmpty() && use == Use.READ_ONLY) {
       throw BackupException.notFound("there are no backups at " + location.url());
     }
-    Repository repository = found.orElseGet(() -> Repository.create(store, secrets.key(), BRIEFLY));
+    Repository repository = found.orElseGet(() -> Repository.create(store, secrets.key(), briefly));
     boolean writes =
         use == Use.TAKE_OVER
             || (use == Use.WRITE_IF_FREE && List.of("", cluster()).contains(repository.writer()));
@@ -166,7 +147,7 @@ public final class Targets {
         && request.terms(Instant.EPOCH, earlier).seconds() > 0
         && plain instanceof VersionedStore versioned) {
       repository.run(() -> ImmutableStore.requireLocks(versioned, host.clock().instant()));
-      terms = request.terms(BRIEFLY.call(() -> ImmutableStore.begin(versioned)), earlier);
+      terms = request.terms(briefly.call(() -> ImmutableStore.begin(versioned)), earlier);
     }
     BackupTarget target =
         new BackupTarget(
@@ -186,7 +167,7 @@ public final class Targets {
       repository.claim(cluster());
     }
     if (view(plain, terms) instanceof ImmutableStore immutable) {
-      warnings.addAll(request.warnings(immutable, writes));
+      warnings.addAll(request.warnings(immutable, writes, briefly));
     } else if (writes && !plain.adviceOnVersions().isEmpty()) {
       warnings.add(plain.adviceOnVersions());
     }
@@ -246,7 +227,7 @@ public final class Targets {
 
   private ProbeResult probe(BackupTarget target) {
     try {
-      Repository repository = open(target, BRIEFLY);
+      Repository repository = open(target);
       return new ProbeResult("", target.writable() && !repository.requireWritable());
     } catch (RuntimeException e) {
       return new ProbeResult(String.valueOf(e.getMessage()), false);
@@ -276,6 +257,15 @@ public final class Targets {
     opened.remove(name);
   }
 
+  TargetCalls calls(TargetLocation location) {
+    return calls.computeIfAbsent(location, its -> new TargetCalls(its.url()));
+  }
+
+  /** Opens a target for a caller who doesn't wait long. */
+  Repository open(BackupTarget target) {
+    return open(target, calls(target.location()).briefly());
+  }
+
   /** Opens a target, and makes sure that it still is the repository that was added. */
   Repository open(BackupTarget target, Repository.Retry retry) {
     Opened its =
@@ -285,6 +275,15 @@ public final class Targets {
                 known != null && known.sealed().equals(target.sealed()) ? known : unseal(target));
     return Repository.find(its.store(), its.key(), retry)
         .filter(repository -> repository.id().equals(target.repository()))
+        .map(
+            repository ->
+                target.location().needsCredentials()
+                    ? repository
+                    : repository.using(
+                        new MountCheck(
+                            retry,
+                            repository.using(Repository.Retry.NEVER)::isPresent,
+                            target.location().url())))
         .orElseThrow(
             () ->
                 TargetException.refused(

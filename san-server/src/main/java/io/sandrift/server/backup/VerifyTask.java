@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /** Reads backups, and records which are damaged. */
 final class VerifyTask implements JobTask {
@@ -39,25 +38,40 @@ final class VerifyTask implements JobTask {
         all.get().stream()
             .filter(name -> parts.isEmpty() || parts.stream().anyMatch(part -> selects(part, name)))
             .toList();
+    Verification verification = new Verification(repository, control, threads);
+    Set<BackupName> seen = new HashSet<>(chosen);
     Map<BackupName, PieceRanges> damaged =
-        new Verification(repository, control, threads)
-            .run(
-                chosen,
-                all,
-                name -> {
-                  control.reached((chosen.indexOf(name) + 1.0) / chosen.size());
-                  if (control.isCheckpointDue()) {
-                    control.save("", own -> own);
-                  }
-                });
+        verification.run(
+            chosen,
+            all,
+            name -> {
+              control.reached((chosen.indexOf(name) + 1.0) / chosen.size());
+              if (control.isCheckpointDue()) {
+                control.save("", own -> own);
+              }
+            });
     // A backup that was deleted meanwhile is expected to lack pieces, and doesn't count as damaged.
     List<BackupName> remaining = all.get();
     damaged.keySet().retainAll(new HashSet<>(remaining));
-    if (!damaged.isEmpty() && target.writable()) {
-      tables.ledger(target).update(ledger -> ledger.nextGeneration(host.clock().instant()));
-    }
+
     control.conclude(Words.counted(chosen.size(), "backup") + " read, no damage");
     record(target, new HashSet<>(chosen), damaged, remaining, parts);
+    // A backup that begins after a round knows the damage, one that runs then is told to check
+    // its pieces, and one that has ended is in the next list.
+    for (boolean isNews = !damaged.isEmpty(); isNews; ) {
+      if (target.writable()) {
+        tables.doubtRunningBackups(
+            target.name(),
+            tables.ledger(target).update(ledger -> ledger.nextGeneration(host.clock().instant())));
+      }
+      List<BackupName> now = all.get();
+      seen.addAll(damaged.keySet());
+      Map<BackupName, PieceRanges> more =
+          verification.damagedAmong(now.stream().filter(seen::add).toList());
+      record(target, Set.of(), more, now, List.of());
+      damaged.putAll(more);
+      isNews = !more.isEmpty();
+    }
     if (!damaged.isEmpty()) {
       throw BackupException.conflict(
           FOUND
@@ -92,9 +106,7 @@ final class VerifyTask implements JobTask {
           volume,
           status -> {
             BackupStatus.Verified before =
-                status
-                    .verified()
-                    .retaining(names.stream().map(BackupName::id).collect(Collectors.toSet()));
+                status.verified().retaining(id -> names.contains(new BackupName(volume, id)));
             Map<String, Instant> times = new HashMap<>(before.times());
             Map<String, PieceRanges> bad = new HashMap<>(before.damaged());
             for (BackupName name : names) {
@@ -125,7 +137,7 @@ final class VerifyTask implements JobTask {
         && !job.failure().startsWith(FOUND)
         && job.order().by().isEmpty()) {
       BackupStatus.Failure failure =
-          new BackupStatus.Failure(host.clock().instant(), job.failure());
+          new BackupStatus.Failure(host.clock().instant(), job.failure(), true);
       job.parts()
           .forEach(
               part ->

@@ -13,6 +13,7 @@ import io.sandrift.server.monitoring.alert.AlertType;
 import io.sandrift.server.monitoring.alert.Finding;
 import io.sandrift.server.monitoring.metrics.Measurements;
 import io.sandrift.server.monitoring.metrics.ServerMetrics;
+import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.node.setup.ClusterSecret;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.settings.NodeSettings;
@@ -65,7 +66,13 @@ final class NodeBackups {
                             .mapToDouble(volumes.data().load()::slowdown)
                             .max()
                             .orElse(1),
-                    clock)));
+                    () ->
+                        volumes
+                            .data()
+                            .versions()
+                            .lacking(Feature.COUNTED_LOSSES, cluster.membership().members())
+                            .isEmpty(),
+                    volumes.upkeep().clock())));
     try {
       backups.start();
     } catch (CatalogException e) {
@@ -103,6 +110,12 @@ final class NodeBackups {
     return Stream.of(
             finding(AlertType.BACKUP_OVERDUE, "backups are overdue of ", health.overdue()),
             finding(AlertType.BACKUP_FAILED, "backup jobs have failed for ", health.failed()),
+            finding(
+                AlertType.BACKUP_AFTER_LOSS,
+                "data may have been lost since a backup of ",
+                health.afterLoss()),
+            finding(
+                AlertType.STANDBY_BEHIND, "standby volumes have fallen behind: ", health.behind()),
             finding(
                 AlertType.BACKUP_VERIFICATION_FAILED,
                 "verification has failed for backups of ",

@@ -28,7 +28,7 @@ class CoverageTest {
         status,
         List.of(
             new BackupSchedule(
-                "nas", BackupSchedule.Scope.CLASS, "default", rules, null, 0, NINE)));
+                "nas", BackupSchedule.Scope.CLASS, "default", rules, null, 0, NINE, false)));
   }
 
   private static Instant minutes(int later) {
@@ -43,7 +43,7 @@ class CoverageTest {
 
   @Test
   void aFailedBackupIsRetriedAfterAPause() {
-    Coverage failed = every("1h", NONE.failed(new BackupStatus.Failure(NINE, "full")));
+    Coverage failed = every("1h", NONE.failed(new BackupStatus.Failure(NINE, "full", true)));
     assertThat(failed.isBackupDue(minutes(4))).isFalse();
     assertThat(failed.isBackupDue(minutes(5))).isTrue();
   }
@@ -63,5 +63,27 @@ class CoverageTest {
   @Test
   void aClockThatWasAheadStopsNoBackups() {
     assertThat(every("1h", MADE).isBackupDue(minutes(-600))).isTrue();
+  }
+
+  @Test
+  void aFailureEndsWithItsSchedule() {
+    BackupStatus failed = NONE.failed(new BackupStatus.Failure(NINE, "full", true));
+    assertThat(every("1h", failed).failure(NINE)).isPresent();
+    assertThat(new Coverage(DB, failed, List.of()).failure(NINE)).isEmpty();
+  }
+
+  @Test
+  void aUsersFailureIsShownForADay() {
+    Coverage failed =
+        new Coverage(DB, NONE.failed(new BackupStatus.Failure(NINE, "full", false)), List.of());
+    assertThat(failed.failure(NINE.plusSeconds(86_399))).isPresent();
+    assertThat(failed.failure(NINE.plusSeconds(86_400))).isEmpty();
+  }
+
+  @Test
+  void aBackupFromTheFutureHidesNoOverdueOne() {
+    BackupStatus future =
+        NONE.made(new BackupStatus.Newest("a", NINE.plusSeconds(30_000_000)), true);
+    assertThat(every("1h", future).isOverdue(NINE.plusSeconds(86_400))).isTrue();
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sandrift.server.iscsi.access.AccessList;
 import io.sandrift.server.iscsi.access.Attachment;
 import io.sandrift.server.iscsi.access.Attachments;
+import io.sandrift.volume.backup.format.Root;
 import io.sandrift.volume.backup.transfer.PieceRanges;
 import java.time.Instant;
 import java.util.List;
@@ -17,8 +18,8 @@ class CreateTaskTest {
     BackupJob.Checkpoint halfway =
         new BackupJob.Checkpoint(1, 7, false, null, 50, PieceRanges.NONE);
 
-    assertThat(CreateTask.canContinue(halfway, 7, false)).isTrue();
-    assertThat(CreateTask.canContinue(halfway, 8, false)).isFalse();
+    assertThat(CreateTask.canContinue(halfway, LossCount.of(7), false)).isTrue();
+    assertThat(CreateTask.canContinue(halfway, LossCount.of(8), false)).isFalse();
   }
 
   @Test
@@ -35,5 +36,28 @@ class CreateTaskTest {
 
     assertThat(CreateTask.access(AccessList.OPEN).open()).isTrue();
     assertThat(CreateTask.access(fenced).open()).isFalse();
+  }
+
+  @Test
+  void backupsAreMarkedFromALossUntilItIsAccepted() {
+    BackupStatus status = BackupStatus.empty("nas", "v").accepting(7);
+    Root whole = StandbyTest.backup("v", 1, 0, "");
+    Root marked = StandbyTest.backup("v", 2, 0, "1");
+
+    assertThat(CreateTask.beforeLoss(whole, status, LossCount.of(7))).isEmpty();
+    assertThat(CreateTask.beforeLoss(whole, status, LossCount.of(8))).isEqualTo("1");
+    assertThat(CreateTask.beforeLoss(marked, status, LossCount.of(8))).isEqualTo("1");
+    assertThat(CreateTask.beforeLoss(marked, status.accepting(8), LossCount.of(8))).isEmpty();
+  }
+
+  @Test
+  void aLossOutlivesTheRemovalOfItsTarget() {
+    BackupStatus forgotten = BackupStatus.empty("nas", "v");
+
+    assertThat(CreateTask.beforeLoss(StandbyTest.backup("v", 1, 0, ""), forgotten, LossCount.of(8)))
+        .isEqualTo("1");
+    assertThat(
+            CreateTask.beforeLoss(StandbyTest.backup("v", 2, 0, "1"), forgotten, LossCount.of(7)))
+        .isEqualTo("1");
   }
 }

@@ -27,12 +27,12 @@ class RestoresTest {
 
   @Test
   void aLossPutsAStandbyInDoubtUnlessItsPromotionHasBegun() {
-    Standby.Applied applied = new Standby.Applied("1", Instant.EPOCH, null, "backup-1", 7);
-    Standby standby = new Standby(VolumeId.random(), "nas", "db", applied, "1", false, null);
+    Standby.Applied applied = new Standby.Applied("1", Instant.EPOCH, null, "backup-1", 7, 1);
+    Standby standby = new Standby(VolumeId.random(), "nas", "db", applied, "1", false, null, null);
 
-    assertThat(standby.isInDoubt(7)).isFalse();
-    assertThat(standby.isInDoubt(8)).isTrue();
-    assertThat(standby.beingPromoted().isInDoubt(8)).isFalse();
+    assertThat(standby.isInDoubt(LossCount.of(7))).isFalse();
+    assertThat(standby.isInDoubt(LossCount.of(8))).isTrue();
+    assertThat(standby.beingPromoted().isInDoubt(LossCount.of(8))).isFalse();
   }
 
   private static Optional<ImportMark> mark(String id) {

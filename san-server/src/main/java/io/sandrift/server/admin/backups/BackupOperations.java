@@ -10,6 +10,8 @@ import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.text.Words;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 
 /** Shows backup jobs as operations. */
 public final class BackupOperations implements OperationSource {
@@ -30,6 +32,18 @@ public final class BackupOperations implements OperationSource {
     return new Known(
         backups.jobs().stream().map(BackupOperations::view).toList(),
         JsonNodeFactory.instance.arrayNode());
+  }
+
+  @Override
+  public Known find(String id) {
+    // The copy in memory answers while ZooKeeper is away, but may lack a job that has just begun.
+    Optional<BackupJob> job =
+        backups.jobs().stream()
+            .filter(each -> each.operation().equals(id))
+            .findAny()
+            .or(() -> backups.job(id));
+    return new Known(
+        job.stream().map(BackupOperations::view).toList(), JsonNodeFactory.instance.arrayNode());
   }
 
   static ObjectNode view(BackupJob job) {
@@ -75,7 +89,13 @@ public final class BackupOperations implements OperationSource {
           case CREATE ->
               "backup %s of %s to %s: %s, %s sent"
                   .formatted(job.id(), volumes, target, read, written);
-          case RESTORE -> "restore of %s from %s: %s written".formatted(volumes, target, written);
+          case RESTORE ->
+              "restore of %s from %s, backup %s: %s written"
+                  .formatted(
+                      volumes,
+                      target,
+                      Objects.requireNonNull(job.parts().get(0).backup()).id(),
+                      written);
           case FOLLOW ->
               "update of standby %s from %s: %s written".formatted(volumes, target, written);
           case VERIFY ->

@@ -90,20 +90,22 @@ final class BackupViews {
     return view.put("bytesPerSecond", schedule.bytesPerSecond());
   }
 
-  private static ObjectNode coverage(Coverage coverage, Instant now) {
+  private ObjectNode coverage(Coverage coverage, Instant now) {
     BackupStatus status = coverage.status();
     ObjectNode view =
         object()
             .put("volume", coverage.volume().name().value())
             .put("target", status.target())
             .put("overdue", coverage.isOverdue(now))
+            .put("loss", backups.health().hasLoss(coverage))
             .put("damaged", status.verified().damaged().size());
     coverage.every().ifPresent(every -> view.put("every", every.toString()));
     Optional.ofNullable(status.newest())
         .ifPresent(newest -> view.put("newest", newest.id()).put("taken", time(newest.taken())));
     Optional.ofNullable(status.verified().at()).ifPresent(at -> view.put("verified", time(at)));
-    Optional.ofNullable(status.failure())
-        .or(() -> Optional.ofNullable(status.verified().failure()))
+    coverage
+        .failure(now)
+        .or(coverage::verificationFailure)
         .ifPresent(failure -> view.put("lastError", failure.reason()));
     return view;
   }
@@ -116,6 +118,7 @@ final class BackupViews {
     Optional.ofNullable(standby.applied())
         .ifPresent(
             applied -> view.put("backup", applied.backup()).put("taken", time(applied.taken())));
+    Optional.ofNullable(standby.behind()).ifPresent(reason -> view.put("behind", reason));
     Optional.ofNullable(standby.failure())
         .ifPresent(failure -> view.put("lastError", failure.reason()));
     return view;
@@ -132,6 +135,13 @@ final class BackupViews {
         .put("taken", time(root.taken()))
         .put("sizeBytes", root.sizeBytes())
         .put("scheduled", root.scheduled());
+    if (root.followsLoss()) {
+      view.put("lossAfter", root.beforeLoss());
+    }
+    String present = backups.health().nameOf(name.volume());
+    if (!present.equals(name.volume()) && !present.equals(root.volumeName())) {
+      view.put("renamedTo", present);
+    }
     BackupStatus status = backups.status(target, name.volume());
     Optional.ofNullable(status.verified().times().get(name.id()))
         .ifPresent(at -> view.put("verified", time(at)));

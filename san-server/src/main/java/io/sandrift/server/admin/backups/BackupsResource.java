@@ -35,7 +35,10 @@ import io.sandrift.volume.schedule.Interval;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -84,6 +87,7 @@ public final class BackupsResource implements AdminResource {
         .post(TARGET + "/schedules", Role.ADMIN, guarded(this::schedule))
         .delete("/v1/backup-schedules/{id}", Role.ADMIN, guarded(this::removeSchedule))
         .post("/v1/backup-standbys/{volume}/promotion", Role.ADMIN, guarded(this::promote))
+        .delete("/v1/backup-losses/{volume}", Role.ADMIN, guarded(this::acceptLoss))
         .delete("/v1/backup-jobs/{id}", Role.OPERATOR, guarded(this::cancel));
   }
 
@@ -164,11 +168,18 @@ public final class BackupsResource implements AdminResource {
     String target = exchange.path("target");
     List<BackupIndex.Entry> entries =
         new ArrayList<>(backups.list(target, exchange.parameter("volume").orElse("")));
+    // A volume's backups stay together, under the name that it had last.
+    Map<String, String> names = new HashMap<>();
+    entries.sort(
+        Comparator.comparing(BackupIndex.Entry::root, Comparator.nullsLast(Root.BY_DESCENT)));
+    entries.stream()
+        .map(BackupIndex.Entry::root)
+        .filter(Objects::nonNull)
+        .forEach(root -> names.put(root.name().volume(), root.volumeName() + " " + root.taken()));
     entries.sort(
         Comparator.comparing(
-            BackupIndex.Entry::root,
-            Comparator.nullsLast(
-                Comparator.comparing(Root::volumeName).thenComparing(Root.BY_AGE))));
+                (BackupIndex.Entry entry) -> names.getOrDefault(entry.name().volume(), "~"))
+            .thenComparing(entry -> entry.name().volume()));
     exchange.answer(
         JsonNodeFactory.instance
             .objectNode()
@@ -180,8 +191,7 @@ public final class BackupsResource implements AdminResource {
     List<Volume> volumes = body.texts("volumes").stream().map(this::volume).toList();
     accepted(
         exchange,
-        backups.create(order(BackupJob.Kind.CREATE, exchange, rate(body), false), volumes),
-        List.of());
+        backups.create(order(BackupJob.Kind.CREATE, exchange, rate(body), false), volumes));
   }
 
   private void delete(Exchange exchange) {
@@ -211,7 +221,13 @@ public final class BackupsResource implements AdminResource {
                 body.text("volume"),
                 body.text("backup", ""),
                 body.has("as") ? new VolumeName(body.text("as")) : null);
-    accepted(exchange, begun.job(), begun.warnings());
+    ObjectNode view = BackupOperations.view(begun.job());
+    begun.warnings().forEach(view.withArray("warnings")::add);
+    view.set(
+        "from",
+        views.backup(
+            exchange.path("target"), new BackupIndex.Entry(begun.backup().name(), begun.backup())));
+    exchange.accepted(begun.job().operation(), view);
   }
 
   private void verify(Exchange exchange) {
@@ -222,19 +238,17 @@ public final class BackupsResource implements AdminResource {
         backups.verify(
             order(BackupJob.Kind.VERIFY, exchange, rate(body), false),
             volume,
-            body.text("backup", "")),
-        List.of());
+            body.text("backup", "")));
   }
 
   private void collect(Exchange exchange) {
     exchange.expectNoFields();
-    accepted(
-        exchange, backups.collect(order(BackupJob.Kind.COLLECT, exchange, 0, false)), List.of());
+    accepted(exchange, backups.collect(order(BackupJob.Kind.COLLECT, exchange, 0, false)));
   }
 
   private void schedule(Exchange exchange) {
     RequestBody body =
-        exchange.body("volume", "serviceClass", "label", "rules", "verifyEvery", RATE);
+        exchange.body("volume", "serviceClass", "label", "rules", "verifyEvery", "prune", RATE);
     if (Stream.of("volume", "serviceClass", "label").filter(body::has).count() != 1) {
       throw new Problem(422, "name one of a volume, a service class or a label");
     }
@@ -261,9 +275,26 @@ public final class BackupsResource implements AdminResource {
             rules,
             verifyEvery,
             rate(body),
-            clock.instant());
-    backups.schedule(schedule);
-    exchange.answer(views.schedule(schedule));
+            clock.instant(),
+            body.bool("prune", false));
+    ObjectNode view = views.schedule(schedule);
+    backups
+        .schedule(schedule)
+        .ifPresent(replaced -> view.set("replaced", views.schedule(replaced)));
+    exchange.answer(view);
+  }
+
+  private void acceptLoss(Exchange exchange) {
+    List<BackupJob> begun = backups.acceptLoss(volume(exchange.path("volume")), user(exchange));
+    exchange.answer(
+        JsonNodeFactory.instance
+            .objectNode()
+            .set("jobs", BackupViews.list(begun, BackupOperations::view)));
+  }
+
+  private static String user(Exchange exchange) {
+    String user = exchange.caller().name();
+    return user.isEmpty() ? "anonymous" : user;
   }
 
   private static RetentionRule rule(JsonNode element) {
@@ -289,7 +320,7 @@ public final class BackupsResource implements AdminResource {
     Optional<BackupJob> update =
         exchange.flag("now") ? Optional.empty() : backups.restores().catchUp(volume);
     if (update.isPresent()) {
-      accepted(exchange, update.get(), List.of());
+      accepted(exchange, update.get());
     } else {
       exchange.answer(views.standby(backups.restores().promote(volume)));
     }
@@ -302,14 +333,8 @@ public final class BackupsResource implements AdminResource {
 
   private BackupJob.Order order(
       BackupJob.Kind kind, Exchange exchange, long rate, boolean skipsDamage) {
-    String user = exchange.caller().name();
     return new BackupJob.Order(
-        kind,
-        exchange.path("target"),
-        user.isEmpty() ? "anonymous" : user,
-        clock.instant(),
-        rate,
-        skipsDamage);
+        kind, exchange.path("target"), user(exchange), clock.instant(), rate, skipsDamage);
   }
 
   private static long rate(RequestBody body) {
@@ -330,9 +355,9 @@ public final class BackupsResource implements AdminResource {
                     404, "there is no volume '" + name + "'; 'sandrift volume list' shows all"));
   }
 
-  private static void accepted(Exchange exchange, BackupJob job, List<String> warnings) {
+  private static void accepted(Exchange exchange, BackupJob job) {
     ObjectNode view = BackupOperations.view(job);
-    warnings.forEach(view.withArray("warnings")::add);
+    view.putArray("warnings");
     exchange.accepted(job.operation(), view);
   }
 }

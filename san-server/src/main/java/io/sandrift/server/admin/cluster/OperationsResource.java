@@ -73,7 +73,7 @@ public final class OperationsResource implements AdminResource {
     String id = exchange.path("id");
     for (OperationSource source : sources) {
       if (id.startsWith(source.kind() + "-")) {
-        OperationSource.Known known = source.list();
+        OperationSource.Known known = source.find(id);
         for (JsonNode operation : known.operations()) {
           if (operation.path("id").asText().equals(id)) {
             exchange.answer(operation);

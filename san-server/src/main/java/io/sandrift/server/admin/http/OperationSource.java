@@ -27,4 +27,9 @@ public interface OperationSource {
   String kind();
 
   Known list();
+
+  /** At least the operation with this id, if there is one. */
+  default Known find(String id) {
+    return list();
+  }
 }

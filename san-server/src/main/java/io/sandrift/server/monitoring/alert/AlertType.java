@@ -35,6 +35,8 @@ public enum AlertType {
   BACKUP_OVERDUE("BackupOverdue", "warning", Duration.ofMinutes(1)),
   BACKUP_FAILED("BackupFailed", "warning", Duration.ZERO),
   BACKUP_VERIFICATION_FAILED("BackupVerificationFailed", "critical", Duration.ZERO),
+  BACKUP_AFTER_LOSS("BackupAfterLoss", "critical", Duration.ZERO),
+  STANDBY_BEHIND("StandbyBehind", "warning", Duration.ZERO),
   ZOOKEEPER_AWAY("ZooKeeperAway", "critical", Duration.ZERO);
 
   private final String title;

@@ -128,11 +128,20 @@ public final class Repository {
     return id;
   }
 
+  /** The same repository, with another way to run its requests. */
+  public Repository using(Retry other) {
+    return new Repository(store, id, codec, other);
+  }
+
+  public boolean isPresent() {
+    return marker(retry.call(() -> store.get(MARKER)))
+        .filter(marker -> marker.id().equals(id))
+        .isPresent();
+  }
+
   /** Throws if the repository is gone, as when its file system was unmounted. */
   public void requirePresent() {
-    if (marker(retry.call(() -> store.get(MARKER)))
-        .filter(marker -> marker.id().equals(id))
-        .isEmpty()) {
+    if (!isPresent()) {
       throw TargetException.refused("the target's " + MARKER + " is gone; is it still mounted?");
     }
   }

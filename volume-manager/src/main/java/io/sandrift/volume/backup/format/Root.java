@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param scheduled whether a schedule made it, and may therefore delete it
  * @param properties the volume's, by the field names of the admin API
  * @param top the index page of level 2; null if the volume was all zeros
+ * @param descent null in the backups of version 0.2
  */
 public record Root(
     BackupName name,
@@ -29,9 +30,14 @@ public record Root(
     long sizeBytes,
     JsonNode properties,
     Access access,
-    @Nullable ObjectId top) {
+    @Nullable ObjectId top,
+    @Nullable Descent descent) {
 
-  /** Oldest first. */
+  /** One volume's backups in the order in which they were made, whatever the clocks said. */
+  public static final Comparator<Root> BY_DESCENT =
+      Comparator.comparingLong(Root::sequence).thenComparing(root -> root.name().id());
+
+  /** By date, which is all that backups of different volumes have in common. */
   public static final Comparator<Root> BY_AGE =
       Comparator.comparingLong(Root::takenMillis).thenComparing(root -> root.name().root());
 
@@ -44,6 +50,16 @@ public record Root(
 
     public static final Access CLOSED = new Access(false, false, List.of());
   }
+
+  /**
+   * A backup's place among those of its volume.
+   *
+   * @param sequence above that of all earlier ones
+   * @param beforeLoss the id of the last backup before a loss of data that nobody had accepted;
+   *     empty if there was no such loss
+   * @param rules of retention, under which it was made
+   */
+  public record Descent(long sequence, String beforeLoss, JsonNode rules) {}
 
   /** One rule of an access list. */
   public record Rule(boolean allow, String initiator, String network) {}
@@ -58,5 +74,19 @@ public record Root(
 
   public Instant taken() {
     return Instant.ofEpochMilli(takenMillis);
+  }
+
+  /** Snapshots' numbers rise too, unless an old catalog comes back. */
+  public long sequence() {
+    return descent == null ? snapshot : descent.sequence();
+  }
+
+  public String beforeLoss() {
+    return descent == null ? "" : descent.beforeLoss();
+  }
+
+  /** Whether the volume may have lost data before this backup read it. */
+  public boolean followsLoss() {
+    return !beforeLoss().isEmpty();
   }
 }

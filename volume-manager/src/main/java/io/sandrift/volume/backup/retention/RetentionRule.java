@@ -1,13 +1,21 @@
 package io.sandrift.volume.backup.retention;
 
+import io.sandrift.load.json.Json;
 import io.sandrift.volume.backup.format.Root;
 import io.sandrift.volume.schedule.Interval;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -31,32 +39,66 @@ public record RetentionRule(Interval every, int keep) {
     return every.periodOf(taken).plus(every.length());
   }
 
+  /** The rules under which a backup was made; empty if it doesn't say. */
+  public static Optional<List<RetentionRule>> of(Root backup) {
+    return Optional.ofNullable(backup.descent())
+        .map(its -> List.of(Json.MAPPER.convertValue(its.rules(), RetentionRule[].class)));
+  }
+
   /**
    * Returns the backups of one volume that no rule keeps. Backups that a user made never expire,
-   * nor does the newest good one. Without a rule, nothing expires.
+   * nor does the newest good one. Without a rule, nothing expires. While the newest follows a loss
+   * of data, none from before that loss expires.
    *
+   * @param madeUnder a backup's own rules, which keep it after they were replaced
    * @param now later backups were made by a clock that was ahead; they stay, and displace none
    */
   public static List<Root> expired(
-      Collection<RetentionRule> rules, List<Root> all, Predicate<Root> isDamaged, Instant now) {
-    List<Root> backups = all.stream().filter(backup -> !backup.taken().isAfter(now)).toList();
-    List<Root> good = backups.stream().filter(isDamaged.negate()).sorted(Root.BY_AGE).toList();
+      Collection<RetentionRule> rules,
+      List<Root> all,
+      Function<Root, List<RetentionRule>> madeUnder,
+      Predicate<Root> isDamaged,
+      Instant now) {
+    String loss = all.stream().max(Root.BY_DESCENT).map(Root::beforeLoss).orElse("");
+    List<Root> backups =
+        all.stream()
+            .filter(backup -> !backup.taken().isAfter(now))
+            .filter(backup -> loss.isEmpty() || backup.beforeLoss().equals(loss))
+            .toList();
+    List<Root> good = backups.stream().filter(isDamaged.negate()).toList();
     if (rules.isEmpty() || good.isEmpty()) {
       return List.of();
     }
-    Set<Root> kept = new HashSet<>(Set.of(good.get(good.size() - 1)));
+    Set<Root> kept = new HashSet<>(Set.of(Collections.max(good, Root.BY_DESCENT)));
     // A damaged backup never displaces a good one, but stays as long as a good one would.
     for (List<Root> candidates : List.of(good, backups)) {
       rules.forEach(rule -> kept.addAll(rule.kept(candidates)));
+      Map<RetentionRule, List<Root>> replaced = new HashMap<>();
+      for (Root backup : candidates) {
+        madeUnder.apply(backup).stream()
+            .filter(rule -> !rules.contains(rule))
+            .forEach(rule -> replaced.computeIfAbsent(rule, none -> new ArrayList<>()).add(backup));
+      }
+      replaced.forEach((rule, its) -> kept.addAll(rule.stillKept(its, now)));
     }
     return backups.stream().filter(backup -> backup.scheduled() && !kept.contains(backup)).toList();
+  }
+
+  /** What a replaced rule would keep, had it gone on making a backup in each period. */
+  private List<Root> stillKept(List<Root> backups, Instant now) {
+    List<Root> newestFirst = kept(backups);
+    long missed =
+        newestFirst.isEmpty()
+            ? 0
+            : Duration.between(newestFirst.get(0).taken(), now).dividedBy(every.length());
+    return newestFirst.stream().limit(Math.max(0, keep - missed)).toList();
   }
 
   private List<Root> kept(List<Root> backups) {
     TreeMap<Instant, Root> firstOfPeriod = new TreeMap<>();
     backups.stream()
         .filter(Root::scheduled)
-        .sorted(Root.BY_AGE)
+        .sorted(Root.BY_DESCENT)
         .forEach(backup -> firstOfPeriod.putIfAbsent(every.periodOf(backup.taken()), backup));
     return firstOfPeriod.descendingMap().values().stream().limit(keep).toList();
   }

@@ -28,7 +28,9 @@ public final class Verification {
   private final Supervisor supervisor;
   private final Executor threads;
   private final Set<ObjectId> badPieces = new HashSet<>();
+  private final Set<String> volumesRead = new HashSet<>();
   private boolean hasFoundDamage;
+  private boolean isBeyondCounting;
 
   public Verification(Repository repository, Supervisor supervisor, Executor threads) {
     this.repository = repository;
@@ -55,17 +57,21 @@ public final class Verification {
       } catch (DamageException e) {
         hasFoundDamage = true;
       }
+      volumesRead.add(backup.volume());
       onVerified.accept(backup);
     }
+    isBeyondCounting = badPieces.size() >= MOST_BAD_PIECES;
+    return hasFoundDamage ? damagedAmong(all.get()) : new LinkedHashMap<>();
+  }
+
+  /** Which of these backups use what {@link #run} has found damaged. */
+  public Map<BackupName, PieceRanges> damagedAmong(List<BackupName> backups) {
     Map<BackupName, PieceRanges> damaged = new LinkedHashMap<>();
-    if (hasFoundDamage) {
-      boolean isBeyondCounting = badPieces.size() >= MOST_BAD_PIECES;
-      for (BackupName backup : all.get()) {
-        PieceRanges ranges =
-            isBeyondCounting && chosen.contains(backup) ? EVERYTHING : damageOf(backup);
-        if (ranges.hasAny()) {
-          damaged.put(backup, ranges);
-        }
+    for (BackupName backup : backups) {
+      PieceRanges ranges =
+          isBeyondCounting && volumesRead.contains(backup.volume()) ? EVERYTHING : damageOf(backup);
+      if (ranges.hasAny()) {
+        damaged.put(backup, ranges);
       }
     }
     return damaged;

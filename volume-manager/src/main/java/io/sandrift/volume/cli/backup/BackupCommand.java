@@ -27,6 +27,7 @@ import picocli.CommandLine.Spec;
       BackupRestoreCommands.Restore.class,
       BackupRestoreCommands.Follow.class,
       BackupRestoreCommands.Promote.class,
+      BackupJobCommands.AcceptLoss.class,
       BackupJobCommands.Delete.class,
       BackupJobCommands.Collect.class,
       BackupJobCommands.Cancel.class
@@ -55,6 +56,6 @@ public final class BackupCommand implements Runnable {
   public void run() {
     throw new ParameterException(
         spec.commandLine(),
-        "say what to do: target, schedule, status, create, list, verify, restore, follow, promote, delete, collect or cancel");
+        "say what to do: target, schedule, status, create, list, verify, restore, follow, promote, accept-loss, delete, collect or cancel");
   }
 }

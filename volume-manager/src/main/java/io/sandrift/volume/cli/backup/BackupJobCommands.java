@@ -19,8 +19,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * {@code sandrift backup create}, {@code verify}, {@code delete}, {@code collect} and {@code
- * cancel}.
+ * {@code sandrift backup create}, {@code verify}, {@code accept-loss}, {@code delete}, {@code
+ * collect} and {@code cancel}.
  */
 final class BackupJobCommands {
 
@@ -96,6 +96,36 @@ final class BackupJobCommands {
       Optional.ofNullable(volume).ifPresent(name -> body.put("volume", name));
       Optional.ofNullable(backup).ifPresent(id -> body.put("backup", id));
       job.run(shared, BackupMixin.target(target) + "/verifications", body);
+    }
+  }
+
+  @Command(
+      name = "accept-loss",
+      description = {
+        "Accept a volume as it is after a loss of data, and back it up.",
+        "",
+        "Its standbys then take the new backup, and those from before the loss expire by their rules."
+      },
+      footer = "  sandrift backup accept-loss db")
+  static final class AcceptLoss implements Runnable {
+
+    @Parameters(
+        index = "0",
+        paramLabel = "VOLUME",
+        converter = NameConverter.class,
+        description = "Name of the volume.")
+    private @Nullable VolumeName volume;
+
+    @Mixin private BackupMixin shared = new BackupMixin();
+
+    @Override
+    public void run() {
+      JsonNode answer = shared.connect().delete("/v1/backup-losses/" + volume);
+      shared.tell(
+          answer,
+          answer.path("jobs").isEmpty()
+              ? "No loss of '" + volume + "' waits for a decision."
+              : "The loss is accepted, and a backup has begun; 'sandrift backup status' shows it.");
     }
   }
 

@@ -8,7 +8,9 @@ import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.text.Words;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
@@ -21,11 +23,12 @@ final class BackupReportCommands {
 
   private BackupReportCommands() {}
 
-  private static String age(JsonNode time) {
-    return time.isTextual()
-        ? Words.rounded(Duration.between(Instant.parse(time.asText()), Instant.now()).abs())
-            + " ago"
-        : "never";
+  static String age(JsonNode time) {
+    if (!time.isTextual()) {
+      return "never";
+    }
+    Duration age = Duration.between(Instant.parse(time.asText()), Instant.now());
+    return Words.rounded(age.abs()) + (age.toMinutes() < 0 ? " in the future" : " ago");
   }
 
   @Command(
@@ -89,6 +92,7 @@ final class BackupReportCommands {
             age(each.path("taken")),
             "-",
             "standby"
+                + (each.has("behind") ? "; behind: " + each.path("behind").asText() : "")
                 + (each.has("lastError") ? "; failing: " + each.path("lastError").asText() : ""));
       }
       for (JsonNode name : status.path("withoutBackup")) {
@@ -102,6 +106,9 @@ final class BackupReportCommands {
     private static String state(JsonNode volume) {
       StringJoiner state =
           new StringJoiner("; ").setEmptyValue(volume.has("newest") ? "ok" : "no backup yet");
+      if (volume.path("loss").asBoolean()) {
+        state.add("may have lost data since a backup");
+      }
       if (volume.path("overdue").asBoolean()) {
         state.add("overdue");
       }
@@ -144,8 +151,17 @@ final class BackupReportCommands {
                       + "/backups"
                       + (volume == null ? "" : "?volume=" + ApiPaths.encoded(volume)));
       TextTable table = TextTable.headed("VOLUME", "BACKUP", "TAKEN", "SIZE", "VERIFIED", "NOTES");
+      Map<String, Set<String>> idsByName = new HashMap<>();
+      answer
+          .path("backups")
+          .forEach(
+              backup ->
+                  idsByName
+                      .computeIfAbsent(backup.path("volume").asText(), name -> new HashSet<>())
+                      .add(backup.path("volumeId").asText()));
       for (JsonNode backup : answer.path("backups")) {
-        String origin = backup.path("scheduled").asBoolean() ? "scheduled" : "";
+        boolean isShared =
+            idsByName.getOrDefault(backup.path("volume").asText(), Set.of()).size() > 1;
         table.row(
             backup.path("volume").asText(),
             backup.path("id").asText(),
@@ -154,9 +170,28 @@ final class BackupReportCommands {
                 ? new ByteSize(backup.path("sizeBytes").asLong()).toString()
                 : "-",
             age(backup.path("verified")),
-            backup.has("damage") ? "damaged: " + backup.path("damage").asText() : origin);
+            notes(backup, isShared));
       }
       shared.print(answer, () -> table);
+    }
+
+    private static String notes(JsonNode backup, boolean isNameShared) {
+      StringJoiner notes = new StringJoiner("; ");
+      if (backup.has("damage")) {
+        notes.add("damaged: " + backup.path("damage").asText());
+      } else if (backup.path("scheduled").asBoolean()) {
+        notes.add("scheduled");
+      }
+      if (backup.has("lossAfter")) {
+        notes.add("may lack data lost after " + backup.path("lossAfter").asText());
+      }
+      if (backup.has("renamedTo")) {
+        notes.add("renamed to " + backup.path("renamedTo").asText());
+      }
+      if (isNameShared) {
+        notes.add("volume " + backup.path("volumeId").asText());
+      }
+      return notes.toString();
     }
   }
 }

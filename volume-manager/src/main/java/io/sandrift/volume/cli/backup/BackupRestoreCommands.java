@@ -130,10 +130,20 @@ final class BackupRestoreCommands {
         JobOptions.watch(shared, server, answer);
         answer = server.post(path, BackupMixin.object());
       }
+      if (answer.has("behind")) {
+        shared.warn("the standby was behind: " + answer.path("behind").asText());
+      }
+      if (answer.has("lastError")) {
+        shared.warn("there may be a newer backup: " + answer.path("lastError").asText());
+      }
       shared.tell(
           answer,
-          "Volume '%s' is open to hosts, and equals backup %s of %s."
-              .formatted(volume, answer.path("backup").asText(), answer.path("taken").asText()));
+          "Volume '%s' is open to hosts, and equals backup %s of %s, made %s."
+              .formatted(
+                  volume,
+                  answer.path("backup").asText(),
+                  answer.path("taken").asText(),
+                  BackupReportCommands.age(answer.path("taken"))));
     }
   }
 }

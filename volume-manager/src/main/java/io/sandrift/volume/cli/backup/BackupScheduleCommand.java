@@ -27,8 +27,8 @@ import picocli.CommandLine.ParentCommand;
     description = {
       "Back up a volume, a service class or all volumes with a label by the clock.",
       "",
-      "The first backup begins at once. This replaces the schedule for the same volumes and target. It"
-          + " deletes only scheduled backups, and never a volume's newest good one."
+      "The first backup begins at once. This replaces the schedule for the same volumes and target, whose"
+          + " backups stay as long as its rules would keep them. A schedule deletes only scheduled backups, and never a volume's newest good one."
     },
     subcommands = {BackupScheduleCommand.Listing.class, BackupScheduleCommand.Remove.class},
     footer = {
@@ -86,6 +86,11 @@ final class BackupScheduleCommand implements Runnable {
       description = "Limit for each job, such as 50MiB/s.")
   private @Nullable ByteSize rate;
 
+  @Option(
+      names = "--prune",
+      description = "Delete the earlier scheduled backups that only replaced rules keep.")
+  private boolean prunes;
+
   @Mixin private BackupMixin shared = new BackupMixin();
 
   @Override
@@ -101,26 +106,47 @@ final class BackupScheduleCommand implements Runnable {
     Optional.ofNullable(label).ifPresent(selector -> body.put("label", selector));
     Optional.ofNullable(verifyEvery).ifPresent(every -> body.put("verifyEvery", every));
     Optional.ofNullable(rate).ifPresent(limit -> body.put("bytesPerSecond", limit.bytes()));
+    if (prunes) {
+      body.put("prune", true);
+    }
     for (int i = 0; i < intervals.size(); i++) {
       body.withArray("rules").addObject().put("every", intervals.get(i)).put("keep", counts.get(i));
     }
     JsonNode schedule = shared.connect().post(BackupMixin.target(target) + "/schedules", body);
+    JsonNode replaced = schedule.path("replaced");
+    if (replaced.isObject() && !replaced.path("rules").equals(schedule.path("rules"))) {
+      shared.warn(
+          "this replaces '"
+              + rules(replaced)
+              + "'. "
+              + (prunes
+                  ? "After the next backup, those that the new rules don't keep are deleted"
+                  : "Its backups stay as long as it would keep them, unless you say --prune. For both, give all rules in one command"));
+    }
+    if (replaced.has("verifyEvery") && verifyEvery == null) {
+      shared.warn(
+          "this replaces a schedule that verified every " + replaced.path("verifyEvery").asText());
+    }
     shared.print(schedule, () -> table(List.of(schedule)));
+  }
+
+  private static String rules(JsonNode schedule) {
+    StringJoiner rules = new StringJoiner(", ");
+    schedule
+        .path("rules")
+        .forEach(
+            rule ->
+                rules.add(
+                    "every "
+                        + rule.path("every").asText()
+                        + " keep "
+                        + rule.path("keep").asText()));
+    return rules.toString();
   }
 
   private static TextTable table(Iterable<JsonNode> schedules) {
     TextTable table = TextTable.headed("SCHEDULE", "VOLUMES", "TARGET", "VERIFY", "RULES");
     for (JsonNode schedule : schedules) {
-      StringJoiner rules = new StringJoiner(", ");
-      schedule
-          .path("rules")
-          .forEach(
-              rule ->
-                  rules.add(
-                      "every "
-                          + rule.path("every").asText()
-                          + " keep "
-                          + rule.path("keep").asText()));
       String several =
           schedule.has("label")
               ? "label " + schedule.path("label").asText()
@@ -130,7 +156,7 @@ final class BackupScheduleCommand implements Runnable {
           schedule.path("volume").asText(several),
           schedule.path("target").asText(),
           schedule.path("verifyEvery").asText("never"),
-          rules.toString());
+          rules(schedule));
     }
     return table;
   }

@@ -6,6 +6,7 @@ import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.OperationWatch;
 import io.sandrift.volume.cli.RateConverter;
+import io.sandrift.volume.text.Visible;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -30,6 +31,22 @@ final class JobOptions {
     }
     AdminClient server = shared.connect();
     JsonNode job = server.post(path, body);
+    JsonNode from = job.path("from");
+    if (from.isObject()) {
+      shared
+          .err()
+          .println(
+              Visible.line(
+                  "Taking backup %s of '%s'%s, made %s."
+                      .formatted(
+                          from.path("id").asText(),
+                          from.path("volume").asText(),
+                          from.has("renamedTo")
+                              ? " (renamed to '" + from.path("renamedTo").asText() + "')"
+                              : "",
+                          BackupReportCommands.age(from.path("taken")))));
+      shared.err().flush();
+    }
     job.path("warnings").forEach(warning -> shared.warn(warning.asText()));
     if (isDetached) {
       shared.tell(job, "Began " + job.path("id").asText() + ".");

@@ -41,10 +41,11 @@ export const restore = {
   id: "restore-backup",
   label: "Restore",
   role: "admin",
-  open: ({ target, id, volume, volumeId, taken }) => ({
+  open: ({ target, id, volume, volumeId, taken, lossAfter }) => ({
     title: `Restore ${volume} as of ${time(taken)}`,
     fields: [textField("as", "Name of the new volume", { value: `${volume}-restored` })],
     plan: ({ as }) => ({
+      warnings: [lossAfter && `The volume may have lost data after backup ${lossAfter}.`],
       notes: ["Hosts are kept out until it is complete."],
       command: ["backup", "restore", target, volume, { backup: id, as }],
       run: begin(`${targetPath(target)}/restores`, { volume: volumeId, backup: id, as }, "The restore has begun."),
@@ -85,7 +86,25 @@ export const promote = {
       async run() {
         const answer = await send("POST", `/v1/backup-standbys/${volume}/promotion`);
         if (answer.links) throw new Error("A newer backup is being applied. Repeat when that job has ended.");
-        return { text: `${volume} is open to hosts, as of ${time(answer.taken)}.` };
+        return { text: `${volume} is open to hosts, as of ${time(answer.taken)}.`, warnings: answer.behind && [answer.behind] };
+      },
+    }),
+  }),
+};
+
+export const acceptLoss = {
+  id: "accept-loss",
+  label: "Accept loss",
+  role: "admin",
+  isDangerous: true,
+  open: (volume) => ({
+    title: `Accept ${volume} as it is`,
+    plan: () => ({
+      warnings: ["Its standbys take the next backup, and the backups from before the loss expire by their rules."],
+      command: ["backup", "accept-loss", volume],
+      async run() {
+        await send("DELETE", `/v1/backup-losses/${volume}`);
+        return { text: "The loss is accepted, and a backup has begun." };
       },
     }),
   }),

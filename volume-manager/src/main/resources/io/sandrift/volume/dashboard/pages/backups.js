@@ -1,5 +1,5 @@
 // How well each volume is backed up; jobs, standby volumes and targets; the backups at one target.
-import { backUp, cancelJob, deleteBackup, promote, restore, targetPath, verify } from "../actions/backups.js";
+import { acceptLoss, backUp, cancelJob, deleteBackup, promote, restore, targetPath, verify } from "../actions/backups.js";
 import { actionButton } from "../actions/dialog.js";
 import { errorOf, read } from "../data/queries.js";
 import { route } from "../data/route.js";
@@ -14,12 +14,13 @@ const age = (instant) => (instant ? ago(instant) : "never");
 const targetLink = (name) => (name ? link(`#/backups/${name}`, name) : "–");
 const failure = (error) => [badge("failing", "bad"), small(` ${error}`)];
 const matches = ({ volume }) => volume.includes(route().query.search?.toLowerCase() ?? "");
-const isFine = (each) => Boolean(each.newest) && !each.lastError && !each.damaged && !each.overdue;
+const isFine = (each) => Boolean(each.newest) && !each.lastError && !each.damaged && !each.overdue && !each.loss;
 
 const onPhone = (...content) => box("narrow", small(...content));
 const ages = (each) => [onPhone(age(each.taken)), onPhone(each.verified ? `verified ${age(each.verified)}` : "not verified")];
 
 function state(each) {
+  if (each.loss) return badge("may have lost data", "bad");
   if (each.damaged) return badge(`${each.damaged} damaged`, "bad");
   if (each.lastError) return failure(each.lastError);
   if (each.overdue) return badge("overdue", "warn");
@@ -40,6 +41,7 @@ function volumes(status) {
     column("Every", (each) => each.every ?? "–", WIDE),
     buttonColumn((each) => [
       writable.length > 0 && actionButton(backUp, { ...each, writable }, "quiet"),
+      each.loss && actionButton(acceptLoss, each.volume, "quiet"),
       each.newest && actionButton(verify, each, "quiet"),
     ]),
   ];
@@ -57,9 +59,11 @@ const JOBS = [
   buttonColumn((job) => actionButton(cancelJob, job, "quiet")),
 ];
 
+const lag = (each) => each.behind && [badge("behind", "warn"), small(` ${each.behind}`)];
+
 const STANDBYS = [
   column("Volume", (each) => volumeLink(each.volume), { kind: "name" }),
-  column("Has the backup of", (each) => [age(each.taken), " ", each.lastError && failure(each.lastError)], TEXT),
+  column("Has the backup of", (each) => [age(each.taken), " ", lag(each), each.lastError && failure(each.lastError)], TEXT),
   column("Target", (each) => targetLink(each.target), WIDE),
   buttonColumn((each) => actionButton(promote, each.volume, "quiet")),
 ];
@@ -106,9 +110,10 @@ export function backupTargetPage(target) {
   const path = `${targetPath(target)}/backups`;
   const rows = read(path, [], { seconds: 300 })?.backups.filter(matches).reverse();
   const columns = [
-    column("Volume", (each) => [each.volume, onPhone(taken(each))], { kind: "name" }),
+    column("Volume", (each) => [each.volume, each.renamedTo && small(` now ${each.renamedTo}`), onPhone(taken(each))], { kind: "name" }),
     column("Taken", taken, WIDE),
     column("Size", (each) => (each.taken ? size(each.sizeBytes) : "–"), WIDE),
+    column("Notes", (each) => each.lossAfter && badge("after a loss", "bad"), TEXT),
     column("Verified", (each) => (each.damage ? [badge("damaged", "bad"), small(` ${each.damage}`)] : age(each.verified)), TEXT),
     buttonColumn((each) => [
       each.taken && actionButton(restore, { ...each, target }, "quiet"),

@@ -205,7 +205,8 @@ class CollectionSafetyTest {
                       1L << 30,
                       Json.MAPPER.createObjectNode(),
                       Root.Access.CLOSED,
-                      top));
+                      top,
+                      null));
             } catch (IllegalStateException ended) {
               return;
             }

@@ -20,6 +20,11 @@ class RetentionRuleTest {
   private static final Instant NOW = at(100, true).taken();
 
   private static Root at(long hour, boolean isScheduled) {
+    return at(hour, isScheduled, hour, "");
+  }
+
+  private static Root at(
+      long hour, boolean isScheduled, long sequence, String beforeLoss, RetentionRule... rules) {
     return new Root(
         new BackupName("v", "" + hour),
         "db",
@@ -31,14 +36,19 @@ class RetentionRuleTest {
         0,
         Json.MAPPER.createObjectNode(),
         Root.Access.CLOSED,
-        null);
+        null,
+        new Root.Descent(sequence, beforeLoss, Json.MAPPER.valueToTree(rules)));
   }
 
   private static List<String> kept(
       List<RetentionRule> rules, List<Root> backups, String... damaged) {
     List<Root> expired =
         RetentionRule.expired(
-            rules, backups, root -> List.of(damaged).contains(root.name().id()), NOW);
+            rules,
+            backups,
+            root -> RetentionRule.of(root).orElseThrow(),
+            root -> List.of(damaged).contains(root.name().id()),
+            NOW);
     return backups.stream()
         .filter(root -> !expired.contains(root))
         .map(root -> root.name().id())
@@ -80,5 +90,47 @@ class RetentionRuleTest {
   @Test
   void withoutARuleNothingExpires() {
     assertThat(kept(List.of(), hours(3))).hasSize(3);
+  }
+
+  @Test
+  void theBackupMadeLastStaysThoughItsClockWasBehind() {
+    assertThat(
+            kept(
+                List.of(HOURLY),
+                List.of(at(97, true), at(98, true), at(99, true), at(3, true, 100, ""))))
+        .containsExactly("98", "99", "3");
+  }
+
+  @Test
+  void aLossPinsTheBackupsBeforeIt() {
+    List<Root> backups =
+        List.of(
+            at(1, true),
+            at(2, true),
+            at(3, true, 3, "2"),
+            at(4, true, 4, "2"),
+            at(5, true, 5, "2"));
+    assertThat(kept(List.of(HOURLY), backups)).containsExactly("1", "2", "4", "5");
+  }
+
+  @Test
+  void anAcceptedLossPinsNothing() {
+    assertThat(kept(List.of(HOURLY), List.of(at(1, true), at(2, true, 2, "1"), at(3, true))))
+        .containsExactly("2", "3");
+  }
+
+  @Test
+  void aReplacedRuleKeepsItsBackupsAsLongAsItWouldHave() {
+    RetentionRule old = new RetentionRule(Interval.parse("1d"), 4);
+    List<Root> backups =
+        List.of(
+            at(0, true, 0, "", old),
+            at(24, true, 24, "", old),
+            at(48, true, 48, "", old),
+            at(98, true, 98, "", HOURLY),
+            at(99, true, 99, "", HOURLY),
+            at(100, true, 100, "", HOURLY));
+    // It would have made backups at 72 and 96.
+    assertThat(kept(List.of(HOURLY), backups)).containsExactly("24", "48", "99", "100");
   }
 }

@@ -83,7 +83,8 @@ class TransferTest {
             1L << 46,
             Json.MAPPER.createObjectNode(),
             Root.Access.CLOSED,
-            top);
+            top,
+            null);
     repository.write(root, Runnable::run);
     return root;
   }

@@ -27,7 +27,11 @@ final class AlertSelection {
   /** Each volume in these alerts has its own cause, so they are sent again when one joins. */
   private static final List<AlertType> TOLD_BY_VOLUME =
       List.of(
-          AlertType.BACKUP_FAILED, AlertType.BACKUP_OVERDUE, AlertType.BACKUP_VERIFICATION_FAILED);
+          AlertType.BACKUP_FAILED,
+          AlertType.BACKUP_OVERDUE,
+          AlertType.BACKUP_VERIFICATION_FAILED,
+          AlertType.BACKUP_AFTER_LOSS,
+          AlertType.STANDBY_BEHIND);
 
   private final Map<String, Long> lastSeenDown = new HashMap<>();
   private Map<String, Alert> open = Map.of();

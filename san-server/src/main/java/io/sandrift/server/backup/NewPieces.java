@@ -1,0 +1,87 @@
+package io.sandrift.server.backup;
+
+import io.sandrift.volume.backup.format.BackupName;
+import io.sandrift.volume.backup.format.DamageException;
+import io.sandrift.volume.backup.format.ObjectId;
+import io.sandrift.volume.backup.format.Repository;
+import io.sandrift.volume.backup.format.Root;
+import io.sandrift.volume.backup.format.TreeWalk;
+import io.sandrift.volume.backup.transfer.PieceRanges;
+import io.sandrift.volume.backup.transfer.Pieces;
+import io.sandrift.volume.backup.transfer.Supervisor;
+import io.sandrift.volume.backup.transfer.Verification;
+import io.sandrift.volume.backup.transfer.Window;
+import java.util.List;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/** Makes sure that the target has the pieces of a new backup. Used by one thread; blocks. */
+record NewPieces(Repository repository, Supervisor supervisor, Executor threads) {
+
+  /**
+   * Looks for each object that the base lacks. A share may have been another one for a moment, or
+   * have lost what it had confirmed.
+   *
+   * @param forget makes the job send everything again that the target lacks
+   */
+  void requirePresent(@Nullable ObjectId top, @Nullable Root base, Runnable forget) {
+    try (Window window = new Window(threads)) {
+      TreeWalk.differences(
+          repository,
+          top,
+          base == null ? null : base.top(),
+          0,
+          (piece, object) -> {
+            if (object != null) {
+              window.submit(
+                  () -> {
+                    if (!repository.has(object)) {
+                      throw new BeginAgainException(
+                          "the backup begins again, because the target has lost " + object.name());
+                    }
+                  });
+            }
+          });
+      window.drain();
+    } catch (DamageException | BeginAgainException e) {
+      forget.run();
+      throw new BeginAgainException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  /** Reads a whole backup, and sends its damaged pieces again under their names. */
+  void mend(Root backup, Pieces snapshot) {
+    List<BackupName> only = List.of(backup.name());
+    PieceRanges damaged =
+        new Verification(repository, supervisor, threads)
+            .run(only, () -> only, read -> {})
+            .getOrDefault(backup.name(), PieceRanges.NONE);
+    try (Window window = new Window(threads)) {
+      TreeWalk.differences(
+          repository,
+          damaged.hasAny() ? backup.top() : null,
+          null,
+          0,
+          (piece, object) -> {
+            if (object != null && damaged.contains(piece)) {
+              supervisor.awaitTurn();
+              window.submit(
+                  () -> {
+                    byte[] content = snapshot.read(piece);
+                    if (!repository.hash(content).equals(object.hash())) {
+                      throw BackupException.conflict(
+                          "a piece that the target has lost differs in the volume; repeat the backup");
+                    }
+                    supervisor.written(repository.write(object, content));
+                  });
+            }
+          });
+      window.drain();
+    } catch (DamageException e) {
+      throw BackupException.conflict(
+          "the backup used an index page that the target has lost; repeat it ("
+              + e.getMessage()
+              + ")");
+    }
+  }
+}

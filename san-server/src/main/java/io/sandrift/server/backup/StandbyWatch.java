@@ -1,0 +1,123 @@
+package io.sandrift.server.backup;
+
+import io.sandrift.load.task.Worker;
+import io.sandrift.volume.backup.format.Root;
+import io.sandrift.volume.backup.format.WrongKeyException;
+import io.sandrift.volume.backup.retention.RetentionRule;
+import io.sandrift.volume.backup.target.TargetException;
+import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.schedule.Interval;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Looks at the targets of standby volumes, each target on a thread of its own. Safe for all
+ * threads.
+ */
+final class StandbyWatch implements AutoCloseable {
+
+  private static final Logger log = LoggerFactory.getLogger(StandbyWatch.class);
+
+  /** The prefix of a standby volume's failure message that is retried without a pause. */
+  private static final String UNREADABLE = "the target can't be read: ";
+
+  private final BackupHost host;
+  private final BackupTables tables;
+  private final Targets targets;
+  private final Restores restores;
+  private final Worker threads = new Worker("backup-standbys", 8);
+  private final Set<String> beingLookedAt = ConcurrentHashMap.newKeySet();
+
+  StandbyWatch(BackupHost host, BackupTables tables, Targets targets, Restores restores) {
+    this.host = host;
+    this.tables = tables;
+    this.targets = targets;
+    this.restores = restores;
+  }
+
+  /** Doesn't block. */
+  void look() {
+    tables.standbys().cached().values().stream()
+        .filter(
+            standby ->
+                wasUnreadable(standby)
+                    || Coverage.mayRetry(standby.failure(), host.clock().instant()))
+        .collect(Collectors.groupingBy(Standby::target))
+        .forEach(
+            (target, standbys) -> {
+              if (beingLookedAt.add(target)) {
+                threads.execute(() -> look(target, standbys));
+              }
+            });
+  }
+
+  private void look(String name, List<Standby> standbys) {
+    try {
+      BackupTarget target = targets.get(name);
+      BackupIndex index = new BackupIndex(targets.open(target), tables.ledger(target).read());
+      standbys.forEach(standby -> restores.update(standby.volume().toString(), index));
+    } catch (TargetException | BackupException | WrongKeyException e) {
+      BackupStatus.Failure failure =
+          new BackupStatus.Failure(host.clock().instant(), UNREADABLE + e.getMessage(), true);
+      standbys.stream()
+          .filter(standby -> !wasUnreadable(standby))
+          .forEach(
+              standby ->
+                  tables.changeStandby(standby.volume().toString(), its -> its.failed(failure)));
+    } catch (CatalogException e) {
+      log.debug("Standby volumes wait for ZooKeeper: {}", e.getMessage());
+    } finally {
+      beingLookedAt.remove(name);
+    }
+  }
+
+  private static boolean wasUnreadable(Standby standby) {
+    return standby.failure() != null && standby.failure().reason().startsWith(UNREADABLE);
+  }
+
+  /**
+   * Why a standby can't have its source's latest data; null if nothing says so.
+   *
+   * @param newest the source's newest backup; null if it has none
+   * @param others the latest backup of each other volume
+   */
+  static @Nullable String behind(@Nullable Root newest, List<Root> others, Instant now) {
+    if (newest == null) {
+      return "the target has no backup of its source any more";
+    }
+    for (Root other : others) {
+      if (other.volumeName().equals(newest.volumeName()) && other.taken().isAfter(newest.taken())) {
+        return "another volume named '%s' has a newer backup, %s; to follow that volume, make a new standby of %s"
+            .formatted(other.volumeName(), other.name().id(), other.name().volume());
+      }
+    }
+    if (newest.followsLoss()) {
+      return "it takes no newer backup than %s, because its source may have lost data since; the source's cluster can run 'sandrift backup accept-loss'"
+          .formatted(newest.beforeLoss());
+    }
+    return RetentionRule.of(newest).orElse(List.of()).stream()
+        .map(RetentionRule::every)
+        .min(Comparator.comparing(Interval::length))
+        .filter(
+            every ->
+                now.isAfter(
+                    newest.taken().plus(every.length()).plus(Coverage.grace(every.length()))))
+        .map(
+            every ->
+                "its source was backed up every %s, but not since %s"
+                    .formatted(every, newest.name().id()))
+        .orElse(null);
+  }
+
+  @Override
+  public void close() {
+    threads.close();
+  }
+}

@@ -1,0 +1,119 @@
+package io.sandrift.server.backup;
+
+import io.sandrift.load.task.Worker;
+import io.sandrift.volume.backup.format.Repository;
+import io.sandrift.volume.backup.target.TargetException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+
+/**
+ * Runs one target's requests, each on a thread of its own, so that the caller can leave one that
+ * hangs. A request to a lost NFS server never returns, and can't be interrupted. Safe for all
+ * threads.
+ */
+final class TargetCalls {
+
+  private static final long STEP_MILLIS = 100;
+  private static final int ATTEMPTS = 4;
+  private static final Duration SLOW = Duration.ofSeconds(2);
+  private static final Duration BRIEF_LIMIT = Duration.ofSeconds(15);
+
+  /** So many callers may wait for a silent target. The admin API has few threads. */
+  private static final int MOST_WAITING = 6;
+
+  /** So many threads may hang. */
+  private static final int MOST_ABANDONED = 256;
+
+  /** Is told ten times a second how long a request has taken, and throws to abandon it. */
+  interface Watcher {
+    void waited(Duration time);
+  }
+
+  private final String target;
+  private final AtomicInteger abandoned = new AtomicInteger();
+  private final AtomicInteger waiting = new AtomicInteger();
+  private volatile long answeredAtNanos = System.nanoTime();
+
+  TargetCalls(String target) {
+    this.target = target;
+  }
+
+  <T> T call(Supplier<T> request, Watcher watcher) {
+    if (abandoned.get() >= MOST_ABANDONED) {
+      throw silent();
+    }
+    long began = System.nanoTime();
+    Worker thread = new Worker("backup-target");
+    CompletableFuture<T> answer = thread.submit(request::get);
+    thread.finish();
+    try {
+      while (!answer
+          .handle((result, failure) -> true)
+          .completeOnTimeout(false, STEP_MILLIS, TimeUnit.MILLISECONDS)
+          .join()) {
+        watcher.waited(Duration.ofNanos(System.nanoTime() - began));
+      }
+      answeredAtNanos = System.nanoTime();
+      return answer.join();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : e;
+    } finally {
+      if (!answer.isDone()) {
+        abandoned.incrementAndGet();
+        answer.whenComplete((result, failure) -> abandoned.decrementAndGet());
+      }
+    }
+  }
+
+  /** For requests that somebody waits for: a failure that comes at once is tried a few times. */
+  Repository.Retry briefly() {
+    return new Repository.Retry() {
+      @Override
+      public <T> T call(Supplier<T> request) {
+        long end = System.nanoTime() + SLOW.toNanos();
+        for (int attempt = 1; ; attempt++) {
+          try {
+            return callBriefly(request);
+          } catch (TargetException e) {
+            if (!e.isTransient() || attempt == ATTEMPTS || System.nanoTime() - end > 0) {
+              throw e;
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50L * attempt));
+          }
+        }
+      }
+    };
+  }
+
+  private <T> T callBriefly(Supplier<T> request) {
+    boolean isOneTooMany = waiting.incrementAndGet() > MOST_WAITING;
+    try {
+      return call(
+          request,
+          time -> {
+            // Once a request was abandoned, the target is known to hang.
+            boolean isSilent =
+                System.nanoTime() - answeredAtNanos > SLOW.toNanos()
+                    && (time.compareTo(SLOW) > 0 || abandoned.get() > 0);
+            if (time.compareTo(BRIEF_LIMIT) > 0 || (isOneTooMany && isSilent)) {
+              throw TargetException.refused(silence());
+            }
+          });
+    } finally {
+      waiting.decrementAndGet();
+    }
+  }
+
+  TargetException silent() {
+    return TargetException.away(silence());
+  }
+
+  private String silence() {
+    return "target '" + target + "' doesn't answer; check its server and the network";
+  }
+}

@@ -1,0 +1,86 @@
+package io.sandrift.server.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sandrift.load.json.Json;
+import io.sandrift.volume.backup.format.BackupName;
+import io.sandrift.volume.backup.format.Root;
+import io.sandrift.volume.backup.retention.RetentionRule;
+import io.sandrift.volume.backup.transfer.PieceRanges;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.schedule.Interval;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class StandbyTest {
+
+  private static final Standby.Applied APPLIED =
+      new Standby.Applied("5", Instant.EPOCH.plusSeconds(1000), null, "backup-5", 7, 5);
+  private static final Standby STANDBY =
+      new Standby(VolumeId.random(), "nas", "v", APPLIED, "", false, null, null);
+
+  /** Of a volume named db with 7 losses, which is backed up every hour. */
+  static Root backup(String volume, long sequence, long second, String beforeLoss) {
+    return new Root(
+        new BackupName(volume, "" + sequence),
+        "db",
+        "",
+        0,
+        7,
+        1000 * second,
+        true,
+        0,
+        Json.MAPPER.createObjectNode(),
+        Root.Access.CLOSED,
+        null,
+        new Root.Descent(
+            sequence,
+            beforeLoss,
+            Json.MAPPER.valueToTree(List.of(new RetentionRule(Interval.parse("1h"), 1)))));
+  }
+
+  @Test
+  void aRestoreComparesAllAgainAfterALoss() {
+    var saved = new BackupJob.Checkpoint(0, 7, true, null, 100, PieceRanges.NONE);
+    assertThat(RestoreTask.start(saved, null, LossCount.of(7), () -> true)).isEqualTo(saved);
+    assertThat(RestoreTask.start(saved, null, LossCount.of(8), () -> true))
+        .isEqualTo(new BackupJob.Checkpoint(0, 8, false, null, 0, PieceRanges.NONE));
+  }
+
+  @Test
+  void aStandbyTakesNoIncrementAfterALoss() {
+    assertThat(RestoreTask.start(null, APPLIED, LossCount.of(7), () -> true).incremental())
+        .isTrue();
+    assertThat(RestoreTask.start(null, APPLIED, LossCount.of(8), () -> true).incremental())
+        .isFalse();
+  }
+
+  @Test
+  void aStandbyAppliesItsBackupAgainUnlessItIsIntact() {
+    assertThat(STANDBY.needs(backup("v", 5, 1000, ""), true)).isFalse();
+    assertThat(STANDBY.needs(backup("v", 5, 1000, ""), false)).isTrue();
+  }
+
+  @Test
+  void aStandbyFollowsDescentAndNotDates() {
+    assertThat(STANDBY.needs(backup("v", 6, 1, ""), true)).isTrue();
+    assertThat(STANDBY.needs(backup("v", 4, 2000, ""), false)).isFalse();
+  }
+
+  @Test
+  void onlyANewerNamesakeLeavesAStandbyBehind() {
+    Root own = backup("v", 5, 10, "");
+    assertThat(StandbyWatch.behind(own, List.of(backup("w", 1, 9, "")), Instant.EPOCH)).isNull();
+    assertThat(StandbyWatch.behind(own, List.of(backup("w", 1, 11, "")), Instant.EPOCH))
+        .contains("a newer backup");
+  }
+
+  @Test
+  void aStandbyIsBehindOnceItsSourcesScheduleIsOverdue() {
+    Root own = backup("v", 5, 0, "");
+    assertThat(StandbyWatch.behind(own, List.of(), Instant.ofEpochSecond(7200))).isNull();
+    assertThat(StandbyWatch.behind(own, List.of(), Instant.ofEpochSecond(7201)))
+        .contains("every 1h");
+  }
+}
