@@ -115,7 +115,8 @@ public final class DiskRegistry implements HomeRecords, AutoCloseable {
           && !its.equals(Homes.UNREADABLE)
           && find(id).filter(known -> known.lastMove() >= its.lastMove()).isEmpty()
           && its.toList().stream().allMatch(disk -> disk == Homes.NONE || disks().contains(disk))) {
-        save(id, its);
+        // A partition without a home would never leave its set, and would read as zeros.
+        save(id, its.orElse(find(id).orElse(Homes.FIRST_DISK)));
       }
     }
   }

@@ -5,6 +5,7 @@ import io.sandrift.server.block.ExtentUsage;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.replication.ledger.Ledger;
 import io.sandrift.server.replication.ledger.LineageLedger;
+import io.sandrift.server.replication.protocol.Freshness;
 import io.sandrift.server.replication.protocol.HomeChoice;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
 import io.sandrift.server.store.ExtentStore;
@@ -293,7 +294,7 @@ public final class Disks {
             entry,
             self,
             recorded,
-            isOneAwaited(),
+            this::isOneAwaited,
             () -> working().stream().map(disk -> copyOn(disk, spec, partition)).toList());
   }
 
@@ -315,9 +316,13 @@ public final class Disks {
     return found;
   }
 
-  private static HomeChoice.Copy copyOn(Disk disk, LineageSpec spec, int partition) {
+  /** Away from the home, data count only on a restored disk; on others they are leftovers. */
+  private HomeChoice.Copy copyOn(Disk disk, LineageSpec spec, int partition) {
     long move = moveOn(disk, spec, partition);
-    long units = move == HomeChoice.UNNUMBERED ? units(disk, spec, partition).count() : 0;
+    boolean counts =
+        homesOf(spec.id()).diskOf(partition) == disk.number()
+            || recordOn(disk, spec, partition).equals(Freshness.OLD_COPY);
+    long units = move == HomeChoice.UNNUMBERED && counts ? units(disk, spec, partition).count() : 0;
     return new HomeChoice.Copy(disk.number(), move, units);
   }
 
@@ -326,6 +331,13 @@ public final class Disks {
         .filter(disk -> disk.number() != exceptDisk)
         .mapToLong(disk -> moveOn(disk, spec, partition))
         .reduce(HomeChoice.UNNUMBERED, Math::max);
+  }
+
+  private static ReplicaRecord recordOn(Disk disk, LineageSpec spec, int partition) {
+    return disk.ledger()
+        .find(spec.id())
+        .map(its -> its.record(partition))
+        .orElse(ReplicaRecord.NONE);
   }
 
   private static long moveOn(Disk disk, LineageSpec spec, int partition) {
@@ -426,7 +438,7 @@ public final class Disks {
 
   /** Whether a disk has data, a record or a move number of a partition. */
   public static boolean hasAnything(Disk disk, LineageSpec spec, int partition) {
-    return disk.ledger().find(spec.id()).filter(its -> !its.record(partition).isNone()).isPresent()
+    return !recordOn(disk, spec, partition).isNone()
         || moveOn(disk, spec, partition) > HomeChoice.UNNUMBERED
         || units(disk, spec, partition).findAny().isPresent();
   }

@@ -60,6 +60,12 @@ public final class Homes {
         move);
   }
 
+  /** These homes, and the other's for partitions that have none. */
+  public Homes orElse(Homes other) {
+    IntStream all = IntStream.range(0, disks.length);
+    return of(all.mapToObj(p -> disks[p] == NONE ? other.diskOf(p) : disks[p]).toList(), lastMove);
+  }
+
   /** The disks by partition. Empty for the constants. */
   public List<Integer> toList() {
     return IntStream.of(disks).boxed().toList();

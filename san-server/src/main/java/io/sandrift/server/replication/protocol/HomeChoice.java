@@ -5,6 +5,7 @@ import io.sandrift.volume.partition.MissingDisk;
 import io.sandrift.volume.partition.PartitionEntry;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -56,12 +57,12 @@ public final class HomeChoice {
       PartitionEntry entry,
       ServerId self,
       int recorded,
-      boolean isDiskAway,
+      BooleanSupplier isDiskAway,
       Supplier<List<Copy>> copies) {
     if (!awaitsRecovery(entry, self)) {
       return recorded;
     }
-    if (isDiskAway && rules.has(SafetyRule.RECOVERIES_WAIT_FOR_ALL_DISKS)) {
+    if (isDiskAway.getAsBoolean() && rules.has(SafetyRule.RECOVERIES_WAIT_FOR_ALL_DISKS)) {
       return WAIT;
     }
     // Among copies without numbers, the largest is the best guess.

@@ -267,6 +267,21 @@ class DisksTest {
   }
 
   @Test
+  void leftoversWithoutANumberOrARecordLoseAgainstASmallerRestoredHome() throws Exception {
+    disks.add(opened.get(2));
+    storeOldCopy(opened.get(1), 1);
+    for (int unit : List.of(1, 3)) {
+      run(
+          opened.get(2).store().replica(ID, UNIT),
+          BlockRequest.Operation.WRITE,
+          unit,
+          new byte[] {7});
+    }
+
+    assertThat(reopenWithTheFirstRecord().diskOf(1)).isEqualTo(1);
+  }
+
+  @Test
   void aMoveThatWasRecordedJustBeforeACrashGetsItsNumberAtTheNextOpening() throws Exception {
     disks.add(opened.get(2));
     disks.prepare(open(1, 1), opened.get(2), List.of(1));

@@ -246,7 +246,7 @@ final class SimulatedDisks {
         entry,
         server.id,
         records.homes.get(partition),
-        away >= 0,
+        () -> away >= 0,
         () ->
             DISKS.stream()
                 .filter(disk -> disk != away)
