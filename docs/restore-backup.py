@@ -3,7 +3,8 @@
 
     restore-backup.py DIRECTORY KEY-FILE|- [BACKUP-ID VOLUME IMAGE]
 
-Without the last three it lists the backups. Debian packages: python3-cryptography, python3-zstandard.
+VOLUME is the name that the volume had then, or its id. Without the last three it lists each volume's backups, the newest last.
+Debian packages: python3-cryptography, python3-zstandard.
 """
 import hashlib
 import hmac
@@ -57,7 +58,8 @@ def write(image, level, first, hexhash, generation):
 
 if marker["format"] != 1 or marker["keyCheck"] != (derived("check").hex() if key else ""):
     sys.exit("the key is wrong, or the format is unknown")
-for path in sorted(target.glob("backups/*/*")):
+roots = []
+for path in target.glob("backups/*/*"):
     if "." in path.name or sys.argv[3:4] not in ([], [path.name]):
         continue
     name = path.relative_to(target).as_posix()
@@ -65,9 +67,16 @@ for path in sorted(target.glob("backups/*/*")):
     root = json.loads(checked(name, content[32:], content[:32]))
     if name != "backups/{volume}/{id}".format(**root["name"]):
         sys.exit(f"{name} belongs to another backup")
+    root["descent"] = root.get("descent") or {"sequence": root["snapshot"], "beforeLoss": ""}
+    roots.append(root)
+for root in sorted(roots, key=lambda root: (root["name"]["volume"], root["descent"]["sequence"])):
+    loss = root["descent"]["beforeLoss"]
+    notes = [f"may lack data lost after {loss}"] if loss else []
     if len(sys.argv) == 3:
-        print(path.name, root["volumeName"], root["sizeBytes"])
-    elif root["volumeName"] == sys.argv[4]:
+        print(root["name"]["id"], root["volumeName"], root["sizeBytes"], root["name"]["volume"], *notes)
+    elif sys.argv[4] in (root["volumeName"], root["name"]["volume"]):
+        for note in notes:
+            print("warning: this backup", note, file=sys.stderr)
         with open(sys.argv[5], "xb") as image:
             if root["top"]:
                 write(image, 2, 0, root["top"]["hash"], root["top"]["generation"])
