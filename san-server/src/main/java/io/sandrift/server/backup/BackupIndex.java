@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,10 @@ public final class BackupIndex {
 
   private final Repository repository;
   private final Set<BackupName> deleted;
+
+  /** The roots read so far: one look at a target serves all of its standbys. */
+  private final Map<BackupName, Optional<Entry>> known = new ConcurrentHashMap<>();
+
   private @Nullable List<BackupName> listed;
 
   BackupIndex(Repository repository, TargetLedger ledger) {
@@ -66,6 +71,13 @@ public final class BackupIndex {
   }
 
   private Optional<Entry> entry(BackupName name) {
+    // Not computeIfAbsent, which would make other reads wait for this one.
+    Optional<Entry> entry = known.containsKey(name) ? known.get(name) : fetch(name);
+    known.put(name, entry);
+    return entry;
+  }
+
+  private Optional<Entry> fetch(BackupName name) {
     try {
       return repository.listedRoot(name).map(root -> new Entry(name, root));
     } catch (DamageException e) {

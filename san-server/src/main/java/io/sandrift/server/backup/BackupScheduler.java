@@ -43,22 +43,16 @@ final class BackupScheduler implements AutoCloseable {
   private final BackupHost host;
   private final BackupTables tables;
   private final BackupHealth health;
-  private final JobSnapshots snapshots;
   private final StandbyWatch standbys;
   private final Worker thread = new Worker("backup-schedules");
 
   private long lookedAtNanos = System.nanoTime() - LOOK_EVERY.toNanos();
 
   BackupScheduler(
-      BackupHost host,
-      BackupTables tables,
-      BackupHealth health,
-      JobSnapshots snapshots,
-      StandbyWatch standbys) {
+      BackupHost host, BackupTables tables, BackupHealth health, StandbyWatch standbys) {
     this.host = host;
     this.tables = tables;
     this.health = health;
-    this.snapshots = snapshots;
     this.standbys = standbys;
   }
 
@@ -161,7 +155,6 @@ final class BackupScheduler implements AutoCloseable {
   }
 
   private void tidy() {
-    snapshots.sweepAll();
     Instant seen = host.clock().instant().minus(ENDED_JOBS_SEEN);
     tables.jobs().cached().values().stream()
         .filter(job -> job.ended() != null && job.ended().isBefore(seen))

@@ -51,7 +51,7 @@ public final class Backups implements AutoCloseable {
                 BackupJob.Kind.COLLECT, new CollectTask(host, tables, targets)));
     this.scheduler =
         new BackupScheduler(
-            host, tables, health, snapshots, new StandbyWatch(host, tables, targets, restores));
+            host, tables, health, new StandbyWatch(host, tables, targets, restores));
   }
 
   /** Reads the tables. Jobs are led once this server is a member. */

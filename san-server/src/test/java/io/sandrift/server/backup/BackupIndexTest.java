@@ -1,0 +1,76 @@
+package io.sandrift.server.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sandrift.load.json.Json;
+import io.sandrift.volume.backup.format.BackupName;
+import io.sandrift.volume.backup.format.Repository;
+import io.sandrift.volume.backup.format.Root;
+import io.sandrift.volume.backup.retention.TargetLedger;
+import io.sandrift.volume.backup.target.TargetLocation;
+import io.sandrift.volume.catalog.VolumeId;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class BackupIndexTest {
+
+  private static final String VOLUME = VolumeId.random().toString();
+  private static final BackupName FUTURE = new BackupName(VOLUME, "20991221-090000-5f0c1e9a");
+  private static final BackupName LAST = new BackupName(VOLUME, "20261221-090000-5f0c1e9a");
+
+  @TempDir private Path share;
+  private final AtomicInteger requests = new AtomicInteger();
+  private BackupIndex index;
+
+  @BeforeEach
+  void writeBackups() {
+    Repository repository =
+        Repository.create(
+            TargetLocation.of(share).open("", ""),
+            "",
+            new Repository.Retry() {
+              @Override
+              public <T> T call(Supplier<T> request) {
+                requests.incrementAndGet();
+                return request.get();
+              }
+            });
+    repository.write(withoutDescent(FUTURE, 1, 2000), Runnable::run);
+    repository.write(withoutDescent(LAST, 2, 1000), Runnable::run);
+    index = new BackupIndex(repository, TargetLedger.EMPTY);
+  }
+
+  private static Root withoutDescent(BackupName name, long snapshot, long takenMillis) {
+    return new Root(
+        name,
+        "db",
+        "",
+        snapshot,
+        0,
+        takenMillis,
+        true,
+        0,
+        Json.MAPPER.createObjectNode(),
+        Root.Access.CLOSED,
+        null,
+        null);
+  }
+
+  @Test
+  void backupsOfTheEarlierVersionAreOrderedByTheirSnapshots() {
+    assertThat(index.last(VOLUME)).isEqualTo(LAST);
+  }
+
+  @Test
+  void aSecondStandbyOfOneLookCostsNoRequest() {
+    index.latestOfEach(volume -> true);
+    requests.set(0);
+
+    assertThat(index.latestOfEach(volume -> true)).hasSize(1);
+    assertThat(requests).hasValue(0);
+  }
+}
