@@ -218,7 +218,7 @@ final class AdminResources {
         new VolumesResource(
             catalog,
             views,
-            new VolumeCreation(catalog, admission, access, lineageLookup, clones, quotas),
+            new VolumeCreation(catalog, admission, access, lineageLookup, clones, quotas, older),
             admission,
             lineageLookup,
             quotas,

@@ -3,12 +3,15 @@ package io.sandrift.server.admin.volumes;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.admin.http.Caller;
+import io.sandrift.server.admin.http.OlderServers;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.query.Snapshot;
 import io.sandrift.server.admin.query.Views;
+import io.sandrift.server.net.peer.Feature;
 import io.sandrift.volume.catalog.ByteSize;
+import io.sandrift.volume.catalog.CacheMode;
 import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
@@ -20,6 +23,7 @@ import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.lineage.LineageException;
 import io.sandrift.volume.lineage.Point;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -52,7 +56,9 @@ public final class VolumeCreation {
   private final LineageLookup lineageLookup;
   private final Cloning clones;
   private final Quotas quotas;
+  private final OlderServers older;
 
+  /** For a cluster without older servers. */
   public VolumeCreation(
       VolumeCatalog catalog,
       ReplicaAdmission admission,
@@ -60,6 +66,18 @@ public final class VolumeCreation {
       LineageLookup lineageLookup,
       Cloning clones,
       Quotas quotas) {
+    this(catalog, admission, access, lineageLookup, clones, quotas, feature -> Set.of());
+  }
+
+  public VolumeCreation(
+      VolumeCatalog catalog,
+      ReplicaAdmission admission,
+      VolumeAccess access,
+      LineageLookup lineageLookup,
+      Cloning clones,
+      Quotas quotas,
+      OlderServers older) {
+    this.older = older;
     this.quotas = quotas;
     this.catalog = catalog;
     this.admission = admission;
@@ -84,6 +102,18 @@ public final class VolumeCreation {
     return found.isPresent() ? repeated(found.get(), body) : cloned(body, caller);
   }
 
+  /**
+   * Refuses write-through while a server would ignore it. A host that was told that there is no
+   * cache never flushes, also after it has moved to that server.
+   *
+   * @throws Problem 409
+   */
+  void admitCacheMode(VolumeSpec spec) {
+    if (CacheMode.of(spec.live()) == CacheMode.WRITE_THROUGH) {
+      older.requireNone(Feature.CACHE_MODES, "volumes can't be write-through");
+    }
+  }
+
   private VolumeCatalog.Creation empty(RequestBody body, Caller caller) {
     VolumeSpec spec = spec(body, JsonNodeFactory.instance.objectNode());
     boolean isOpen = body.bool("open", false);
@@ -91,7 +121,7 @@ public final class VolumeCreation {
         existing(spec)
             .orElseGet(
                 () ->
-                    withinQuota(
+                    ifAllowed(
                         caller,
                         spec,
                         () -> catalog.create(admission.admit(spec, body.has("replicas")))));
@@ -115,7 +145,7 @@ public final class VolumeCreation {
     VolumeSpec admitted = isIndependent ? admitCopy(from, spec) : admitLinked(parent, spec, body);
     Optional<Boolean> isOpen = openness(from, body, caller);
     VolumeCatalog.Creation creation =
-        withinQuota(caller, admitted, () -> enter(from, admitted, isOpen, isIndependent));
+        ifAllowed(caller, admitted, () -> enter(from, admitted, isOpen, isIndependent));
     return creation.created() ? creation : repeated(creation.volume(), body);
   }
 
@@ -199,7 +229,8 @@ public final class VolumeCreation {
     }
   }
 
-  private <T> T withinQuota(Caller caller, VolumeSpec spec, Supplier<T> creation) {
+  private <T> T ifAllowed(Caller caller, VolumeSpec spec, Supplier<T> creation) {
+    admitCacheMode(spec);
     return quotas.within(caller, spec.name(), spec.live().sizeBytes(), creation);
   }
 

@@ -195,6 +195,9 @@ public final class VolumesResource implements AdminResource {
               .formatted(before.name(), caller.name()));
     }
     admission.admitChange(before, after);
+    if (!after.live().cacheMode().equals(before.live().cacheMode())) {
+      creations.admitCacheMode(after.spec());
+    }
     if (verdict == ReplicaChange.Verdict.WEAKENS_ORIGIN) {
       throw lowerAtOldest(before, after.live());
     }

@@ -44,6 +44,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.retry.RetryOneTime;
@@ -507,6 +508,16 @@ class AdminServerTest {
         .contains("replicas-refused");
   }
 
+  @Test
+  void writeThroughIsRefusedWhileAServerWouldIgnoreIt() throws Exception {
+    String mode = "\"cacheMode\":\"write-through\"}";
+    String volume = "{\"name\":\"a\",\"sizeBytes\":1048576";
+
+    assertThat(send("POST", "/v1/volumes", volume + "," + mode).body()).contains("older-servers");
+    assertThat(send("POST", "/v1/volumes", volume + "}").statusCode()).isEqualTo(201);
+    assertThat(send("PATCH", "/v1/volumes/a", "{" + mode).body()).contains("upgrade or remove old");
+  }
+
   private List<AdminResource> resources() {
     return resources(volumes, peers, mirror);
   }
@@ -550,7 +561,8 @@ class AdminServerTest {
                 (from, spec, id, isIndependent) -> {
                   throw new AssertionError("there is no snapshot to clone");
                 },
-                quotas),
+                quotas,
+                feature -> Set.of(new ServerId("old"))),
             admission,
             lineages,
             quotas,
