@@ -23,7 +23,6 @@ import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.lineage.LineageException;
 import io.sandrift.volume.lineage.Point;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -57,17 +56,6 @@ public final class VolumeCreation {
   private final Cloning clones;
   private final Quotas quotas;
   private final OlderServers older;
-
-  /** For a cluster without older servers. */
-  public VolumeCreation(
-      VolumeCatalog catalog,
-      ReplicaAdmission admission,
-      VolumeAccess access,
-      LineageLookup lineageLookup,
-      Cloning clones,
-      Quotas quotas) {
-    this(catalog, admission, access, lineageLookup, clones, quotas, feature -> Set.of());
-  }
 
   public VolumeCreation(
       VolumeCatalog catalog,
