@@ -77,6 +77,15 @@ class HoldsIT {
   }
 
   @Test
+  void aUserIsRefusedOnlyTheNamesThatWouldBeSwept() throws Exception {
+    site.run("volume create other --size 8MiB");
+    String name = "clone-" + site.json("volume show db").path("id").asText();
+
+    site.run("snapshot create db:" + name);
+    assertThat(site.run(2, "snapshot create other:" + name)).contains("choose another name");
+  }
+
+  @Test
   void aScheduleKeepsItsTimeOfDayUntilAnotherIsGiven() {
     site.run("snapshot schedule db --every 1d --keep 3 --at 2:30 --zone Asia/Tokyo");
     site.eventually("snapshot schedule list", "T17:30:00Z +ok +02:30 Asia/Tokyo");

@@ -268,9 +268,8 @@ final class MixedSteps {
   /** The server misses a write and a snapshot. */
   private void restart() throws Exception {
     String server = any(SERVERS);
-    awaitAllCopies();
     note("stop " + server);
-    cluster.stop(server);
+    cluster.stopSpare(server);
     Volume volume = any(volumes);
     if (volume.replicas > 1) {
       write(volume);
@@ -304,9 +303,8 @@ final class MixedSteps {
     }
     String server = any(SERVERS);
     String disk = any(List.of("d1", "d2", ""));
-    awaitAllCopies();
     note("put back the old " + (disk.isEmpty() ? "directories" : disk) + " of " + server);
-    cluster.stop(server);
+    cluster.stopSpare(server);
     if (disk.isEmpty()) {
       cluster.restore(server);
     } else {
@@ -348,7 +346,8 @@ final class MixedSteps {
         }
       }
     }
-    awaitAllCopies();
+    note("wait for all copies");
+    cluster.awaitAllInSync();
     run("store scrub");
     assertThat(cluster.json("store scrub --status").findValuesAsText("differingBytes"))
         .as("the bytes in which copies differ")
@@ -377,12 +376,6 @@ final class MixedSteps {
     assertThat(Arrays.mismatch(found.array(), expected))
         .as("the first wrong byte of " + name)
         .isEqualTo(-1);
-  }
-
-  /** Waits until no volume would be lost with one server. */
-  private void awaitAllCopies() {
-    note("wait for all copies");
-    cluster.awaitAllInSync();
   }
 
   // ---- The model.

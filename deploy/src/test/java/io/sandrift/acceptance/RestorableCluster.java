@@ -11,6 +11,7 @@ import io.sandrift.client.InitiatorOptions;
 import io.sandrift.load.ensemble.Ensemble;
 import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.json.Json;
+import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
@@ -116,8 +117,7 @@ final class RestorableCluster implements AutoCloseable {
 
   /** Waits until no data would be lost with one server, not even those in the trash. */
   void awaitAllInSync() {
-    try (CuratorFramework client = Ensemble.at(zookeeper.getConnectString()).client(LIMIT)) {
-      client.start();
+    try (CuratorFramework client = connect()) {
       patiently()
           .untilAsserted(
               () ->
@@ -125,6 +125,32 @@ final class RestorableCluster implements AutoCloseable {
                       .isNotEmpty()
                       .allMatch(entry -> entry.inSync().containsAll(entry.replicas())));
     }
+  }
+
+  /**
+   * Stops a server at a moment when the others have all of its replicated data. A disk's drain, or
+   * a busy machine, may take another copy out of its set at any time.
+   */
+  void stopSpare(String id) throws Exception {
+    for (int attempt = 1; ; attempt++) {
+      awaitAllInSync();
+      stop(id);
+      try (CuratorFramework client = connect()) {
+        if (entries(client).stream()
+            .filter(PartitionEntry::isReplicated)
+            .noneMatch(entry -> entry.inSync().equals(List.of(new ServerId(id))))) {
+          return;
+        }
+      }
+      assertThat(attempt).as("the stops that left %s alone in a set", id).isLessThan(5);
+      start(id);
+    }
+  }
+
+  private CuratorFramework connect() {
+    CuratorFramework client = Ensemble.at(zookeeper.getConnectString()).client(LIMIT);
+    client.start();
+    return client;
   }
 
   private static List<PartitionEntry> entries(CuratorFramework client) throws Exception {
@@ -137,7 +163,7 @@ final class RestorableCluster implements AutoCloseable {
     return entries;
   }
 
-  void stop(String id) {
+  private void stop(String id) {
     running.remove(node(id));
     node(id).close();
   }

@@ -118,21 +118,28 @@ public final class SnapshotsResource implements AdminResource {
     coordination.require();
     RequestBody body = exchange.body("names", Labels.FIELD);
     List<SnapshotName> names = names(body);
-    if (names.stream().map(SnapshotName::name).anyMatch(Holds::isHelperName)) {
-      throw new Problem(
-          422, "'clone-' and a volume's id name a helper snapshot; choose another name");
-    }
     snapshots.take(
         names,
         "",
         LabelRequests.given(body),
         volume -> {
+          requireNoHelperName(names, volume);
           Restores.requireRestored(volume.name(), consumers.imports().read(volume.id()));
           room.require(volume);
         });
     ObjectNode answer = JsonNodeFactory.instance.objectNode();
     names.stream().map(this::brief).forEach(answer.putArray("snapshots")::add);
     exchange.created(ALL + "/" + names.get(0), answer);
+  }
+
+  /** The sweeper would delete such a snapshot. */
+  private static void requireNoHelperName(List<SnapshotName> names, Volume volume) {
+    for (SnapshotName name : names) {
+      if (name.volume().equals(volume.name()) && Holds.isHelperName(name.name(), volume.id())) {
+        throw new Problem(
+            422, "'clone-' and another volume's id name a helper snapshot; choose another name");
+      }
+    }
   }
 
   private void show(Exchange exchange) {

@@ -2,6 +2,7 @@ package io.sandrift.server.hosting.snapshot;
 
 import io.sandrift.volume.catalog.PendingCopy;
 import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.LineageException;
 import io.sandrift.volume.lineage.Lineages;
 import io.sandrift.volume.lineage.Point;
@@ -67,13 +68,12 @@ public final class Holds {
 
   /** Whether the servers took the snapshot for their own use, so that it goes with its holds. */
   public static boolean isHelper(Point snapshot) {
-    return snapshot.schedule().equals(BACKUP)
-        || (isHelperName(snapshot.name()) && !snapshot.name().endsWith("-" + snapshot.volume()));
+    return snapshot.schedule().equals(BACKUP) || isHelperName(snapshot.name(), snapshot.volume());
   }
 
-  /** Whether a name is of the form that the snapshot for an independent clone has. */
-  public static boolean isHelperName(String name) {
-    return CLONE_HELPER.matcher(name).matches();
+  /** Whether a snapshot of the volume is named after another volume, as that for a clone is. */
+  public static boolean isHelperName(String name, VolumeId volume) {
+    return CLONE_HELPER.matcher(name).matches() && !name.endsWith("-" + volume);
   }
 
   /** The holds of the independent clones among these volumes, found without blocking. */
@@ -141,6 +141,7 @@ public final class Holds {
                 }
                 requireNone(now, snapshot, any -> true);
               });
+          log.info("Snapshot '{}:{}' is deleted: nothing holds it", volume.name(), seen.name());
         } catch (LineageException e) {
           log.debug("Snapshot '{}:{}' stays: {}", volume.name(), seen.name(), e.getMessage());
         }

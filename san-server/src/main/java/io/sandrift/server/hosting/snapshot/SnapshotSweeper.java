@@ -68,7 +68,7 @@ public final class SnapshotSweeper implements AutoCloseable {
       for (Point point : lineage.points()) {
         if (Holds.isHelper(point)
             && !point.isPublished()
-            && !(hasOlderServers && Holds.isHelperName(point.name()))) {
+            && !(hasOlderServers && Holds.isHelperName(point.name(), point.volume()))) {
           mirror
               .volume(point.volume())
               .filter(volume -> known.of(volume, point, false).isEmpty())

@@ -141,10 +141,11 @@ class HoldsTest {
   @Test
   void theSweeperLeavesUsersSnapshotsWithSimilarNames() {
     take(SnapshotName.parse("db:clone-" + UUID.randomUUID()), "");
+    take(SnapshotName.parse("db:clone-" + db.id()), "");
     take(SnapshotName.parse("db:backup-1"), "");
     take(SnapshotName.parse("db:backup-2"), Holds.BACKUP);
     sweep(false);
-    assertThat(snapshots()).hasSize(3).doesNotContain("backup-2");
+    assertThat(snapshots()).hasSize(4).doesNotContain("backup-2");
   }
 
   @Test
