@@ -50,6 +50,11 @@ class ReplicaSimulationTest {
   }
 
   @Test
+  void aPrimaryWhoseSyncHasFailedMayDropAMemberAndLosePower() {
+    assertThat(ReplicaSimulation.violationWithSecondaryReads(173205080756937L, false)).isEmpty();
+  }
+
+  @Test
   void slowLinksLoseNothing() {
     Seeds.assertNoViolation(ReplicaSimulation::violationWithSlowLinks);
   }

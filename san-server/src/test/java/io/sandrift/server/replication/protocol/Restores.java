@@ -289,9 +289,7 @@ final class Restores {
         partitions.stream().map(partition -> server.copy(partition).backUp()).toList();
     return () -> {
       boolean isSeen = counters.getOrDefault(server.id, 0L) > disk.sent;
-      boolean isMember =
-          partitions.stream()
-              .anyMatch(partition -> world.entry(partition).inSync().contains(server.id));
+      boolean isMember = partitions.stream().anyMatch(partition -> isMember(server, partition));
       // A member that goes back by moments can't be told from a current one; a joiner must catch
       // up.
       if (isAtRest()
@@ -304,6 +302,14 @@ final class Restores {
         world.after(world.random(10 * World.MILLI, 3 * World.SECOND), server::start);
       }
     };
+  }
+
+  /** A copy that has caught up is a member, even while ZooKeeper hasn't recorded that. */
+  private boolean isMember(SimulatedServer server, PartitionId partition) {
+    PartitionEntry entry = world.entry(partition);
+    PrimaryRole primary = world.server(entry.primary()).leading(partition);
+    SecondaryLink link = primary == null ? null : primary.membership().member(server.id);
+    return entry.inSync().contains(server.id) || (link != null && link.isCounted);
   }
 
   private Runnable backUpZooKeeper() {

@@ -274,7 +274,9 @@ final class World {
       PartitionEntry to,
       Consumer<Optional<PartitionEntry>> then) {
     long run = by.run();
-    boolean mayChange = by.copy(partition).keeps() || by.hasWaitedOut();
+    // A primary may drop a member even after its own sync has failed.
+    boolean mayChange =
+        by.copy(partition).keeps() || by.hasWaitedOut() || by.leading(partition) != null;
     boolean isMade = by != ignoresChangesOf && (!by.isCutFromZooKeeper || happens(0.1));
     boolean isAnswered = !by.isCutFromZooKeeper && !happens(0.05 * trouble);
     if (isMade && (isAnswered || happens(0.6))) {
