@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.load.json.Json;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -187,6 +190,53 @@ class DashboardAdminIT {
       dashboard.act("remove-channel");
       dashboard.awaitText("#page", "Nobody is told");
     }
+  }
+
+  @Test
+  void backupsAreSetUpAndRestored() throws Exception {
+    Path nas = Files.createDirectory(directory.resolve("nas"));
+    run("volume create kept --size 1MiB --label claim=orders");
+    dashboard.open("/backups");
+    assertThat(dashboard.plan("add-backup-target", "name=nas", "url=" + nas))
+        .contains("Save the key first");
+    browser.choose("field-saved", "true");
+    Path key =
+        Files.writeString(
+            Files.createTempFile(directory, "nas", ".key"),
+            dashboard.text("#plan > .copyable pre"));
+    assertThat(dashboard.submit()).isEmpty();
+    run("backup target add nas " + nas + " --key-file " + key);
+    dashboard.open("/backups");
+    dashboard.run(
+        dashboard
+            .act(
+                "schedule-backups",
+                "which=kept",
+                "every=6h, 1d",
+                "keep=4, 30",
+                "at=2:30",
+                "zone=Europe/Berlin")
+            .command());
+    dashboard.awaitText("main", "30 × 1d at 02:30 Europe/Berlin");
+    dashboard.awaitCount("[data-action=verify-backups]", 1);
+    dashboard.awaitCount("[data-action=cancel-backup-job]", 0);
+    dashboard.act("unschedule-backups");
+
+    dashboard.open("/backups/nas?search=orders");
+    assertThat(dashboard.act("restore-backup", "way=into", "into=kept").command())
+        .contains("--into kept");
+    assertThat(run("snapshot list kept")).contains("before-restore-1");
+    awaitBackupJobs();
+    run("volume delete kept --yes --with-snapshots");
+    dashboard.open("/backups");
+    dashboard.act("remove-backup-target");
+    assertThat(run("backup target list")).doesNotContain("nas");
+  }
+
+  private static void awaitBackupJobs() {
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> !run("backup status").contains("JOB"));
   }
 
   @Test

@@ -4,6 +4,7 @@ import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.json.Json;
 import io.sandrift.server.hosting.snapshot.ChangedRanges;
 import io.sandrift.server.iscsi.access.AccessList;
+import io.sandrift.volume.backup.format.Amounts;
 import io.sandrift.volume.backup.format.BackupName;
 import io.sandrift.volume.backup.format.DamageException;
 import io.sandrift.volume.backup.format.ObjectId;
@@ -137,7 +138,9 @@ final class CreateTask implements JobTask {
               new Root.Descent(
                   Math.max(snapshot.number(), previous == null ? 0 : previous.sequence() + 1),
                   previous == null ? "" : beforeLoss(previous, coverage.status(), losses),
-                  Json.MAPPER.valueToTree(coverage.rules().toList())));
+                  Json.MAPPER.valueToTree(coverage.rules().toList()),
+                  coverage.status().notes().origin(),
+                  Amounts.of(repository, top, registration.base())));
       repository.requireWriter(targets.cluster());
       registration.commit(root);
       tables.changeStatus(

@@ -24,8 +24,18 @@ final class DiskPieces implements Pieces, AutoCloseable {
 
   private final InternalDisks.Disk disk;
   private final Volume volume;
+  private final boolean isOverwritten;
 
   DiskPieces(InternalDisks.Disk disk, Volume volume) {
+    this(disk, volume, false);
+  }
+
+  /**
+   * @param isOverwritten whether a piece with a disk error reads as zeros, so that a restore
+   *     replaces it
+   */
+  DiskPieces(InternalDisks.Disk disk, Volume volume, boolean isOverwritten) {
+    this.isOverwritten = isOverwritten;
     this.disk = disk;
     this.volume = volume;
   }
@@ -49,10 +59,13 @@ final class DiskPieces implements Pieces, AutoCloseable {
     int length = length(piece);
     ByteBuf buffer = ByteBufAllocator.DEFAULT.directBuffer(length, length);
     try {
-      perform(
-          piece,
-          done -> disk.device().read(piece * Repository.PIECE_BYTES, buffer, 0, length, done));
-      buffer.getBytes(0, content, 0, length);
+      IoStatus status =
+          await(
+              done -> disk.device().read(piece * Repository.PIECE_BYTES, buffer, 0, length, done));
+      if (!isOverwritten || status != IoStatus.MEDIUM_ERROR) {
+        require(piece, status);
+        buffer.getBytes(0, content, 0, length);
+      }
       return content;
     } finally {
       buffer.release();
@@ -93,9 +106,16 @@ final class DiskPieces implements Pieces, AutoCloseable {
   }
 
   private void perform(long piece, Consumer<IoCompletion> io) {
+    require(piece, await(io));
+  }
+
+  private static IoStatus await(Consumer<IoCompletion> io) {
     CompletableFuture<IoStatus> ended = new CompletableFuture<>();
     io.accept(ended::complete);
-    IoStatus status = ended.join();
+    return ended.join();
+  }
+
+  private void require(long piece, IoStatus status) {
     switch (status) {
       case OK -> {}
       case NO_SPACE ->

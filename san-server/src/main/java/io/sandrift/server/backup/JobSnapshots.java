@@ -34,6 +34,18 @@ final class JobSnapshots implements Holds.Holders {
 
   @Override
   public List<Hold> of(Volume volume, Point snapshot, boolean isFresh) {
+    // A running restore needs its way back.
+    String restore =
+        host.imports()
+            .cached(volume.id())
+            .filter(mark -> Restores.isRestore(mark) && mark.lineageNumber() == snapshot.number())
+            .map(mark -> mark.id().substring(RestoreTask.RESTORE_MARK.length()))
+            .orElse("");
+    if (!restore.isEmpty()) {
+      return tables.jobs().cached(restore).filter(job -> !job.hasEnded()).stream()
+          .map(job -> new Hold(Hold.Kind.JOB, job.operation()))
+          .toList();
+    }
     // No backup follows a volume that has left the trash.
     if (!snapshot.schedule().equals(OWNER) || (volume.isDeleted() && !volume.isInTrash())) {
       return List.of();

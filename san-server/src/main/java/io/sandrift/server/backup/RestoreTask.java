@@ -177,7 +177,7 @@ final class RestoreTask implements JobTask {
 
   /** All jobs of a volume share one name, so that each fences those before it. */
   private DiskPieces login(Volume volume) {
-    return new DiskPieces(host.disks().open(volume, null, "restore"), volume);
+    return new DiskPieces(host.disks().open(volume, null, "restore"), volume, true);
   }
 
   /** Whether the volume still equals the backup that it got last, or is empty if it got none. */
@@ -210,7 +210,9 @@ final class RestoreTask implements JobTask {
                 .filter(its -> !its.promoting() && its.job().equals(job.id()))
                 .isEmpty())) {
       throw BackupException.conflict(
-          "volume '" + part.name() + "' was opened to hosts, or given to another import");
+          "volume '"
+              + part.name()
+              + "' was rolled back, opened to hosts, or given to another import");
     }
   }
 

@@ -37,8 +37,10 @@ public final class Restores {
    * A job that has begun.
    *
    * @param warnings what differs from the original volume, or from what the user may expect
+   * @param before the snapshot of the volume that it overwrites; null if there is none
    */
-  public record Begun(BackupJob job, Root backup, List<String> warnings) {}
+  public record Begun(
+      BackupJob job, Root backup, List<String> warnings, @Nullable SnapshotName before) {}
 
   private final BackupHost host;
   private final BackupTables tables;
@@ -65,9 +67,18 @@ public final class Restores {
     if (isStandby(mark)) {
       return Optional.of("is a standby; run 'sandrift backup promote' first");
     }
-    return mark.id().startsWith(RestoreTask.RESTORE_MARK)
-        ? Optional.of("is being restored from a backup; finish the restore, or delete the volume")
-        : Optional.empty();
+    return Optional.of(mark)
+        .filter(Restores::isRestore)
+        .map(
+            its ->
+                "is being restored from a backup; finish the restore, or "
+                    + (its.lineageNumber() > 0
+                        ? "roll back to a snapshot from before it"
+                        : "delete the volume"));
+  }
+
+  static boolean isRestore(ImportMark mark) {
+    return mark.id().startsWith(RestoreTask.RESTORE_MARK);
   }
 
   /**
@@ -94,24 +105,9 @@ public final class Restores {
    * @param as the new volume's name; null for the original's
    */
   public Begun begin(BackupJob.Order order, String source, String backup, @Nullable VolumeName as) {
-    BackupTarget target = targets.get(order.target());
-    Repository repository = targets.open(target);
-    BackupIndex index = new BackupIndex(repository, tables.ledger(target).read());
-    NamedBackups named = new NamedBackups(host, tables, target, index, source);
-    BackupName found = named.find(backup);
-    BackupName name =
-        order.kind() == BackupJob.Kind.FOLLOW
-            ? newestWhole(index.readable(index.namesOf(found.volume())))
-                .map(Root::name)
-                .orElse(found)
-            : found;
-    Root root =
-        repository
-            .root(name)
-            .orElseThrow(() -> BackupException.notFound("the backup was just deleted"));
     List<String> warnings = new ArrayList<>();
-    named.warning().filter(warning -> backup.isEmpty()).ifPresent(warnings::add);
-    lossWarning(root).ifPresent(warnings::add);
+    Root root = choose(order, source, backup, warnings);
+    BackupName name = root.name();
     // A renamed volume doesn't come back under its old name unasked.
     String ownName =
         host.findVolume(name.volume())
@@ -147,11 +143,62 @@ public final class Restores {
           .standbys()
           .put(
               id.toString(),
-              new Standby(id, target.name(), name.volume(), null, job.id(), false, null, null));
+              new Standby(id, order.target(), name.volume(), null, job.id(), false, null, null));
     }
     tables.jobs().create(job.id(), job);
-    tables.changeStatus(target.name(), id.toString(), status -> status.restoredFrom(name.volume()));
-    return new Begun(job, root, warnings);
+    tables.changeStatus(
+        order.target(), id.toString(), status -> status.restoredFrom(name.volume()));
+    return new Begun(job, root, warnings, null);
+  }
+
+  /**
+   * Restores a backup into an existing volume, after a snapshot of that.
+   *
+   * @param vacate throws if hosts have the volume
+   */
+  public Begun beginInto(
+      BackupJob.Order order, String source, String backup, Volume volume, Runnable vacate) {
+    List<String> warnings = new ArrayList<>();
+    Root root = choose(order, source, backup, warnings);
+    requireIdle(volume);
+    BackupJob job = BackupJob.queued(order, List.of(BackupJob.Part.of(volume, root.name())));
+    if (tables.status(order.target(), volume.id().toString()).hasLoss(host.countedLosses(volume))) {
+      warnings.add(
+          "once you have checked the restored data, run 'sandrift backup accept-loss %s'"
+              .formatted(volume.name()));
+    }
+    Optional<SnapshotName> before =
+        new InPlaceRestore(host, job, root, volume).prepare(vacate, warnings);
+    tables.jobs().create(job.id(), job);
+    return new Begun(job, root, warnings, before.orElse(null));
+  }
+
+  private Root choose(BackupJob.Order order, String source, String backup, List<String> warnings) {
+    BackupTarget target = targets.get(order.target());
+    Repository repository = targets.open(target);
+    BackupIndex index = new BackupIndex(repository, tables.ledger(target).read());
+    BackupName found = new BackupName(source, backup);
+    // Restoring all volumes by their ids must not list the whole target for each.
+    if (!source.matches("[0-9a-f-]{36}") || !index.namesOf(source).contains(found)) {
+      NamedBackups named = new NamedBackups(host, tables, target, index, source);
+      found = named.find(backup);
+      named.warning().filter(warning -> backup.isEmpty()).ifPresent(warnings::add);
+    }
+    if (order.kind() == BackupJob.Kind.FOLLOW) {
+      found =
+          newestWhole(index.readable(index.namesOf(found.volume()))).map(Root::name).orElse(found);
+    }
+    Root root =
+        repository
+            .root(found)
+            .orElseThrow(() -> BackupException.notFound("the backup was just deleted"));
+    lossWarning(root).ifPresent(warnings::add);
+    return root;
+  }
+
+  /** Whether the mark is that of a volume that a restore has made, and not finished. */
+  private static boolean isNewRestore(ImportMark mark) {
+    return isRestore(mark) && mark.lineageNumber() == 0;
   }
 
   static Optional<String> lossWarning(Root root) {
@@ -170,20 +217,24 @@ public final class Restores {
   private void requireUnfinished(
       BackupJob.Order order, Volume volume, Root root, VolumeSpec original) {
     if (order.kind() != BackupJob.Kind.RESTORE
-        || host.imports()
-            .read(volume.id())
-            .filter(mark -> mark.id().startsWith(RestoreTask.RESTORE_MARK))
-            .isEmpty()
+        || host.imports().read(volume.id()).filter(Restores::isNewRestore).isEmpty()
         || volume.sizeBytes() > root.sizeBytes()
         || volume.fixed().blockBytes() != original.fixed().blockBytes()) {
       throw exists(volume.name());
     }
+    requireIdle(volume);
+  }
+
+  private void requireIdle(Volume volume) {
     running(volume)
         .ifPresent(
             job -> {
               throw BackupException.conflict(
-                  "volume '%s' is being restored; see 'sandrift operation show %s'"
-                      .formatted(volume.name(), job.operation()));
+                  "volume '%s' is being %s; wait, or run 'sandrift backup cancel %s'"
+                      .formatted(
+                          volume.name(),
+                          job.order().kind() == BackupJob.Kind.CREATE ? "backed up" : "restored",
+                          job.operation()));
             });
   }
 
@@ -198,7 +249,10 @@ public final class Restores {
 
   private static BackupException exists(VolumeName name) {
     return BackupException.conflict(
-        "volume '" + name + "' exists; choose another name with --as, or delete it first");
+        "volume '"
+            + name
+            + "' exists; choose another name with --as, or overwrite it with --into "
+            + name);
   }
 
   private void create(VolumeId id, VolumeSpec spec) {

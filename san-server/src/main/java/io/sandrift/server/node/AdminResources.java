@@ -270,6 +270,8 @@ final class AdminResources {
 
   private List<AdminResource> snapshots() {
     Snapshots snapshots = volumes.upkeep().snapshots();
+    SnapshotsResource.Consumers consumers =
+        new SnapshotsResource.Consumers(mounts, detachments, volumes.access().imports());
     return List.of(
         new SnapshotsResource(
             snapshots,
@@ -277,10 +279,10 @@ final class AdminResources {
             lineageLookup,
             parts.add(new SnapshotSizes(snapshots::usage)),
             volumes.hosting(),
-            new SnapshotsResource.Consumers(mounts, detachments, volumes.access().imports()),
+            consumers,
             link),
         new SchedulesResource(catalog, volumes.upkeep().schedules(), older, link, clock),
-        new BackupsResource(jobs.backups(), catalog, link, clock));
+        new BackupsResource(jobs.backups(), catalog, link, consumers, older, clock));
   }
 
   private List<AdminResource> sessions() {

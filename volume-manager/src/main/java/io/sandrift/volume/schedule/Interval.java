@@ -2,7 +2,6 @@ package io.sandrift.volume.schedule;
 
 import io.sandrift.volume.text.Durations;
 import java.time.Duration;
-import java.time.Instant;
 
 /**
  * How often a schedule takes a snapshot, and the schedule's name: {@code 1h}. {@link TimeOfDay}
@@ -43,11 +42,6 @@ public record Interval(long minutes) {
 
   public Duration length() {
     return Duration.ofMinutes(minutes);
-  }
-
-  /** When the period began that a moment is in. */
-  public Instant periodOf(Instant moment) {
-    return TimeOfDay.MIDNIGHT_UTC.periodOf(this, moment).begin();
   }
 
   boolean isWholeDays() {

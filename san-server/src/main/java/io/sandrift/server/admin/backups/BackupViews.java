@@ -11,10 +11,13 @@ import io.sandrift.server.backup.BackupTarget;
 import io.sandrift.server.backup.Backups;
 import io.sandrift.server.backup.Coverage;
 import io.sandrift.server.backup.Standby;
+import io.sandrift.volume.backup.format.Amounts;
 import io.sandrift.volume.backup.format.BackupName;
 import io.sandrift.volume.backup.format.ImmutableStore;
+import io.sandrift.volume.backup.format.Repository;
 import io.sandrift.volume.backup.format.Root;
 import io.sandrift.volume.backup.transfer.PieceRanges;
+import io.sandrift.volume.catalog.Labels;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -84,7 +87,10 @@ final class BackupViews {
         "rules",
         list(
             schedule.rules(),
-            rule -> object().put("every", rule.every().toString()).put("keep", rule.keep())));
+            rule ->
+                rule.start()
+                    .addTo(
+                        object().put("every", rule.every().toString()).put("keep", rule.keep()))));
     Optional.ofNullable(schedule.verifyEvery())
         .ifPresent(every -> view.put("verifyEvery", every.toString()));
     return view.put("bytesPerSecond", schedule.bytesPerSecond());
@@ -135,6 +141,12 @@ final class BackupViews {
         .put("taken", time(root.taken()))
         .put("sizeBytes", root.sizeBytes())
         .put("scheduled", root.scheduled());
+    view.set(Labels.FIELD, root.labels().json());
+    Amounts amounts = root.amounts();
+    if (amounts != null) {
+      view.put("heldBytes", Math.min(root.sizeBytes(), amounts.held() * Repository.PIECE_BYTES))
+          .put("addedBytes", Math.min(root.sizeBytes(), amounts.added() * Repository.PIECE_BYTES));
+    }
     if (root.followsLoss()) {
       view.put("lossAfter", root.beforeLoss());
     }

@@ -6,10 +6,14 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Exchange;
+import io.sandrift.server.admin.http.OlderServers;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
+import io.sandrift.server.admin.snapshots.SchedulesResource;
+import io.sandrift.server.admin.snapshots.SnapshotsResource;
+import io.sandrift.server.admin.volumes.LabelRequests;
 import io.sandrift.server.backup.BackupException;
 import io.sandrift.server.backup.BackupIndex;
 import io.sandrift.server.backup.BackupJob;
@@ -57,14 +61,23 @@ public final class BackupsResource implements AdminResource {
   private final BackupViews views;
   private final VolumeCatalog catalog;
   private final ZooKeeperStatus coordination;
+  private final SnapshotsResource.Consumers consumers;
+  private final OlderServers older;
   private final InstantSource clock;
 
   public BackupsResource(
-      Backups backups, VolumeCatalog catalog, ZooKeeperStatus coordination, InstantSource clock) {
+      Backups backups,
+      VolumeCatalog catalog,
+      ZooKeeperStatus coordination,
+      SnapshotsResource.Consumers consumers,
+      OlderServers older,
+      InstantSource clock) {
     this.backups = backups;
     this.views = new BackupViews(backups);
     this.catalog = catalog;
     this.coordination = coordination;
+    this.consumers = consumers;
+    this.older = older;
     this.clock = clock;
   }
 
@@ -168,6 +181,8 @@ public final class BackupsResource implements AdminResource {
     String target = exchange.path("target");
     List<BackupIndex.Entry> entries =
         new ArrayList<>(backups.list(target, exchange.parameter("volume").orElse("")));
+    LabelSelector labels = LabelRequests.selector(exchange);
+    entries.removeIf(entry -> entry.root() != null && !labels.matches(entry.root().labels()));
     // A volume's backups stay together, under the name that it had last.
     Map<String, String> names = new HashMap<>();
     entries.sort(
@@ -203,25 +218,37 @@ public final class BackupsResource implements AdminResource {
   }
 
   private void restore(Exchange exchange) {
-    RequestBody body = exchange.body("volume", "backup", "as", "standby", "skipDamaged", RATE);
+    RequestBody body =
+        exchange.body("volume", "backup", "as", "into", "force", "standby", "skipDamaged", RATE);
     boolean isStandby = body.bool("standby", false);
     boolean skipsDamage = body.bool("skipDamaged", false);
     if (isStandby && (skipsDamage || body.has("backup"))) {
       throw new Problem(422, "a standby volume takes the newest backup, and skips no damage");
     }
+    boolean isForced = body.bool("force", false);
+    if (body.has("into") ? isStandby || body.has("as") : isForced) {
+      throw new Problem(422, "'into' goes with neither 'as' nor 'standby', and 'force' needs it");
+    }
+    BackupJob.Order order =
+        order(
+            isStandby ? BackupJob.Kind.FOLLOW : BackupJob.Kind.RESTORE,
+            exchange,
+            rate(body),
+            skipsDamage);
+    String source = body.text("volume");
+    String backup = body.text("backup", "");
+    Volume into = body.has("into") ? volume(body.text("into")) : null;
     Restores.Begun begun =
-        backups
-            .restores()
-            .begin(
-                order(
-                    isStandby ? BackupJob.Kind.FOLLOW : BackupJob.Kind.RESTORE,
-                    exchange,
-                    rate(body),
-                    skipsDamage),
-                body.text("volume"),
-                body.text("backup", ""),
-                body.has("as") ? new VolumeName(body.text("as")) : null);
+        into == null
+            ? backups
+                .restores()
+                .begin(
+                    order, source, backup, body.has("as") ? new VolumeName(body.text("as")) : null)
+            : backups
+                .restores()
+                .beginInto(order, source, backup, into, () -> consumers.vacate(into, isForced));
     ObjectNode view = BackupOperations.view(begun.job());
+    Optional.ofNullable(begun.before()).ifPresent(name -> view.put("before", name.toString()));
     begun.warnings().forEach(view.withArray("warnings")::add);
     view.set(
         "from",
@@ -297,15 +324,19 @@ public final class BackupsResource implements AdminResource {
     return user.isEmpty() ? "anonymous" : user;
   }
 
-  private static RetentionRule rule(JsonNode element) {
+  private RetentionRule rule(JsonNode element) {
     if (!(element instanceof ObjectNode object) || !object.has("keep")) {
       throw new Problem(422, "a rule is an object such as {\"every\":\"1h\",\"keep\":24}");
     }
     object
         .fieldNames()
-        .forEachRemaining(field -> RequestBody.requireKnown(field, Set.of("every", "keep")));
+        .forEachRemaining(
+            field -> RequestBody.requireKnown(field, Set.of("every", "keep", "at", "zone")));
     RequestBody fields = RequestBody.of(object);
-    return new RetentionRule(Interval.parse(fields.text("every")), fields.int32("keep", 0));
+    return new RetentionRule(
+        Interval.parse(fields.text("every")),
+        fields.int32("keep", 0),
+        SchedulesResource.timeOfDay(fields, older));
   }
 
   private void removeSchedule(Exchange exchange) {

@@ -16,6 +16,7 @@ import io.sandrift.server.admin.sessions.Detachments;
 import io.sandrift.server.admin.volumes.ImportResource;
 import io.sandrift.server.admin.volumes.LabelRequests;
 import io.sandrift.server.admin.volumes.LineageLookup;
+import io.sandrift.server.backup.InPlaceRestore;
 import io.sandrift.server.backup.Restores;
 import io.sandrift.server.hosting.ServedVolumes;
 import io.sandrift.server.hosting.snapshot.ChangedRanges;
@@ -45,7 +46,24 @@ public final class SnapshotsResource implements AdminResource {
   private static final Duration SETTLE_LIMIT = Duration.ofSeconds(10);
 
   /** Who has a volume or its snapshots in use: sessions, attached hosts, imports and restores. */
-  public record Consumers(Mounts mounts, Detachments detachments, ImportMarks imports) {}
+  public record Consumers(Mounts mounts, Detachments detachments, ImportMarks imports) {
+
+    /**
+     * Prepares for a change of all of a volume's data.
+     *
+     * @param isForced whether attachments end, and the caller will cut the sessions off
+     * @throws Problem 409 if hosts have the volume, unless forced
+     */
+    public void vacate(Volume volume, boolean isForced) {
+      if (isForced) {
+        detachments.detachAll(volume);
+      } else {
+        detachments.requireNone(
+            volume, "detach it first, or repeat with --force (force=true in a request)");
+        mounts.requireNone(volume);
+      }
+    }
+  }
 
   private final Snapshots snapshots;
   private final SnapshotRoom room;
@@ -232,18 +250,15 @@ public final class SnapshotsResource implements AdminResource {
     boolean keeps = exchange.parameter("keep").isEmpty() || exchange.flag("keep");
     snapshot.volume().requireLive().requireUnprotected("rolled back");
     ImportResource.requireNoRestore(
-        snapshot.volume(), consumers.imports().read(snapshot.volume().id()));
-    if (exchange.flag("force")) {
-      consumers.detachments().detachAll(snapshot.volume());
-    } else {
-      consumers
-          .detachments()
-          .requireNone(
-              snapshot.volume(),
-              "detach it first, or repeat with --force (force=true in a request)");
-      consumers.mounts().requireNone(snapshot.volume());
-    }
-    Optional<Point> before = snapshots.rollBack(to, keeps);
+        snapshot.volume(),
+        consumers
+            .imports()
+            .read(snapshot.volume().id())
+            .filter(mark -> !InPlaceRestore.isUndoneBy(mark, snapshot.point())));
+    consumers.vacate(snapshot.volume(), exchange.flag("force"));
+    boolean isHalfRestored =
+        InPlaceRestore.stop(consumers.imports(), snapshot.volume(), snapshot.point());
+    Optional<Point> before = snapshots.rollBack(to, keeps && !isHalfRestored);
     consumers.imports().rolledBack(snapshot.volume().id(), snapshot.point().number());
     ObjectNode answer =
         JsonNodeFactory.instance

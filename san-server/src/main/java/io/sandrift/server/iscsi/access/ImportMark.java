@@ -25,6 +25,10 @@ public record ImportMark(
     return new ImportMark(id, volume, source, began, initiator, earlier.lineageNumber);
   }
 
+  public ImportMark withId(String other) {
+    return new ImportMark(other, volume, source, began, initiator, lineageNumber);
+  }
+
   public ImportMark withInitiator(String other) {
     return new ImportMark(id, volume, source, began, other, lineageNumber);
   }

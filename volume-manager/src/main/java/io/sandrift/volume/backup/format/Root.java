@@ -1,6 +1,7 @@
 package io.sandrift.volume.backup.format;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.catalog.Labels;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -58,8 +59,19 @@ public record Root(
    * @param beforeLoss the id of the last backup before a loss of data that nobody had accepted;
    *     empty if there was no such loss
    * @param rules of retention, under which it was made
+   * @param origin the id of the volume that this one was restored from; null or empty for none
+   * @param amounts null if unknown
    */
-  public record Descent(long sequence, String beforeLoss, JsonNode rules) {}
+  public record Descent(
+      long sequence,
+      String beforeLoss,
+      JsonNode rules,
+      @Nullable String origin,
+      @Nullable Amounts amounts) {
+    public Descent(long sequence, String beforeLoss, JsonNode rules) {
+      this(sequence, beforeLoss, rules, null, null);
+    }
+  }
 
   /** One rule of an access list. */
   public record Rule(boolean allow, String initiator, String network) {}
@@ -79,6 +91,18 @@ public record Root(
   /** Snapshots' numbers rise too, unless an old catalog comes back. */
   public long sequence() {
     return descent == null ? snapshot : descent.sequence();
+  }
+
+  public String origin() {
+    return descent == null ? "" : Objects.requireNonNullElse(descent.origin(), "");
+  }
+
+  public @Nullable Amounts amounts() {
+    return descent == null ? null : descent.amounts();
+  }
+
+  public Labels labels() {
+    return Labels.of(properties.path(Labels.FIELD));
   }
 
   public String beforeLoss() {

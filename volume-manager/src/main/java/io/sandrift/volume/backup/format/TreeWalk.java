@@ -17,6 +17,9 @@ public final class TreeWalk {
      */
     void piece(long piece, @Nullable ObjectId object);
 
+    /** The other tree has data in the piece that was just visited. */
+    default void otherPiece() {}
+
     /** A page is about to be read. */
     default void page(ObjectId page) {}
 
@@ -62,6 +65,9 @@ public final class TreeWalk {
     }
     if (level < 0) {
       visitor.piece(first, id);
+      if (otherId != null) {
+        visitor.otherPiece();
+      }
       return;
     }
     if (id != null) {

@@ -3,6 +3,7 @@ package io.sandrift.volume.backup.retention;
 import io.sandrift.load.json.Json;
 import io.sandrift.volume.backup.format.Root;
 import io.sandrift.volume.schedule.Interval;
+import io.sandrift.volume.schedule.TimeOfDay;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -12,6 +13,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -22,12 +24,18 @@ import java.util.function.Predicate;
  * Makes a backup in each period, and keeps one for each of the latest periods that have any.
  *
  * @param keep how many periods
+ * @param start when the periods begin; null in stored rules means midnight UTC
  */
-public record RetentionRule(Interval every, int keep) {
+public record RetentionRule(Interval every, int keep, TimeOfDay start) {
 
   public static final int MOST_KEPT = 1000;
 
+  public RetentionRule(Interval every, int keep) {
+    this(every, keep, TimeOfDay.MIDNIGHT_UTC);
+  }
+
   public RetentionRule {
+    start = Objects.requireNonNullElse(start, TimeOfDay.MIDNIGHT_UTC);
     if (keep < 1 || keep > MOST_KEPT) {
       throw new IllegalArgumentException(
           "a schedule keeps 1 to " + MOST_KEPT + " backups, not " + keep);
@@ -36,7 +44,7 @@ public record RetentionRule(Interval every, int keep) {
 
   /** When the backup after the one of that moment is due. */
   public Instant dueAfter(Instant taken) {
-    return every.periodOf(taken).plus(every.length());
+    return start.periodOf(every, taken).end();
   }
 
   /** The rules under which a backup was made; empty if it doesn't say. */
@@ -99,7 +107,9 @@ public record RetentionRule(Interval every, int keep) {
     backups.stream()
         .filter(Root::scheduled)
         .sorted(Root.BY_DESCENT)
-        .forEach(backup -> firstOfPeriod.putIfAbsent(every.periodOf(backup.taken()), backup));
+        .forEach(
+            backup ->
+                firstOfPeriod.putIfAbsent(start.periodOf(every, backup.taken()).begin(), backup));
     return firstOfPeriod.descendingMap().values().stream().limit(keep).toList();
   }
 }

@@ -3,19 +3,23 @@ package io.sandrift.volume.cli.backup;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.ApiPaths;
+import io.sandrift.volume.cli.LabelArguments;
 import io.sandrift.volume.cli.OutputFormat;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.text.Words;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code sandrift backup status} and {@code list}. */
@@ -125,8 +129,16 @@ final class BackupReportCommands {
   @Command(
       name = "list",
       aliases = "ls",
-      description = "List the backups at a target, whichever cluster made them.",
-      footer = {"  sandrift backup list offsite", "  sandrift backup list offsite db -o json"})
+      description = {
+        "List the backups at a target, whichever cluster made them.",
+        "",
+        "HOLDS is the data that aren't zeros, and ADDED those that differ from the backup before."
+      },
+      footer = {
+        "  sandrift backup list offsite",
+        "  sandrift backup list offsite --label team=web",
+        "  sandrift backup list offsite db -o json"
+      })
   static final class Listing implements Runnable {
 
     @Parameters(index = "0", paramLabel = "TARGET", description = "Name of the target.")
@@ -139,18 +151,24 @@ final class BackupReportCommands {
         description = "Only this volume's backups.")
     private @Nullable String volume;
 
+    @Option(names = "--label", paramLabel = "SELECTOR", description = LabelArguments.SELECTOR)
+    private List<String> labels = new ArrayList<>();
+
     @Mixin private BackupMixin shared = new BackupMixin();
 
     @Override
     public void run() {
-      JsonNode answer =
-          shared
-              .connect()
-              .get(
-                  BackupMixin.target(target)
-                      + "/backups"
-                      + (volume == null ? "" : "?volume=" + ApiPaths.encoded(volume)));
-      TextTable table = TextTable.headed("VOLUME", "BACKUP", "TAKEN", "SIZE", "VERIFIED", "NOTES");
+      StringJoiner query = new StringJoiner("&", "?", "").setEmptyValue("");
+      if (volume != null) {
+        query.add("volume=" + ApiPaths.encoded(volume));
+      }
+      if (!labels.isEmpty()) {
+        query.add("label=" + ApiPaths.encoded(String.join(",", labels)));
+      }
+      JsonNode answer = shared.connect().get(BackupMixin.target(target) + "/backups" + query);
+      TextTable table =
+          TextTable.headed(
+              "VOLUME", "BACKUP", "TAKEN", "SIZE", "HOLDS", "ADDED", "VERIFIED", "NOTES", "LABELS");
       Map<String, Set<String>> idsByName = new HashMap<>();
       answer
           .path("backups")
@@ -166,13 +184,18 @@ final class BackupReportCommands {
             backup.path("volume").asText(),
             backup.path("id").asText(),
             backup.path("taken").asText("-"),
-            backup.has("sizeBytes")
-                ? new ByteSize(backup.path("sizeBytes").asLong()).toString()
-                : "-",
+            size(backup.path("sizeBytes")),
+            size(backup.path("heldBytes")),
+            size(backup.path("addedBytes")),
             age(backup.path("verified")),
-            notes(backup, isShared));
+            notes(backup, isShared),
+            LabelArguments.shown(backup));
       }
       shared.print(answer, () -> table);
+    }
+
+    private static String size(JsonNode bytes) {
+      return bytes.isNumber() ? new ByteSize(bytes.asLong()).toString() : "-";
     }
 
     private static String notes(JsonNode backup, boolean isNameShared) {

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
 /** {@code sandrift backup restore}, {@code follow} and {@code promote}. */
@@ -16,17 +17,11 @@ final class BackupRestoreCommands {
 
   private BackupRestoreCommands() {}
 
-  /** Which backups go into which new volume. */
+  /** The target, and the new volume's name. */
   static final class Source {
 
     @Parameters(index = "0", paramLabel = "TARGET", description = "Name of the target.")
     private String target = "";
-
-    @Parameters(
-        index = "1",
-        paramLabel = "VOLUME",
-        description = "Name or id of the volume that was backed up.")
-    private String volume = "";
 
     @Option(
         names = "--as",
@@ -39,7 +34,7 @@ final class BackupRestoreCommands {
       return BackupMixin.target(target) + "/restores";
     }
 
-    ObjectNode body() {
+    ObjectNode body(String volume) {
       ObjectNode body = BackupMixin.object().put("volume", volume);
       return as == null ? body : body.put("as", as.value());
     }
@@ -48,17 +43,37 @@ final class BackupRestoreCommands {
   @Command(
       name = "restore",
       description = {
-        "Make a new volume from a backup, with the original's properties.",
+        "Restore a backup as a new volume or into an existing one.",
         "",
         "Hosts are kept out until it is complete. After a failure, the same command fetches only what is missing."
       },
       footer = {
         "  sandrift backup restore offsite db",
-        "  sandrift backup restore offsite db --backup 20261221-090000-5f0c1e9a --as db-test"
+        "  sandrift backup restore offsite db --backup 20261221-090000-5f0c1e9a --as db-test",
+        "  sandrift backup restore offsite db --into db"
       })
   static final class Restore implements Runnable {
 
     @Mixin private Source source = new Source();
+
+    @Parameters(
+        index = "1",
+        paramLabel = "VOLUME",
+        description = "Name or id of the volume that was backed up.")
+    private String volume = "";
+
+    @Option(
+        names = "--into",
+        paramLabel = "NAME",
+        converter = NameConverter.class,
+        description = "Overwrite this existing volume, after a snapshot. Log its hosts out first.")
+    private @Nullable VolumeName into;
+
+    @Option(
+        names = "--force",
+        description =
+            "With --into: cut off hosts that have the volume. One that logs in again with its file system still mounted will damage it.")
+    private boolean isForced;
 
     @Option(names = "--backup", paramLabel = "ID", description = "This backup, not the newest.")
     private @Nullable String backup;
@@ -73,8 +88,19 @@ final class BackupRestoreCommands {
 
     @Override
     public void run() {
-      ObjectNode body = source.body().put("skipDamaged", skipsDamage);
+      refuse(into != null && source.as != null, "give --as or --into, not both");
+      refuse(isForced && into == null, "--force needs --into");
+      ObjectNode body = source.body(volume).put("skipDamaged", skipsDamage);
+      if (into != null) {
+        body.put("into", into.value()).put("force", isForced);
+      }
       job.run(shared, source.path(), backup == null ? body : body.put("backup", backup));
+    }
+
+    private void refuse(boolean isWrong, String advice) {
+      if (isWrong) {
+        throw new ParameterException(shared.command().commandLine(), advice);
+      }
     }
   }
 
@@ -89,12 +115,19 @@ final class BackupRestoreCommands {
   static final class Follow implements Runnable {
 
     @Mixin private Source source = new Source();
+
+    @Parameters(
+        index = "1",
+        paramLabel = "VOLUME",
+        description = "Name or id of the volume that was backed up.")
+    private String volume = "";
+
     @Mixin private JobOptions job = new JobOptions();
     @Mixin private BackupMixin shared = new BackupMixin();
 
     @Override
     public void run() {
-      job.run(shared, source.path(), source.body().put("standby", true));
+      job.run(shared, source.path(), source.body(volume).put("standby", true));
     }
   }
 

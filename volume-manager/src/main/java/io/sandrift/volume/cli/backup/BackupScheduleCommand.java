@@ -8,6 +8,7 @@ import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.NameConverter;
 import io.sandrift.volume.cli.RateConverter;
 import io.sandrift.volume.cli.TextTable;
+import io.sandrift.volume.cli.TimeOfDayOptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -32,7 +33,7 @@ import picocli.CommandLine.ParentCommand;
     },
     subcommands = {BackupScheduleCommand.Listing.class, BackupScheduleCommand.Remove.class},
     footer = {
-      "  sandrift backup schedule db --to offsite --every 1d --keep 30",
+      "  sandrift backup schedule db --to offsite --every 1d --keep 30 --at 02:30 --zone Europe/Berlin",
       "  sandrift backup schedule --class gold --to offsite --every 1h --keep 24 --every 1d --keep 30 --verify-every 1w",
       "  sandrift backup schedule --label team=web --to nas --every 6h --keep 8"
     })
@@ -73,6 +74,8 @@ final class BackupScheduleCommand implements Runnable {
       description = "How many backups stay; one for each --every.")
   private List<Integer> counts = new ArrayList<>();
 
+  @Mixin private TimeOfDayOptions start = new TimeOfDayOptions();
+
   @Option(
       names = "--verify-every",
       paramLabel = "INTERVAL",
@@ -110,7 +113,11 @@ final class BackupScheduleCommand implements Runnable {
       body.put("prune", true);
     }
     for (int i = 0; i < intervals.size(); i++) {
-      body.withArray("rules").addObject().put("every", intervals.get(i)).put("keep", counts.get(i));
+      start.addTo(
+          body.withArray("rules")
+              .addObject()
+              .put("every", intervals.get(i))
+              .put("keep", counts.get(i)));
     }
     JsonNode schedule = shared.connect().post(BackupMixin.target(target) + "/schedules", body);
     JsonNode replaced = schedule.path("replaced");
@@ -140,7 +147,8 @@ final class BackupScheduleCommand implements Runnable {
                     "every "
                         + rule.path("every").asText()
                         + " keep "
-                        + rule.path("keep").asText()));
+                        + rule.path("keep").asText()
+                        + (rule.has("at") ? " at " + TimeOfDayOptions.shown(rule) : "")));
     return rules.toString();
   }
 

@@ -25,12 +25,13 @@ final class JobOptions {
       description = "Return at once; 'sandrift backup status' shows the job.")
   private boolean isDetached;
 
+  private ObjectNode withRate(ObjectNode body) {
+    return rate == null ? body : body.put("bytesPerSecond", rate.bytes());
+  }
+
   void run(BackupMixin shared, String path, ObjectNode body) {
-    if (rate != null) {
-      body.put("bytesPerSecond", rate.bytes());
-    }
     AdminClient server = shared.connect();
-    JsonNode job = server.post(path, body);
+    JsonNode job = server.post(path, withRate(body));
     JsonNode from = job.path("from");
     if (from.isObject()) {
       shared
@@ -47,11 +48,20 @@ final class JobOptions {
                           BackupReportCommands.age(from.path("taken")))));
       shared.err().flush();
     }
+    if (job.has("before")) {
+      shared
+          .err()
+          .printf(
+              "The state before is kept; 'sandrift snapshot rollback %s' returns to it.%n",
+              job.path("before").asText())
+          .flush();
+    }
     job.path("warnings").forEach(warning -> shared.warn(warning.asText()));
     if (isDetached) {
       shared.tell(job, "Began " + job.path("id").asText() + ".");
     } else {
-      tellDone(shared, watch(shared, server, job));
+      ObjectNode done = (ObjectNode) watch(shared, server, job);
+      tellDone(shared, job.has("before") ? done.set("before", job.path("before")) : done);
     }
   }
 

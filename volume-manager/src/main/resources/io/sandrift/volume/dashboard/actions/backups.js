@@ -1,12 +1,12 @@
-// Begin backups, verifications and restores; promote standby volumes; cancel jobs.
+// Begin backups and verifications; promote standby volumes; cancel jobs.
 import { get, send } from "../data/api.js";
 import { time } from "../ui/format.js";
 import { asChoices } from "../ui/table.js";
-import { choiceField, textField } from "./fields.js";
+import { choiceField } from "./fields.js";
 
 export const targetPath = (target) => `/v1/backup-targets/${encodeURIComponent(target)}`;
 
-const begin = (path, body, text) => async () => ({ text, warnings: (await send("POST", path, body)).warnings });
+export const begin = (path, body, text) => async () => ({ text, warnings: (await send("POST", path, body)).warnings });
 
 export const backUp = {
   id: "back-up",
@@ -33,22 +33,6 @@ export const verify = {
       notes: [`This reads all their data from ${target}.`],
       command: ["backup", "verify", target, volume],
       run: begin(`${targetPath(target)}/verifications`, { volume }, "The verification has begun."),
-    }),
-  }),
-};
-
-export const restore = {
-  id: "restore-backup",
-  label: "Restore",
-  role: "admin",
-  open: ({ target, id, volume, volumeId, taken, lossAfter }) => ({
-    title: `Restore ${volume} as of ${time(taken)}`,
-    fields: [textField("as", "Name of the new volume", { value: `${volume}-restored` })],
-    plan: ({ as }) => ({
-      warnings: [lossAfter && `The volume may have lost data after backup ${lossAfter}.`],
-      notes: ["Hosts are kept out until it is complete."],
-      command: ["backup", "restore", target, volume, { backup: id, as }],
-      run: begin(`${targetPath(target)}/restores`, { volume: volumeId, backup: id, as }, "The restore has begun."),
     }),
   }),
 };

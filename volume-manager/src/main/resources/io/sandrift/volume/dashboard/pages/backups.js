@@ -1,19 +1,24 @@
 // How well each volume is backed up; jobs, standby volumes and targets; the backups at one target.
-import { acceptLoss, backUp, cancelJob, deleteBackup, promote, restore, targetPath, verify } from "../actions/backups.js";
+import { addSchedule, addTarget, keeps, removeSchedule, removeTarget } from "../actions/backup-setup.js";
+import { acceptLoss, backUp, cancelJob, deleteBackup, promote, targetPath, verify } from "../actions/backups.js";
 import { actionButton } from "../actions/dialog.js";
+import { restore } from "../actions/restores.js";
 import { errorOf, read } from "../data/queries.js";
 import { route } from "../data/route.js";
 import { box } from "../ui/dom.js";
 import { ago, many, size } from "../ui/format.js";
 import { buttonColumn, column, pageOf, pager, searchBox, table } from "../ui/table.js";
-import { badge, copyable, empty, link, loading, moment, pageHead, panel, small, volumeLink } from "../ui/widgets.js";
+import { badge, empty, link, loading, moment, pageHead, panel, row, small, volumeLink } from "../ui/widgets.js";
 
 const WIDE = { kind: "wide" };
 const TEXT = { kind: "text" };
 const age = (instant) => (instant ? ago(instant) : "never");
 const targetLink = (name) => (name ? link(`#/backups/${name}`, name) : "–");
 const failure = (error) => [badge("failing", "bad"), small(` ${error}`)];
-const matches = ({ volume }) => volume.includes(route().query.search?.toLowerCase() ?? "");
+const pairs = (labels) => Object.entries(labels ?? {}).map(([key, value]) => `${key}=${value}`);
+const matches = ({ volume, labels }) =>
+  [volume, ...pairs(labels)].some((words) => words.toLowerCase().includes(route().query.search?.toLowerCase() ?? ""));
+const amount = (bytes) => (bytes === undefined ? "–" : size(bytes));
 const isFine = (each) => Boolean(each.newest) && !each.lastError && !each.damaged && !each.overdue && !each.loss;
 
 const onPhone = (...content) => box("narrow", small(...content));
@@ -27,8 +32,7 @@ function state(each) {
   return each.newest ? badge("ok", "good") : badge("no backup", "warn");
 }
 
-function volumes(status) {
-  const writable = status.targets.filter((target) => target.writable).map((target) => target.name);
+function volumes(status, writable) {
   const listed = new Set(status.volumes.map((each) => each.volume));
   const without = status.withoutBackup.filter((volume) => !listed.has(volume)).map((volume) => ({ volume }));
   const rows = [...status.volumes, ...without].filter(matches).sort((one, other) => isFine(one) - isFine(other));
@@ -73,13 +77,15 @@ const TARGETS = [
   column("URL", (each) => each.url, WIDE),
   column("Use", (each) => (each.lastError ? failure(each.lastError) : each.writable ? "read and write" : "read only"), TEXT),
   column("Encrypted", (each) => (each.encrypted ? "yes" : "no")),
+  buttonColumn((each) => actionButton(removeTarget, each, "quiet")),
 ];
 
 const SCHEDULES = [
   column("Volumes", (each) => each.volume ?? (each.serviceClass ? `class ${each.serviceClass}` : `label ${each.label}`)),
-  column("Keeps", (each) => each.rules.map((rule) => `${rule.keep} × ${rule.every}`).join(", ")),
+  column("Keeps", keeps, TEXT),
   column("Verifies every", (each) => each.verifyEvery ?? "never", WIDE),
   column("Target", (each) => targetLink(each.target)),
+  buttonColumn((each) => actionButton(removeSchedule, each, "quiet")),
 ];
 
 const section = (title, columns, rows, key) =>
@@ -89,15 +95,13 @@ export function backupsPage() {
   const status = read("/v1/backups", ["volumes"], { seconds: 3 });
   if (!status) return [pageHead("Backups"), loading()];
   const lacking = status.withoutBackup.length;
+  const writable = status.targets.filter((target) => target.writable).map((target) => target.name);
+  const actions = [writable.length > 0 && actionButton(addSchedule, { ...status, writable }), actionButton(addTarget, status.targets)];
   return [
-    pageHead("Backups", { about: lacking ? `${many(lacking, "volume has", "volumes have")} no backup.` : "" }),
-    status.targets.length === 0 &&
-      box(
-        "panel",
-        empty("Backups need a target: an S3 bucket or a directory.", copyable("sandrift backup target add --help")),
-      ),
+    pageHead("Backups", { about: lacking ? `${many(lacking, "volume has", "volumes have")} no backup.` : "", actions }),
+    status.targets.length === 0 && box("panel", empty("Backups need a target: an S3 bucket or a directory.")),
     section("Running", JOBS, status.jobs, "id"),
-    volumes(status),
+    volumes(status, writable),
     section("Standby volumes", STANDBYS, status.standbys, "volume"),
     section("Schedules", SCHEDULES, status.schedules, "id"),
     section("Targets", TARGETS, status.targets, "name"),
@@ -112,7 +116,10 @@ export function backupTargetPage(target) {
   const columns = [
     column("Volume", (each) => [each.volume, each.renamedTo && small(` now ${each.renamedTo}`), onPhone(taken(each))], { kind: "name" }),
     column("Taken", taken, WIDE),
-    column("Size", (each) => (each.taken ? size(each.sizeBytes) : "–"), WIDE),
+    column("Size", (each) => amount(each.sizeBytes), WIDE),
+    column("Holds", (each) => amount(each.heldBytes), WIDE),
+    column("Added", (each) => amount(each.addedBytes), WIDE),
+    column("Labels", (each) => row(pairs(each.labels).map((pair) => badge(pair))), WIDE),
     column("Notes", (each) => each.lossAfter && badge("after a loss", "bad"), TEXT),
     column("Verified", (each) => (each.damage ? [badge("damaged", "bad"), small(` ${each.damage}`)] : age(each.verified)), TEXT),
     buttonColumn((each) => [
@@ -124,7 +131,7 @@ export function backupTargetPage(target) {
     pageHead(target, { parent: link("#/backups", "Backups") }),
     box(
       "panel",
-      box("toolbar", searchBox("Search by volume")),
+      box("toolbar", searchBox("Search by volume or label")),
       !rows && errorOf(path)
         ? empty(errorOf(path).message)
         : table(columns, pageOf(rows), { key: (each) => each.volumeId + each.id, none: empty("There is no backup.") }),

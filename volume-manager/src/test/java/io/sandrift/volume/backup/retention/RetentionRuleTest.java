@@ -2,10 +2,12 @@ package io.sandrift.volume.backup.retention;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.json.Json;
 import io.sandrift.volume.backup.format.BackupName;
 import io.sandrift.volume.backup.format.Root;
 import io.sandrift.volume.schedule.Interval;
+import io.sandrift.volume.schedule.TimeOfDay;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -62,6 +64,25 @@ class RetentionRuleTest {
   @Test
   void eachRuleKeepsTheFirstBackupOfItsLatestPeriods() {
     assertThat(kept(List.of(HOURLY, DAILY), hours(60))).containsExactly("24", "48", "58", "59");
+  }
+
+  @Test
+  void aDayBeginsAtTheRulesTimeInItsZone() {
+    RetentionRule rule =
+        new RetentionRule(DAILY.every(), 2, TimeOfDay.of("02:30", "Europe/Berlin"));
+
+    assertThat(kept(List.of(rule), hours(60))).containsExactly("26", "50", "59");
+    assertThat(rule.dueAfter(Instant.parse("2026-10-25T00:30:05Z")))
+        .isEqualTo("2026-10-26T01:30:00Z");
+    assertThat(RetentionRule.of(at(0, true, 0, "", rule))).contains(List.of(rule));
+  }
+
+  @Test
+  void aRuleThatWasStoredWithoutATimeBeginsAtMidnight() {
+    ObjectNode stored = Json.MAPPER.valueToTree(DAILY);
+
+    assertThat(Json.MAPPER.convertValue(stored.retain("every", "keep"), RetentionRule.class))
+        .isEqualTo(DAILY);
   }
 
   @Test

@@ -38,7 +38,7 @@ function importNotice({ name, import: mark }) {
     return notice(
       "warn",
       "This volume is closed to hosts until its restore ends.",
-      soft("The restore of ", source, " began at ", moment(began), ". If it has failed, repeat it, or delete the volume."),
+      soft("The restore of ", source, " began at ", moment(began), ". If it has failed, repeat it, roll back to a snapshot from before it, or delete the volume."),
     );
   }
   return notice(

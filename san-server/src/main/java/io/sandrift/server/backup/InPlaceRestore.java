@@ -1,0 +1,162 @@
+package io.sandrift.server.backup;
+
+import io.sandrift.server.iscsi.access.ImportMark;
+import io.sandrift.server.iscsi.access.ImportMarks;
+import io.sandrift.volume.backup.format.Root;
+import io.sandrift.volume.catalog.ByteSize;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeProperties;
+import io.sandrift.volume.lineage.Lineage;
+import io.sandrift.volume.lineage.Point;
+import io.sandrift.volume.lineage.SnapshotName;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/**
+ * Hands an existing volume to an ordinary restore job, which a server of any version can lead. Used
+ * once; blocks. The volume's import mark says how far this has come, so a crash at any step leaves
+ * the volume closed, and its data recoverable:
+ *
+ * <pre>
+ *   none ─▶ closing-JOB ─ snapshot, fence ─▶ restore-JOB ─ job ─▶ none
+ *                                                └─▶ restore-undone ─ rollback ─▶ none
+ * </pre>
+ *
+ * <p>The {@code lineageNumber} of a restore's mark is that of the snapshot; 0 for a new volume.
+ */
+public final class InPlaceRestore {
+  private static final String UNDONE = RestoreTask.RESTORE_MARK + "undone";
+
+  private final BackupHost host;
+  private final BackupJob job;
+  private final Root backup;
+  private final Volume volume;
+
+  InPlaceRestore(BackupHost host, BackupJob job, Root backup, Volume volume) {
+    this.host = host;
+    this.job = job;
+    this.backup = backup;
+    this.volume = volume;
+  }
+
+  /** Whether the snapshot is from before the restore that has this mark. */
+  public static boolean isUndoneBy(ImportMark mark, Point snapshot) {
+    return Restores.isRestore(mark) && snapshot.number() <= mark.lineageNumber();
+  }
+
+  /**
+   * Takes the volume from its job before a rollback. Else the job could log in after the rollback's
+   * fence, and go on from its checkpoint.
+   *
+   * @return whether the volume is half restored
+   */
+  public static boolean stop(ImportMarks marks, Volume volume, Point snapshot) {
+    return marks
+        .update(
+            volume.id(),
+            mark -> mark.map(its -> isUndoneBy(its, snapshot) ? its.withId(UNDONE) : its))
+        .filter(its -> its.id().equals(UNDONE))
+        .isPresent();
+  }
+
+  /**
+   * Returns the snapshot of the state before; empty if there is none, as in a new volume whose
+   * restore is repeated.
+   *
+   * @param vacate throws if hosts have the volume
+   */
+  Optional<SnapshotName> prepare(Runnable vacate, List<String> warnings) {
+    volume.requireLive().requireUnprotected("overwritten");
+    long blockBytes =
+        VolumeProperties.read(volume.name(), backup.properties()).fixed().blockBytes();
+    if (blockBytes != volume.fixed().blockBytes()) {
+      throw refusal(
+          "has blocks of %d bytes, and the backup of %d; restore a new volume with --as"
+              .formatted(volume.fixed().blockBytes(), blockBytes));
+    }
+    if (backup.sizeBytes() != volume.sizeBytes()) {
+      warnings.add(
+          (backup.sizeBytes() > volume.sizeBytes()
+                  ? "the volume grows to the backup's %s"
+                  : "the volume keeps its size, and has zeros after the backup's %s")
+              .formatted(new ByteSize(backup.sizeBytes())));
+    }
+    ImportMark earlier = host.imports().read(volume.id()).orElse(null);
+    if (earlier == null) {
+      return Optional.of(close(vacate));
+    }
+    if (earlier.id().equals(UNDONE)) {
+      throw refusal("is being rolled back; if that has failed, repeat it");
+    }
+    if (!Restores.isRestore(earlier)) {
+      throw refusal(
+          Restores.obstacle(earlier)
+              .orElse(
+                  "is closed for an import; if none runs, end it with 'sandrift volume import %s --give-up'"
+                      .formatted(volume.name())));
+    }
+    replace(Optional.of(earlier), mark(RestoreTask.RESTORE_MARK, earlier.lineageNumber()));
+    return lineage()
+        .point(earlier.lineageNumber())
+        .filter(point -> point.state() == Point.State.READY)
+        .map(point -> new SnapshotName(volume.name(), point.name()));
+  }
+
+  private SnapshotName close(Runnable vacate) {
+    // A refusal must not close the volume even briefly, since a host may be reconnecting.
+    vacate.run();
+    host.roomCheck().accept(volume);
+    ImportMark closing = mark("closing-", lineage().number());
+    replace(Optional.empty(), closing);
+    try {
+      vacate.run();
+      SnapshotName before = unusedName();
+      Point snapshot = host.snapshots().take(List.of(before), "", host.roomCheck()).get(0);
+      // This changes no data. It drops the remaining sessions, and fences their writes in flight.
+      host.snapshots().rollBack(before, false);
+      replace(Optional.of(closing), mark(RestoreTask.RESTORE_MARK, snapshot.number()));
+      return before;
+    } catch (RuntimeException e) {
+      host.imports().update(volume.id(), mark -> mark.filter(its -> !its.equals(closing)));
+      throw e;
+    }
+  }
+
+  private SnapshotName unusedName() {
+    Lineage lineage = lineage();
+    return IntStream.iterate(1, n -> n + 1)
+        .mapToObj(n -> new SnapshotName(volume.name(), "before-restore-" + n))
+        .filter(name -> lineage.snapshot(volume.id(), name.name()).isEmpty())
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private Lineage lineage() {
+    return host.snapshots().lineages().read(volume.lineage());
+  }
+
+  private void replace(Optional<ImportMark> expected, ImportMark next) {
+    Optional<ImportMark> left =
+        host.imports()
+            .update(volume.id(), found -> found.equals(expected) ? Optional.of(next) : found);
+    if (!left.equals(Optional.of(next))) {
+      throw refusal("was given to another import, restore or rollback meanwhile");
+    }
+  }
+
+  private ImportMark mark(String prefix, long lineageNumber) {
+    return new ImportMark(
+        prefix + job.id(),
+        volume.name(),
+        "backup %s at '%s'".formatted(backup.name().id(), job.order().target()),
+        job.order().at().truncatedTo(ChronoUnit.SECONDS),
+        "",
+        lineageNumber);
+  }
+
+  private BackupException refusal(String reason) {
+    return BackupException.conflict("volume '" + volume.name() + "' " + reason);
+  }
+}

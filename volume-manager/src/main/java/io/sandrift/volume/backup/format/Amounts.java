@@ -1,0 +1,55 @@
+package io.sandrift.volume.backup.format;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How many pieces of a backup aren't zeros.
+ *
+ * @param added those of them that differ from its base
+ */
+public record Amounts(long held, long added) {
+
+  /**
+   * Reads only the pages that differ from the base's, if the base has amounts.
+   *
+   * @return null if a page is damaged
+   */
+  public static @Nullable Amounts of(
+      Repository repository, @Nullable ObjectId top, @Nullable Root base) {
+    try {
+      Count change = new Count(repository, top, base == null ? null : base.top());
+      Amounts before = base == null ? new Amounts(0, 0) : base.amounts();
+      return new Amounts(
+          before == null
+              ? new Count(repository, top, null).added
+              : before.held + change.added - change.replaced,
+          change.added);
+    } catch (DamageException e) {
+      return null;
+    }
+  }
+
+  private static final class Count implements TreeWalk.Visitor {
+    private long added;
+    private long replaced;
+
+    Count(Repository repository, @Nullable ObjectId top, @Nullable ObjectId other) {
+      TreeWalk.differences(repository, top, other, 0, this);
+    }
+
+    @Override
+    public void piece(long piece, @Nullable ObjectId object) {
+      added += object == null ? 0 : 1;
+    }
+
+    @Override
+    public void otherPiece() {
+      replaced++;
+    }
+
+    @Override
+    public void otherDamaged(DamageException damage) {
+      throw damage;
+    }
+  }
+}
