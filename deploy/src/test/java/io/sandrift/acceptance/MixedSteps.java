@@ -122,8 +122,11 @@ final class MixedSteps {
   private void write(Volume volume) throws IOException {
     int offset = BLOCK * random.nextInt(BYTES / BLOCK);
     int most = Math.min(random.nextBoolean() ? 64 << 10 : BYTES, BYTES - offset);
-    byte[] data = new byte[BLOCK * (1 + random.nextInt(most / BLOCK))];
-    boolean isUnmap = random.nextInt(5) == 0;
+    write(volume, offset, BLOCK * (1 + random.nextInt(most / BLOCK)), random.nextInt(5) == 0);
+  }
+
+  private void write(Volume volume, int offset, int length, boolean isUnmap) throws IOException {
+    byte[] data = new byte[length];
     note("%s %s %d+%d".formatted(isUnmap ? "unmap" : "write", volume.name, offset, data.length));
     try (BlockDevice device = cluster.logIn(volume.target)) {
       if (isUnmap) {
@@ -303,6 +306,11 @@ final class MixedSteps {
     }
     String server = any(SERVERS);
     String disk = any(List.of("d1", "d2", ""));
+    for (Volume volume : volumes) {
+      write(volume, 0, BYTES, false);
+    }
+    note("wait until all volumes are closed");
+    cluster.awaitAllClosed();
     note("put back the old " + (disk.isEmpty() ? "directories" : disk) + " of " + server);
     cluster.stopSpare(server);
     if (disk.isEmpty()) {

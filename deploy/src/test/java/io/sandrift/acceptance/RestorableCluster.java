@@ -18,8 +18,11 @@ import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMaps;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -144,6 +147,22 @@ final class RestorableCluster implements AutoCloseable {
       }
       assertThat(attempt).as("the stops that left %s alone in a set", id).isLessThan(5);
       start(id);
+    }
+  }
+
+  /** A server that stops then stays in its sets, since it has nothing to hand over. */
+  void awaitAllClosed() {
+    for (RestartableNode node : running) {
+      patiently()
+          .atMost(LIMIT.multipliedBy(3))
+          .untilAsserted(
+              () -> assertThat(metrics(node)).containsPattern("(?m)^sandrift_volumes_open\\S* 0"));
+    }
+  }
+
+  private static String metrics(RestartableNode node) throws IOException {
+    try (InputStream in = URI.create("http://" + node.admin + "/metrics").toURL().openStream()) {
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
     }
   }
 
