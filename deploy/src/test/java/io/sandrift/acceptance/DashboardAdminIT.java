@@ -228,6 +228,9 @@ class DashboardAdminIT {
     assertThat(run("snapshot list kept")).contains("before-restore-1");
     awaitBackupJobs();
     run("volume delete kept --yes --with-snapshots");
+    assertThat(dashboard.act("restore-all", "label=claim=orders").outcome()).contains("1 of 1");
+    awaitBackupJobs();
+    assertThat(run("volume delete kept --yes")).contains("kept");
     dashboard.open("/backups");
     dashboard.act("remove-backup-target");
     assertThat(run("backup target list")).doesNotContain("nas");

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Restores into existing volumes. */
+/** Restores into existing volumes, and of a whole cluster. */
 @Tag("long")
 @Timeout(120)
 class RestoreIT {
@@ -150,5 +150,37 @@ class RestoreIT {
 
     site.assertHolds("small", backedUp);
     site.assertHolds("coarse", new byte[8 * MIB]);
+  }
+
+  @Test
+  void oneCommandRestoresALostClusterAndThenItsSuccessor() throws Exception {
+    site.run("volume create log --size 1MiB");
+    site.write("log", 0, 4096, 2);
+    byte[] log = site.content("log");
+    site.run("backup create log --to nas");
+    loseTheCluster("second");
+
+    assertThat(site.run("backup restore nas --all --dry-run")).containsPattern("db .* missing");
+    assertThat(site.run("backup restore nas --label team=web")).doesNotContain("log");
+    assertThat(site.run("backup restore nas --all"))
+        .containsPattern("db .* skipped.*\nlog .* restored");
+    site.assertHolds("db", backedUp);
+    site.write("db", 0, 4096, 3);
+    byte[] later = site.content("db");
+    site.run("backup create db --to nas");
+    loseTheCluster("third");
+    site.run("volume create log --size 1MiB");
+
+    assertThat(site.run(1, "backup restore nas --all")).contains("another volume has its name");
+    site.assertHolds("db", later);
+    site.run("volume delete log --yes");
+    site.run("backup restore nas --all");
+    site.assertHolds("log", log);
+  }
+
+  private void loseTheCluster(String next) throws Exception {
+    site.close();
+    site = new BackupSite(files.resolve(next));
+    site.run(addTarget + " --take-over");
   }
 }

@@ -8,6 +8,7 @@ import io.sandrift.server.iscsi.access.ImportMark;
 import io.sandrift.volume.backup.format.BackupName;
 import io.sandrift.volume.backup.format.Repository;
 import io.sandrift.volume.backup.format.Root;
+import io.sandrift.volume.catalog.LabelSelector;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
@@ -20,10 +21,16 @@ import io.sandrift.volume.lineage.SnapshotName;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -194,6 +201,43 @@ public final class Restores {
             .orElseThrow(() -> BackupException.notFound("the backup was just deleted"));
     lossWarning(root).ifPresent(warnings::add);
     return root;
+  }
+
+  /** What restoring all of a target's volumes with these labels would do. */
+  public List<RestorePlan.Step> plan(String targetName, LabelSelector labels) {
+    BackupTarget target = targets.get(targetName);
+    BackupIndex index = new BackupIndex(targets.open(target), tables.ledger(target).read());
+    Map<String, BackupIndex.Entry> newest = new HashMap<>();
+    Set<String> damaged = new HashSet<>();
+    for (BackupIndex.Entry entry : index.read(index.names())) {
+      String id = entry.name().volume();
+      newest.merge(
+          id,
+          entry,
+          BinaryOperator.maxBy(
+              Comparator.comparing(
+                  BackupIndex.Entry::root, Comparator.nullsFirst(Root.BY_DESCENT))));
+      if (entry.root() == null && index.last(id).equals(entry.name())) {
+        damaged.add(id);
+      }
+    }
+    host.mirror().catchUp();
+    List<RestorePlan.Local> here =
+        host.mirror().volumes().stream()
+            .filter(volume -> !volume.isDeleted())
+            .map(
+                volume ->
+                    new RestorePlan.Local(
+                        volume.id().toString(),
+                        volume.name().value(),
+                        tables.status(targetName, volume.id().toString()).notes().origin(),
+                        host.imports().read(volume.id()).filter(Restores::isNewRestore).isPresent(),
+                        running(volume)
+                            .filter(job -> job.order().kind() == BackupJob.Kind.RESTORE)
+                            .map(BackupJob::operation)
+                            .orElse("")))
+            .toList();
+    return RestorePlan.of(List.copyOf(newest.values()), damaged, here, labels);
   }
 
   /** Whether the mark is that of a volume that a restore has made, and not finished. */

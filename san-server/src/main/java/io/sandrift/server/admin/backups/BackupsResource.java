@@ -1,6 +1,7 @@
 package io.sandrift.server.admin.backups;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.admin.http.AdminResource;
@@ -20,6 +21,7 @@ import io.sandrift.server.backup.BackupJob;
 import io.sandrift.server.backup.BackupSchedule;
 import io.sandrift.server.backup.Backups;
 import io.sandrift.server.backup.LockRequest;
+import io.sandrift.server.backup.RestorePlan;
 import io.sandrift.server.backup.Restores;
 import io.sandrift.server.backup.Targets;
 import io.sandrift.server.net.peer.Feature;
@@ -41,6 +43,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -94,6 +97,7 @@ public final class BackupsResource implements AdminResource {
         .get(TARGET + "/backups", Role.VIEWER, guarded(this::list))
         .post(TARGET + "/backups", Role.OPERATOR, guarded(this::create))
         .delete(TARGET + "/backups/{volume}/{id}", Role.ADMIN, guarded(this::delete))
+        .get(TARGET + "/restores", Role.VIEWER, guarded(this::planRestores))
         .post(TARGET + "/restores", Role.ADMIN, guarded(this::restore))
         .post(TARGET + "/verifications", Role.OPERATOR, guarded(this::verify))
         .post(TARGET + "/collections", Role.OPERATOR, guarded(this::collect))
@@ -255,6 +259,21 @@ public final class BackupsResource implements AdminResource {
         views.backup(
             exchange.path("target"), new BackupIndex.Entry(begun.backup().name(), begun.backup())));
     exchange.accepted(begun.job().operation(), view);
+  }
+
+  private void planRestores(Exchange exchange) {
+    String target = exchange.path("target");
+    ObjectNode answer = JsonNodeFactory.instance.objectNode();
+    ArrayNode volumes = answer.putArray("volumes");
+    for (RestorePlan.Step step :
+        backups.restores().plan(target, LabelRequests.selector(exchange))) {
+      volumes.add(
+          views
+              .backup(target, step.backup())
+              .put("state", step.state().name().toLowerCase(Locale.ROOT))
+              .put("detail", step.detail()));
+    }
+    exchange.answer(answer);
   }
 
   private void verify(Exchange exchange) {

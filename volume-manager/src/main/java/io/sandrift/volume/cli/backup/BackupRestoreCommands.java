@@ -4,7 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.cli.AdminClient;
+import io.sandrift.volume.cli.LabelArguments;
 import io.sandrift.volume.cli.NameConverter;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -43,14 +46,16 @@ final class BackupRestoreCommands {
   @Command(
       name = "restore",
       description = {
-        "Restore a backup as a new volume or into an existing one.",
+        "Restore a backup as a new volume or into an existing one, or restore all volumes.",
         "",
         "Hosts are kept out until it is complete. After a failure, the same command fetches only what is missing."
       },
       footer = {
         "  sandrift backup restore offsite db",
         "  sandrift backup restore offsite db --backup 20261221-090000-5f0c1e9a --as db-test",
-        "  sandrift backup restore offsite db --into db"
+        "  sandrift backup restore offsite db --into db",
+        "  sandrift backup restore offsite --all --dry-run",
+        "  sandrift backup restore offsite --label tier=gold"
       })
   static final class Restore implements Runnable {
 
@@ -58,6 +63,7 @@ final class BackupRestoreCommands {
 
     @Parameters(
         index = "1",
+        arity = "0..1",
         paramLabel = "VOLUME",
         description = "Name or id of the volume that was backed up.")
     private String volume = "";
@@ -75,6 +81,17 @@ final class BackupRestoreCommands {
             "With --into: cut off hosts that have the volume. One that logs in again with its file system still mounted will damage it.")
     private boolean isForced;
 
+    @Option(names = "--all", description = "Every volume that this cluster lacks.")
+    private boolean isAll;
+
+    @Option(names = "--label", paramLabel = "SELECTOR", description = LabelArguments.SELECTOR)
+    private List<String> labels = new ArrayList<>();
+
+    @Option(
+        names = "--dry-run",
+        description = "With --all or --label: only show what would be restored.")
+    private boolean isDryRun;
+
     @Option(names = "--backup", paramLabel = "ID", description = "This backup, not the newest.")
     private @Nullable String backup;
 
@@ -88,8 +105,22 @@ final class BackupRestoreCommands {
 
     @Override
     public void run() {
+      boolean isBulk = isAll || !labels.isEmpty();
+      refuse(isBulk != volume.isEmpty(), "name one volume, or say --all or --label");
+      refuse(
+          isBulk && (backup != null || source.as != null || into != null),
+          "--backup, --as and --into are for one volume");
+      refuse(isDryRun && !isBulk, "--dry-run needs --all or --label");
       refuse(into != null && source.as != null, "give --as or --into, not both");
       refuse(isForced && into == null, "--force needs --into");
+      if (isBulk) {
+        BulkRestore restores = new BulkRestore(shared, source.path(), String.join(",", labels));
+        if (!isDryRun) {
+          job.run(restores, BackupMixin.object().put("skipDamaged", skipsDamage));
+        }
+        restores.report();
+        return;
+      }
       ObjectNode body = source.body(volume).put("skipDamaged", skipsDamage);
       if (into != null) {
         body.put("into", into.value()).put("force", isForced);

@@ -29,6 +29,13 @@ final class JobOptions {
     return rate == null ? body : body.put("bytesPerSecond", rate.bytes());
   }
 
+  void run(BulkRestore restores, ObjectNode options) {
+    restores.begin(withRate(options));
+    if (!isDetached) {
+      restores.await();
+    }
+  }
+
   void run(BackupMixin shared, String path, ObjectNode body) {
     AdminClient server = shared.connect();
     JsonNode job = server.post(path, withRate(body));

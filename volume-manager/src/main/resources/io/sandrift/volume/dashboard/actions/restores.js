@@ -1,5 +1,7 @@
-// Restore backups.
-import { time } from "../ui/format.js";
+// Restore one backup, or all volumes of a target.
+import { get, send, withQuery } from "../data/api.js";
+import { many, time } from "../ui/format.js";
+import { column, table } from "../ui/table.js";
 import { begin, targetPath } from "./backups.js";
 import { checkField, choiceField, textField } from "./fields.js";
 
@@ -32,6 +34,43 @@ export const restore = {
         ],
         command: ["backup", standby ? "follow" : "restore", target, standby ? volumeId : volume, { backup, as, into, force }],
         run: begin(`${targetPath(target)}/restores`, { volume: volumeId, backup, as, into, force, standby }, "The restore has begun."),
+      };
+    },
+  }),
+};
+
+const STEPS = [
+  column("Volume", (each) => each.volume),
+  column("As of", (each) => (each.taken ? time(each.taken) : "–")),
+  column("State", (each) => (each.detail ? `${each.state}: ${each.detail}` : each.state), { kind: "text" }),
+];
+
+export const restoreAll = {
+  id: "restore-all",
+  label: "Restore all",
+  role: "admin",
+  open: (target) => ({
+    title: `Restore the volumes at ${target}`,
+    fields: [textField("label", "Only with these labels", { isOptional: true, placeholder: "team=web" })],
+    async plan({ label }) {
+      const path = `${targetPath(target)}/restores`;
+      const { volumes } = await get(withQuery(path, { label }));
+      const missing = volumes.filter((each) => each.state === "missing");
+      return {
+        notes: ["Each missing volume comes back under its name, with its newest backup."],
+        detail: volumes.length > 0 && table(STEPS, volumes),
+        obstacle: missing.length === 0 && "There is nothing to restore.",
+        command: ["backup", "restore", target, label ? { label } : { all: true }],
+        async run() {
+          const warnings = [];
+          let begun = 0;
+          for (const { volume, volumeId, id } of missing) {
+            const job = await send("POST", path, { volume: volumeId, backup: id }).catch((error) => ({ warnings: [error.message] }));
+            warnings.push(...job.warnings.map((words) => `${volume}: ${words}`));
+            begun += job.id ? 1 : 0;
+          }
+          return { text: `${begun} of ${many(missing.length, "restore")} began.`, tone: begun < missing.length ? "bad" : "good", warnings };
+        },
       };
     },
   }),

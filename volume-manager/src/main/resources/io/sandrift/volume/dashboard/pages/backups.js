@@ -2,7 +2,7 @@
 import { addSchedule, addTarget, keeps, removeSchedule, removeTarget } from "../actions/backup-setup.js";
 import { acceptLoss, backUp, cancelJob, deleteBackup, promote, targetPath, verify } from "../actions/backups.js";
 import { actionButton } from "../actions/dialog.js";
-import { restore } from "../actions/restores.js";
+import { restore, restoreAll } from "../actions/restores.js";
 import { errorOf, read } from "../data/queries.js";
 import { route } from "../data/route.js";
 import { box } from "../ui/dom.js";
@@ -128,7 +128,7 @@ export function backupTargetPage(target) {
     ]),
   ];
   return [
-    pageHead(target, { parent: link("#/backups", "Backups") }),
+    pageHead(target, { parent: link("#/backups", "Backups"), actions: actionButton(restoreAll, target) }),
     box(
       "panel",
       box("toolbar", searchBox("Search by volume or label")),

@@ -1,0 +1,107 @@
+package io.sandrift.server.backup;
+
+import io.sandrift.volume.backup.format.Root;
+import io.sandrift.volume.catalog.LabelSelector;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Decides which of a target's volumes a cluster lacks, and can restore without a question. Pure.
+ */
+public final class RestorePlan {
+
+  /** What is to be done about one volume. */
+  public enum State {
+    MISSING,
+    RESTORING,
+    SKIPPED,
+    UNCLEAR
+  }
+
+  /**
+   * @param detail the operation if it is being restored; else the reason, which may be empty
+   */
+  public record Step(BackupIndex.Entry backup, State state, String detail) {}
+
+  /**
+   * A volume of this cluster.
+   *
+   * @param origin the volume that it was restored from; may be empty
+   * @param operation of the restore that writes it; may be empty
+   */
+  record Local(String id, String name, String origin, boolean isIncomplete, String operation) {}
+
+  private RestorePlan() {}
+
+  /**
+   * @param newest of each volume, the newest backup whose root can be read, if any can
+   * @param damaged the volumes with a newer one that can't
+   */
+  static List<Step> of(
+      List<BackupIndex.Entry> newest, Set<String> damaged, List<Local> here, LabelSelector labels) {
+    Set<String> living = here.stream().map(Local::id).collect(Collectors.toSet());
+    Map<String, Local> byName =
+        here.stream().collect(Collectors.toMap(Local::name, its -> its, (one, other) -> one));
+    Map<String, List<Root>> namesakes =
+        newest.stream()
+            .flatMap(entry -> Stream.ofNullable(entry.root()))
+            .collect(Collectors.groupingBy(Root::volumeName));
+    return newest.stream()
+        .filter(entry -> entry.root() == null || labels.matches(entry.root().labels()))
+        .map(
+            entry -> {
+              Root root = entry.root();
+              String id = entry.name().volume();
+              if (living.contains(id)) {
+                return new Step(entry, State.SKIPPED, "it exists");
+              }
+              if (root == null) {
+                return new Step(entry, State.UNCLEAR, "none of its backups can be read");
+              }
+              List<Root> all = namesakes.getOrDefault(root.volumeName(), List.of());
+              if (isReplaced(root, all)) {
+                return new Step(entry, State.SKIPPED, "a volume restored from it took its place");
+              }
+              Local holder = byName.get(root.volumeName());
+              if (holder != null && !holder.origin().equals(id)) {
+                return unclear(entry, "another volume has its name");
+              }
+              if (holder != null && !holder.operation().isEmpty()) {
+                return new Step(entry, State.RESTORING, holder.operation());
+              }
+              if (holder != null && !holder.isIncomplete()) {
+                return new Step(entry, State.SKIPPED, "it exists");
+              }
+              if (holder == null
+                  && all.stream()
+                          .filter(its -> !isReplaced(its, all) && labels.matches(its.labels()))
+                          .count()
+                      > 1) {
+                return unclear(entry, "several volumes had this name");
+              }
+              return damaged.contains(id)
+                  ? unclear(entry, "the root of a newer backup is damaged")
+                  : new Step(entry, State.MISSING, "");
+            })
+        .sorted(Comparator.comparing(RestorePlan::order))
+        .toList();
+  }
+
+  private static boolean isReplaced(Root root, List<Root> namesakes) {
+    return namesakes.stream().anyMatch(other -> other.origin().equals(root.name().volume()));
+  }
+
+  private static Step unclear(BackupIndex.Entry entry, String reason) {
+    return new Step(
+        entry, State.UNCLEAR, reason + "; restore it by its id, " + entry.name().volume());
+  }
+
+  private static String order(Step step) {
+    Root root = step.backup().root();
+    return root == null ? "~" : root.volumeName() + " " + root.name().id();
+  }
+}

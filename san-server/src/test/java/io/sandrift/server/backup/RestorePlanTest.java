@@ -1,0 +1,89 @@
+package io.sandrift.server.backup;
+
+import static io.sandrift.server.backup.RestorePlan.State.MISSING;
+import static io.sandrift.server.backup.RestorePlan.State.RESTORING;
+import static io.sandrift.server.backup.RestorePlan.State.SKIPPED;
+import static io.sandrift.server.backup.RestorePlan.State.UNCLEAR;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sandrift.load.json.Json;
+import io.sandrift.server.backup.RestorePlan.Local;
+import io.sandrift.volume.backup.format.BackupName;
+import io.sandrift.volume.backup.format.Root;
+import io.sandrift.volume.catalog.LabelSelector;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class RestorePlanTest {
+  private final List<BackupIndex.Entry> newest = new ArrayList<>();
+  private final Set<String> damaged = new HashSet<>();
+
+  private void backUp(String id, String name, String origin) {
+    BackupName backup = new BackupName(id, "backup-" + newest.size());
+    var none = Json.MAPPER.createObjectNode();
+    Root.Descent descent = new Root.Descent(1, "", none, origin, null);
+    newest.add(
+        new BackupIndex.Entry(
+            backup,
+            new Root(
+                backup, name, id, 1, 0, 0, false, 512, none, Root.Access.CLOSED, null, descent)));
+  }
+
+  private List<RestorePlan.State> states(Local... here) {
+    return RestorePlan.of(newest, damaged, List.of(here), LabelSelector.ALL).stream()
+        .map(RestorePlan.Step::state)
+        .toList();
+  }
+
+  @Test
+  void unrelatedVolumesOfOneNameNeedAChoice() {
+    backUp("a", "db", "");
+    backUp("b", "db", "");
+
+    assertThat(states()).containsExactly(UNCLEAR, UNCLEAR);
+  }
+
+  @Test
+  void ofAChainOfRestoredVolumesTheLastComesBackWhateverTheDates() {
+    backUp("c", "db", "b");
+    backUp("a", "db", "");
+    backUp("b", "db", "a");
+
+    assertThat(states()).containsExactly(MISSING, SKIPPED, SKIPPED);
+  }
+
+  @Test
+  void aCopyUnderAnotherNameReplacesNothing() {
+    backUp("a", "db", "");
+    backUp("b", "db-test", "a");
+
+    assertThat(states(new Local("b", "db-test", "a", false, ""))).containsExactly(MISSING, SKIPPED);
+  }
+
+  @Test
+  void aRenamedVolumeIsNotRestoredUnderItsOldName() {
+    backUp("a", "db", "");
+
+    assertThat(states(new Local("a", "orders", "", false, ""))).containsExactly(SKIPPED);
+  }
+
+  @Test
+  void anUnfinishedRestoreIsAwaitedOrRepeated() {
+    backUp("a", "db", "");
+
+    assertThat(states(new Local("b", "db", "a", true, "backup-1"))).containsExactly(RESTORING);
+    assertThat(states(new Local("b", "db", "a", true, ""))).containsExactly(MISSING);
+  }
+
+  @Test
+  void olderDataAreNotTakenInPlaceOfADamagedBackup() {
+    backUp("a", "db", "");
+    damaged.add("a");
+    newest.add(new BackupIndex.Entry(new BackupName("b", "backup"), null));
+
+    assertThat(states()).containsExactly(UNCLEAR, UNCLEAR);
+  }
+}
