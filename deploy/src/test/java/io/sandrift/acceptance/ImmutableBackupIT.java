@@ -157,6 +157,41 @@ class ImmutableBackupIT {
   }
 
   @Test
+  void aBackupRestoresBeneathVersionsThatMinioLetsAClientBackdate() throws Exception {
+    site.run("volume create dated --size 8MiB");
+    site.write("dated", 0, MIB, 1);
+    site.run(add("dated", "locked") + " --immutable-for 30d");
+    backUp("dated", "dated");
+    Instant before = Instant.now();
+    VersionedStore store = store("dated", "locked");
+    for (VersionedStore.Version version : store.versions("", "").versions()) {
+      client
+          .path("locked", "dated/" + version.name())
+          .method(HttpMethod.PUT)
+          .header("x-minio-source-mtime", "2020-01-01T00:00:00Z")
+          .requestBody(new byte[100])
+          .execute();
+    }
+    assertThat(store.versionsOf("immutable.json").get(0).stored())
+        .isEqualTo("2020-01-01T00:00:00Z");
+
+    assertThat(site.run(add("dated", "locked") + " --as-of " + before)).contains("overwritten");
+    site.run("backup restore dated dated --as undated");
+
+    site.run("access open undated");
+    site.assertHolds("undated", site.content("dated"));
+  }
+
+  @Test
+  void aLockedBackupIsNotDeleted() throws Exception {
+    site.run("volume create held --size 8MiB");
+    site.run(add("held", "locked") + " --immutable-for 30d");
+    String id = backUp("held", "held");
+
+    assertThat(site.run(4, "backup delete held held " + id + " --yes")).contains("immutable until");
+  }
+
+  @Test
   void spaceComesBackOnceTheLocksHaveEnded() throws Exception {
     site.run("volume create brief --size 8MiB");
     site.write("brief", 0, MIB, 1);

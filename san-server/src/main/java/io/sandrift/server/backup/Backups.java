@@ -4,6 +4,7 @@ import io.sandrift.load.task.Worker;
 import io.sandrift.volume.backup.format.BackupName;
 import io.sandrift.volume.backup.retention.TargetLedger;
 import io.sandrift.volume.catalog.Volume;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -217,6 +218,12 @@ public final class Backups implements AutoCloseable {
     BackupTarget target = targets.writable(collection.target());
     BackupIndex index = index(target);
     BackupName name = named(target, index, volume).find(backup);
+    Instant lockedUntil = targets.open(target).lockedUntil(name);
+    if (lockedUntil.isAfter(host.clock().instant())) {
+      throw BackupException.conflict(
+          "backup %s is immutable until %s; nobody can delete it before"
+              .formatted(name.id(), lockedUntil));
+    }
     TargetLedger.Store ledger = tables.ledger(target);
     if (ledger.read().deleted().size() >= TargetLedger.MOST_DELETED) {
       throw BackupException.conflict(

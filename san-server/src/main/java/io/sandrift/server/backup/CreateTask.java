@@ -349,6 +349,7 @@ final class CreateTask implements JobTask {
                   host.clock().instant())
               .stream()
               .map(Root::name)
+              .filter(name -> !repository.lockedUntil(name).isAfter(host.clock().instant()))
               .limit(TargetLedger.MOST_DELETED / 8)
               .toList();
       ledger.update(before -> before.delete(expired));

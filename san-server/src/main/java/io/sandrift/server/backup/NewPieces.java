@@ -11,6 +11,7 @@ import io.sandrift.volume.backup.transfer.Pieces;
 import io.sandrift.volume.backup.transfer.Supervisor;
 import io.sandrift.volume.backup.transfer.Verification;
 import io.sandrift.volume.backup.transfer.Window;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +52,7 @@ record NewPieces(Repository repository, Supervisor supervisor, Executor threads)
 
   /** Reads a whole backup, and sends its damaged pieces again under their names. */
   void mend(Root backup, Pieces snapshot) {
+    Instant lockedUntil = repository.lockedUntil(backup.name());
     List<BackupName> only = List.of(backup.name());
     PieceRanges damaged =
         new Verification(repository, supervisor, threads)
@@ -73,6 +75,13 @@ record NewPieces(Repository repository, Supervisor supervisor, Executor threads)
                           "a piece that the target has lost differs in the volume; repeat the backup");
                     }
                     supervisor.written(repository.write(object, content));
+                    repository
+                        .immutable()
+                        .filter(store -> lockedUntil.isAfter(Instant.EPOCH))
+                        .ifPresent(
+                            store ->
+                                repository.run(
+                                    () -> store.lock(object.name(), false, lockedUntil)));
                   });
             }
           });

@@ -7,9 +7,11 @@ import io.sandrift.volume.backup.retention.RetentionRule;
 import io.sandrift.volume.backup.target.TargetException;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.schedule.Interval;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
@@ -28,12 +30,16 @@ final class StandbyWatch implements AutoCloseable {
   /** The prefix of a standby volume's failure message that is retried without a pause. */
   private static final String UNREADABLE = "the target can't be read: ";
 
+  /** S3 charges for each look. */
+  private static final Duration BUCKET_PAUSE = Duration.ofMinutes(1);
+
   private final BackupHost host;
   private final BackupTables tables;
   private final Targets targets;
   private final Restores restores;
   private final Worker threads = new Worker("backup-standbys", 8);
   private final Set<String> beingLookedAt = ConcurrentHashMap.newKeySet();
+  private final Map<String, Long> lookedAtNanos = new ConcurrentHashMap<>();
 
   StandbyWatch(BackupHost host, BackupTables tables, Targets targets, Restores restores) {
     this.host = host;
@@ -61,6 +67,9 @@ final class StandbyWatch implements AutoCloseable {
   private void look(String name, List<Standby> standbys) {
     try {
       BackupTarget target = targets.get(name);
+      if (target.location().needsCredentials() && !isBucketDue(name)) {
+        return;
+      }
       BackupIndex index = new BackupIndex(targets.open(target), tables.ledger(target).read());
       standbys.forEach(standby -> restores.update(standby.volume().toString(), index));
     } catch (TargetException | BackupException | WrongKeyException e) {
@@ -76,6 +85,13 @@ final class StandbyWatch implements AutoCloseable {
     } finally {
       beingLookedAt.remove(name);
     }
+  }
+
+  private boolean isBucketDue(String target) {
+    long now = System.nanoTime();
+    return now
+        == lookedAtNanos.merge(
+            target, now, (last, any) -> now - last < BUCKET_PAUSE.toNanos() ? last : now);
   }
 
   private static boolean wasUnreadable(Standby standby) {

@@ -187,7 +187,7 @@ public final class Targets {
   private void requireNoOlderServers() {
     Set<ServerId> older =
         new ClusterVersions(host.zookeeper(), absent -> false, System::nanoTime)
-            .lacking(Feature.COUNTED_LOSSES, host.membership().members());
+            .lacking(Feature.IMMUTABLE_BACKUPS, host.membership().members());
     if (!older.isEmpty()) {
       throw BackupException.conflict(
           "this target can't be used until every server runs this version; upgrade or remove "

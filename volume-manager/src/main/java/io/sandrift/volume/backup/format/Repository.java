@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -72,8 +73,13 @@ public final class Repository {
    * @throws WrongKeyException if the repository has another key
    */
   public static Optional<Repository> find(ObjectStore store, String key, Retry retry) {
+    return intact(store, retry, MARKER, store::getListed, its -> find(store, key, retry, its));
+  }
+
+  private static Optional<Repository> find(
+      ObjectStore store, String key, Retry retry, Supplier<Optional<byte[]>> version) {
     byte[] parsed = BackupKey.parse(key);
-    return marker(retry.call(() -> store.getListed(MARKER)))
+    return marker(retry.call(version))
         .map(
             marker -> {
               ObjectCodec codec = new ObjectCodec(marker.id(), parsed);
@@ -134,7 +140,7 @@ public final class Repository {
   }
 
   public boolean isPresent() {
-    return marker(retry.call(() -> store.get(MARKER)))
+    return intact(store, retry, MARKER, store::get, its -> marker(retry.call(its)))
         .filter(marker -> marker.id().equals(id))
         .isPresent();
   }
@@ -221,17 +227,26 @@ public final class Repository {
   }
 
   byte[] read(ObjectId object, int length) {
+    return intact(store, retry, object.name(), store::get, its -> read(object, length, its));
+  }
+
+  /** Reads an object. If that fails among immutable backups, its oldest intact version counts. */
+  private static <T> T intact(
+      ObjectStore store,
+      Retry retry,
+      String name,
+      Function<String, Optional<byte[]>> usual,
+      Function<Supplier<Optional<byte[]>>, T> read) {
     try {
-      return read(object, length, () -> store.get(object.name()));
-    } catch (DamageException | TargetException failure) {
+      return read.apply(() -> usual.apply(name));
+    } catch (DamageException | TargetException | WrongKeyException failure) {
       if (!(store instanceof ImmutableStore immutable) || isTransient(failure)) {
         throw failure;
       }
-      for (Supplier<Optional<byte[]>> version :
-          retry.call(() -> immutable.candidates(object.name()))) {
+      for (Supplier<Optional<byte[]>> version : retry.call(() -> immutable.candidates(name))) {
         try {
-          return read(object, length, version);
-        } catch (DamageException | TargetException e) {
+          return read.apply(version);
+        } catch (DamageException | TargetException | WrongKeyException e) {
           if (isTransient(e)) {
             throw e;
           }
@@ -291,12 +306,21 @@ public final class Repository {
 
   /** Reads a backup's root; empty if there is no such backup. */
   public Optional<Root> root(BackupName backup) {
-    return retry.call(() -> store.get(backup.root())).map(stored -> decode(backup, stored));
+    return root(backup, store::get);
   }
 
   /** As {@link #root}, for a backup that a list has just shown. It seldom costs a request. */
   public Optional<Root> listedRoot(BackupName backup) {
-    return retry.call(() -> store.getListed(backup.root())).map(stored -> decode(backup, stored));
+    return root(backup, store::getListed);
+  }
+
+  private Optional<Root> root(BackupName backup, Function<String, Optional<byte[]>> usual) {
+    return intact(
+        store,
+        retry,
+        backup.root(),
+        usual,
+        its -> retry.call(its).map(stored -> decode(backup, stored)));
   }
 
   private Root decode(BackupName backup, byte[] stored) {
