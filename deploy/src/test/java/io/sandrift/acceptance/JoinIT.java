@@ -68,6 +68,7 @@ class JoinIT {
     assertThat(c.join(ExitCode.DENIED, token)).contains("already used, by b");
     assertThat(c.cluster).doesNotExist();
     assertThat(a.admin("cluster members")).containsPattern("b .* witness +observer +up");
+    assertThat(a.admin("cluster status")).contains("the cluster can't fail over. Only a votes");
     assertThat(a.logs() + b.logs()).doesNotContain(JoinToken.parse(token).secret());
   }
 
@@ -136,7 +137,7 @@ class JoinIT {
     b.join(0, a.token());
     assertIntact(b);
 
-    a.admin("server remove c");
+    assertThat(a.admin("server remove c")).contains("without c, the cluster has no failover");
     await().atMost(LIMIT).until(() -> c.process("zookeeper").isEmpty());
     assertThat(c.cluster.resolve("authority.key")).doesNotExist();
     eventually(

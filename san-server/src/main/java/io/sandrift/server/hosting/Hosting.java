@@ -13,6 +13,7 @@ import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.lineage.SnapshotName;
 import io.sandrift.volume.mirror.CatalogMirror;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -96,6 +97,11 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
               follower.inTurn(
                   opener.withLogins(lineages.ids()).iterator(), lineages::forgetEarlierLogins));
     }
+  }
+
+  /** Old lost logins are forgotten by this time, and none before this call. */
+  public void expireBy(InstantSource sureTime) {
+    opener.expireBy(sureTime);
   }
 
   /** Whether there are so few volumes that none is closed. */

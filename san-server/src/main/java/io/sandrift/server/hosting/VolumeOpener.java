@@ -53,6 +53,7 @@ public final class VolumeOpener {
   private final PartitionMaps maps;
   private final Lineages lineages;
   private final NexusEpochZnodes epochs;
+  private volatile InstantSource earliest = () -> Instant.EPOCH;
   private final PeerServer peers;
   private final PeerLinks links;
   private final Replication replication;
@@ -167,7 +168,11 @@ public final class VolumeOpener {
 
   /** See {@link NexusEpochZnodes#forgetEarlier}; only while the lineage has no logins here. */
   void forgetEarlierLogins(VolumeId id) {
-    epochs.forgetEarlier(id, Instant.now());
+    epochs.forgetEarlier(id, earliest.instant());
+  }
+
+  void expireBy(InstantSource sureTime) {
+    earliest = sureTime;
   }
 
   /** Opens a volume or a snapshot. Blocks on ZooKeeper. */

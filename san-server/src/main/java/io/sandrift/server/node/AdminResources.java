@@ -339,7 +339,7 @@ final class AdminResources {
             moves,
             clones,
             new BackupOperations(jobs.backups())),
-        new ServersResource(distribution, status, removal, gone, redundancies, clock),
+        new ServersResource(distribution, status, removal, gone, redundancies),
         new ClusterResource(
             status,
             usageQuery,

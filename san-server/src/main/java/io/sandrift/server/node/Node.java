@@ -193,7 +193,7 @@ public final class Node implements AutoCloseable {
         .start(
             queries.redundancies()::copiesOf,
             () -> distribution.maintenance().ends().containsKey(storage.self()));
-    parts.add(new ScheduleRounds(storage, cluster, volumes, queries.snapshotRoom(), clock)).start();
+    parts.add(new ScheduleRounds(storage, cluster, volumes, queries.snapshotRoom())).start();
     // Added last, so that a shutdown runs these first, while everything else still works.
     AutoCloseable sessions = cluster.portals().server()::endSessions;
     parts.add(sessions);

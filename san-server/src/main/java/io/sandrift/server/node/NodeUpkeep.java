@@ -59,6 +59,8 @@ record NodeUpkeep(
                     clock,
                     settings.get(ServerSettings.VOLUME_TRASH)))
             .start();
+    hosting.expireBy(checked::earliest);
+    access.abandoned().expireBy(checked::earliest);
     Trash trash = NodeTrash.start(settings, storage, cluster, data, access, checked, parts);
     Snapshots snapshots =
         parts.add(

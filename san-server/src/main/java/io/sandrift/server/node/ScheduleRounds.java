@@ -11,7 +11,6 @@ import io.sandrift.server.iscsi.access.ImportMarks;
 import io.sandrift.volume.lineage.SnapshotName;
 import io.sandrift.volume.schedule.ScheduleRunner;
 import io.sandrift.volume.schedule.Schedules;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 
@@ -36,11 +35,7 @@ final class ScheduleRounds implements ScheduleRunner.Actions, AutoCloseable {
   private final Worker threads = new Worker("schedules", THREADS);
 
   ScheduleRounds(
-      StorageStage storage,
-      ClusterStage cluster,
-      VolumeStage volumes,
-      SnapshotRoom room,
-      Clock clock) {
+      StorageStage storage, ClusterStage cluster, VolumeStage volumes, SnapshotRoom room) {
     this.room = room;
     this.imports = volumes.access().imports();
     this.self = storage.self();
@@ -49,7 +44,11 @@ final class ScheduleRounds implements ScheduleRunner.Actions, AutoCloseable {
     this.schedules = volumes.upkeep().schedules();
     this.runner =
         new ScheduleRunner(
-            volumes.upkeep().schedules(), volumes.catalog(), snapshots.lineages(), this, clock);
+            volumes.upkeep().schedules(),
+            volumes.catalog(),
+            snapshots.lineages(),
+            this,
+            volumes.upkeep().clock());
   }
 
   void start() {

@@ -81,11 +81,13 @@ public record Schedule(Interval every, TimeOfDay start, int keep, Instant next, 
    * Returns this schedule's snapshots, except the newest {@code keep} and any that are published.
    *
    * @param snapshots all snapshots of the volume, the oldest first
+   * @param isClockInDoubt keeps twice as many, since a wrong clock begins periods that push the
+   *     real ones out. Keeping all would reach the limit of snapshots
    */
-  List<Point> expired(List<Point> snapshots) {
+  List<Point> expired(List<Point> snapshots, boolean isClockInDoubt) {
     List<Point> own = snapshots.stream().filter(this::hasTaken).toList();
     return own.stream()
-        .limit(Math.max(0, own.size() - keep))
+        .limit(Math.max(0, own.size() - (isClockInDoubt ? 2L * keep : keep)))
         .filter(snapshot -> !snapshot.isPublished())
         .toList();
   }

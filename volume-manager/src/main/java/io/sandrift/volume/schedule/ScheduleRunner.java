@@ -1,5 +1,6 @@
 package io.sandrift.volume.schedule;
 
+import io.sandrift.load.task.CheckedClock;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
@@ -9,7 +10,6 @@ import io.sandrift.volume.lineage.Lineages;
 import io.sandrift.volume.lineage.Point;
 import io.sandrift.volume.lineage.SnapshotName;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -42,7 +42,7 @@ public final class ScheduleRunner {
   private final VolumeCatalog catalog;
   private final Lineages lineages;
   private final Actions actions;
-  private final InstantSource clock;
+  private final CheckedClock clock;
 
   /** A lineage has one cut at a time, so it has one task at a time. */
   private final Set<VolumeId> busyLineages = ConcurrentHashMap.newKeySet();
@@ -52,7 +52,7 @@ public final class ScheduleRunner {
       VolumeCatalog catalog,
       Lineages lineages,
       Actions actions,
-      InstantSource clock) {
+      CheckedClock clock) {
     this.schedules = schedules;
     this.catalog = catalog;
     this.lineages = lineages;
@@ -140,8 +140,13 @@ public final class ScheduleRunner {
   /** Prunes by the schedule's current settings, because a user may have asked to keep more. */
   private void prune(Volume volume, Interval every) {
     List<Point> snapshots = lineages.read(volume.lineage()).snapshotsOf(volume.id());
+    boolean isClockInDoubt = clock.doubt().isPresent();
     List<Point> expired =
-        schedules.of(volume).find(every).map(now -> now.expired(snapshots)).orElse(List.of());
+        schedules
+            .of(volume)
+            .find(every)
+            .map(now -> now.expired(snapshots, isClockInDoubt))
+            .orElse(List.of());
     for (Point snapshot : expired) {
       try {
         // A snapshot may have taken long, and another volume may have this one's name by now.

@@ -3,6 +3,7 @@ package io.sandrift.volume.schedule;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.sandrift.load.task.CheckedClock;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.lineage.LineageException;
 import io.sandrift.volume.lineage.Lineages;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -24,6 +26,7 @@ class ScheduleRunnerTest extends WithZooKeeper implements ScheduleRunner.Actions
   private static final Interval HOURLY = Interval.parse("1h");
 
   private String held = "";
+  private Optional<String> doubt = Optional.empty();
   private Instant now;
   private Runnable beforeNextCut;
   private Lineages lineages;
@@ -50,6 +53,20 @@ class ScheduleRunnerTest extends WithZooKeeper implements ScheduleRunner.Actions
   void anHourlyScheduleTakesOneSnapshotAnHourAndKeepsTheNewest() {
     runAt("09:30", "10:00", "11:00", "11:59");
     assertThat(snapshots()).containsExactly(auto("1000"), auto("1100"));
+  }
+
+  @Test
+  void aClockInDoubtPrunesOnlyBeyondTwiceTheKeep() {
+    runAt("09:30", "10:00");
+    doubt = Optional.of("it has jumped");
+    runAt("15:00", "16:00");
+    assertThat(snapshots()).containsExactly(auto("0900"), auto("1000"), auto("1500"), auto("1600"));
+    runAt("17:00");
+    assertThat(snapshots()).hasSize(4).startsWith(auto("1000"));
+
+    doubt = Optional.empty();
+    runAt("18:00");
+    assertThat(snapshots()).containsExactly(auto("1700"), auto("1800"));
   }
 
   @Test
@@ -192,7 +209,32 @@ class ScheduleRunnerTest extends WithZooKeeper implements ScheduleRunner.Actions
   }
 
   private ScheduleRunner runner() {
-    return new ScheduleRunner(schedules, catalog, lineages, this, () -> now);
+    return new ScheduleRunner(
+        schedules,
+        catalog,
+        lineages,
+        this,
+        new CheckedClock() {
+          @Override
+          public Instant instant() {
+            return now;
+          }
+
+          @Override
+          public Instant earliest() {
+            return now;
+          }
+
+          @Override
+          public Instant latest() {
+            return now;
+          }
+
+          @Override
+          public Optional<String> doubt() {
+            return doubt;
+          }
+        });
   }
 
   private void awaitKnown() {

@@ -23,7 +23,6 @@ import io.sandrift.volume.redundancy.Redundancy;
 import io.sandrift.volume.text.Words;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -48,9 +47,7 @@ public final class ServersResource implements AdminResource {
       ServerStatus status,
       ServerRemoval removal,
       GoneServers gone,
-      RedundancyQuery redundancies,
-      InstantSource clock) {
-
+      RedundancyQuery redundancies) {
     this.gone = Objects.requireNonNull(gone);
     this.redundancies = Objects.requireNonNull(redundancies);
     this.distribution = Objects.requireNonNull(distribution);

@@ -12,6 +12,7 @@ import io.sandrift.volume.catalog.VolumeId;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -73,11 +74,17 @@ public final class AbandonedLogins {
   private final CuratorFramework zookeeper;
   private final PeerRpc peers;
   private final LostLogins lost;
+  private volatile InstantSource earliest = () -> Instant.EPOCH;
 
   public AbandonedLogins(CuratorFramework zookeeper, PeerCalls peers, LostLogins lost) {
     this.zookeeper = zookeeper;
     this.peers = new PeerRpc(peers);
     this.lost = lost;
+  }
+
+  /** Old lost logins are forgotten by this time, and none before this call. */
+  public void expireBy(InstantSource sureTime) {
+    earliest = sureTime;
   }
 
   /** Starts answering other servers' requests to fence the revoked logins of a lineage. */
@@ -254,7 +261,7 @@ public final class AbandonedLogins {
     if (NexusEpochZnodes.isOwnWay(login.getPath(), place.server())) {
       return completedFuture(null);
     }
-    if (place.isLost() && NexusEpochZnodes.isOverdue(login, Instant.now())) {
+    if (place.isLost() && NexusEpochZnodes.isOverdue(login, earliest.instant())) {
       // No host has resumed this login, and it would slow down each later one.
       return LoginZnodes.delete(zookeeper, login);
     }

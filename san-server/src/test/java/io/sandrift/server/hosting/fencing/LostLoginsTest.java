@@ -163,6 +163,17 @@ class LostLoginsTest {
   }
 
   @Test
+  void aLostLoginIsForgottenOnlyByTheSureTime() throws Exception {
+    fenceExcept(HERE);
+    abandoned.endBefore(primary, "new").get();
+    assertThat(wasLost()).isTrue();
+
+    abandoned.expireBy(() -> Instant.now().plus(NexusEpochZnodes.LOST_KEPT.multipliedBy(2)));
+    abandoned.endBefore(primary, "new").get();
+    assertThat(wasLost()).isFalse();
+  }
+
+  @Test
   void aNewLoginOrOneFromALiveServerHasLostNothing() throws Exception {
     assertThat(lost.wasLost(volume.id(), "new").get()).isFalse();
     assertThat(wasLost()).isFalse();

@@ -6,6 +6,7 @@ import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminOption;
 import io.sandrift.volume.cli.ApiPaths;
+import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.Consent;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.OperationWatch;
@@ -74,7 +75,7 @@ public final class ServerRemoveCommand implements Runnable {
     boolean hasServer = member.isEmpty() || member.get().path("hasServer").asBoolean();
     List<String> costs = new ArrayList<>();
     member.map(its -> its.path("removalCost").textValue()).ifPresent(costs::add);
-    if (hasServer && !isRunning(client) && !client.get("/v1/trash").path("volumes").isEmpty()) {
+    if (hasServer && !isRunning(client) && hasTrash(client)) {
       costs.add(
           server
               + " isn't running, so volumes in the trash that have data only there are purged; start it first to keep them");
@@ -94,6 +95,18 @@ public final class ServerRemoveCommand implements Runnable {
       out.println(server + " owns nothing and serves nobody; it can be stopped now, or stay off");
     }
     out.flush();
+  }
+
+  private static boolean hasTrash(AdminClient client) {
+    try {
+      return !client.get("/v1/trash").path("volumes").isEmpty();
+    } catch (CommandFailure e) {
+      if (e.exitCode() == ExitCode.NOT_FOUND) {
+        // The server is of an older version.
+        return false;
+      }
+      throw e;
+    }
   }
 
   private boolean isRunning(AdminClient client) {
