@@ -140,8 +140,11 @@ public final class DiskLoop extends SingleThreadIoEventLoop {
       while (!isOver()) {
         runIo();
         runAllTasks(TASK_NANOS);
-        if (!makeCalls(self)) {
-          return;
+        // Twice, since the end of a call often brings the next one: a write, then its sync.
+        for (int round = 0; round < 2; round++) {
+          if (!makeCalls(self)) {
+            return;
+          }
         }
       }
     } finally {

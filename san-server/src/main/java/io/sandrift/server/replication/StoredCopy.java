@@ -86,6 +86,13 @@ final class StoredCopy implements LocalCopy {
   }
 
   @Override
+  public void markAhead(Range range) {
+    if (!isClosed && isPossible(range)) {
+      mark(range);
+    }
+  }
+
+  @Override
   public void read(Range range, View view, Consumer<@Nullable Content> then) {
     int length = (int) range.length();
     ByteBuf buffer = ByteBufAllocator.DEFAULT.directBuffer(length, length).writerIndex(length);

@@ -73,6 +73,7 @@ public final class ExtentStore implements AutoCloseable {
   private final ExecutorService ioThreads;
   private final IoDispatcher gate;
   private final InlineIo inline;
+  private final MissedReads misses;
   private final AtomicInteger waitingReads = new AtomicInteger();
   private final DiskTimes times = new DiskTimes();
   private final DiskFailureDetector failures = new DiskFailureDetector();
@@ -157,6 +158,7 @@ public final class ExtentStore implements AutoCloseable {
             });
     threads.allowCoreThreadTimeOut(true);
     this.ioThreads = threads;
+    this.misses = new MissedReads(threads);
   }
 
   /**
@@ -391,6 +393,10 @@ public final class ExtentStore implements AutoCloseable {
 
   AtomicInteger waitingReads() {
     return waitingReads;
+  }
+
+  MissedReads misses() {
+    return misses;
   }
 
   InlineIo inline() {

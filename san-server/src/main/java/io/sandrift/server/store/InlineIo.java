@@ -54,6 +54,21 @@ final class InlineIo {
     onLoop(new Call(volume, true, work, then));
   }
 
+  /** Runs a task when the calling loop has handled what it has received; elsewhere at once. */
+  void afterTurn(VolumeId volume, Runnable task) {
+    onLoop(new Call(volume, false, () -> null, none -> task.run()));
+  }
+
+  /** Turns a bug into a failed request, since each request must end. */
+  static @Nullable IoStatus guarded(VolumeId volume, Supplier<@Nullable IoStatus> work) {
+    try {
+      return work.get();
+    } catch (RuntimeException | Error e) {
+      LOG.error("volume {}: an I/O failed for a reason that should not be", volume, e);
+      return IoStatus.MEDIUM_ERROR;
+    }
+  }
+
   private void onLoop(Call call) {
     LoopCalls loop = LoopCalls.ofThisThread();
     if (loop == null) {
@@ -99,16 +114,10 @@ final class InlineIo {
     @Override
     public void run(boolean isAlone) {
       underWay.incrementAndGet();
-      try {
-        if (!isClosed && leftBehind.get() <= 0 && (isAlone || !waits)) {
-          status = work.get();
-        }
-      } catch (RuntimeException | Error e) {
-        LOG.error("volume {}: an I/O failed for a reason that should not be", volume, e);
-        status = IoStatus.MEDIUM_ERROR;
-      } finally {
-        underWay.decrementAndGet();
+      if (!isClosed && leftBehind.get() <= 0 && (isAlone || !waits)) {
+        status = guarded(volume, work);
       }
+      underWay.decrementAndGet();
     }
 
     @Override

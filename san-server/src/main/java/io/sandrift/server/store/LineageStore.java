@@ -21,6 +21,7 @@ import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -55,6 +56,7 @@ public final class LineageStore implements Stage, ExtentUsage {
   private final VolumeId id;
   private final UnitRecords records;
   private final UnitIo io;
+  private final StoreReads reads;
   private final AtomicRequests atomic;
   private volatile @Nullable WriteListener writeListener;
 
@@ -66,6 +68,7 @@ public final class LineageStore implements Stage, ExtentUsage {
     this.id = summary.id();
     this.records = new UnitRecords(store, summary, syncedGeneration);
     this.io = new UnitIo(id, records, store.layers(), store.failures());
+    this.reads = new StoreReads(store, id, io);
     this.atomic = new AtomicRequests(io, summary.unitBytes(), store.gate());
   }
 
@@ -124,7 +127,7 @@ public final class LineageStore implements Stage, ExtentUsage {
   public void submit(BlockRequest request) {
     store.times().follow(id, request);
     switch (request.operation()) {
-      case READ -> read(request);
+      case READ -> reads.read(request);
       case WRITE -> write(request);
       case WRITE_ATOMIC -> pooled(request, () -> atomic.write(request));
       case ZERO -> zero(request);
@@ -170,51 +173,7 @@ public final class LineageStore implements Stage, ExtentUsage {
   /** Reads only from the page cache. If that would wait, the request ends with UNAVAILABLE. */
   public void readCached(BlockRequest request) {
     store.times().follow(id, request);
-    attemptRead(request, status -> request.end(status == null ? IoStatus.UNAVAILABLE : status));
-  }
-
-  private void read(BlockRequest request) {
-    if (!store.gate().isInline()) {
-      store.syncer().loneWriter().disturb();
-      readPooled(request, false);
-      return;
-    }
-    attemptRead(
-        request,
-        status -> {
-          if (status != null) {
-            request.end(status);
-          } else {
-            readPooled(request, true);
-          }
-        });
-  }
-
-  private void attemptRead(BlockRequest request, Consumer<@Nullable IoStatus> then) {
-    store.syncer().loneWriter().disturb();
-    store
-        .inline()
-        .attempt(
-            id,
-            () ->
-                io.isAtHand(request.unit(), request.view(), false)
-                    ? io.readAtOnce(store.gate(), request, data(request))
-                    : null,
-            then);
-  }
-
-  private void readPooled(BlockRequest request, boolean wasTried) {
-    store.waitingReads().incrementAndGet();
-    later(
-        store.ioThreads(),
-        () -> {
-          boolean hasMissed = wasTried && io.isAtHand(request.unit(), request.view(), false);
-          return io.read(store.gate(), request, data(request), hasMissed);
-        },
-        status -> {
-          store.waitingReads().decrementAndGet();
-          request.end(status);
-        });
+    reads.attempt(request, status -> request.end(status == null ? IoStatus.UNAVAILABLE : status));
   }
 
   private void write(BlockRequest request) {
@@ -562,17 +521,7 @@ public final class LineageStore implements Stage, ExtentUsage {
 
   private void later(Executor threads, Supplier<IoStatus> work, IoCompletion completion) {
     try {
-      threads.execute(
-          () -> {
-            IoStatus status;
-            try {
-              status = work.get();
-            } catch (RuntimeException | Error e) {
-              LOG.error("volume {}: an I/O failed for a reason that should not be", id, e);
-              status = IoStatus.MEDIUM_ERROR;
-            }
-            completion.done(status);
-          });
+      threads.execute(() -> completion.done(Objects.requireNonNull(InlineIo.guarded(id, work))));
     } catch (RejectedExecutionException e) {
       // The store is closing, or the queue is full: the initiator tries again.
       completion.done(IoStatus.UNAVAILABLE);

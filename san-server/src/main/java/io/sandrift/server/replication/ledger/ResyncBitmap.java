@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,18 @@ import org.jspecify.annotations.Nullable;
 final class ResyncBitmap implements TableChange {
 
   private static final Span[] NO_SPANS = {};
+
+  /**
+   * A new region costs its write two syncs. While new ones come within this time of each other,
+   * each marks twice as many neighbours as the last, up to its whole span. The price is that more
+   * regions are compared after a crash.
+   */
+  private static final long BURST_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  /** So many regions of a burst are marked without neighbours. */
+  static final int EXACT_REGIONS = 8;
+
+  private static final int WIDEST_SHIFT = Integer.numberOfTrailingZeros(Span.REGIONS);
 
   private final PartitionKey key;
   private final GroupCommit commits;
@@ -37,6 +50,8 @@ final class ResyncBitmap implements TableChange {
   private Map<Span, Long> staged = Map.of();
 
   private boolean isRetired;
+  private int burst;
+  private long lastRegionNanos = System.nanoTime() - BURST_NANOS;
 
   ResyncBitmap(PartitionKey key, GroupCommit commits, PieceFile pieces) {
     this.key = key;
@@ -162,9 +177,18 @@ final class ResyncBitmap implements TableChange {
       add(span);
     }
     if (span.mark(first, last)) {
+      span.markRegionsAround(last, nextWidth());
       submit(span);
     }
     return span.isWritable(first, last);
+  }
+
+  /** How many regions the next commit marks at once. */
+  private int nextWidth() {
+    long now = System.nanoTime();
+    burst = now - lastRegionNanos < BURST_NANOS ? Math.min(burst + 1, 2 * Span.REGIONS) : 0;
+    lastRegionNanos = now;
+    return 1 << Math.max(0, Math.min(burst - EXACT_REGIONS, WIDEST_SHIFT));
   }
 
   private void submit(Span span) {

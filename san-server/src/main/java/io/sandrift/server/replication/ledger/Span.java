@@ -15,6 +15,8 @@ final class Span {
 
   static final int PIECES = PiecePage.WORDS * Integer.SIZE;
 
+  static final int REGIONS = Long.SIZE;
+
   /** A region stays marked for this many clearings after its last piece was marked. */
   static final int STICKY_CLEARINGS = 8;
 
@@ -102,6 +104,17 @@ final class Span {
       markWord(word, mask(word, first, last));
     }
     return regions != before;
+  }
+
+  /**
+   * Marks the regions around a piece's own, but none of their pieces. The next drop forgets those
+   * that have stayed unused.
+   *
+   * @param width in regions, a power of two up to {@link #REGIONS}
+   */
+  void markRegionsAround(int piece, int width) {
+    int first = piece / Integer.SIZE / REGION_WORDS / width * width;
+    regions |= (-1L >>> (REGIONS - width)) << first;
   }
 
   /** Sets the marked pieces in the words of a bit set of the whole partition. */

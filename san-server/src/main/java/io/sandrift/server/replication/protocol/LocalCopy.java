@@ -70,6 +70,11 @@ public interface LocalCopy {
   /** Marks the pieces that the range touches; returns whether the marks are durable already. */
   boolean mark(Range range);
 
+  /** Begins the marks of a write that is to follow, so that it needn't wait for them. */
+  default void markAhead(Range range) {
+    mark(range);
+  }
+
   /** Marks the pieces that the range touches, and writes it. */
   void write(Range range, Content content, Consumer<Written> then);
 

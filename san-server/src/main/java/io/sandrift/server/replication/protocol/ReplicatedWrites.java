@@ -203,6 +203,10 @@ final class ReplicatedWrites {
     if (!replica.rules().has(SafetyRule.THE_PRIMARY_WRITES_LAST)) {
       write.writeHere();
     }
+    if (!write.awaited.isEmpty() && !(content instanceof SalvagedRange)) {
+      // The syncs of new marks then run beside the members', instead of after them.
+      replica.store().markAhead(range);
+    }
     for (SecondaryLink member : new ArrayList<>(write.awaited)) {
       if (member.step != SecondaryLink.Step.OPENING && !member.isLost) {
         write.sendTo(member);

@@ -1,0 +1,78 @@
+package io.sandrift.server.store;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+
+/**
+ * Short reads that have missed the page cache. The kernel has already asked the disk for them, so
+ * one thread can wait for all misses of a loop's turn: it waits for the newest, and then finds most
+ * others cached. Only those that are still missing get threads of their own. Safe for all threads.
+ */
+final class MissedReads {
+
+  /**
+   * For longer reads the copy costs more than the hand-off, so they are better done in parallel.
+   */
+  static final int MAX_BYTES = 64 << 10;
+
+  /** A read, which one of these calls ends. None throws. */
+  interface Read {
+    /** Returns false, and doesn't end the read, if it would have to wait. */
+    boolean readCached();
+
+    void readWaiting();
+
+    void refuse();
+  }
+
+  private final Executor threads;
+
+  /** Guarded by this. */
+  private List<Read> batch = new ArrayList<>();
+
+  MissedReads(Executor threads) {
+    this.threads = threads;
+  }
+
+  /** Returns true if it begins a batch. The caller must then see to {@link #handOver}. */
+  synchronized boolean add(Read read) {
+    batch.add(read);
+    return batch.size() == 1;
+  }
+
+  void handOver() {
+    List<Read> reads = take();
+    execute(() -> serve(reads), reads);
+  }
+
+  private synchronized List<Read> take() {
+    List<Read> taken = batch;
+    batch = new ArrayList<>();
+    return taken;
+  }
+
+  private void serve(List<Read> reads) {
+    int newest = reads.size() - 1;
+    reads.get(newest).readWaiting();
+    for (Read read : reads.subList(0, newest)) {
+      if (!read.readCached()) {
+        readAlone(read);
+      }
+    }
+  }
+
+  /** Gives a read a thread of its own. */
+  void readAlone(Read read) {
+    execute(read::readWaiting, List.of(read));
+  }
+
+  private void execute(Runnable work, List<Read> reads) {
+    try {
+      threads.execute(work);
+    } catch (RejectedExecutionException e) {
+      reads.forEach(Read::refuse);
+    }
+  }
+}

@@ -1,0 +1,111 @@
+package io.sandrift.server.store;
+
+import io.sandrift.server.block.BlockRequest;
+import io.sandrift.server.block.IoStatus;
+import io.sandrift.volume.catalog.VolumeId;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Chooses the thread for each read of a lineage: the caller's for cached data, else one of the
+ * store's. Safe for all threads.
+ */
+final class StoreReads {
+
+  private static final Logger LOG = LoggerFactory.getLogger(StoreReads.class);
+
+  private final ExtentStore store;
+  private final VolumeId id;
+  private final UnitIo io;
+
+  StoreReads(ExtentStore store, VolumeId id, UnitIo io) {
+    this.store = store;
+    this.id = id;
+    this.io = io;
+  }
+
+  void read(BlockRequest request) {
+    if (!store.gate().isInline()) {
+      store.syncer().loneWriter().disturb();
+      store.misses().readAlone(new Waiting(request, false));
+      return;
+    }
+    attempt(
+        request,
+        status -> {
+          if (status != null) {
+            request.end(status);
+          } else if (request.length() > MissedReads.MAX_BYTES) {
+            store.misses().readAlone(new Waiting(request, true));
+          } else if (store.misses().add(new Waiting(request, true))) {
+            store.inline().afterTurn(id, store.misses()::handOver);
+          }
+        });
+  }
+
+  /**
+   * @param then gets null if the read would have to wait
+   */
+  void attempt(BlockRequest request, Consumer<@Nullable IoStatus> then) {
+    store.syncer().loneWriter().disturb();
+    store.inline().attempt(id, () -> readAtOnce(store.gate(), request), then);
+  }
+
+  private @Nullable IoStatus readAtOnce(IoDispatcher gate, BlockRequest request) {
+    return isAtHand(request) ? io.readAtOnce(gate, request, LineageStore.data(request)) : null;
+  }
+
+  private boolean isAtHand(BlockRequest request) {
+    return io.isAtHand(request.unit(), request.view(), false);
+  }
+
+  /** A read that is left to the store's threads. */
+  private final class Waiting implements MissedReads.Read {
+    private final BlockRequest request;
+    private final boolean wasTried;
+
+    Waiting(BlockRequest request, boolean wasTried) {
+      this.request = request;
+      this.wasTried = wasTried;
+      store.waitingReads().incrementAndGet();
+    }
+
+    @Override
+    public boolean readCached() {
+      // A second try says nothing of how long an event loop would wait.
+      return endWith(() -> readAtOnce(new IoDispatcher(true), request));
+    }
+
+    @Override
+    public void readWaiting() {
+      endWith(
+          () ->
+              io.read(
+                  store.gate(),
+                  request,
+                  LineageStore.data(request),
+                  wasTried && isAtHand(request)));
+    }
+
+    @Override
+    public void refuse() {
+      endWith(() -> IoStatus.UNAVAILABLE);
+    }
+
+    private boolean endWith(Supplier<@Nullable IoStatus> work) {
+      IoStatus status = InlineIo.guarded(id, work);
+      if (status != null) {
+        store.waitingReads().decrementAndGet();
+        try {
+          request.end(status);
+        } catch (RuntimeException | Error e) {
+          LOG.error("volume {}: a read's completion failed", id, e); // the batch goes on
+        }
+      }
+      return status != null;
+    }
+  }
+}
