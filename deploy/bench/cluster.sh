@@ -1,4 +1,4 @@
-# Sourced by the benchmarks of whole clusters: starts a demo of three servers in $directory, and defines
+# Sourced by the benchmarks of whole clusters: starts a demo of three servers in $directory, with TLS between them, and defines
 #   run WHAT ARGUMENT...    runs ClusterBench on it
 # Wants $root and $directory.
 
@@ -9,6 +9,9 @@ finish() {
   rm -rf "$work"
 }
 trap finish EXIT
+
+. "$root/deploy/bench/tls.sh"
+use_tls
 
 # Builds it if need be, before anything is timed.
 "$root/deploy/bin/sandrift" --version >/dev/null

@@ -65,10 +65,14 @@ warm_up() { # warm_up URL PATTERN BLOCK DEPTH: runs until the JVMs have optimize
   done
 }
 
-refill() { # refill VOLUME...: the kernel caches a file in longer pieces after long accesses, so all get the same history
-  local volume
+drop_cache() { # of the volumes' data
   sync -f "$work"
   find "$work" -type f \( -name 'extents-*' -o -name '*.img*' \) -exec dd if={} iflag=nocache count=0 status=none \;
+}
+
+refill() { # refill VOLUME...: the kernel caches a file in longer pieces after long accesses, so all get the same history
+  local volume
+  drop_cache
   for volume; do fill "$volume"; done
 }
 

@@ -1,6 +1,7 @@
 # Sourced by the benchmarks that start servers of their own, each a process, on loopback, and need jq. Defines
 #   start ID MORE...        starts a server and waits until it serves, with its portal at any port unless MORE has --portals;
-#                           the first one, which must be "one", has ZooKeeper inside
+#                           the first one, which must be "one", has ZooKeeper inside. As in a real cluster, its data are on two
+#                           added disks (unless the script sets disks=0), and servers use TLS between them
 #   stop                    stops all servers, the last one first
 #   seed COUNT REPLICAS one ID...        stops them, and adds empty volumes vol-00001... until there are COUNT
 #   await SECONDS COMMAND   waits until the command succeeds
@@ -44,6 +45,8 @@ await() {
   done
 }
 
+. "${BASH_SOURCE[0]%/*}/tls.sh"
+use_tls
 export SANDRIFT_VOLUME_REPLICAS=1 # benchmarks of replicas ask for them
 zookeeper=127.0.0.1:$((20000 + RANDOM % 20000))
 start() {
@@ -52,10 +55,18 @@ start() {
     --zookeeper-password-file "$work/one/zookeeper-password")
   [[ " $* " == *' --portals '* ]] || set -- "$@" --portals 127.0.0.1:0
   [[ " $* " == *' --admin-address '* ]] || set -- "$@" --admin-address 127.0.0.1:0
-  "$sandrift" server --server-id "$1" --data-dir "$work/$1" \
+  "$sandrift" server --server-id "$1" --data-dir "$work/$1" --store-disks "$work/$1/disks" \
     --access-open true "${ensemble[@]}" "${@:2}" >"$work/$1.log" 2>&1 &
   pids+=($!)
   await 90 grep -q '^  data ' "$work/$1.log"
+  [[ ${disks:-2} == 0 || -d $work/$1/disks ]] || add_disks "$1"
+}
+add_disks() {
+  local at=(--admin "$(told "$1" 'admin API')") paths
+  mapfile -t paths < <(seq -f "$work/$1/disks/d%g" "${disks:-2}")
+  mkdir -p "${paths[@]}"
+  "$sandrift" disk add "${paths[@]}" --directory "${at[@]}" >/dev/null
+  "$sandrift" disk drain "$1:data-dir" "${at[@]}" >/dev/null
 }
 stop() {
   while ((${#pids[@]})); do

@@ -2,8 +2,8 @@
  *
  *   load URL SPAN_BYTES SECONDS PATTERN BLOCK_BYTES DEPTH
  *
- * PATTERN is randread, randwrite, seqread or seqwrite; or fill or scan, which write or read the span once.
- * With "-durable" at its end, writes have FUA.
+ * PATTERN is randread, randwrite, seqread or seqwrite; randmix, in which 3 of 10 accesses write; or fill or scan, which write or
+ * read the span once. With "-durable" at its end, writes have FUA. With "-synced", a write includes a SYNCHRONIZE CACHE after it.
  * Prints the accesses, accesses a second, and the 99th percentile of their latency in microseconds. */
 #include <poll.h>
 #include <stdbool.h>
@@ -21,10 +21,11 @@ enum { SECTOR = 512, LONGEST_MICROS = 100000, PATIENCE_MILLIS = 60000 };
 struct access {
   unsigned char *data;
   long began;
+  bool needs_sync;
 };
 
 static struct iscsi_context *iscsi;
-static bool is_once, is_write, is_random, is_durable;
+static bool is_once, is_write, is_mix, is_random, is_durable, is_synced;
 static long lun, block_bytes, blocks, deadline, begun, ended;
 static int latencies[LONGEST_MICROS + 1];
 
@@ -43,12 +44,18 @@ static void require(bool is_so, const char *what) {
 
 static void begin(struct access *access);
 
-static void end(struct iscsi_context *same, int status, void *task, void *access) {
-  long latency = micros() - ((struct access *)access)->began;
+static void end(struct iscsi_context *same, int status, void *task, void *context) {
+  struct access *access = context;
+  long latency = micros() - access->began;
   require(same == iscsi && status == SCSI_STATUS_GOOD, "an access");
+  scsi_free_scsi_task(task);
+  if (access->needs_sync) {
+    access->needs_sync = false;
+    require(iscsi_synchronizecache10_task(iscsi, lun, 0, 0, 0, 0, end, access), "a command");
+    return;
+  }
   latencies[latency < LONGEST_MICROS ? latency : LONGEST_MICROS]++;
   ended++;
-  scsi_free_scsi_task(task);
   begin(access);
 }
 
@@ -56,11 +63,13 @@ static void begin(struct access *access) {
   access->began = micros();
   if (is_once ? begun == blocks : access->began >= deadline) return;
   uint64_t lba = (is_random ? random() : begun) % blocks * (block_bytes / SECTOR);
+  bool writes = is_write || (is_mix && random() % 10 < 3);
+  access->needs_sync = writes && is_synced;
   struct scsi_task *task =
-      is_write ? iscsi_write16_task(iscsi, lun, lba, access->data, block_bytes, SECTOR, 0, 0, is_durable, 0, 0, end, access)
-               : iscsi_read16_task(iscsi, lun, lba, block_bytes, SECTOR, 0, 0, 0, 0, 0, end, access);
+      writes ? iscsi_write16_task(iscsi, lun, lba, access->data, block_bytes, SECTOR, 0, 0, is_durable, 0, 0, end, access)
+             : iscsi_read16_task(iscsi, lun, lba, block_bytes, SECTOR, 0, 0, 0, 0, 0, end, access);
   require(task, "a command");
-  if (!is_write) scsi_task_add_data_in_buffer(task, block_bytes, access->data);
+  if (!writes) scsi_task_add_data_in_buffer(task, block_bytes, access->data);
   begun++;
 }
 
@@ -88,6 +97,8 @@ int main(int argc, char **argv) {
   }
   is_once = strstr(argv[4], "fill") || strstr(argv[4], "scan");
   is_write = strstr(argv[4], "fill") || strstr(argv[4], "write");
+  is_mix = strstr(argv[4], "mix");
+  is_synced = strstr(argv[4], "synced");
   is_random = strstr(argv[4], "rand");
   is_durable = strstr(argv[4], "durable");
   block_bytes = atol(argv[5]);

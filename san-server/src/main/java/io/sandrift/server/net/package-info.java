@@ -1,8 +1,8 @@
 /**
- * Sockets for iSCSI and for other servers: how they listen, the memory budget for their data in
- * flight, and the trace ids that tie log lines of several servers together.
+ * Sockets for iSCSI and for other servers: how they listen, their event loops, the memory budget
+ * for their data in flight, and the trace ids that tie log lines of several servers together.
  *
- * <p>Used on event loops. Imports only Netty.
+ * <p>Used on event loops. Imports only Netty and {@code block}.
  */
 @NullMarked
 package io.sandrift.server.net;

@@ -1,6 +1,8 @@
 package io.sandrift.server.node;
 
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
@@ -97,7 +99,9 @@ final class Peers implements AutoCloseable {
     boolean isEpoll = target.isEpoll();
     EventLoopGroup callLoop = loop("peer-calls", Thread.NORM_PRIORITY, isEpoll);
     EventLoopGroup bulkLoop = loop("peer-bulk", Thread.MIN_PRIORITY, isEpoll);
-    EventLoopGroup replicaLoop = loop("peer-replicas", Thread.NORM_PRIORITY, isEpoll);
+    EventLoopGroup replicaLoop =
+        new DiskLoop.Group(
+            1, new DefaultThreadFactory("peer-replicas", true, Thread.NORM_PRIORITY), io(isEpoll));
     Lanes lanes =
         new Lanes(
             Map.of(
@@ -166,10 +170,12 @@ final class Peers implements AutoCloseable {
   }
 
   private static EventLoopGroup loop(String name, int priority, boolean isEpoll) {
-    return new DiskLoop.Group(
-        1,
-        new DefaultThreadFactory(name, true, priority),
-        isEpoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+    return new MultiThreadIoEventLoopGroup(
+        1, new DefaultThreadFactory(name, true, priority), io(isEpoll));
+  }
+
+  private static IoHandlerFactory io(boolean isEpoll) {
+    return isEpoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
   }
 
   private static Optional<InetSocketAddress> addressOf(Member member) {
