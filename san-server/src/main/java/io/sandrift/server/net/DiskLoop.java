@@ -47,6 +47,9 @@ public final class DiskLoop extends SingleThreadIoEventLoop {
   /** The longest time for tasks before the sockets get their turn; Netty's default. */
   private static final long TASK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+  /** The same for calls. Else many slow ones, none of which hangs, would stop the loop. */
+  private static final long CALL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
   /** A volume is alone after this many of its calls in a row. */
   private static final int CALLS_UNTIL_ALONE = 8;
 
@@ -165,14 +168,16 @@ public final class DiskLoop extends SingleThreadIoEventLoop {
 
   /** Makes the calls that wait now. Returns false if this driver has been replaced. */
   private boolean makeCalls(Driver self) {
-    for (int left = calls.size(); left > 0; left--) {
+    if (calls.isEmpty()) {
+      return true;
+    }
+    long end = System.nanoTime() + CALL_NANOS;
+    for (int left = calls.size(); left > 0 && end - System.nanoTime() > 0; left--) {
       if (!make(calls.remove(), self)) {
         return false;
       }
-      if (left == 1) {
-        runAllTasks(TASK_NANOS);
-      }
     }
+    runAllTasks(TASK_NANOS);
     return true;
   }
 

@@ -32,6 +32,11 @@ public final class DiskWatch {
     private long seenEnded = -1;
     private long movedAt;
 
+    /** Of work that nobody watches. */
+    static Progress unwatched() {
+      return new Progress(LIMIT);
+    }
+
     private Progress(Duration limit) {
       this.limit = limit.toNanos();
     }
@@ -71,8 +76,11 @@ public final class DiskWatch {
     }
   }
 
-  /** Only those that wait on another thread: cached ones go on beside a disk that hangs. */
+  /** Those that don't end within their call. On an added disk, none does. */
   final Progress reads = new Progress(LIMIT);
+
+  /** An added disk's reads that wait on its threads: cached ones go on beside a hang. */
+  final Progress misses = new Progress(LIMIT);
 
   public final Progress writes = new Progress(LIMIT);
 
@@ -158,7 +166,7 @@ public final class DiskWatch {
     for (Progress calls : callers.values()) {
       allMove &= calls.moves(now, isDeviceWriting);
     }
-    for (Progress kind : List.of(reads, writes, syncs)) {
+    for (Progress kind : List.of(reads, misses, writes, syncs)) {
       allMove &= kind.moves(now, isDeviceWriting);
     }
     return allMove;

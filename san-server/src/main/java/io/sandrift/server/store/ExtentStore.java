@@ -74,7 +74,7 @@ public final class ExtentStore implements AutoCloseable {
   private final IoDispatcher gate;
   private final InlineIo inline;
   private final MissedReads misses;
-  private final AtomicInteger waitingReads = new AtomicInteger();
+  private final DiskWatch.Progress unwatchedMisses = DiskWatch.Progress.unwatched();
   private final DiskTimes times = new DiskTimes();
   private final DiskFailureDetector failures = new DiskFailureDetector();
   private final StoreSpace space;
@@ -158,7 +158,7 @@ public final class ExtentStore implements AutoCloseable {
             });
     threads.allowCoreThreadTimeOut(true);
     this.ioThreads = threads;
-    this.misses = new MissedReads(threads);
+    this.misses = new MissedReads(threads, System::nanoTime);
   }
 
   /**
@@ -383,16 +383,11 @@ public final class ExtentStore implements AutoCloseable {
 
   /** Whether reads miss the page cache, and some wait for the disk now. */
   public boolean hasWaitingReads() {
-    return gate.expectsMisses() && waitingReads.get() > 0;
+    return gate.expectsMisses() && waitingReads().isBusy();
   }
 
-  /** Whether the next read is likely to be answered at once from the page cache. */
-  public boolean expectsCachedReads() {
-    return gate.isInline() && !gate.expectsMisses();
-  }
-
-  AtomicInteger waitingReads() {
-    return waitingReads;
+  DiskWatch.Progress waitingReads() {
+    return options.isIsolated() ? health.watch().misses : unwatchedMisses;
   }
 
   MissedReads misses() {

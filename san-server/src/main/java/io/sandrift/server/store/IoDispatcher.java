@@ -90,8 +90,10 @@ final class IoDispatcher {
 
   /** Learns how long a read of {@code bytes} took, wherever it was done. */
   void recordRead(long nanos, int bytes) {
-    boolean isSlow = nanos > SLOW_READ_NANOS + bytes * NANOS_PER_BYTE;
-    if (isSlow && !alwaysAsks) {
+    // A read that has asked first, and takes a little longer, has waited only for a processor.
+    long limit = alwaysAsks ? SLOW_WRITE_NANOS : SLOW_READ_NANOS;
+    boolean isSlow = nanos > limit + bytes * NANOS_PER_BYTE;
+    if (isSlow) {
       hitsInARow = 0;
     } else if (expectsMisses()) {
       hitsInARow++;

@@ -170,12 +170,6 @@ public final class LineageStore implements Stage, ExtentUsage {
     return records.unitLimit();
   }
 
-  /** Reads only from the page cache. If that would wait, the request ends with UNAVAILABLE. */
-  public void readCached(BlockRequest request) {
-    store.times().follow(id, request);
-    reads.attempt(request, status -> request.end(status == null ? IoStatus.UNAVAILABLE : status));
-  }
-
   private void write(BlockRequest request) {
     store.syncer().loneWriter().wrote(this);
     if (store.writeback().isBehind()) {
@@ -189,7 +183,9 @@ public final class LineageStore implements Stage, ExtentUsage {
 
   private @Nullable IoStatus writeAtOnce(BlockRequest request) {
     IoStatus status =
-        io.isAtHand(request.unit(), request.view(), true) && io.isPrepared(request)
+        store.gate().isInline() // the writes that were queued before it may have been slow
+                && io.isAtHand(request.unit(), request.view(), true)
+                && io.isPrepared(request)
             ? io.writeAtOnce(store.gate(), request, data(request))
             : null;
     return status == null || isWorthWaiting(status) ? null : status;

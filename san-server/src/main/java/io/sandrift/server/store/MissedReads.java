@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * Short reads that have missed the page cache. The kernel has already asked the disk for them, so
@@ -17,6 +19,9 @@ final class MissedReads {
    */
   static final int MAX_BYTES = 64 << 10;
 
+  /** After a longer wait there are no batches, since they would hold finished reads back. */
+  static final long QUICK_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
   /** A read, which one of these calls ends. None throws. */
   interface Read {
     /** Returns false, and doesn't end the read, if it would have to wait. */
@@ -28,12 +33,15 @@ final class MissedReads {
   }
 
   private final Executor threads;
+  private final LongSupplier nanoTime;
+  private volatile boolean isDiskQuick = true;
 
   /** Guarded by this. */
   private List<Read> batch = new ArrayList<>();
 
-  MissedReads(Executor threads) {
+  MissedReads(Executor threads, LongSupplier nanoTime) {
     this.threads = threads;
+    this.nanoTime = nanoTime;
   }
 
   /** Returns true if it begins a batch. The caller must then see to {@link #handOver}. */
@@ -44,7 +52,11 @@ final class MissedReads {
 
   void handOver() {
     List<Read> reads = take();
-    execute(() -> serve(reads), reads);
+    if (isDiskQuick) {
+      execute(() -> serve(reads), reads);
+    } else {
+      reads.forEach(this::readAlone);
+    }
   }
 
   private synchronized List<Read> take() {
@@ -55,7 +67,7 @@ final class MissedReads {
 
   private void serve(List<Read> reads) {
     int newest = reads.size() - 1;
-    reads.get(newest).readWaiting();
+    await(reads.get(newest));
     for (Read read : reads.subList(0, newest)) {
       if (!read.readCached()) {
         readAlone(read);
@@ -65,7 +77,13 @@ final class MissedReads {
 
   /** Gives a read a thread of its own. */
   void readAlone(Read read) {
-    execute(read::readWaiting, List.of(read));
+    execute(() -> await(read), List.of(read));
+  }
+
+  private void await(Read read) {
+    long began = nanoTime.getAsLong();
+    read.readWaiting();
+    isDiskQuick = nanoTime.getAsLong() - began <= QUICK_NANOS;
   }
 
   private void execute(Runnable work, List<Read> reads) {

@@ -3,7 +3,6 @@ package io.sandrift.server.store;
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.volume.catalog.VolumeId;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,30 +27,27 @@ final class StoreReads {
   }
 
   void read(BlockRequest request) {
-    if (!store.gate().isInline()) {
-      store.syncer().loneWriter().disturb();
+    store.syncer().loneWriter().disturb();
+    if (store.gate().isInline()) {
+      store.inline().attempt(id, () -> attempt(request), status -> attempted(request, status));
+    } else {
       store.misses().readAlone(new Waiting(request, false));
-      return;
     }
-    attempt(
-        request,
-        status -> {
-          if (status != null) {
-            request.end(status);
-          } else if (request.length() > MissedReads.MAX_BYTES) {
-            store.misses().readAlone(new Waiting(request, true));
-          } else if (store.misses().add(new Waiting(request, true))) {
-            store.inline().afterTurn(id, store.misses()::handOver);
-          }
-        });
   }
 
-  /**
-   * @param then gets null if the read would have to wait
-   */
-  void attempt(BlockRequest request, Consumer<@Nullable IoStatus> then) {
-    store.syncer().loneWriter().disturb();
-    store.inline().attempt(id, () -> readAtOnce(store.gate(), request), then);
+  /** Asks the gate again, since the reads that were queued before this one may have been slow. */
+  private @Nullable IoStatus attempt(BlockRequest request) {
+    return store.gate().isInline() ? readAtOnce(store.gate(), request) : null;
+  }
+
+  private void attempted(BlockRequest request, @Nullable IoStatus status) {
+    if (status != null) {
+      request.end(status);
+    } else if (request.length() > MissedReads.MAX_BYTES) {
+      store.misses().readAlone(new Waiting(request, true));
+    } else if (store.misses().add(new Waiting(request, true))) {
+      store.inline().afterTurn(id, store.misses()::handOver);
+    }
   }
 
   private @Nullable IoStatus readAtOnce(IoDispatcher gate, BlockRequest request) {
@@ -70,7 +66,7 @@ final class StoreReads {
     Waiting(BlockRequest request, boolean wasTried) {
       this.request = request;
       this.wasTried = wasTried;
-      store.waitingReads().incrementAndGet();
+      store.waitingReads().begin();
     }
 
     @Override
@@ -98,7 +94,7 @@ final class StoreReads {
     private boolean endWith(Supplier<@Nullable IoStatus> work) {
       IoStatus status = InlineIo.guarded(id, work);
       if (status != null) {
-        store.waitingReads().decrementAndGet();
+        store.waitingReads().end();
         try {
           request.end(status);
         } catch (RuntimeException | Error e) {

@@ -64,6 +64,22 @@ class DiskLoopTest {
   }
 
   @Test
+  void tasksRunBetweenCallsThatAreSlowButDoNotHang() {
+    TestCall[] slow = new TestCall[20];
+    for (int i = 0; i < slow.length; i++) {
+      CompletableFuture<Boolean> answer = new CompletableFuture<>();
+      slow[i] = new TestCall("a", answer);
+      slow[i].wasAlone.thenRun(() -> answer.completeOnTimeout(true, 10, TimeUnit.MILLISECONDS));
+    }
+    CompletableFuture<Boolean> cameLast =
+        slow[0].wasAlone.thenApplyAsync(begun -> slow[slow.length - 1].wasAlone.isDone(), loop);
+
+    add(slow);
+
+    assertThat(cameLast).succeedsWithin(LIMIT).isEqualTo(false);
+  }
+
+  @Test
   void theLoopEndsAlthoughACallHangs() {
     TestCall hung = new TestCall("a", disk);
     add(hung);

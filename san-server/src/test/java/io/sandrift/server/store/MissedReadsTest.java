@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class MissedReadsTest {
@@ -15,7 +16,7 @@ class MissedReadsTest {
 
   @Test
   void oneThreadServesABatchAndHandsOnWhatIsStillMissing() {
-    MissedReads misses = new MissedReads(handOffs::add);
+    MissedReads misses = new MissedReads(handOffs::add, () -> 0);
     assertThat(misses.add(read("late", false))).isTrue();
     assertThat(misses.add(read("early", true))).isFalse();
     misses.add(read("newest", false));
@@ -31,12 +32,28 @@ class MissedReadsTest {
   }
 
   @Test
+  void onASlowDiskNoReadWaitsForAnother() {
+    AtomicLong clock = new AtomicLong();
+    MissedReads misses =
+        new MissedReads(handOffs::add, () -> clock.addAndGet(MissedReads.QUICK_NANOS + 1));
+    misses.readAlone(read("slow", false));
+    handOffs.remove().run();
+    misses.add(read("a", true));
+    misses.add(read("b", true));
+
+    misses.handOver();
+
+    assertThat(handOffs).hasSize(2);
+  }
+
+  @Test
   void aFullQueueRefusesTheWholeBatch() {
     MissedReads misses =
         new MissedReads(
             work -> {
               throw new RejectedExecutionException();
-            });
+            },
+            () -> 0);
     misses.add(read("a", true));
     misses.add(read("b", true));
 

@@ -157,23 +157,7 @@ public final class Disk {
   public void read(LineageStore extents, BlockRequest request) {
     if (isFirst()) {
       store.health().watch().read(extents, request);
-    } else if (answers() && store.expectsCachedReads()) {
-      request.onEnd(
-          (same, status) -> {
-            if (status == IoStatus.UNAVAILABLE) {
-              readIntoOwnBuffer(extents, same);
-            } else {
-              same.end(status);
-            }
-          });
-      store.health().watch().read(extents::readCached, request);
-    } else {
-      readIntoOwnBuffer(extents, request);
-    }
-  }
-
-  private void readIntoOwnBuffer(LineageStore extents, BlockRequest request) {
-    if (answers()) {
+    } else if (answers()) {
       new OwnRead(request).begin(extents);
     } else {
       request.end(IoStatus.MOVED);
