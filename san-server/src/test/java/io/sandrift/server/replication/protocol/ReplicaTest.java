@@ -73,11 +73,24 @@ class ReplicaTest {
   }
 
   @Test
+  void aPrimaryMarksWhenItSendsAWriteAndWritesOnlyAfterTheAnswer() {
+    scene.pass(5000);
+
+    scene.writeAtAllBut(b);
+
+    assertThat(scene.disk(a).marks().get(0)).isTrue();
+    assertThat(scene.disk(a).value(0)).isZero();
+  }
+
+  @Test
   void aSecondaryWithAWriteThatTheResumedPrimaryLacksIsTakenOut() {
     Scene three = new Scene(3, SafetyRule.Book.ALL);
     three.pass(5000);
     three.writeAtAllBut(three.world.servers().get(2));
     three.giveUpWrite();
+    // The kill comes before the primary's early mark is durable.
+    three.disk(three.a).turnMarks();
+    three.disk(three.a).dropMarks();
 
     three.a.kill();
     three.a.start();
