@@ -1,8 +1,10 @@
 package io.sandrift.deploy.demo;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.json.Json;
 import io.sandrift.server.settings.HostPort;
 import io.sandrift.volume.catalog.VolumeSpec;
 import java.io.IOException;
@@ -13,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Objects;
 
 /** A demo's requests to one server's admin API. All methods block. */
@@ -61,6 +64,20 @@ record AdminRequests(HostPort admin) {
     directories.forEach(directory -> paths.add(directory.toString()));
     send("POST", "/v1/disks", request.toString());
     send("POST", "/v1/disks/" + server + "/data-dir/drain", "{}");
+  }
+
+  /** Whether this server has heard of about the same capacity from each of so many servers. */
+  boolean knowsEqualCapacities(int servers) throws IOException {
+    HttpURLConnection request = open("/v1/load", ANSWER_LIMIT);
+    try (InputStream answer = request.getInputStream()) {
+      LongSummaryStatistics bytes = new LongSummaryStatistics();
+      for (JsonNode server : Json.MAPPER.readTree(answer).path("servers")) {
+        bytes.accept(server.path("capacityBytes").asLong());
+      }
+      return bytes.getCount() >= servers && bytes.getMin() > 0.9 * bytes.getMax();
+    } finally {
+      request.disconnect();
+    }
   }
 
   void setPolicy(String json) throws IOException {

@@ -28,6 +28,7 @@ final class ClusterDemo implements VolumeListener {
 
   private static final int REPLICAS = 2;
   private static final Duration REPLICAS_LIMIT = Duration.ofSeconds(30);
+  private static final Duration ANNOUNCEMENT_LIMIT = Duration.ofSeconds(5);
 
   /**
    * The options of the command.
@@ -109,6 +110,12 @@ final class ClusterDemo implements VolumeListener {
   private void prepare(AdminRequests admin) throws IOException, InterruptedException {
     VolumeName name = wishes.volume().name();
     if (cluster.catalog().find(name).isEmpty()) {
+      // Placement goes by announced space, and would slight the server whose disks came last.
+      for (HostPort server : cluster.admins()) {
+        Patience.within(
+            ANNOUNCEMENT_LIMIT,
+            () -> new AdminRequests(server).knowsEqualCapacities(cluster.admins().size()));
+      }
       for (HostPort server : cluster.admins()) {
         new AdminRequests(server).create(wishes.volume(), REPLICAS);
       }

@@ -203,7 +203,7 @@ final class ReplicatedWrites {
     if (!replica.rules().has(SafetyRule.THE_PRIMARY_WRITES_LAST)) {
       write.writeHere();
     }
-    if (!write.awaited.isEmpty() && !(content instanceof SalvagedRange)) {
+    if (mayMarkAhead(write)) {
       // The syncs of new marks then run beside the members', instead of after them.
       replica.store().markAhead(range);
     }
@@ -213,6 +213,16 @@ final class ReplicatedWrites {
       }
     }
     write.goOn();
+  }
+
+  /** Not while a link opens: a resumed primary would take its own mark for a difference. */
+  private static boolean mayMarkAhead(UnderWay write) {
+    for (SecondaryLink member : write.awaited) {
+      if (member.step == SecondaryLink.Step.OPENING) {
+        return false;
+      }
+    }
+    return !write.awaited.isEmpty() && !(write.write.content() instanceof SalvagedRange);
   }
 
   /** Builds the message that copies a piece to a member. The caller has locked the range. */

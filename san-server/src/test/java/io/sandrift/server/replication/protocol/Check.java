@@ -100,8 +100,9 @@ final class Check {
 
   /** Is there a member that has kept everything? */
   void lost(PartitionId partition) {
-    for (ServerId id : world.entry(partition).inSync()) {
-      if (keeps(world.server(id), partition)) {
+    // The set may also name a missing disk, which is no server.
+    for (SimulatedServer server : world.servers()) {
+      if (world.entry(partition).inSync().contains(server.id) && keeps(server, partition)) {
         return;
       }
     }

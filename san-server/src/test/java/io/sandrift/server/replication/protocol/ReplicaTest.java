@@ -34,6 +34,20 @@ class ReplicaTest {
   }
 
   @Test
+  void aWriteThatWaitsForTheLinksOfAResumedPrimaryKeepsItsSet() {
+    scene.pass(5000);
+    scene.reopen(b);
+    scene.reopen(a);
+    scene.await(() -> scene.leading(a) == null);
+    scene.awaitLead(a);
+
+    scene.write(a);
+
+    assertThat(scene.disk(b).value(0)).isEqualTo(1);
+    assertThat(scene.entry().inSync()).hasSize(2);
+  }
+
+  @Test
   void aReplicaOpenedWithMarksStaysOpenUntilTheyAreCleared() {
     scene.write(a);
     scene.reopen(a);
