@@ -1,6 +1,7 @@
 package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.partition.MissingDisk;
 import io.sandrift.volume.partition.PartitionEntry;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -100,9 +101,11 @@ final class Check {
 
   /** Is there a member that has kept everything? */
   void lost(PartitionId partition) {
-    // The set may also name a missing disk, which is no server.
-    for (SimulatedServer server : world.servers()) {
-      if (world.entry(partition).inSync().contains(server.id) && keeps(server, partition)) {
+    for (ServerId id : world.entry(partition).inSync()) {
+      if (MissingDisk.isOne(id)) {
+        fail("the only copy in sync of %d was on a disk that was put back", partition.number());
+      }
+      if (keeps(world.server(id), partition)) {
         return;
       }
     }
