@@ -86,9 +86,6 @@ final class JobSnapshots implements Holds.Holders {
                 host.snapshots().holds().sweep(found, point -> point.schedule().equals(OWNER)));
   }
 
-  /** Does nothing: the sweeper has taken this over. */
-  void sweepAll() {}
-
   void delete(SnapshotName name) {
     try {
       host.snapshots().delete(name);

@@ -70,7 +70,6 @@ record JobsStage(
             volumes,
             queries.snapshotRoom(),
             queries.admission(),
-            clock,
             parts);
     Reporting reporting =
         Reporting.open(

@@ -21,7 +21,6 @@ import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.text.Words;
-import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -38,7 +37,6 @@ final class NodeBackups {
       VolumeStage volumes,
       SnapshotRoom room,
       ReplicaAdmission admission,
-      Clock clock,
       OpenParts parts)
       throws SetupException {
     Backups backups =
