@@ -117,7 +117,7 @@ public final class ServerRemoveCommand implements Runnable {
         .anyMatch(
             each ->
                 each.path("id").asText().equals(server)
-                    && !each.path("state").asText().equals("gone"));
+                    && each.path("state").asText().equals("alive"));
   }
 
   private void empty(AdminClient client, PrintWriter out) {
