@@ -17,12 +17,18 @@ import org.jspecify.annotations.Nullable;
 /** Tracks since when ZooKeeper is unreachable. Updated on Curator's thread; read on any. */
 final class ZooKeeperLink implements ZooKeeperStatus, AutoCloseable {
 
+  /** A reading costs a request for each machine, so the answers of one second share it. */
+  private static final long SHARED_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private record Reading(long nanos, Optional<EnsembleState> state) {}
+
   private final CuratorFramework zookeeper;
   private final String connectString;
   private final InstantSource clock;
   private final ConnectionStateListener listener = this::changed;
   private final Worker reading = new Worker("ensemble-status");
   private volatile @Nullable Instant awaySince;
+  private volatile @Nullable Reading last;
 
   /**
    * @param zookeeper connected
@@ -49,6 +55,11 @@ final class ZooKeeperLink implements ZooKeeperStatus, AutoCloseable {
     if (awaySince != null) {
       return Optional.empty();
     }
+    long now = System.nanoTime();
+    Reading shared = last;
+    if (shared != null && now - shared.nanos() < SHARED_NANOS) {
+      return shared.state();
+    }
     CompletableFuture<Optional<EnsembleState>> read =
         reading.submit(() -> new RosterZnodes(zookeeper).read());
     Optional<EnsembleState> found =
@@ -56,6 +67,7 @@ final class ZooKeeperLink implements ZooKeeperStatus, AutoCloseable {
             .completeOnTimeout(Optional.empty(), 1, TimeUnit.SECONDS)
             .join();
     read.cancel(false);
+    last = new Reading(now, found);
     return found;
   }
 

@@ -92,9 +92,8 @@ public final class Holds {
             .toList();
   }
 
-  /** All holders, with the clones that exist now. */
+  /** All holders, with the clones that this server has heard of. Doesn't block. */
   public Holders holders() {
-    mirror.catchUp();
     Holders clones = ofClones(mirror.volumes());
     return (volume, snapshot, isFresh) ->
         Stream.concat(Stream.of(clones), others.stream())
@@ -106,6 +105,7 @@ public final class Holds {
    * @throws LineageException if the snapshot has such a hold
    */
   public void requireNone(Volume volume, Point snapshot, Predicate<Hold> which) {
+    mirror.catchUp();
     for (Hold hold : holders().of(volume, snapshot, true)) {
       if (which.test(hold)) {
         throw hold.refusal(new SnapshotName(volume.name(), snapshot.name()));
