@@ -157,8 +157,12 @@ export const addSchedule = {
       fields: [
         textField("every", "Every", { value: "1h", hint: "For example 15m, 1h, daily or 2 weeks" }),
         textField("keep", "Keep", { value: "24" }),
-        textField("at", "At", { hint: "A time of day, such as 02:30. A new schedule without one begins at 00:00" }),
+        textField("at", "At", {
+          isOptional: true,
+          hint: "A time of day, such as 02:30. A new schedule without one begins at 00:00",
+        }),
         textField("zone", "Time zone", {
+          isOptional: true,
           hint: `For example ${Intl.DateTimeFormat().resolvedOptions().timeZone}. A new schedule without one uses UTC`,
         }),
       ],
