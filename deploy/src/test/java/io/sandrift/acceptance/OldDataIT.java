@@ -61,10 +61,7 @@ class OldDataIT {
     a.run("volume create single --size 4MiB --partitions 4 --replicas 1");
     write("single", 1);
     backUpBAndWrite(2);
-    a.close();
-    // A write makes sure that b has gone on without a.
-    await().atMost(Duration.ofMinutes(1)).until(() -> b.qemu("db", "write -P 2 0 4M"));
-    b.close();
+    stopAfterBWentOnAlone();
     restore(b.data);
 
     b.start();
@@ -96,9 +93,7 @@ class OldDataIT {
     a.run("snapshot delete db:kept --yes");
     rollBackAndDelete("second");
     awaitBranches(2);
-    a.close();
-    b.eventually("volume show db", "Copies +1/2");
-    b.close();
+    stopAfterBWentOnAlone();
     restore(b.data);
 
     a.launch();
@@ -274,6 +269,13 @@ class OldDataIT {
     b.start();
     write("db", pattern);
     awaitTwoCopies();
+  }
+
+  /** Only a write makes sure that a has left the set of every partition. */
+  private void stopAfterBWentOnAlone() throws Exception {
+    a.close();
+    await().atMost(Duration.ofMinutes(1)).until(() -> b.qemu("db", "write -P 2 0 4M"));
+    b.close();
   }
 
   private void awaitTwoCopies() {
