@@ -91,8 +91,13 @@ public final class RestorePlan {
         .toList();
   }
 
+  /** Not if it has the later backup: it may have come back from the trash, in place of its copy. */
   private static boolean isReplaced(Root root, List<Root> namesakes) {
-    return namesakes.stream().anyMatch(other -> other.origin().equals(root.name().volume()));
+    return namesakes.stream()
+        .anyMatch(
+            other ->
+                other.origin().equals(root.name().volume())
+                    && !root.taken().isAfter(other.taken()));
   }
 
   private static Step unclear(BackupIndex.Entry entry, String reason) {

@@ -22,14 +22,29 @@ class RestorePlanTest {
   private final Set<String> damaged = new HashSet<>();
 
   private void backUp(String id, String name, String origin) {
+    backUp(id, name, origin, 0, "");
+  }
+
+  private void backUp(String id, String name, String origin, long taken, String beforeLoss) {
     BackupName backup = new BackupName(id, "backup-" + newest.size());
     var none = Json.MAPPER.createObjectNode();
-    Root.Descent descent = new Root.Descent(1, "", none, origin, null);
+    Root.Descent descent = new Root.Descent(1, beforeLoss, none, origin, null);
     newest.add(
         new BackupIndex.Entry(
             backup,
             new Root(
-                backup, name, id, 1, 0, 0, false, 512, none, Root.Access.CLOSED, null, descent)));
+                backup,
+                name,
+                id,
+                1,
+                0,
+                taken,
+                false,
+                512,
+                none,
+                Root.Access.CLOSED,
+                null,
+                descent)));
   }
 
   private List<RestorePlan.State> states(Local... here) {
@@ -47,12 +62,20 @@ class RestorePlanTest {
   }
 
   @Test
-  void ofAChainOfRestoredVolumesTheLastComesBackWhateverTheDates() {
+  void ofAChainOfRestoredVolumesTheLastComesBack() {
     backUp("c", "db", "b");
     backUp("a", "db", "");
     backUp("b", "db", "a");
 
     assertThat(states()).containsExactly(MISSING, SKIPPED, SKIPPED);
+  }
+
+  @Test
+  void aRestoredVolumeThatItsOriginalOutlivedNeedsAChoice() {
+    backUp("a", "db", "", 2000, "");
+    backUp("b", "db", "a", 1000, "");
+
+    assertThat(states()).containsExactly(UNCLEAR, UNCLEAR);
   }
 
   @Test
