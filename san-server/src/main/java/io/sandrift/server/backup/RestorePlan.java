@@ -23,7 +23,8 @@ public final class RestorePlan {
   }
 
   /**
-   * @param detail the operation if it is being restored; else the reason, which may be empty
+   * @param detail the operation if it is being restored; else a reason or a warning, which may be
+   *     empty
    */
   public record Step(BackupIndex.Entry backup, State state, String detail) {}
 
@@ -33,7 +34,15 @@ public final class RestorePlan {
    * @param origin the volume that it was restored from; may be empty
    * @param operation of the restore that writes it; may be empty
    */
-  record Local(String id, String name, String origin, boolean isIncomplete, String operation) {}
+  record Local(
+      String id,
+      String name,
+      String origin,
+      boolean isIncomplete,
+      boolean isStandby,
+      String operation) {}
+
+  private static final String STANDBY = "it is a standby, closed until 'sandrift backup promote'";
 
   private RestorePlan() {}
 
@@ -74,7 +83,7 @@ public final class RestorePlan {
                 return new Step(entry, State.RESTORING, holder.operation());
               }
               if (holder != null && !holder.isIncomplete()) {
-                return new Step(entry, State.SKIPPED, "it exists");
+                return new Step(entry, State.SKIPPED, holder.isStandby() ? STANDBY : "it exists");
               }
               if (holder == null
                   && all.stream()
@@ -85,7 +94,7 @@ public final class RestorePlan {
               }
               return damaged.contains(id)
                   ? unclear(entry, "the root of a newer backup is damaged")
-                  : new Step(entry, State.MISSING, "");
+                  : new Step(entry, State.MISSING, Restores.lossWarning(root).orElse(""));
             })
         .sorted(Comparator.comparing(RestorePlan::order))
         .toList();

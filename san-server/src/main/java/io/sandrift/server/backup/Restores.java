@@ -225,19 +225,24 @@ public final class Restores {
     List<RestorePlan.Local> here =
         host.mirror().volumes().stream()
             .filter(volume -> !volume.isDeleted())
-            .map(
-                volume ->
-                    new RestorePlan.Local(
-                        volume.id().toString(),
-                        volume.name().value(),
-                        tables.status(targetName, volume.id().toString()).notes().origin(),
-                        host.imports().read(volume.id()).filter(Restores::isNewRestore).isPresent(),
-                        running(volume)
-                            .filter(job -> job.order().kind() == BackupJob.Kind.RESTORE)
-                            .map(BackupJob::operation)
-                            .orElse("")))
+            .map(volume -> local(targetName, volume))
             .toList();
     return RestorePlan.of(List.copyOf(newest.values()), damaged, here, labels);
+  }
+
+  private RestorePlan.Local local(String target, Volume volume) {
+    String id = volume.id().toString();
+    Optional<Standby> standby = tables.standbys().cached(id);
+    return new RestorePlan.Local(
+        id,
+        volume.name().value(),
+        standby.map(Standby::source).orElseGet(() -> tables.status(target, id).notes().origin()),
+        host.imports().read(volume.id()).filter(Restores::isNewRestore).isPresent(),
+        standby.isPresent(),
+        running(volume)
+            .filter(job -> job.order().kind() == BackupJob.Kind.RESTORE)
+            .map(BackupJob::operation)
+            .orElse(""));
   }
 
   /** Whether the mark is that of a volume that a restore has made, and not finished. */

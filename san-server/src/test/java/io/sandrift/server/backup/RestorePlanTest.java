@@ -83,22 +83,42 @@ class RestorePlanTest {
     backUp("a", "db", "");
     backUp("b", "db-test", "a");
 
-    assertThat(states(new Local("b", "db-test", "a", false, ""))).containsExactly(MISSING, SKIPPED);
+    assertThat(states(new Local("b", "db-test", "a", false, false, "")))
+        .containsExactly(MISSING, SKIPPED);
   }
 
   @Test
   void aRenamedVolumeIsNotRestoredUnderItsOldName() {
     backUp("a", "db", "");
 
-    assertThat(states(new Local("a", "orders", "", false, ""))).containsExactly(SKIPPED);
+    assertThat(states(new Local("a", "orders", "", false, false, ""))).containsExactly(SKIPPED);
   }
 
   @Test
   void anUnfinishedRestoreIsAwaitedOrRepeated() {
     backUp("a", "db", "");
 
-    assertThat(states(new Local("b", "db", "a", true, "backup-1"))).containsExactly(RESTORING);
-    assertThat(states(new Local("b", "db", "a", true, ""))).containsExactly(MISSING);
+    assertThat(states(new Local("b", "db", "a", true, false, "backup-1")))
+        .containsExactly(RESTORING);
+    assertThat(states(new Local("b", "db", "a", true, false, ""))).containsExactly(MISSING);
+  }
+
+  private String detail(Local... here) {
+    return RestorePlan.of(newest, damaged, List.of(here), LabelSelector.ALL).get(0).detail();
+  }
+
+  @Test
+  void aStandbyIsSaidToNeedItsPromotion() {
+    backUp("a", "db", "");
+
+    assertThat(detail(new Local("b", "db", "a", false, true, ""))).contains("backup promote");
+  }
+
+  @Test
+  void aBackupAfterALossNamesTheOneBefore() {
+    backUp("a", "db", "", 0, "whole");
+
+    assertThat(detail()).contains("--backup whole");
   }
 
   @Test
