@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -94,7 +95,39 @@ public final class BackupIndex {
     return readable(ofVolume).stream().max(Root.BY_DESCENT);
   }
 
-  /** Of each of these volumes, the backup with the latest date that can be read. */
+  /**
+   * The newest backup of each of these volumes, if it had that name then. Reads all their roots.
+   */
+  List<Root> newestNamed(String name, Predicate<String> volumes) {
+    return readable(names().stream().filter(backup -> volumes.test(backup.volume())).toList())
+        .stream()
+        .collect(
+            Collectors.toMap(
+                root -> root.name().volume(), root -> root, BinaryOperator.maxBy(Root.BY_DESCENT)))
+        .values()
+        .stream()
+        .filter(root -> root.volumeName().equals(name))
+        .sorted(Root.BY_AGE)
+        .toList();
+  }
+
+  /**
+   * The newest backups of the other volumes that have this one's name. Of a volume with another
+   * name it reads only one root, since a standby asks each minute.
+   */
+  List<Root> namesakes(Root backup) {
+    Set<String> others =
+        latestOfEach(id -> !id.equals(backup.name().volume())).stream()
+            .filter(root -> root.volumeName().equals(backup.volumeName()))
+            .map(root -> root.name().volume())
+            .collect(Collectors.toSet());
+    return newestNamed(backup.volumeName(), others::contains);
+  }
+
+  /**
+   * Of each of these volumes, the backup with the latest date that can be read. After a wrong clock
+   * that isn't the newest.
+   */
   List<Root> latestOfEach(Predicate<String> volumes) {
     List<Root> latest = new ArrayList<>();
     byVolume(names())

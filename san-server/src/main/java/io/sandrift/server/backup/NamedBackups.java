@@ -26,7 +26,7 @@ final class NamedBackups {
   /** Whether a volume has the name, and isn't waiting for its data from the target. */
   private final boolean isLiving;
 
-  /** The latest backups of the other volumes that had the name, and no longer live here. */
+  /** The newest backups of the other volumes that had the name, and no longer live here. */
   private final List<Root> namesakes;
 
   NamedBackups(
@@ -57,11 +57,8 @@ final class NamedBackups {
         target.writable()
             && own.filter(id -> host.imports().read(VolumeId.parse(id)).isEmpty()).isPresent();
     this.namesakes =
-        index
-            .latestOfEach(id -> !meant.equals(name) && !id.equals(meant) && !living.containsKey(id))
-            .stream()
-            .filter(root -> root.volumeName().equals(name))
-            .toList();
+        index.newestNamed(
+            name, id -> !meant.equals(name) && !id.equals(meant) && !living.containsKey(id));
   }
 
   /** The backups of all volumes that the name can mean. */

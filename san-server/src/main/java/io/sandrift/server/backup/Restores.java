@@ -361,15 +361,18 @@ public final class Restores {
     if (standby == null) {
       return Optional.empty();
     }
-    List<Root> others = index.latestOfEach(id -> !id.equals(standby.source()));
-    List<BackupName> names = index.namesOf(standby.source());
+    List<BackupName> names =
+        index.names().stream().filter(name -> name.volume().equals(standby.source())).toList();
     List<Root> backups = index.readable(names);
+    Root newest = backups.stream().max(Root.BY_DESCENT).orElse(null);
     String behind =
         backups.size() < names.size()
                 && backups.stream().map(Root::name).noneMatch(index.last(standby.source())::equals)
             ? "the root of a newer backup is damaged"
             : StandbyWatch.behind(
-                backups.stream().max(Root.BY_DESCENT).orElse(null), others, host.clock().instant());
+                newest,
+                newest == null ? List.of() : index.namesakes(newest),
+                host.clock().instant());
     tables.changeStandby(volumeId, its -> its.lookedAt(behind));
     Standby.Applied applied = standby.applied();
     boolean isIntact =

@@ -102,14 +102,14 @@ final class StandbyWatch implements AutoCloseable {
    * Why a standby can't have its source's latest data; null if nothing says so.
    *
    * @param newest the source's newest backup; null if it has none
-   * @param others the latest backup of each other volume
+   * @param namesakes the newest backup of each other volume of its name
    */
-  static @Nullable String behind(@Nullable Root newest, List<Root> others, Instant now) {
+  static @Nullable String behind(@Nullable Root newest, List<Root> namesakes, Instant now) {
     if (newest == null) {
       return "the target has no backup of its source any more";
     }
-    for (Root other : others) {
-      if (other.volumeName().equals(newest.volumeName()) && other.taken().isAfter(newest.taken())) {
+    for (Root other : namesakes) {
+      if (other.taken().isAfter(newest.taken())) {
         return "another volume named '%s' has a newer backup, %s; to follow that volume, make a new standby of %s"
             .formatted(other.volumeName(), other.name().id(), other.name().volume());
       }

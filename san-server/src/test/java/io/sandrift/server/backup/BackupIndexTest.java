@@ -39,15 +39,16 @@ class BackupIndexTest {
                 return request.get();
               }
             });
-    repository.write(withoutDescent(FUTURE, 1, 2000), Runnable::run);
-    repository.write(withoutDescent(LAST, 2, 1000), Runnable::run);
+    repository.write(withoutDescent(FUTURE, "db", 1, 2000), Runnable::run);
+    repository.write(withoutDescent(LAST, "orders", 2, 1000), Runnable::run);
     index = new BackupIndex(repository, TargetLedger.EMPTY);
   }
 
-  private static Root withoutDescent(BackupName name, long snapshot, long takenMillis) {
+  private static Root withoutDescent(
+      BackupName name, String volumeName, long snapshot, long takenMillis) {
     return new Root(
         name,
-        "db",
+        volumeName,
         "",
         snapshot,
         0,
@@ -63,6 +64,21 @@ class BackupIndexTest {
   @Test
   void backupsOfTheEarlierVersionAreOrderedByTheirSnapshots() {
     assertThat(index.last(VOLUME)).isEqualTo(LAST);
+  }
+
+  @Test
+  void aVolumeHasTheNameOfItsLastBackupWhateverTheDates() {
+    assertThat(index.newestNamed("db", volume -> true)).isEmpty();
+    assertThat(index.newestNamed("orders", volume -> true))
+        .extracting(Root::name)
+        .containsExactly(LAST);
+  }
+
+  @Test
+  void aBackupFromTheFutureMakesNoNamesake() {
+    BackupName other = new BackupName(VolumeId.random().toString(), LAST.id());
+
+    assertThat(index.namesakes(withoutDescent(other, "db", 1, 1500))).isEmpty();
   }
 
   @Test
