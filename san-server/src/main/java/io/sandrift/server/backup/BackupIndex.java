@@ -63,7 +63,7 @@ public final class BackupIndex {
   List<Entry> read(List<BackupName> names) {
     List<Entry> entries = new ArrayList<>();
     try (Worker threads = new Worker("backup-roots", Window.TASKS);
-        Window window = new Window(threads)) {
+        Window window = new Window(threads, repository.roundTrip())) {
       names.forEach(
           name -> window.submit(() -> entry(name), entry -> entry.ifPresent(entries::add)));
       window.drain();

@@ -7,10 +7,15 @@ import io.sandrift.volume.backup.format.BackupName;
 import io.sandrift.volume.backup.format.Repository;
 import io.sandrift.volume.backup.format.Root;
 import io.sandrift.volume.backup.retention.TargetLedger;
+import io.sandrift.volume.backup.target.ObjectStore;
 import io.sandrift.volume.backup.target.TargetLocation;
 import io.sandrift.volume.catalog.VolumeId;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -79,6 +84,39 @@ class BackupIndexTest {
     BackupName other = new BackupName(VolumeId.random().toString(), LAST.id());
 
     assertThat(index.namesakes(withoutDescent(other, "db", 1, 1500))).isEmpty();
+  }
+
+  @Test
+  void theRootsOfADistantTargetAreReadManyAtATime() {
+    ObjectStore near = TargetLocation.of(share).open("", "");
+    Repository writing = Repository.find(near, "", Repository.Retry.NEVER).orElseThrow();
+    for (int i = 0; i < 30; i++) {
+      BackupName name = new BackupName(VolumeId.random().toString(), LAST.id());
+      writing.write(withoutDescent(name, "db", 1, 0), Runnable::run);
+    }
+    AtomicInteger reading = new AtomicInteger();
+    AtomicInteger most = new AtomicInteger();
+    InvocationHandler distance =
+        (proxy, method, arguments) -> {
+          if (method.getName().equals("getListed")) {
+            most.accumulateAndGet(reading.incrementAndGet(), Math::max);
+            LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
+            reading.decrementAndGet();
+          }
+          return method.getName().equals("roundTrip")
+              ? Duration.ofSeconds(10)
+              : method.invoke(near, arguments);
+        };
+    ObjectStore far =
+        (ObjectStore)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {ObjectStore.class}, distance);
+    index =
+        new BackupIndex(
+            Repository.find(far, "", Repository.Retry.NEVER).orElseThrow(), TargetLedger.EMPTY);
+
+    assertThat(index.read(index.names())).hasSize(32);
+    assertThat(most).hasValueGreaterThan(6);
   }
 
   @Test

@@ -8,6 +8,7 @@ import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.OutputFormat;
 import io.sandrift.volume.text.Visible;
+import java.time.Duration;
 import picocli.CommandLine.Command;
 
 /** The options and exit codes of the backup commands. */
@@ -26,6 +27,9 @@ final class BackupMixin extends AdminMixin {
   static final String NOT_FOUND_LINE = "3:there is no such volume, target or backup";
   static final String CONFLICT_LINE = "4:it exists already, is in use, or the key is wrong";
   static final String STATUS = "/v1/backups";
+
+  /** For answers that need every root of a target, which may be far away. */
+  static final Duration READING_LIMIT = Duration.ofMinutes(15);
 
   static String target(String name) {
     return "/v1/backup-targets/" + ApiPaths.encoded(name);

@@ -165,7 +165,11 @@ final class BackupReportCommands {
       if (!labels.isEmpty()) {
         query.add("label=" + ApiPaths.encoded(String.join(",", labels)));
       }
-      JsonNode answer = shared.connect().get(BackupMixin.target(target) + "/backups" + query);
+      JsonNode answer =
+          shared
+              .connect()
+              .waiting(BackupMixin.READING_LIMIT)
+              .get(BackupMixin.target(target) + "/backups" + query);
       TextTable table =
           TextTable.headed(
               "VOLUME", "BACKUP", "TAKEN", "SIZE", "HOLDS", "ADDED", "VERIFIED", "NOTES", "LABELS");

@@ -34,7 +34,8 @@ final class BulkRestore {
     this.shared = shared;
     this.server = shared.connect();
     this.path = path;
-    this.plan = server.get(path + "?label=" + ApiPaths.encoded(labels));
+    this.plan =
+        server.waiting(BackupMixin.READING_LIMIT).get(path + "?label=" + ApiPaths.encoded(labels));
     if (plan.path("volumes").isEmpty()) {
       throw new CommandFailure(
           ExitCode.NOT_FOUND, "the target has no such backup; 'sandrift backup list' shows all");

@@ -38,7 +38,7 @@ final class JobOptions {
 
   void run(BackupMixin shared, String path, ObjectNode body) {
     AdminClient server = shared.connect();
-    JsonNode job = server.post(path, withRate(body));
+    JsonNode job = server.waiting(BackupMixin.READING_LIMIT).post(path, withRate(body));
     JsonNode from = job.path("from");
     if (from.isObject()) {
       shared
