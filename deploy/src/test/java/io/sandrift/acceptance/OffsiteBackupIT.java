@@ -7,7 +7,9 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.client.BlockDevice;
+import io.sandrift.volume.catalog.VolumeId;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +18,8 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -195,6 +199,27 @@ class OffsiteBackupIT {
 
       second.assertHolds("db", expected);
     }
+  }
+
+  @Test
+  @Tag("long")
+  @Timeout(120)
+  void aPromotionTakesTheNewestBackupOfATargetWhoseRootsComeSlowly() throws Exception {
+    String first = backUp("db");
+    site.run("backup follow nas db --as standby");
+    // The root of another volume, which answers only when the test says so.
+    Path slow = Files.createDirectory(nas.resolve("backups/" + VolumeId.random())).resolve(first);
+    Tool.run(Duration.ofSeconds(30), "mkfifo", slow.toString()).expectSuccess();
+    String newest = backUp("db");
+
+    CompletableFuture<String> promotion;
+    try (RandomAccessFile silent = new RandomAccessFile(slow.toFile(), "rw")) {
+      promotion = CompletableFuture.supplyAsync(() -> site.run("backup promote standby"));
+      promotion.copy().completeOnTimeout("", 4, TimeUnit.SECONDS).join();
+      Files.delete(slow);
+    }
+
+    assertThat(promotion.join()).contains("equals backup " + newest);
   }
 
   /** A directory in an object's place can't be read, and a job keeps trying. Roots come last. */

@@ -393,17 +393,17 @@ public final class Restores {
     BackupJob job = BackupJob.queued(order, List.of(BackupJob.Part.of(volume, root.name())));
     // Two jobs must never write one volume, so only the one that the standby's record names may.
     String id = volume.id().toString();
-    boolean isFree = standby.job().isEmpty() || tables.hasEnded(standby.job());
-    if (!isFree
-        || tables
-            .standbys()
-            .update(
-                id,
-                stored ->
-                    stored.map(
-                        its -> its.job().equals(standby.job()) ? its.writtenBy(job.id()) : its))
-            .filter(its -> its.job().equals(job.id()))
-            .isEmpty()) {
+    if (!standby.job().isEmpty() && !tables.hasEnded(standby.job())) {
+      return tables.jobs().read(standby.job());
+    }
+    if (tables
+        .standbys()
+        .update(
+            id,
+            stored ->
+                stored.map(its -> its.job().equals(standby.job()) ? its.writtenBy(job.id()) : its))
+        .filter(its -> its.job().equals(job.id()))
+        .isEmpty()) {
       return running(volume);
     }
     tables.jobs().create(job.id(), job);
@@ -411,22 +411,24 @@ public final class Restores {
   }
 
   /**
-   * The job that applies a newer backup to a standby volume; empty if the target shows none soon. A
-   * running job counts only if the target answers, since it would wait an hour for one that was
-   * lost with the first site.
+   * The job that applies a newer backup to a standby volume; empty if the target has none, or
+   * doesn't answer soon. A running job counts only if the target answers, since it would wait an
+   * hour for one that was lost with the first site. Reading the roots of a target that answers may
+   * take longer.
    */
   public Optional<BackupJob> catchUp(Volume volume) {
+    String id = volume.id().toString();
     try (Worker looking = new Worker("backup-promotion")) {
       return looking
           .submit(
               () -> {
                 BackupTarget target = targets.get(standby(volume).target());
-                return update(
-                    volume.id().toString(),
-                    new BackupIndex(targets.open(target), tables.ledger(target).read()));
+                return new BackupIndex(targets.open(target), tables.ledger(target).read());
               })
+          .orTimeout(LOOK_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+          // The first attempt finds no job if the watch is queueing one at that moment.
+          .thenApply(index -> update(id, index).or(() -> update(id, index)))
           .exceptionally(failure -> Optional.empty())
-          .completeOnTimeout(Optional.empty(), LOOK_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
           .join();
     }
   }

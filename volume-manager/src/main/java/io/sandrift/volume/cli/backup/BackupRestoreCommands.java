@@ -186,7 +186,7 @@ final class BackupRestoreCommands {
 
     @Override
     public void run() {
-      AdminClient server = shared.connect();
+      AdminClient server = shared.connect().waiting(BackupMixin.READING_LIMIT);
       String path = "/v1/backup-standbys/" + volume + "/promotion?now=" + isNow;
       JsonNode answer = server.post(path, BackupMixin.object());
       while (answer.has("links")) {
