@@ -41,6 +41,10 @@ final class BackupSite implements AutoCloseable {
   private final Initiator host = new Initiator(InitiatorOptions.DEFAULT);
 
   BackupSite(Path data) throws Exception {
+    this(data, "0");
+  }
+
+  BackupSite(Path data, String capacity) throws Exception {
     this.data = data;
     node =
         new Node(
@@ -50,6 +54,7 @@ final class BackupSite implements AutoCloseable {
                 .flag(ServerSettings.PORTALS, "127.0.0.1:0")
                 .flag(ServerSettings.ADMIN_ADDRESS, "127.0.0.1:0")
                 .flag(ServerSettings.ACCESS_OPEN, "true")
+                .flag(ServerSettings.STORE_CAPACITY, capacity)
                 .conclude(),
             "test",
             volume -> {});

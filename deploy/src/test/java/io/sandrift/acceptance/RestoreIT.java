@@ -130,6 +130,42 @@ class RestoreIT {
   }
 
   @Test
+  void aRestoreThatFillsTheDiskIsUndone() throws Exception {
+    byte[] before = fillASmallCluster(29);
+
+    assertThat(site.run(1, restoreById())).contains("no space left");
+    site.run("snapshot rollback db:before-restore-1");
+
+    site.assertHolds("db", before);
+  }
+
+  @Test
+  void aRestoreThatLacksRoomForItsSnapshotDetachesNoHost() throws Exception {
+    fillASmallCluster(31);
+    awaitLogouts();
+    site.run("attachment create db node");
+
+    assertThat(site.run(4, restoreById())).contains("free space");
+
+    assertThat(site.run("attachment list db")).contains("node");
+  }
+
+  /** Returns the content of its only volume, which has that many of its 32 MiB. */
+  private byte[] fillASmallCluster(int mib) throws Exception {
+    site.close();
+    site = new BackupSite(files.resolve("small"), "32MiB");
+    site.run(addTarget + " --take-over");
+    site.run("volume create db --size 32MiB");
+    site.write("db", 0, mib * MIB, 2);
+    return site.content("db");
+  }
+
+  private String restoreById() throws IOException {
+    String id = site.json("backup list nas").at("/backups/0/volumeId").asText();
+    return "backup restore nas " + id + " --into db --force";
+  }
+
+  @Test
   void aBlockThatCannotBeReadIsReplaced() throws Exception {
     assertThat(Rot.flip(files.resolve("first"), backedUp, MIB)).isTrue();
 

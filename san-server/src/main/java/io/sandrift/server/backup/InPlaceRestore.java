@@ -105,16 +105,16 @@ public final class InPlaceRestore {
   }
 
   private SnapshotName close(Runnable vacate) {
-    // A refusal must not close the volume even briefly, since a host may be reconnecting.
-    vacate.run();
+    // A refusal must neither detach a host nor close the volume briefly: one may be reconnecting.
     host.roomCheck().accept(volume);
+    vacate.run();
     ImportMark closing = mark("closing-", lineage().number());
     replace(Optional.empty(), closing);
     try {
       vacate.run();
       SnapshotName before = unusedName();
       Point snapshot = host.snapshots().take(List.of(before), "", host.roomCheck()).get(0);
-      // This changes no data. It drops the remaining sessions, and fences their writes in flight.
+      // This drops the remaining sessions, with what they have written since the snapshot.
       host.snapshots().rollBack(before, false);
       replace(Optional.of(closing), mark(RestoreTask.RESTORE_MARK, snapshot.number()));
       return before;
