@@ -65,7 +65,7 @@ public final class InPlaceRestore {
    * Returns the snapshot of the state before; empty if there is none, as in a new volume whose
    * restore is repeated.
    *
-   * @param vacate throws if hosts have the volume
+   * @param vacate throws if hosts or jobs have the volume
    */
   Optional<SnapshotName> prepare(Runnable vacate, List<String> warnings) {
     volume.requireLive().requireUnprotected("overwritten");

@@ -174,8 +174,14 @@ public final class Restores {
           "once you have checked the restored data, run 'sandrift backup accept-loss %s'"
               .formatted(volume.name()));
     }
+    // A backup that began before the volume was closed could cut its snapshot in the restore.
+    Runnable free =
+        () -> {
+          vacate.run();
+          requireIdle(volume);
+        };
     Optional<SnapshotName> before =
-        new InPlaceRestore(host, job, root, volume).prepare(vacate, warnings);
+        new InPlaceRestore(host, job, root, volume).prepare(free, warnings);
     tables.jobs().create(job.id(), job);
     return new Begun(job, root, warnings, before.orElse(null));
   }
