@@ -61,12 +61,16 @@ final class BackupSite implements AutoCloseable {
     running = node.start();
   }
 
+  String admin() {
+    return running.self().admin();
+  }
+
   String run(String command) {
     return run(0, command);
   }
 
   String run(int exitCode, String command) {
-    return Sandrift.runHere(running.self().admin(), exitCode, command);
+    return Sandrift.runHere(admin(), exitCode, command);
   }
 
   JsonNode json(String command) throws IOException {

@@ -212,6 +212,34 @@ class ImmutableBackupIT {
   }
 
   @Test
+  void theDashboardAddsALockedBucketAndRestoresFromIt() throws Exception {
+    Tool.require("chromedriver", "chromium-driver");
+    site.run("volume create shown --size 1MiB");
+    try (Browser browser = Browser.start(Files.createDirectory(files.resolve("browser")))) {
+      Dashboard dashboard = new Dashboard(browser, site.admin());
+      dashboard.open("/backups");
+
+      Dashboard.Done added =
+          dashboard.act(
+              "add-backup-target",
+              "name=shown",
+              "url=s3://locked/shown",
+              "endpoint=" + endpoint,
+              "accessKeyId=" + USER,
+              "secret=" + PASSWORD,
+              "immutableFor=30d",
+              "saved=true");
+
+      assertThat(added.plan()).contains("--immutable-for 30d").doesNotContain(PASSWORD);
+      assertThat(site.run("backup target list")).containsPattern("shown .* 30 days");
+      backUp("shown", "shown");
+      dashboard.open("/backups/shown");
+      assertThat(dashboard.act("restore-backup", "way=into", "into=shown").outcome())
+          .contains("shown:before-restore-1");
+    }
+  }
+
+  @Test
   void aBucketWithoutObjectLockIsRefused() throws Exception {
     assertThat(site.run(1, add("open", "plain") + " --immutable-for 30d"))
         .contains("need a bucket with Object Lock");

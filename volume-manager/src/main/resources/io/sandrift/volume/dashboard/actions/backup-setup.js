@@ -42,10 +42,13 @@ export const addTarget = {
           warnings: [
             encryption === "fresh" && "Without this key no backup can be restored. It is never shown again.",
             takeOver && "If the other cluster still runs, each may delete data that the other needs.",
-            immutableFor && "Nobody can lift a lock, and the store bills for what is locked.",
+            immutableFor && immutableFor !== "off" && "Nobody can lift a lock, and the store bills for what is locked.",
             targets.some((each) => each.name === name) && "This changes the target of that name.",
           ],
-          notes: [encrypted && `The command reads the key from ${name}.key.`],
+          notes: [
+            encrypted && `The command reads the key from ${name}.key.`,
+            accessKeyId && "The command reads the credentials from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.",
+          ],
           detail: encryption === "fresh" && copyable(fresh),
           obstacle: saved === false && "Save the key first.",
           command: ["backup", "target", "add", name, url, { ...flags, "no-encryption": !encrypted }],

@@ -6,7 +6,10 @@ import { choiceField } from "./fields.js";
 
 export const targetPath = (target) => `/v1/backup-targets/${encodeURIComponent(target)}`;
 
-export const begin = (path, body, text) => async () => ({ text, warnings: (await send("POST", path, body)).warnings });
+export const begin = (path, body, text) => async () => {
+  const { warnings, before } = await send("POST", path, body);
+  return { text, warnings, notes: [before && `To undo it, roll back to the snapshot ${before}.`] };
+};
 
 export const backUp = {
   id: "back-up",
@@ -70,7 +73,8 @@ export const promote = {
       async run() {
         const answer = await send("POST", `/v1/backup-standbys/${volume}/promotion`);
         if (answer.links) throw new Error("A newer backup is being applied. Repeat when that job has ended.");
-        return { text: `${volume} is open to hosts, as of ${time(answer.taken)}.`, warnings: answer.behind && [answer.behind] };
+        const warnings = [answer.behind, answer.lastError && `There may be a newer backup: ${answer.lastError}`];
+        return { text: `${volume} is open to hosts, as of ${time(answer.taken)}.`, warnings };
       },
     }),
   }),
