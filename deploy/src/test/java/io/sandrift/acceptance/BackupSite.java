@@ -87,13 +87,7 @@ final class BackupSite implements AutoCloseable {
 
   BlockDevice open(String volume) throws IOException {
     return host.open(
-        DeviceUrl.parse(
-            "iscsi://"
-                + running.self().portals().get(0)
-                + "/"
-                + VolumeName.TARGET_PREFIX
-                + volume
-                + "/0"));
+        DeviceUrl.parse("iscsi://" + portal() + "/" + VolumeName.TARGET_PREFIX + volume + "/0"));
   }
 
   BlockDevice mount(String volume) {
@@ -126,12 +120,26 @@ final class BackupSite implements AutoCloseable {
         .isEqualTo(-1);
   }
 
+  /** A client that the caller closes. */
+  CuratorFramework zookeeper() throws Exception {
+    CuratorFramework client =
+        ZooKeeperAccess.inside(running.zookeeper(), data.resolve("zookeeper-password"))
+            .client(Duration.ofSeconds(20));
+    client.start();
+    return client;
+  }
+
+  String portal() {
+    return running.self().portals().get(0).toString();
+  }
+
+  void awaitJobs() {
+    eventually("backup status -o json", "\"jobs\" ?: ?\\[ ?]");
+  }
+
   /** Counts a loss of data in the volume's map, as a replaced disk does. */
   void countLoss(String volume) throws Exception {
-    try (CuratorFramework zookeeper =
-        ZooKeeperAccess.inside(running.zookeeper(), data.resolve("zookeeper-password"))
-            .client(Duration.ofSeconds(20))) {
-      zookeeper.start();
+    try (CuratorFramework zookeeper = zookeeper()) {
       PartitionMaps maps = new PartitionMaps(zookeeper);
       VolumeName name = new VolumeName(volume);
       PartitionMap map = maps.find(name).orElseThrow();

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.github.davidmoten.aws.lw.client.Client;
 import com.github.davidmoten.aws.lw.client.HttpMethod;
+import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.volume.backup.target.TargetLocation;
 import io.sandrift.volume.backup.target.VersionedStore;
 import java.io.IOException;
@@ -21,6 +22,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.apache.curator.framework.CuratorFramework;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -189,6 +191,37 @@ class ImmutableBackupIT {
     String id = backUp("held", "held");
 
     assertThat(site.run(4, "backup delete held held " + id + " --yes")).contains("immutable until");
+  }
+
+  @Test
+  void retentionLeavesALockedBackup() throws Exception {
+    site.run("volume create daily --size 1MiB");
+    for (int round = 0; round < 3; round++) {
+      // A target that is added anew is due at once.
+      site.run(add("daily", "locked") + " --immutable-for 30d");
+      String id =
+          site.json("backup schedule daily --to daily --every 1d --keep 1").path("id").asText();
+      site.eventually("backup status", "daily +daily .* ok");
+      site.awaitJobs();
+      assertThat(site.json("backup list daily").path("backups")).hasSize(round + 1);
+      site.run("backup schedule remove " + id);
+      await().untilAsserted(() -> site.run("backup target remove daily"));
+    }
+  }
+
+  @Test
+  void locksAreRefusedWhileAServerOfTheEarlierVersionMayReturn() throws Exception {
+    try (BackupSite mixed = new BackupSite(files.resolve("mixed"));
+        CuratorFramework zookeeper = mixed.zookeeper()) {
+      String old = ZnodeTree.DATA.path() + "/old";
+      for (String path : List.of(old, old + "/peer-2", old + "/peer-3")) {
+        zookeeper.create().forPath(path);
+      }
+
+      assertThat(mixed.run(4, add("early", "locked") + " --immutable-for 30d"))
+          .contains("upgrade or remove old");
+      assertThat(store("early", "locked").versions("", "").versions()).isEmpty();
+    }
   }
 
   @Test

@@ -398,6 +398,22 @@ class OffsiteBackupIT {
 
   @Test
   @Tag("long")
+  void aStandbyIsPromotedWithTheDataFromBeforeALoss() throws Exception {
+    backUp("db");
+    byte[] whole = site.content("db");
+    site.run("backup follow nas db --as standby");
+    site.countLoss("db");
+    site.write("db", MIB, 4096, 2);
+    backUp("db");
+
+    assertThat(site.run("backup promote standby")).contains("may have lost data");
+
+    site.run("access open standby");
+    site.assertHolds("standby", whole);
+  }
+
+  @Test
+  @Tag("long")
   void aScheduleSaysWhatItReplaces() {
     site.run("backup schedule db --to nas --every 1d --keep 30");
     assertThat(site.run("backup schedule db --to nas --every 1h --keep 2"))

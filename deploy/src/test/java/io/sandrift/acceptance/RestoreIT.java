@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.client.BlockDevice;
+import io.sandrift.volume.catalog.VolumeName;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,10 +49,6 @@ class RestoreIT {
 
   private void awaitLogouts() {
     site.eventually("session list -o json", "\"sessions\" ?: ?\\[ ?]");
-  }
-
-  private void awaitJobs() {
-    site.eventually("backup status -o json", "\"jobs\" ?: ?\\[ ?]");
   }
 
   @Test
@@ -97,13 +94,39 @@ class RestoreIT {
   }
 
   @Test
+  void aLoginThatBeganBeforeTheRestoreEnds() throws Exception {
+    awaitLogouts();
+    try (RawLogin late =
+        RawLogin.begun(
+            site.portal(), VolumeName.TARGET_PREFIX + "db", "iqn.2026-11.com.example:a")) {
+      site.run(RESTORE + SLOWLY);
+      late.finish();
+
+      assertThat(late.isClosedWithin(10_000)).isTrue();
+    }
+  }
+
+  @Test
+  void aCloneLosesWhatItInheritedAndItsParentStays() throws Exception {
+    site.write("db", 5 * MIB, 3 * MIB, 2);
+    byte[] parent = site.content("db");
+    site.run("volume create copy --from db");
+    site.run("access open copy");
+
+    site.run("backup restore nas db --into copy");
+
+    site.assertHolds("copy", backedUp);
+    site.assertHolds("db", parent);
+  }
+
+  @Test
   void aCancelledRestoreKeepsHostsOutUntilItIsRepeated() throws Exception {
     site.write("db", 0, 8 * MIB, 2);
     byte[] before = site.content("db");
     String job = site.json(RESTORE + " --force" + SLOWLY).path("id").asText();
     assertThat(site.run(4, "snapshot delete db:before-restore-1 --yes")).contains(job);
     site.run("backup cancel " + job);
-    awaitJobs();
+    site.awaitJobs();
 
     assertThatThrownBy(() -> site.open("db")).isInstanceOf(IOException.class);
     assertThat(site.run(4, "backup restore nas db")).contains("--into db");
@@ -123,7 +146,7 @@ class RestoreIT {
 
     site.run("snapshot rollback db:before-restore-1");
 
-    awaitJobs();
+    site.awaitJobs();
     assertThat(site.run("operation list")).contains("was rolled back");
     site.assertHolds("db", before);
     assertThat(site.run("snapshot list db")).doesNotContain("before-rollback");
