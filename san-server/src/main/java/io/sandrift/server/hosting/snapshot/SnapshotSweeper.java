@@ -63,6 +63,7 @@ public final class SnapshotSweeper implements AutoCloseable {
    * @param hasOlderServers these take a clone's snapshot before they create its holder
    */
   void sweep(boolean hasOlderServers) {
+    mirror.catchUp();
     Holds.Holders known = holds.holders();
     for (Lineage lineage : mirror.lineages()) {
       for (Point point : lineage.points()) {
