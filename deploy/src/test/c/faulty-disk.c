@@ -99,26 +99,43 @@ static void log_replaced(int fd, off_t offset, size_t length) {
   close(log);
 }
 
-static int sync_by(long call, int fd) {
+static bool may_sync(int fd) {
   if (holds(fd)) {
     wait_while_hung();
     if (fails_if("failed", EIO)) {
-      return -1;
+      return false;
     }
     int log = open_undo_log(fd, O_TRUNC);
     if (log >= 0) {
       close(log);
     }
   }
-  return syscall(call, fd);
+  return true;
 }
 
 int fsync(int fd) {
-  return sync_by(SYS_fsync, fd);
+  return may_sync(fd) ? syscall(SYS_fsync, fd) : -1;
 }
 
 int fdatasync(int fd) {
-  return sync_by(SYS_fdatasync, fd);
+  return may_sync(fd) ? syscall(SYS_fdatasync, fd) : -1;
+}
+
+/* A part of a file is synced by mmap and msync. Here that counts for the whole file. */
+static __thread void *last_mapping;
+static __thread int last_mapped_fd;
+
+void *mmap(void *at, size_t length, int protection, int flags, int fd, off_t offset) {
+  void *mapping = (void *)syscall(SYS_mmap, at, length, protection, flags, fd, offset);
+  if (fd >= 0) {
+    last_mapping = mapping;
+    last_mapped_fd = fd;
+  }
+  return mapping;
+}
+
+int msync(void *at, size_t length, int flags) {
+  return at != last_mapping || may_sync(last_mapped_fd) ? syscall(SYS_msync, at, length, flags) : -1;
 }
 
 ssize_t write(int fd, const void *bytes, size_t length) {

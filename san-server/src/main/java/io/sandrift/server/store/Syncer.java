@@ -2,6 +2,7 @@ package io.sandrift.server.store;
 
 import io.sandrift.server.block.IoCompletion;
 import io.sandrift.server.block.IoStatus;
+import io.sandrift.server.store.UnsyncedFiles.Written;
 import io.sandrift.server.store.file.Threads;
 import io.sandrift.server.store.index.ExtentIndex;
 import io.sandrift.server.store.index.FlushGenerations;
@@ -9,12 +10,12 @@ import io.sandrift.server.store.index.IndexDatabase;
 import io.sandrift.server.store.slot.SlotPool;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -31,6 +32,9 @@ import org.slf4j.LoggerFactory;
  * its next round: one {@code fdatasync} for each file that any of their volumes wrote to, then one
  * sync of the index's log.
  *
+ * <p>Volumes share files. So while others have much unsynced data, a round that changes no map
+ * syncs only the slots from the lowest to the highest that its own volumes wrote.
+ *
  * <p>The round of a {@link SingleWriterDetector} runs on the event loop that asks for it.
  *
  * <p>An index without space keeps its changes, and the next flush tries again.
@@ -44,6 +48,11 @@ final class Syncer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Syncer.class);
 
   private static final int MAX_INLINE_BYTES = 64 << 10;
+
+  /**
+   * With less of other volumes' data, a sync of the whole file costs no more than one of a part.
+   */
+  static final int MANY_FOREIGN_BYTES = 64 << 10;
 
   private record Flush(LineageStore volume, IoCompletion completion) {}
 
@@ -256,26 +265,27 @@ final class Syncer implements AutoCloseable {
    * @param mapped takes in the volumes whose maps have changed; NO_SPACE is for them alone
    */
   private IoStatus sync(List<Flush> batch, Set<LineageStore> mapped) {
-    Map<SlotPool, Set<Integer>> files = new HashMap<>();
+    Map<SlotPool, Written> files = new HashMap<>();
+    long foreignBytes = 0;
     Map<FlushGenerations, Long> ended = new HashMap<>();
     for (Flush flush : batch) {
       UnitRecords records = flush.volume.records();
       // Before the marks are taken, so that they stand for all of its writes.
       long generation = records.generations().end();
       ended.put(records.generations(), generation);
-      files
-          .computeIfAbsent(records.slots().homes(), family -> new TreeSet<>())
-          .addAll(flush.volume.dirty().takeFiles());
-      files
-          .computeIfAbsent(records.slots().pieces(), family -> new TreeSet<>())
-          .addAll(flush.volume.dirty().takePieceFiles());
+      files.merge(records.slots().homes(), flush.volume.dirty().takeFiles(), Written::and);
+      files.merge(records.slots().pieces(), flush.volume.dirty().takePieceFiles(), Written::and);
+      foreignBytes = flush.volume.dirty().bytesOfStore();
       if (flush.volume.dirty().takeMap() || generation != FlushGenerations.NONE) {
         mapped.add(flush.volume);
       }
     }
     try {
       boolean hasNewLengths = syncInherited();
-      syncFiles(files);
+      for (Map.Entry<SlotPool, Written> pool : files.entrySet()) {
+        syncWritten(
+            pool.getKey(), pool.getValue(), mapped.isEmpty() && foreignBytes >= MANY_FOREIGN_BYTES);
+      }
       noteSynced(ended);
       if (hasNewLengths || !mapped.isEmpty()) {
         syncIndex();
@@ -294,6 +304,18 @@ final class Syncer implements AutoCloseable {
     }
   }
 
+  private void syncWritten(SlotPool slots, Written written, boolean sparesOthers)
+      throws IOException {
+    BitSet files = written.files();
+    if (sparesOthers && files.cardinality() == 1) {
+      syncAlone(() -> slots.syncSlots(written.firstSlot(), written.lastSlot()));
+      return;
+    }
+    for (int file = files.nextSetBit(0); file >= 0; file = files.nextSetBit(file + 1)) {
+      syncFile(slots, file);
+    }
+  }
+
   /**
    * Makes files durable, on the calling thread. A failure is all flushes' failure from then on,
    * whoever asked: clients' data may be among what was lost, and the kernel tells it only once.
@@ -301,12 +323,7 @@ final class Syncer implements AutoCloseable {
   void syncFiles(Map<SlotPool, Set<Integer>> files) throws IOException {
     for (Map.Entry<SlotPool, Set<Integer>> entry : files.entrySet()) {
       for (int file : entry.getValue()) {
-        fileSyncs.incrementAndGet();
-        try {
-          syncFile(entry.getKey(), file);
-        } finally {
-          fileSyncs.decrementAndGet();
-        }
+        syncFile(entry.getKey(), file);
       }
     }
   }
@@ -327,19 +344,30 @@ final class Syncer implements AutoCloseable {
   }
 
   private void syncFile(SlotPool slots, int file) throws IOException {
-    long length;
+    syncAlone(() -> index.fileSynced(slots.name(file), slots.sync(file)));
+  }
+
+  private interface FileSync {
+    void run() throws IOException;
+  }
+
+  private void syncAlone(FileSync sync) throws IOException {
+    fileSyncs.incrementAndGet();
     synchronized (syncingFile) {
-      if (isFailed) {
-        throw new IOException("an earlier sync has failed");
-      }
       try {
-        length = slots.sync(file);
+        if (isFailed) {
+          throw new IOException("an earlier sync has failed");
+        }
+        sync.run();
       } catch (IOException e) {
-        failed(e);
+        if (!isFailed) {
+          failed(e);
+        }
         throw e;
+      } finally {
+        fileSyncs.decrementAndGet();
       }
     }
-    index.fileSynced(slots.name(file), length);
   }
 
   /**

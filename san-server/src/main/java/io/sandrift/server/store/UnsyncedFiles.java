@@ -1,8 +1,6 @@
 package io.sandrift.server.store;
 
-import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
@@ -34,14 +32,14 @@ final class UnsyncedFiles {
     this.bytesOfStore = bytesOfStore;
   }
 
-  /** A file of whole units. */
-  void markFile(int index) {
-    files.mark(index);
+  /** A slot for a whole unit, and its file. */
+  void markFile(int index, long slot) {
+    files.mark(index, slot);
   }
 
-  /** A file of the layers' 64 KiB slots. */
-  void markPieceFile(int index) {
-    pieceFiles.mark(index);
+  /** One of the layers' 64 KiB slots, and its file. */
+  void markPieceFile(int index, long slot) {
+    pieceFiles.mark(index, slot);
   }
 
   /** Counts bytes that were written; says nothing of which file they are in. */
@@ -57,6 +55,11 @@ final class UnsyncedFiles {
   /** Bytes written since the marks were last taken, or a little more. */
   long bytes() {
     return bytes.sum();
+  }
+
+  /** The same of all the store's volumes. */
+  long bytesOfStore() {
+    return bytesOfStore.sum();
   }
 
   void markMap() {
@@ -90,12 +93,12 @@ final class UnsyncedFiles {
   }
 
   /** Returns the marked files of whole units, and clears their marks. */
-  List<Integer> takeFiles() {
+  Written takeFiles() {
     forgetBytes();
     return files.take();
   }
 
-  List<Integer> takePieceFiles() {
+  Written takePieceFiles() {
     return pieceFiles.take();
   }
 
@@ -104,35 +107,44 @@ final class UnsyncedFiles {
     return isMapDirty.getAndSet(false);
   }
 
+  /** The files of one pool that were written, and the lowest and highest slot. Never changed. */
+  record Written(BitSet files, long firstSlot, long lastSlot) {
+    static final Written NONE = new Written(new BitSet(0), Long.MAX_VALUE, -1);
+
+    Written and(Written other) {
+      BitSet both = new BitSet();
+      both.or(files);
+      both.or(other.files);
+      return new Written(
+          both, Math.min(firstSlot, other.firstSlot), Math.max(lastSlot, other.lastSlot));
+    }
+  }
+
   private static final class FileMarks {
-    private static final BitSet NONE = new BitSet(0);
 
-    /** Replaced and never changed, so that a write to a marked file takes no lock. */
-    private volatile BitSet marks = NONE;
+    /** Replaced as a whole, so that a write between marked slots takes no lock. */
+    private volatile Written marks = Written.NONE;
 
-    void mark(int index) {
-      if (!marks.get(index)) {
-        add(index);
+    void mark(int index, long slot) {
+      Written now = marks;
+      if (slot < now.firstSlot || slot > now.lastSlot || !now.files.get(index)) {
+        add(index, slot);
       }
     }
 
-    private synchronized void add(int index) {
-      BitSet more = new BitSet();
-      more.or(marks);
-      more.set(index);
-      marks = more;
+    private synchronized void add(int index, long slot) {
+      BitSet file = new BitSet();
+      file.set(index);
+      marks = marks.and(new Written(file, slot, slot));
     }
 
     boolean isEmpty() {
-      return marks.isEmpty();
+      return marks.files.isEmpty();
     }
 
-    synchronized List<Integer> take() {
-      List<Integer> taken = new ArrayList<>(2);
-      for (int index = marks.nextSetBit(0); index >= 0; index = marks.nextSetBit(index + 1)) {
-        taken.add(index);
-      }
-      marks = NONE;
+    synchronized Written take() {
+      Written taken = marks;
+      marks = Written.NONE;
       return taken;
     }
   }

@@ -243,9 +243,9 @@ final class VolumeSlots {
 
   private void mark(long home, int slot) {
     if (slot == Patch.HOME) {
-      dirty.markFile(homes.fileIndexOf(home));
+      dirty.markFile(homes.fileIndexOf(home), home);
     } else {
-      dirty.markPieceFile(pieces.fileIndexOf(slot));
+      dirty.markPieceFile(pieces.fileIndexOf(slot), slot);
     }
   }
 

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -55,6 +56,30 @@ class SyncerTest {
       mayEnd.countDown();
       assertThat(first.get(20, TimeUnit.SECONDS)).isEqualTo(IoStatus.OK);
       assertThat(second.get(20, TimeUnit.SECONDS)).isEqualTo(IoStatus.OK);
+    }
+  }
+
+  @Test
+  void aFlushSyncsAllOfItsVolumesWritesAndSparesABusyNeighbours() throws Exception {
+    try (ExtentStore store = ExtentStore.open(directory, StoreOptions.DEFAULT, files)) {
+      Disk disk = new Disk(store.replica(A, UNIT));
+      Disk neighbour = new Disk(store.replica(VolumeId.random(), UNIT));
+      for (int unit = 0; unit < 8; unit++) {
+        disk.write(unit, 0, filled(UNIT, 1));
+      }
+      disk.flush();
+      neighbour.write(0, 0, filled(Syncer.MANY_FOREIGN_BYTES, 99));
+      Random random = new Random(1);
+      for (int round = 2; round < 50; round++) {
+        for (int write = random.nextInt(3); write >= 0; write--) {
+          disk.write(random.nextInt(8), 0, filled(UNIT, round));
+        }
+
+        assertThat(disk.flush()).isEqualTo(IoStatus.OK);
+        assertThat(files.unsyncedValues()).containsExactly(99);
+      }
+      assertThat(neighbour.flush()).isEqualTo(IoStatus.OK);
+      assertThat(files.unsyncedValues()).isEmpty();
     }
   }
 

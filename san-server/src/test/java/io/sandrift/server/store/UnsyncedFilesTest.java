@@ -16,14 +16,14 @@ class UnsyncedFilesTest {
   @Test
   void writesAreDurableOnceAFlushHasTakenTheirMarksAndEnded() {
     assertThat(marks.isDurable()).isTrue();
-    marks.markFile(3);
+    marks.markFile(3, 0);
     assertThat(marks.isDurable()).isFalse();
     marks.flushBegan();
-    assertThat(marks.takeFiles()).containsExactly(3);
+    assertThat(marks.takeFiles().files().stream()).containsExactly(3);
     assertThat(marks.isDurable()).as("while it is synced").isFalse();
     marks.flushEnded();
     assertThat(marks.isDurable()).isTrue();
-    assertThat(marks.takeFiles()).isEmpty();
+    assertThat(marks.takeFiles().files().stream()).isEmpty();
   }
 
   @Test
@@ -37,11 +37,11 @@ class UnsyncedFilesTest {
 
   @Test
   void eachMarkedFileIsSyncedOnce() {
-    marks.markFile(5);
-    marks.markFile(0);
-    marks.markFile(5);
-    marks.markFile(SlotPool.MAX_FILES - 1);
-    assertThat(marks.takeFiles()).containsExactly(0, 5, SlotPool.MAX_FILES - 1);
+    marks.markFile(5, 0);
+    marks.markFile(0, 0);
+    marks.markFile(5, 0);
+    marks.markFile(SlotPool.MAX_FILES - 1, 0);
+    assertThat(marks.takeFiles().files().stream()).containsExactly(0, 5, SlotPool.MAX_FILES - 1);
   }
 
   @Test
@@ -84,9 +84,9 @@ class UnsyncedFilesTest {
   void aWriteToTheNextNewFileIsOwedToTheDisk() {
     UnsyncedFiles growing = new UnsyncedFiles(new LongAdder());
     for (int file = 0; file < 3; file++) {
-      growing.markFile(file);
+      growing.markFile(file, 0);
 
-      assertThat(growing.takeFiles()).containsExactly(file);
+      assertThat(growing.takeFiles().files().stream()).containsExactly(file);
     }
   }
 

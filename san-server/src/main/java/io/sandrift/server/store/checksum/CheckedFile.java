@@ -628,6 +628,11 @@ public final class CheckedFile implements ExtentFile {
   }
 
   @Override
+  public void sync(long position, long length) throws IOException {
+    data.sync(position, length);
+  }
+
+  @Override
   public void startWriteback(long position, long length) throws IOException {
     data.startWriteback(position, length);
   }

@@ -115,6 +115,11 @@ public interface FileLayer {
     /** Makes all that was written durable. */
     void sync() throws IOException;
 
+    /** Makes a part durable, if possible without the rest. One thread at a time calls it. */
+    default void sync(long position, long length) throws IOException {
+      sync();
+    }
+
     long size() throws IOException;
 
     /**

@@ -58,11 +58,13 @@ final class LinuxFile implements AutoCloseable {
   }
 
   private final int descriptor;
+  private final boolean setsAccessTime;
 
   /** True until the C library, the kernel or the file system turns out to lack it. */
   private volatile boolean knowsItsCache = true;
 
-  private LinuxFile(int descriptor) {
+  private LinuxFile(int descriptor, boolean setsAccessTime) {
+    this.setsAccessTime = setsAccessTime;
     this.descriptor = descriptor;
   }
 
@@ -80,7 +82,8 @@ final class LinuxFile implements AutoCloseable {
       byte[] path = Native.toByteArray(file.toAbsolutePath().toString(), encoding);
       int descriptor = Calls.open(path, READ_WRITE | NO_ACCESS_TIME); // only for the file's owner
       return new LinuxFile(
-          descriptor >= 0 ? descriptor : (int) checked(Calls.open(path, READ_WRITE)));
+          descriptor >= 0 ? descriptor : (int) checked(Calls.open(path, READ_WRITE)),
+          descriptor < 0);
     } catch (LastErrorException | LinkageError e) {
       LOG.warn(
           "no holes can be made in {} ({}): freed space is zeroed and used again, and not given"
@@ -89,6 +92,11 @@ final class LinuxFile implements AutoCloseable {
           e.toString());
       return null;
     }
+  }
+
+  /** Another descriptor of the same file, whatever its path has become. */
+  @Nullable LinuxFile reopen() {
+    return open(Path.of("/proc/self/fd/" + descriptor));
   }
 
   /**
@@ -136,6 +144,13 @@ final class LinuxFile implements AutoCloseable {
       knowsItsCache = false;
     }
     return false;
+  }
+
+  /** Makes a part durable. Returns false if only a sync of the whole file can. */
+  boolean sync(long position, long length) throws IOException {
+    // mmap would set the access time, and so might wait for a disk with the process's memory
+    // locked.
+    return !setsAccessTime && RangeSync.sync(descriptor, position, length);
   }
 
   void startWriteback(long position, long length) throws IOException {

@@ -94,6 +94,9 @@ public final class SystemFiles implements FileLayer {
     /** Whether the file's name is known to be durable, which a sync of the file doesn't promise. */
     private volatile boolean isNamed;
 
+    /** Only for syncs of parts, since Linux reports a failed writeback once to each descriptor. */
+    private volatile @Nullable LinuxFile parts;
+
     SystemFile(Path path, FileChannel channel, @Nullable LinuxFile linux, boolean isInPlace) {
       this.path = path;
       this.channel = channel;
@@ -178,6 +181,18 @@ public final class SystemFiles implements FileLayer {
       syncName();
     }
 
+    @Override
+    public void sync(long position, long length) throws IOException {
+      LinuxFile open = parts;
+      if (open != null && channel.isOpen() && open.sync(position, length)) {
+        return;
+      }
+      if (open == null && linux != null && RangeSync.FILE_SYSTEMS.contains(fileSystemOf(path))) {
+        parts = linux.reopen(); // the sync below reports the failures from before
+      }
+      sync();
+    }
+
     private void syncName() throws IOException {
       if (!isNamed) {
         DurableFiles.syncName(path);
@@ -213,6 +228,10 @@ public final class SystemFiles implements FileLayer {
     public void close() throws IOException {
       if (linux != null) {
         linux.close();
+      }
+      LinuxFile open = parts;
+      if (open != null) {
+        open.close();
       }
       channel.close();
     }

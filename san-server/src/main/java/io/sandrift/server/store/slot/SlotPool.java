@@ -447,6 +447,11 @@ public final class SlotPool implements Closeable {
     return length;
   }
 
+  /** Makes a run of slots within one file durable, if possible without the other slots. */
+  public void syncSlots(long first, long last) throws IOException {
+    fileOf(first).sync(position(first), (last - first + 1) * slotBytes);
+  }
+
   /** Makes all open files durable; returns the length of each. */
   public synchronized Map<String, Long> syncAll() throws IOException {
     Map<String, Long> lengths = new LinkedHashMap<>();

@@ -10,7 +10,9 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 
@@ -77,6 +79,21 @@ public final class VolatileFiles implements FileLayer {
             .mapToLong(file -> file.getValue().cached.size())
             .sum()
         * PAGE;
+  }
+
+  /** The first byte of each page of extents that a power cut could change. */
+  public synchronized Set<Integer> unsyncedValues() {
+    Set<Integer> values = new TreeSet<>();
+    files.forEach(
+        (path, content) ->
+            content.cached.forEach(
+                (page, bytes) -> {
+                  if (path.getFileName().toString().matches("extents-\\d+k-\\d+")
+                      && !Arrays.equals(bytes, content.durable.get(page))) {
+                    values.add((int) bytes[0]);
+                  }
+                }));
+    return values;
   }
 
   /** What was written so far, zeros as well, and holes not. */
@@ -339,6 +356,11 @@ public final class VolatileFiles implements FileLayer {
 
     @Override
     public void sync() throws IOException {
+      sync(0, Long.MAX_VALUE / 2);
+    }
+
+    @Override
+    public void sync(long position, long length) throws IOException {
       if (isExtents) {
         syncHook.run();
       }
@@ -347,9 +369,15 @@ public final class VolatileFiles implements FileLayer {
           hasWriteFailure = true;
           throw new IOException("Input/output error");
         }
-        content.durable.clear();
-        content.cached.forEach((page, bytes) -> content.durable.put(page, bytes.clone()));
-        content.durableSize = content.size;
+        long first = position / PAGE;
+        long end = pages(position + length);
+        content.durable.keySet().removeIf(page -> page >= first && page < end);
+        content
+            .cached
+            .subMap(first, end)
+            .forEach((page, bytes) -> content.durable.put(page, bytes.clone()));
+        content.durableSize =
+            Math.min(content.size, Math.max(content.durableSize, position + length));
       }
     }
 
