@@ -106,6 +106,8 @@ public class BlockRequest {
   private long viewNumber;
   private long deadlineNanos = NO_DEADLINE;
   private boolean isLate;
+  private boolean wantsDurability;
+  private boolean isDurable;
   private View view = View.PLAIN;
   private @Nullable NexusGate nexus;
   private @Nullable RetryToken ticket;
@@ -261,7 +263,26 @@ public class BlockRequest {
     this.nexus = nexus;
   }
 
+  /** Whether the replicas may sync this WRITE at once, since a flush would follow it. */
+  public final boolean wantsDurability() {
+    return wantsDurability;
+  }
+
+  public final void setWantsDurability(boolean wants) {
+    wantsDurability = wants;
+  }
+
   // ---- The answer.
+
+  /** With OK, whether the replicas have synced this WRITE. Otherwise it needs a flush. */
+  public final boolean isDurable() {
+    return isDurable;
+  }
+
+  /** Cleared before each attempt. */
+  public final void setDurable(boolean durable) {
+    isDurable = durable;
+  }
 
   /**
    * With MISCOMPARE, the offset in bytes, from the start of the compared range, of the first byte

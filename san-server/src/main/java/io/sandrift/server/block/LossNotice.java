@@ -89,10 +89,11 @@ public final class LossNotice implements Stage {
     if (known == UNKNOWN) {
       start();
     }
-    if (request.operation() == Operation.FLUSH) {
+    if (request.operation() == Operation.FLUSH || request.wantsDurability()) {
       int noticesBefore = notices();
       request.onEnd((same, status) -> flushed(same, status, noticesBefore));
-    } else if (request.operation().isChange()) {
+    }
+    if (request.operation().isChange()) {
       if (!hasWritten) {
         noteFirstWrite();
       }
@@ -165,12 +166,14 @@ public final class LossNotice implements Stage {
     request.end(status);
   }
 
+  /** A write that the replicas have synced counts as a flush of its range. */
   private void flushed(BlockRequest flush, IoStatus status, int noticesBefore) {
-    if (status != IoStatus.OK) {
+    boolean isWrite = flush.operation() != Operation.FLUSH;
+    if (status != IoStatus.OK || (isWrite && !flush.isDurable())) {
       flush.end(status);
       return;
     }
-    boolean isWhole = flush.length() >= layout.partitions();
+    boolean isWhole = !isWrite && flush.length() >= layout.partitions();
     inheritedAfterFlush(isWhole)
         .whenComplete(
             (isInherited, failure) ->

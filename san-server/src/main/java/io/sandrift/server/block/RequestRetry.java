@@ -102,6 +102,7 @@ class RequestRetry implements EndListener {
       request.setTicket(entry.isReplicated() ? route.nextTicket() : null);
     }
     request.setEpoch(entry.epoch());
+    request.setDurable(false);
     request.setReplicated(entry.isReplicated());
     isHere = route.isHere(entry.primary());
     if (!isHere) {

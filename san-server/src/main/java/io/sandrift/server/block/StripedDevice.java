@@ -105,6 +105,34 @@ public final class StripedDevice {
     submit(Operation.WRITE, offset, size, source, index, completion);
   }
 
+  /** Writes, and makes that durable. Within one stripe unit, it mostly needs no flush for that. */
+  public void writeDurably(
+      long offset, ByteBuf source, int index, int size, IoCompletion completion) {
+    IoCompletion flush =
+        status -> {
+          if (status == IoStatus.OK) {
+            flush(offset, size, completion);
+          } else {
+            completion.done(status);
+          }
+        };
+    if (layout.lengthInUnit(offset, size) < size) {
+      write(offset, source, index, size, flush);
+      return;
+    }
+    BlockRequest write =
+        new BlockRequest(
+            Operation.WRITE,
+            layout.unitOf(offset),
+            layout.offsetInUnit(offset),
+            source,
+            index,
+            size,
+            (same, status) -> (same.isDurable() ? completion : flush).done(status));
+    write.setWantsDurability(true);
+    stage.submit(write);
+  }
+
   /**
    * Makes {@code size} bytes at {@code offset} read as zeros, and gives back the units that it
    * covers whole. Goes from unit to unit: the caller bounds the size, so that it doesn't take the

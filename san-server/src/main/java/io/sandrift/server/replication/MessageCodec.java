@@ -45,6 +45,9 @@ final class MessageCodec {
   private static final int ASK_READ_LEASE = 27;
   private static final int RETURN_READ_LEASE = 28;
 
+  // Feature.DURABLE_WRITES brought this kind.
+  private static final int SYNC = 29;
+
   /** By their number on the wire. */
   private static final List<Message.Clear.Step> STEPS =
       List.of(Message.Clear.Step.TURN, Message.Clear.Step.SYNC, Message.Clear.Step.DROP);
@@ -64,6 +67,8 @@ final class MessageCodec {
     ByteBuf out = ByteBufAllocator.DEFAULT.directBuffer(USUAL_BYTES);
     if (message instanceof Message.Confirm confirm) {
       begin(out, CONFIRM, confirm, confirm.link());
+    } else if (message instanceof Message.Sync sync) {
+      begin(out, SYNC, sync, sync.link()).writeLong(sync.number());
     } else if (message instanceof Message.AskReadLease ask) {
       begin(out, ASK_READ_LEASE, ask, ask.link()).writeBoolean(ask.wantsLease());
     } else if (message instanceof Message.ReturnReadLease returned) {
@@ -159,6 +164,7 @@ final class MessageCodec {
     return switch (kind) {
       case WRITE, COPY, REPAIR -> decodeWrite(kind, partition, in);
       case CONFIRM -> new Message.Confirm(partition, WireFields.link(in));
+      case SYNC -> new Message.Sync(partition, WireFields.link(in), in.readLong());
       case ASK_READ_LEASE ->
           new Message.AskReadLease(partition, WireFields.link(in), in.readBoolean());
       case RETURN_READ_LEASE -> new Message.ReturnReadLease(partition, WireFields.link(in));

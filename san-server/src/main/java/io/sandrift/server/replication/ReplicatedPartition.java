@@ -215,14 +215,21 @@ final class ReplicatedPartition implements Stage {
         primaryRole.change(
             epoch, first, range, new AtomicChange(request, minInSync.getAsInt()), id, reply);
       }
-      default -> primaryRole.write(epoch, range, data(request), minInSync.getAsInt(), reply);
+      default -> {
+        if (request.wantsDurability()) {
+          primaryRole.writeDurably(epoch, range, data(request), minInSync.getAsInt(), reply);
+        } else {
+          primaryRole.write(epoch, range, data(request), minInSync.getAsInt(), reply);
+        }
+      }
     }
   }
 
   private void changed(PrimaryRole primaryRole, BlockRequest request, RequestOutcome outcome) {
     boolean isInDoubt =
         outcome == RequestOutcome.MOVED
-            || (outcome == RequestOutcome.DONE && !hasEnoughCopies(primaryRole, request));
+            || (status(outcome) == IoStatus.OK && !hasEnoughCopies(primaryRole, request));
+    request.setDurable(outcome == RequestOutcome.DURABLE);
     endAfterTurn(request, isInDoubt ? IoStatus.CUT_OFF : status(outcome));
     underWay--;
     if (underWay == 0 && whenDrained != null) {
@@ -275,7 +282,7 @@ final class ReplicatedPartition implements Stage {
 
   static IoStatus status(RequestOutcome outcome) {
     return switch (outcome) {
-      case DONE -> IoStatus.OK;
+      case DONE, DURABLE -> IoStatus.OK;
       case MOVED -> IoStatus.MOVED;
       case MISCOMPARE -> IoStatus.MISCOMPARE;
       case UNKNOWN -> IoStatus.IN_DOUBT;

@@ -91,6 +91,11 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
   }
 
   @Override
+  public boolean knowsDurableWrites(ServerId server) {
+    return messages.versionOf(server) >= Feature.DURABLE_WRITES.version();
+  }
+
+  @Override
   public boolean hasAbandonedWrites(PartitionId partition) {
     LineageReplicas volume = volumes.get(partition.volume());
     return volume == null || volume.owned().hasAbandonedWrites(partition.number());

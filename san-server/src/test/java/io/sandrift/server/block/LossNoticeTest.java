@@ -31,6 +31,7 @@ class LossNoticeTest {
   private boolean isAPartitionAway;
 
   private boolean isListed;
+  private boolean syncsWrites = true;
   private boolean isZooKeeperDown;
 
   private final LossNotice notice =
@@ -147,6 +148,33 @@ class LossNoticeTest {
     assertThat(flush()).isCompletedWithValue(IoStatus.WRITES_LOST);
   }
 
+  @Test
+  void aWriteThatTheReplicasHaveSyncedTellsOfALossLikeAFlushOfItsRange() {
+    notice.start();
+    lose(2);
+
+    assertThat(writeDurably()).isCompletedWithValue(IoStatus.WRITES_LOST);
+    assertThat(writeDurably()).isCompletedWithValue(IoStatus.OK);
+    assertThat(flush()).isCompletedWithValue(IoStatus.WRITES_LOST);
+  }
+
+  @Test
+  void aDurableWriteWaitsForAFlushOnlyIfTheReplicasHaveNotSyncedIt() {
+    notice.start();
+    isAPartitionAway = true;
+    assertThat(writeDurably()).isCompletedWithValue(IoStatus.OK);
+
+    syncsWrites = false;
+
+    assertThat(writeDurably()).isNotDone();
+  }
+
+  private CompletableFuture<IoStatus> writeDurably() {
+    CompletableFuture<IoStatus> done = new CompletableFuture<>();
+    device.writeDurably(0, Unpooled.wrappedBuffer(new byte[512]), 0, 512, done::complete);
+    return done;
+  }
+
   private final class Listed implements OwedNotices {
     @Override
     public CompletableFuture<?> addAll() {
@@ -169,6 +197,7 @@ class LossNoticeTest {
   private void route(BlockRequest request) {
     if (request.operation().concernsBytes()) {
       request.setEpoch(map.entry(LAYOUT.partitionOf(request.unit())).epoch());
+      request.setDurable(request.wantsDurability() && syncsWrites);
     } else if (isAPartitionAway) {
       held.add(request);
       return;

@@ -9,15 +9,18 @@ import java.util.List;
  * Answers an OPEN, an IO, a PING, a CLOCK, or a CALL that was carried out.
  *
  * <pre>
- *   1  status      8  handle      32  offset of the mismatch
+ *   1  status      8  handle      32  detail
  * </pre>
  *
  * @param handle of the nexus that was opened; else 0
- * @param mismatchOffset where a COMPARE AND WRITE found other bytes; else 0
+ * @param detail where a COMPARE AND WRITE found other bytes; {@link #DURABLE} for a WRITE that
+ *     needs no flush; else 0
  * @param data the bytes read, or the call's answer; the receiver releases them
  */
-record AnswerFrame(int id, IoStatus status, int handle, int mismatchOffset, ByteBuf data)
+record AnswerFrame(int id, IoStatus status, int handle, int detail, ByteBuf data)
     implements PeerFrame {
+
+  static final int DURABLE = 1;
 
   /** By their number on the wire. */
   private static final List<IoStatus> STATUSES =
@@ -66,10 +69,7 @@ record AnswerFrame(int id, IoStatus status, int handle, int mismatchOffset, Byte
 
   @Override
   public void putFields(ByteBuf header, int at) {
-    header
-        .setByte(at + 1, STATUSES.indexOf(status))
-        .setInt(at + 8, handle)
-        .setInt(at + 32, mismatchOffset);
+    header.setByte(at + 1, STATUSES.indexOf(status)).setInt(at + 8, handle).setInt(at + 32, detail);
   }
 
   @Override

@@ -56,7 +56,9 @@ public enum Feature {
   /** Counting the loss of a data directory in the partition maps. */
   COUNTED_LOSSES(4),
   /** Backup targets with locks, or with the bucket in the name of the host. */
-  IMMUTABLE_BACKUPS(4);
+  IMMUTABLE_BACKUPS(4),
+  /** Writes that the replicas sync without a flush. */
+  DURABLE_WRITES(5);
 
   private final int version;
   private final @Nullable String ability;

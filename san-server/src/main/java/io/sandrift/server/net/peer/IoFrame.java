@@ -30,13 +30,17 @@ record IoFrame(
     int length,
     ByteBuf data,
     @Nullable RetryToken ticket,
-    int deadline)
+    int deadline,
+    boolean wantsDurability)
     implements PeerFrame {
 
   /**
    * The number on the wire of a COMPARE AND WRITE whose data begin with a ticket; since version 2.
    */
   private static final int WITH_TICKET = 0x80;
+
+  /** The number on the wire of a WRITE that wants durability; since version 5. */
+  private static final int DURABLE_WRITE = 0x81;
 
   private static final int TICKET_BYTES = 16;
 
@@ -63,13 +67,16 @@ record IoFrame(
       int offset,
       int length,
       ByteBuf data) {
-    this(id, handle, operation, epoch, unit, offset, length, data, null, PeerClock.NONE);
+    this(id, handle, operation, epoch, unit, offset, length, data, null, PeerClock.NONE, false);
   }
 
   static IoFrame read(ByteBuf header, int at, ByteBuf data) {
     int operation = header.getUnsignedByte(at + 1);
     RetryToken ticket = null;
-    if (operation == WITH_TICKET && data.isReadable(TICKET_BYTES)) {
+    boolean wantsDurability = operation == DURABLE_WRITE;
+    if (wantsDurability) {
+      operation = OPERATIONS.indexOf(Operation.WRITE);
+    } else if (operation == WITH_TICKET && data.isReadable(TICKET_BYTES)) {
       operation = OPERATIONS.indexOf(Operation.COMPARE_AND_WRITE);
       ticket = new RetryToken(data.readLong(), data.readLong());
     }
@@ -87,7 +94,8 @@ record IoFrame(
             header.getInt(at + 36),
             data,
             ticket,
-            header.getInt(at + 12));
+            header.getInt(at + 12),
+            wantsDurability);
     if (!io.isPossible()) {
       throw new MalformedFrameException("an impossible request: " + io);
     }
@@ -121,8 +129,9 @@ record IoFrame(
 
   @Override
   public void putFields(ByteBuf header, int at) {
+    int number = wantsDurability ? DURABLE_WRITE : OPERATIONS.indexOf(operation);
     header
-        .setByte(at + 1, ticket == null ? OPERATIONS.indexOf(operation) : WITH_TICKET)
+        .setByte(at + 1, ticket == null ? number : WITH_TICKET)
         .setInt(at + 8, handle)
         .setInt(at + 12, deadline)
         .setLong(at + 16, epoch)

@@ -246,7 +246,8 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
             request.length(),
             out == 0 ? Unpooled.EMPTY_BUFFER : request.buffer().retainedSlice(request.index(), out),
             request.ticket(),
-            clock.translate(request.deadlineNanos())));
+            clock.translate(request.deadlineNanos()),
+            request.wantsDurability() && version() >= Feature.DURABLE_WRITES.version()));
   }
 
   /** Sends a call, and takes the reference to the request. */

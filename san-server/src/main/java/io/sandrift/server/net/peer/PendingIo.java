@@ -45,7 +45,8 @@ record PendingIo(BlockRequest request) implements PendingRequest {
                 data.readableBytes() + " bytes where " + request.length() + " were asked for");
           }
         }
-        case COMPARE_AND_WRITE -> request.setMismatchOffset(answer.mismatchOffset());
+        case COMPARE_AND_WRITE -> request.setMismatchOffset(answer.detail());
+        case WRITE -> request.setDurable(answer.detail() == AnswerFrame.DURABLE);
         case ALLOCATION -> request.setAllocated(BitSet.valueOf(data.nioBuffer()));
         default -> {}
       }

@@ -186,6 +186,7 @@ final class ServedNexuses {
     request.setEpoch(io.epoch());
     request.setViewNumber(opened.viewNumber);
     request.setTicket(io.ticket());
+    request.setWantsDurability(io.wantsDurability());
     if (io.deadline() != PeerClock.NONE) {
       request.setDeadlineNanos(
           PeerClock.deadlineNanos(io.deadline(), DeadlineClock.SYSTEM.getAsLong()));
@@ -214,7 +215,8 @@ final class ServedNexuses {
           request.operation() == Operation.ALLOCATION && status == IoStatus.OK
               ? Unpooled.wrappedBuffer(request.allocated().toByteArray())
               : Unpooled.EMPTY_BUFFER;
-      sender.send(new AnswerFrame(id, status, 0, request.mismatchOffset(), data));
+      int detail = request.isDurable() ? AnswerFrame.DURABLE : request.mismatchOffset();
+      sender.send(new AnswerFrame(id, status, 0, detail, data));
     }
     room.giveBack(size);
     room.look();

@@ -54,6 +54,9 @@ public sealed interface Message {
       @Nullable RequestId id)
       implements OfPartition {}
 
+  /** Travels behind a {@link DurableWrite}: the receiver syncs once it has stored that write. */
+  record Sync(PartitionId partition, LinkId link, long number) implements OfPartition {}
+
   /** Ends a resync: the receiver syncs its replica, and records that it is in sync. */
   record Complete(PartitionId partition, LinkId link, PartitionEntry entry, RequestIds.Known ids)
       implements OfPartition {}

@@ -49,6 +49,7 @@ public final class PrimaryRole {
   private final class Request {
     private final Reply reply;
     private boolean isFlush;
+    private @Nullable DurableWrite syncs;
 
     /** How many copies must stay in the set, even if that leaves no space for this request. */
     private int minInSync = 1;
@@ -281,6 +282,32 @@ public final class PrimaryRole {
     }
   }
 
+  /** As {@link #write}, but replies DURABLE if no flush is needed; see {@link DurableWrite}. */
+  public void writeDurably(long epoch, Range range, Content content, int minInSync, Reply reply) {
+    Request request = admit(epoch, reply);
+    if (request != null) {
+      request.minInSync = minInSync;
+      ranges.take(range, hold -> writeDurably(request, hold, content));
+    }
+  }
+
+  private void writeDurably(Request request, RangeLocks.Hold hold, Content content) {
+    DurableWrite syncs = new DurableWrite(replica, membership);
+    request.syncs = syncs;
+    long number = writes.next();
+    write(
+        request,
+        hold,
+        content,
+        null,
+        () -> {
+          ranges.release(hold);
+          syncs.syncHere(
+              outcome -> acknowledge(request, outcome), () -> fail(request, RequestOutcome.FAILED));
+        });
+    syncs.syncMembers(number);
+  }
+
   /**
    * Executes a read-modify-write at most once, however often it is sent with the same id.
    *
@@ -378,7 +405,7 @@ public final class PrimaryRole {
           }
           ranges.release(hold);
           if (replica.rules().has(SafetyRule.ACKNOWLEDGEMENTS_NEED_THE_LEASE)) {
-            acknowledge(request);
+            acknowledge(request, RequestOutcome.DONE);
           } else {
             request.end(RequestOutcome.DONE);
           }
@@ -469,11 +496,11 @@ public final class PrimaryRole {
    * Acknowledges a write. Without leases, the members' answers to it already prove that this server
    * is still primary.
    */
-  private void acknowledge(Request request) {
+  private void acknowledge(Request request, RequestOutcome outcome) {
     if (replica.hasLeases()) {
-      leaseCheck.whenSure(() -> request.end(RequestOutcome.DONE));
+      leaseCheck.whenSure(() -> request.end(outcome));
     } else {
-      request.end(RequestOutcome.DONE);
+      request.end(outcome);
     }
   }
 
@@ -685,6 +712,11 @@ public final class PrimaryRole {
     }
     joining.tick();
     clearing.tick(now);
+    for (Request request : List.copyOf(requests)) {
+      if (request.syncs != null) {
+        request.syncs.tick(now);
+      }
+    }
     changed();
     becomeQuiet();
   }

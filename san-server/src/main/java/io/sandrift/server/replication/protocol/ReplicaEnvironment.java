@@ -39,6 +39,11 @@ public interface ReplicaEnvironment {
     return true;
   }
 
+  /** Whether a server's version understands {@link Message.Sync}. */
+  default boolean knowsDurableWrites(ServerId server) {
+    return true;
+  }
+
   /**
    * Whether a write that its host may have given up is still under way here. Until it ends, nobody
    * may read the partition.

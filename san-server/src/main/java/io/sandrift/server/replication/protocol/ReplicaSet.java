@@ -95,9 +95,12 @@ final class ReplicaSet {
 
   /** Whether all replicas are in the set, and answer. */
   boolean isComplete() {
-    return replica.entry().inSync().size() == replica.entry().replicas().size()
-        && members.values().stream()
-            .allMatch(member -> !member.isLost && member.step == SecondaryLink.Step.COMPLETE);
+    for (SecondaryLink member : members.values()) {
+      if (member.isLost || member.step != SecondaryLink.Step.COMPLETE) {
+        return false;
+      }
+    }
+    return replica.entry().inSync().size() == replica.entry().replicas().size();
   }
 
   /** Read leases are given only while the set is complete, and is to stay as it is. */

@@ -188,6 +188,12 @@ enum SafetyRule {
    * primary.
    */
   FLUSHES_ARE_CONFIRMED,
+  /** A sync that has overtaken its write, or begins while it is stored, doesn't cover it. */
+  SYNCS_FOLLOW_THEIR_WRITES,
+  /** A write counts as durable only if the primary and every member have synced it. */
+  DURABLE_WRITES_NEED_EVERY_SYNC,
+  /** A joining replica may have ended its own sync before the write, and enter the set after it. */
+  DURABLE_WRITES_NEED_A_COMPLETE_SET,
   /**
    * A write that the old primary had sent to only some members is on all or none when the next
    * primary serves.

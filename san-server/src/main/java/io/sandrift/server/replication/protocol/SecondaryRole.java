@@ -42,6 +42,8 @@ final class SecondaryRole {
       open(from, open, reply);
     } else if (message instanceof Message.Write write) {
       write(write, reply);
+    } else if (message instanceof Message.Sync sync) {
+      sync(sync, reply);
     } else if (message instanceof Message.Complete complete) {
       complete(complete, reply);
     } else if (message instanceof Message.Confirm confirm) {
@@ -125,6 +127,25 @@ final class SecondaryRole {
                 written == LocalCopy.Written.FULL ? Answer.Plain.FULL : Answer.Plain.FAILED);
           }
         });
+  }
+
+  private void sync(Message.Sync sync, Consumer<Answer> reply) {
+    Runnable flush =
+        () ->
+            flush(
+                sync.link().since(),
+                outcome ->
+                    reply.accept(
+                        outcome == RequestOutcome.DONE && follows(sync.link())
+                            ? Answer.Plain.DONE
+                            : Answer.Plain.REFUSED));
+    if (!replica.rules().has(SafetyRule.SYNCS_FOLLOW_THEIR_WRITES)) {
+      flush.run();
+    } else if (following == null
+        || !follows(sync.link())
+        || !following.unfinished.whenStored(sync.number(), flush)) {
+      reply.accept(Answer.Plain.REFUSED);
+    }
   }
 
   /**

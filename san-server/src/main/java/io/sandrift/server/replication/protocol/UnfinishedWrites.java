@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The writes that a secondary has received over one link, and that may not be on every replica yet.
@@ -16,6 +17,9 @@ final class UnfinishedWrites {
     private final long number;
     private final Range range;
     private boolean isStored;
+
+    /** Used only in the replicas' turns. */
+    private @Nullable Runnable whenStored;
 
     private Received(long number, Range range) {
       this.number = number;
@@ -59,9 +63,36 @@ final class UnfinishedWrites {
   }
 
   /** The store has ended a write. */
-  synchronized void stored(Received write) {
-    write.isStored = true;
-    finishBefore(finished);
+  void stored(Received write) {
+    synchronized (this) {
+      write.isStored = true;
+      finishBefore(finished);
+    }
+    if (write.whenStored != null) {
+      write.whenStored.run();
+    }
+  }
+
+  /** Runs work once the store has ended a write. Returns false if the write isn't listed. */
+  boolean whenStored(long number, Runnable work) {
+    Received write = find(number);
+    if (write == null || write.whenStored != null) {
+      return false;
+    }
+    write.whenStored = work;
+    if (write.isStored) {
+      work.run();
+    }
+    return true;
+  }
+
+  private synchronized @Nullable Received find(long number) {
+    for (Received write : writes) {
+      if (write.number == number) {
+        return write;
+      }
+    }
+    return null;
   }
 
   /** A write that has finished out of order stays listed a little longer, which does no harm. */

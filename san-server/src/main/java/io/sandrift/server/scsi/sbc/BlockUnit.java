@@ -142,7 +142,9 @@ public final class BlockUnit {
     if (refusal != null) {
       return refusal;
     }
-    return receive(blocks, new WriteBlocks(this, offset(lba), forceUnitAccess || isUncached()));
+    return receive(
+        blocks,
+        new WriteBlocks(this, offset(lba), blocks << blockShift, forceUnitAccess || isUncached()));
   }
 
   /** WRITE AND VERIFY; {@code byteCheck} as BYTCHK has it, 0 or 1. */

@@ -1,6 +1,7 @@
 package io.sandrift.server.scsi.sbc;
 
 import io.netty.buffer.ByteBuf;
+import io.sandrift.server.block.IoCompletion;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.scsi.task.Execution;
 import io.sandrift.server.scsi.task.Response;
@@ -11,34 +12,37 @@ final class WriteBlocks implements Execution.DataSink {
 
   private final BlockUnit unit;
   private final long start;
-  private final boolean durable;
+  private final long lengthBytes;
+  private boolean needsFlush;
 
   /**
    * Writes from byte {@code start}.
    *
    * @param durable whether the command ends only when its data are durable
    */
-  WriteBlocks(BlockUnit unit, long start, boolean durable) {
+  WriteBlocks(BlockUnit unit, long start, long lengthBytes, boolean durable) {
     this.unit = unit;
     this.start = start;
-    this.durable = durable;
+    this.lengthBytes = lengthBytes;
+    this.needsFlush = durable;
   }
 
   @Override
   public void write(long offset, ByteBuf source, int index, int length, ResponseListener listener) {
-    unit.device()
-        .write(
-            start + offset,
-            source,
-            index,
-            length,
-            status ->
-                listener.done(status == IoStatus.OK ? Response.GOOD : unit.response(status, true)));
+    IoCompletion ended =
+        status ->
+            listener.done(status == IoStatus.OK ? Response.GOOD : unit.response(status, true));
+    if (needsFlush && length == lengthBytes) {
+      needsFlush = false;
+      unit.device().writeDurably(start, source, index, length, ended);
+    } else {
+      unit.device().write(start + offset, source, index, length, ended);
+    }
   }
 
   @Override
   public void finish(long received, ResponseListener listener) {
-    if (durable) {
+    if (needsFlush) {
       unit.device()
           .flush(
               start, Math.max(1, received), status -> listener.done(unit.response(status, true)));

@@ -129,11 +129,7 @@ final class ReplicaSimulation {
     simulation.world.unsureWait = Duration.ofSeconds(4);
     simulation.faults.addAll(List.of(Fault.POWER_CUT, Fault.POWER_CUT_OF_ALL));
     simulation.longestPowerCut = 12 * World.SECOND;
-    return simulation
-        .run()
-        .map(
-            end ->
-                "seed " + seed + ": " + end + "\n" + String.join("\n", simulation.world.lines()));
+    return simulation.runAndTell(seed);
   }
 
   /** A schedule in which clients read secondaries. One in five has closings, one power cuts. */
@@ -146,11 +142,23 @@ final class ReplicaSimulation {
       simulation.world.syncsIdleCopies = true;
       simulation.faults.addAll(List.of(Fault.POWER_CUT, Fault.POWER_CUT_OF_ALL));
     }
-    return simulation
-        .run()
-        .map(
-            end ->
-                "seed " + seed + ": " + end + "\n" + String.join("\n", simulation.world.lines()));
+    return simulation.runAndTell(seed);
+  }
+
+  /** A schedule in which writes carry their durability. One in three has many power cuts. */
+  static Optional<String> violationWithDurableWrites(
+      long seed, SafetyRule.Book rules, boolean isRecorded) {
+    ReplicaSimulation simulation = new ReplicaSimulation(seed, rules, isRecorded);
+    simulation.world.writesDurably = true;
+    if (seed / 6 % 3 == 0) {
+      simulation.world.syncsIdleCopies = true;
+      simulation.faults.addAll(List.of(Fault.POWER_CUT, Fault.POWER_CUT_OF_ALL));
+    }
+    return simulation.runAndTell(seed);
+  }
+
+  private Optional<String> runAndTell(long seed) {
+    return run().map(end -> "seed " + seed + ": " + end + "\n" + String.join("\n", world.lines()));
   }
 
   /** A schedule in which links are also slow, and servers judge their own. */
@@ -159,11 +167,7 @@ final class ReplicaSimulation {
     simulation.world.listsServers = true;
     simulation.world.readsSecondaries = seed % 4 < 2;
     simulation.nextSlowLink();
-    return simulation
-        .run()
-        .map(
-            end ->
-                "seed " + seed + ": " + end + "\n" + String.join("\n", simulation.world.lines()));
+    return simulation.runAndTell(seed);
   }
 
   private void nextSlowLink() {
@@ -184,11 +188,7 @@ final class ReplicaSimulation {
     // It could take the last good copy while ZooKeeper names another.
     simulation.faults.replaceAll(fault -> fault == Fault.NEW_DISK ? Fault.KILL : fault);
     simulation.world.restores.begin(simulation.partitions, rules);
-    return simulation
-        .run()
-        .map(
-            end ->
-                "seed " + seed + ": " + end + "\n" + String.join("\n", simulation.world.lines()));
+    return simulation.runAndTell(seed);
   }
 
   /** A schedule in which each server has two disks; see {@link SimulatedDisks}. */
@@ -196,11 +196,7 @@ final class ReplicaSimulation {
     ReplicaSimulation simulation = new ReplicaSimulation(seed, rules, isRecorded);
     simulation.faults.replaceAll(fault -> fault == Fault.NEW_DISK ? Fault.KILL : fault);
     simulation.world.restores.beginWithDisks(simulation.partitions, rules);
-    return simulation
-        .run()
-        .map(
-            end ->
-                "seed " + seed + ": " + end + "\n" + String.join("\n", simulation.world.lines()));
+    return simulation.runAndTell(seed);
   }
 
   /**

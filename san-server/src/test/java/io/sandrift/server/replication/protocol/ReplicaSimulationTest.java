@@ -63,4 +63,11 @@ class ReplicaSimulationTest {
   void closingDoesNotForgetAFailedSync() {
     assertThat(ReplicaSimulation.violationWithClosings(627, false)).isEmpty();
   }
+
+  @Test
+  void aDurableWriteIsOnTheDiskOfEveryMember() {
+    Seeds.assertNoViolation(
+        (seed, isRecorded) ->
+            ReplicaSimulation.violationWithDurableWrites(seed, SafetyRule.Book.ALL, isRecorded));
+  }
 }

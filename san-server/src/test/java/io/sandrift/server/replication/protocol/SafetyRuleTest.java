@@ -61,7 +61,7 @@ class SafetyRuleTest {
       case TAKEOVERS_WAIT_FOR_READERS ->
           scene(3, SecondaryReadsTest::aReaderIsCutOffDuringAHandover);
       case OVERLAPPING_WRITES_WAIT -> seed(rule, 13);
-      case COPIES_HOLD_THEIR_RANGE -> seed(rule, 6);
+      case COPIES_HOLD_THEIR_RANGE -> seed(rule, 13);
       case OLDER_LINKS_ARE_REFUSED -> seed(rule, 477);
       case OLDER_TERMS_ARE_REFUSED -> seed(rule, 56);
       case COPIES_ARE_QUIET_FIRST -> seed(rule, 1002);
@@ -80,16 +80,16 @@ class SafetyRuleTest {
       case ONLY_MEMBERS_LEAD -> seed(rule, 17);
       case UNSURE_COPIES_WAIT -> seed(rule, 283);
       case OLD_DISKS_LEAVE_THEIR_SETS -> seedWithRestores(rule, 9);
-      case ZOOKEEPER_KNOWS_OLD_DISKS -> seedWithDisks(rule, 0);
-      case DATA_DIRECTORIES_KNOW_OLD_DISKS -> seedWithDisks(rule, 0);
-      case UNCOUNTED_DISKS_ARE_OLD -> seedWithDisks(rule, 0);
-      case DISKS_REFUSE_OLD_HOMES -> seedWithDisks(rule, 0);
-      case HOMES_FOLLOW_MOVE_NUMBERS -> seedWithDisks(rule, 0);
-      case RECOVERIES_WAIT_FOR_ALL_DISKS -> seedWithDisks(rule, 0);
+      case ZOOKEEPER_KNOWS_OLD_DISKS -> seedWithDisks(rule, 14);
+      case DATA_DIRECTORIES_KNOW_OLD_DISKS -> seedWithDisks(rule, 14);
+      case UNCOUNTED_DISKS_ARE_OLD -> seedWithDisks(rule, 33);
+      case DISKS_REFUSE_OLD_HOMES -> seedWithDisks(rule, 96);
+      case HOMES_FOLLOW_MOVE_NUMBERS -> seedWithDisks(rule, 45);
+      case RECOVERIES_WAIT_FOR_ALL_DISKS -> seedWithDisks(rule, 39);
       case CLEARINGS_RAISE_THE_COUNTER -> seedWithRestores(rule, 465);
       case OLD_CATALOGS_ARE_REFUSED -> seedWithRestores(rule, 0);
       case MEMBERS_ARE_CHECKED_FIRST -> seedWithRestores(rule, 121);
-      case ENTRIES_ARE_SAVED_FIRST -> seedWithRestores(rule, 35);
+      case ENTRIES_ARE_SAVED_FIRST -> seedWithRestores(rule, 67);
       case RECOVERY_HEARS_ALL_REPLICAS -> seedWithRestores(rule, 0);
       case FAILED_SYNCS_ARE_RECORDED -> seed(rule, 7);
       case EMPTY_DISKS_DONT_LEAD -> seed(rule, 62);
@@ -105,6 +105,9 @@ class SafetyRuleTest {
           scene(Scene::ofNewVolume, NewVolumeTest::aMemberHasLeftovers);
       case RECOVERIES_KEEP_ENTRIES_BLANK -> NewVolumeTest::theCatalogIsRecoveredBeforeTheFirstUse;
       case FLUSHES_ARE_CONFIRMED -> seed(rule, 313);
+      case SYNCS_FOLLOW_THEIR_WRITES -> seedWithDurableWrites(rule, 0);
+      case DURABLE_WRITES_NEED_EVERY_SYNC -> seedWithDurableWrites(rule, 0);
+      case DURABLE_WRITES_NEED_A_COMPLETE_SET -> seedWithDurableWrites(rule, 3);
       case ACKNOWLEDGEMENTS_NEED_THE_LEASE ->
           scene(2, SafetyRuleTest::aWriteEndsAfterTheSuccessorHasLostIt);
       case READS_END_WITH_THEIR_TERM -> scene(2, SafetyRuleTest::aStaleReadOutlastsItsPrimary);
@@ -137,6 +140,13 @@ class SafetyRuleTest {
         rule,
         recorded,
         seed -> rules -> ReplicaSimulation.violationWithRestores(seed, rules, false));
+  }
+
+  private static Schedule seedWithDurableWrites(SafetyRule rule, long recorded) {
+    return search(
+        rule,
+        recorded,
+        seed -> rules -> ReplicaSimulation.violationWithDurableWrites(seed, rules, false));
   }
 
   private static Schedule seedWithDisks(SafetyRule rule, long recorded) {

@@ -113,22 +113,26 @@ final class SimulatedClient {
       values[i] = check.register(partition, first + i).write();
     }
     Content content = new SimulatedCopy.Values(values);
-    String what = "writes " + content + " at " + first;
+    boolean isDurable = world.writesDurably && requests % 3 != 0;
+    String what = (isDurable ? "durably writes " : "writes ") + content + " at " + first;
     new Attempts(
             partition,
             what,
-            (server, epoch, then) ->
-                server
-                    .leading(partition)
-                    .write(
-                        epoch,
-                        range(first, count),
-                        content,
-                        minInSync(),
-                        outcome -> then.accept(outcome, null)),
+            (server, epoch, then) -> {
+              PrimaryRole primary = server.leading(partition);
+              Reply reply = outcome -> then.accept(outcome, null);
+              if (isDurable) {
+                primary.writeDurably(epoch, range(first, count), content, minInSync(), reply);
+              } else {
+                primary.write(epoch, range(first, count), content, minInSync(), reply);
+              }
+            },
             (outcome, read) -> {
               for (int i = 0; i < count; i++) {
                 check.acknowledged(partition, first + i);
+                if (outcome == RequestOutcome.DURABLE) {
+                  check.register(partition, first + i).flushed(values[i]);
+                }
               }
             })
         .send();
@@ -366,6 +370,7 @@ final class SimulatedClient {
         SimulatedServer server, long attempt, RequestOutcome outcome, Content content) {
       boolean isAnswer =
           outcome == RequestOutcome.DONE
+              || outcome == RequestOutcome.DURABLE
               || outcome == RequestOutcome.MISCOMPARE
               || outcome == RequestOutcome.UNKNOWN;
       if (world.happens(0.01)) {

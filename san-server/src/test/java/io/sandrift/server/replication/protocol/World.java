@@ -68,6 +68,9 @@ final class World {
   /** Whether clients first try the secondary replica at their own server. */
   boolean readsSecondaries;
 
+  /** Whether clients send two writes in three as durable ones. */
+  boolean writesDurably;
+
   /** A server that doesn't know read leases. */
   ServerId olderVersion;
 

@@ -1,0 +1,108 @@
+package io.sandrift.server.replication.protocol;
+
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The syncs of a write that carries its own durability, which saves its sender a round of flushes.
+ *
+ * <pre>
+ *   primary     Write, Sync ─▶             ┌▶ stores, syncs ──────┬▶ DURABLE
+ *   secondary                 stores ─ DONE ┴ syncs ─────── DONE ─┘
+ * </pre>
+ *
+ * <p>This is only a short cut. After anything unusual the write ends with DONE, and its sender
+ * flushes as for any other write.
+ */
+final class DurableWrite {
+
+  /** Snapshots and handovers wait for writes, so a slower sync is left to a flush. */
+  static final long PATIENCE = Duration.ofMillis(50).toNanos();
+
+  private final Replica replica;
+  private final ReplicaSet set;
+  private final long epoch;
+
+  /** The members' syncs and the primary's that haven't ended. */
+  private int awaited = 1;
+
+  private boolean isPossible;
+  private long until;
+
+  /** Set while the write is stored everywhere, and waits only for syncs. */
+  private @Nullable Reply reply;
+
+  /** To be made just before the write is sent. */
+  DurableWrite(Replica replica, ReplicaSet set) {
+    this.replica = replica;
+    this.set = set;
+    this.epoch = replica.entry().epoch();
+    this.isPossible = isSetUnchanged();
+    for (SecondaryLink member : set.members()) {
+      isPossible &= replica.environment().knowsDurableWrites(member.server);
+    }
+  }
+
+  /** Asks the members to sync the write with this number, which has just been sent. */
+  void syncMembers(long number) {
+    for (SecondaryLink member : set.members()) {
+      if (isPossible && member.isCounted) {
+        awaited++;
+        member.ask(
+            new Message.Sync(replica.partition(), member.link, number),
+            SecondaryLink.PATIENCE_WITH_SYNCS,
+            answer -> synced(answer == Answer.Plain.DONE));
+      }
+    }
+  }
+
+  /**
+   * Syncs the primary's replica, which has stored the write.
+   *
+   * @param then gets DURABLE or DONE
+   * @param onFailure runs if this sync fails, even after {@code then}
+   */
+  void syncHere(Reply then, Runnable onFailure) {
+    reply = then;
+    until = replica.now() + PATIENCE;
+    if (!isPossible) {
+      end(RequestOutcome.DONE);
+      return;
+    }
+    replica
+        .copy()
+        .sync(
+            isDone -> {
+              if (!isDone) {
+                onFailure.run();
+              }
+              synced(isDone);
+            });
+  }
+
+  void tick(long now) {
+    if (now - until > 0) {
+      end(RequestOutcome.DONE);
+    }
+  }
+
+  private void synced(boolean isDone) {
+    isPossible &= isDone || !replica.rules().has(SafetyRule.DURABLE_WRITES_NEED_EVERY_SYNC);
+    if (--awaited == 0) {
+      end(isPossible && isSetUnchanged() ? RequestOutcome.DURABLE : RequestOutcome.DONE);
+    }
+  }
+
+  private boolean isSetUnchanged() {
+    return (replica.entry().epoch() == epoch && set.isComplete())
+        || !replica.rules().has(SafetyRule.DURABLE_WRITES_NEED_A_COMPLETE_SET);
+  }
+
+  private void end(RequestOutcome outcome) {
+    Reply waiting = reply;
+    reply = null;
+    if (waiting != null) {
+      waiting.end(outcome);
+    }
+  }
+}
