@@ -48,10 +48,12 @@ final class DurableWrite {
     for (SecondaryLink member : set.members()) {
       if (isPossible && member.isCounted) {
         awaited++;
-        member.ask(
-            new Message.Sync(replica.partition(), member.link, number),
-            SecondaryLink.PATIENCE_WITH_SYNCS,
-            answer -> synced(answer == Answer.Plain.DONE));
+        replica
+            .environment()
+            .send(
+                member.server,
+                new Message.Sync(replica.partition(), member.link, number),
+                answer -> synced(answer == Answer.Plain.DONE));
       }
     }
   }

@@ -26,9 +26,9 @@ final class FollowedPrimary {
 
   /** The primary takes a replica out of the set if a write fails there, and shouldn't wait. */
   void stored(UnfinishedWrites.Received write, LocalCopy.Written result) {
-    unfinished.stored(write);
     if (result != LocalCopy.Written.DONE) {
       reads.returnLease();
     }
+    unfinished.stored(write, result == LocalCopy.Written.DONE);
   }
 }

@@ -130,20 +130,23 @@ final class SecondaryRole {
   }
 
   private void sync(Message.Sync sync, Consumer<Answer> reply) {
-    Runnable flush =
-        () ->
-            flush(
-                sync.link().since(),
-                outcome ->
-                    reply.accept(
-                        outcome == RequestOutcome.DONE && follows(sync.link())
-                            ? Answer.Plain.DONE
-                            : Answer.Plain.REFUSED));
-    if (!replica.rules().has(SafetyRule.SYNCS_FOLLOW_THEIR_WRITES)) {
-      flush.run();
-    } else if (following == null
-        || !follows(sync.link())
-        || !following.unfinished.whenStored(sync.number(), flush)) {
+    if (following == null || !follows(sync.link())) {
+      reply.accept(Answer.Plain.REFUSED);
+    } else if (replica.rules().has(SafetyRule.SYNCS_FOLLOW_THEIR_WRITES)) {
+      following.unfinished.whenStored(sync.number(), isDone -> sync(sync.link(), isDone, reply));
+    } else {
+      sync(sync.link(), true, reply);
+    }
+  }
+
+  private void sync(LinkId link, boolean isStored, Consumer<Answer> reply) {
+    if (isStored && follows(link)) {
+      flush(
+          link.since(),
+          outcome ->
+              reply.accept(
+                  outcome == RequestOutcome.DONE ? Answer.Plain.DONE : Answer.Plain.REFUSED));
+    } else {
       reply.accept(Answer.Plain.REFUSED);
     }
   }

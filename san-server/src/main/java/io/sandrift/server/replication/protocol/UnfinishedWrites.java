@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,9 +18,10 @@ final class UnfinishedWrites {
     private final long number;
     private final Range range;
     private boolean isStored;
+    private boolean isDone;
 
     /** Used only in the replicas' turns. */
-    private @Nullable Runnable whenStored;
+    private @Nullable Consumer<Boolean> whenStored;
 
     private Received(long number, Range range) {
       this.number = number;
@@ -63,27 +65,27 @@ final class UnfinishedWrites {
   }
 
   /** The store has ended a write. */
-  void stored(Received write) {
+  void stored(Received write, boolean isDone) {
     synchronized (this) {
       write.isStored = true;
+      write.isDone = isDone;
       finishBefore(finished);
     }
     if (write.whenStored != null) {
-      write.whenStored.run();
+      write.whenStored.accept(isDone);
     }
   }
 
-  /** Runs work once the store has ended a write. Returns false if the write isn't listed. */
-  boolean whenStored(long number, Runnable work) {
+  /** Tells whether a write has succeeded, once it has ended. One that isn't listed hasn't. */
+  void whenStored(long number, Consumer<Boolean> then) {
     Received write = find(number);
     if (write == null || write.whenStored != null) {
-      return false;
+      then.accept(false);
+    } else if (write.isStored) {
+      then.accept(write.isDone);
+    } else {
+      write.whenStored = then;
     }
-    write.whenStored = work;
-    if (write.isStored) {
-      work.run();
-    }
-    return true;
   }
 
   private synchronized @Nullable Received find(long number) {

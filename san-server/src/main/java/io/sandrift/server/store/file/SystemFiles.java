@@ -97,6 +97,8 @@ public final class SystemFiles implements FileLayer {
     /** Only for syncs of parts, since Linux reports a failed writeback once to each descriptor. */
     private volatile @Nullable LinuxFile parts;
 
+    private volatile boolean isReopened;
+
     SystemFile(Path path, FileChannel channel, @Nullable LinuxFile linux, boolean isInPlace) {
       this.path = path;
       this.channel = channel;
@@ -187,7 +189,8 @@ public final class SystemFiles implements FileLayer {
       if (open != null && channel.isOpen() && open.sync(position, length)) {
         return;
       }
-      if (open == null && linux != null && RangeSync.FILE_SYSTEMS.contains(fileSystemOf(path))) {
+      if (!isReopened && linux != null && RangeSync.FILE_SYSTEMS.contains(fileSystemOf(path))) {
+        isReopened = true;
         parts = linux.reopen(); // the sync below reports the failures from before
       }
       sync();
