@@ -93,6 +93,6 @@ final class ChecksumCache {
   }
 
   private static int placeOf(Object file, int number) {
-    return (file.hashCode() + number) & (LINES - 1);
+    return (System.identityHashCode(file) + number) & (LINES - 1);
   }
 }
