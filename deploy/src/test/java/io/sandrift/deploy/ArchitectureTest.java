@@ -106,6 +106,8 @@ class ArchitectureTest {
           .definedBy("io.sandrift.server.node..")
           .layer("admin")
           .definedBy("io.sandrift.server.admin..")
+          .layer("balance")
+          .definedBy("io.sandrift.server.balance..")
           .layer("backup")
           .definedBy("io.sandrift.server.backup..")
           .layer("disks")
@@ -136,6 +138,7 @@ class ArchitectureTest {
           .mayNotBeAccessedByAnyLayer()
           .whereLayer("admin")
           .mayOnlyAccessLayers(
+              "balance",
               "backup",
               "disks",
               "hosting",
@@ -147,6 +150,9 @@ class ArchitectureTest {
               "store",
               "net",
               "block")
+          .whereLayer("balance")
+          .mayOnlyAccessLayers(
+              "disks", "monitoring", "iscsi", "replication", "store", "net", "block")
           .whereLayer("backup")
           .mayOnlyAccessLayers("hosting", "recovery", "iscsi", "replication", "net", "block")
           .whereLayer("disks")

@@ -30,6 +30,7 @@ public enum ZnodeTree {
   CHANNELS("channels", Recovery.SAVES),
   SILENCES("silences", Recovery.SAVES),
   LIMITS("limits", Recovery.SAVES),
+  BALANCE("balance", Recovery.SAVES),
   PASS_SALT("pass-salt", Recovery.SAVES),
   POLICIES("policies", Recovery.SAVES),
   SECRET("secret", Recovery.SAVES),

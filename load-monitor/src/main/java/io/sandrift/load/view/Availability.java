@@ -33,4 +33,9 @@ public interface Availability {
 
   /** The types of service that the server serves; empty means all. */
   Set<String> services(ServerId server);
+
+  /** Whether a server is being drained, or has been set aside as slow. */
+  default boolean takesNoSessions(ServerId server) {
+    return isDraining(server);
+  }
 }

@@ -91,6 +91,10 @@ final class AddedDisk {
     return mount;
   }
 
+  Optional<BlockDevice> device() {
+    return device;
+  }
+
   Disk disk() {
     return disk;
   }

@@ -1,10 +1,13 @@
 package io.sandrift.server.disks;
 
+import io.sandrift.server.store.DiskMeter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 /**
  * The device beneath a mounted file system, as Linux counts its I/O.
@@ -12,7 +15,13 @@ import java.util.OptionalLong;
  * @param statistics its file {@code stat} in sysfs
  */
 record BlockDevice(Path statistics) {
+  private static final int COMPLETED_READS = 0;
   private static final int COMPLETED_WRITES = 4;
+
+  /** The count of sectors stands so many fields behind that of its requests. */
+  private static final int TO_SECTORS = 2;
+
+  private static final int SECTORS_OF_ACCESS = DiskMeter.ACCESS_BYTES / 512;
 
   /**
    * Returns empty for a plain directory, whose device also works for others, and for a file system
@@ -35,11 +44,26 @@ record BlockDevice(Path statistics) {
 
   /** Returns empty if the device is gone. Never waits for the disk. */
   OptionalLong completedWrites() {
+    return counters().stream().mapToLong(all -> all[COMPLETED_WRITES]).findAny();
+  }
+
+  /** Its reads and writes so far, each counted by requests and by their length. */
+  List<Long> accesses() {
+    return counters().stream()
+        .flatMap(
+            all ->
+                Stream.of(COMPLETED_READS, COMPLETED_WRITES)
+                    .flatMap(at -> Stream.of(all[at], all[at + TO_SECTORS] / SECTORS_OF_ACCESS)))
+        .toList();
+  }
+
+  private Optional<long[]> counters() {
     try {
       String[] fields = Files.readString(statistics).strip().split(" +");
-      return OptionalLong.of(Long.parseLong(fields[COMPLETED_WRITES]));
-    } catch (IOException | NumberFormatException | IndexOutOfBoundsException e) {
-      return OptionalLong.empty();
+      return Optional.of(Stream.of(fields).mapToLong(Long::parseLong).toArray())
+          .filter(all -> all.length > COMPLETED_WRITES + TO_SECTORS);
+    } catch (IOException | NumberFormatException e) {
+      return Optional.empty();
     }
   }
 }

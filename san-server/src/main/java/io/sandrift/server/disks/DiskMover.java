@@ -13,6 +13,7 @@ import io.sandrift.server.replication.disks.Homes;
 import io.sandrift.server.replication.protocol.HomeChoice;
 import io.sandrift.server.store.StoreUsage;
 import io.sandrift.server.store.file.StoreException;
+import io.sandrift.volume.balance.Standing;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.MissingDisk;
@@ -86,6 +87,9 @@ final class DiskMover {
   /** The disks that are known to have no leftovers. */
   private final Set<Disk> swept = new HashSet<>();
 
+  private volatile boolean isEvenedByPlanner;
+  private volatile int servers = Integer.MAX_VALUE;
+
   /**
    * @param saveSpares saves the catalog on the added disks
    */
@@ -104,6 +108,12 @@ final class DiskMover {
     this.volumes = volumes;
     this.saveSpares = saveSpares;
     this.isStopping = isStopping;
+  }
+
+  /** See {@link DiskService#followPlanner}. On any thread. */
+  void followPlanner(boolean evensSpace, int runningServers) {
+    isEvenedByPlanner = evensSpace;
+    servers = runningServers;
   }
 
   /** Why copies can't leave a disk. */
@@ -133,6 +143,7 @@ final class DiskMover {
   void round(Function<VolumeId, List<PartitionCopies>> survey, boolean isInMaintenance) {
     swept.retainAll(disks.working());
     passes.keySet().retainAll(registry.disks());
+    disks.planned().keySet().forEach(this::followPlan);
     for (DiskList.Entry entry : registry.list().disks()) {
       int number = entry.number();
       Disk disk = disks.find(number).filter(Disk::isWorking).orElse(null);
@@ -154,10 +165,14 @@ final class DiskMover {
         rest(number);
       } else if (disk != null && entry.use() != DiskList.Use.ACTIVE) {
         advance(number, id -> drain(id, disk));
+      } else if (disk != null && disk.isSlow() && hasFastDisk()) {
+        advance(number, id -> leaveSlow(id, disk, survey));
       } else {
         passes.remove(number);
         if (disk != null) {
           problems.remove(number);
+        }
+        if (disk != null && !isEvenedByPlanner) {
           shed(disk);
         }
       }
@@ -165,6 +180,60 @@ final class DiskMover {
         sweep(disk);
       }
     }
+  }
+
+  /** Moves those partitions of a lineage that the planner wants on another disk of this server. */
+  private void followPlan(VolumeId id) {
+    Map<Integer, Integer> wanted = disks.planned().getOrDefault(id, Map.of());
+    for (Disk from : disks.working()) {
+      Homes homes = disks.homesOf(id);
+      Map<Integer, Integer> targets = new TreeMap<>(wanted);
+      targets
+          .entrySet()
+          .removeIf(
+              to ->
+                  homes.diskOf(to.getKey()) != from.number()
+                      || to.getValue() == from.number()
+                      || !registry.takesCopies(to.getValue()));
+      long now = System.nanoTime();
+      if (!targets.isEmpty() && now - restUntil.getOrDefault(from.number(), now) >= 0) {
+        attempt(from.number(), id, same -> followPlan(id, from, targets));
+      }
+    }
+  }
+
+  private Outcome followPlan(VolumeId id, Disk from, Map<Integer, Integer> targets)
+      throws StoreException {
+    // A copy that is about to arrive would go to the home that an earlier one has left.
+    release(id, from.number(), this::isElsewhere);
+    targets
+        .keySet()
+        .retainAll(
+            partitionsOn(
+                id, from.number(), entry -> entry.inSync().size() == entry.replicas().size()));
+    if (!targets.isEmpty()) {
+      move(id, from, targets, () -> disks.planned().containsKey(id));
+    }
+    return Outcome.DONE;
+  }
+
+  private boolean hasFastDisk() {
+    return disks.takingCopies().stream().anyMatch(disk -> !disk.isSlow());
+  }
+
+  /** Copies that are aside are rebuilt on other servers; on this one only if all have a copy. */
+  private Outcome leaveSlow(
+      VolumeId id, Disk disk, Function<VolumeId, List<PartitionCopies>> survey)
+      throws StoreException {
+    if (disks.opened(id).isEmpty()) {
+      return Outcome.DONE;
+    }
+    release(id, disk.number(), this::isElsewhere);
+    boolean isEverywhere =
+        volumes.known().find(id).filter(known -> known.spec().replicas() >= servers).isPresent();
+    return disk.standing() == Standing.ASIDE && isEverywhere
+        ? giveUp(id, disk.number(), survey)
+        : Outcome.DONE;
   }
 
   private boolean isOutOfSet(PartitionEntry entry) {

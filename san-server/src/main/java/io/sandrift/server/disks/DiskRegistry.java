@@ -121,6 +121,19 @@ public final class DiskRegistry implements HomeRecords, AutoCloseable {
     }
   }
 
+  /** A table of another server's homes, by lineage, only to be read. The caller starts it. */
+  public static ZnodeTable<Homes> homesAt(CuratorFramework zookeeper, ServerId server) {
+    return ZnodeTable.beneath(
+        zookeeper,
+        ZnodeTree.HOMES.path() + "/" + server,
+        new ZnodeTable.Format<>(
+            homes -> {
+              throw new UnsupportedOperationException("only a server writes its homes");
+            },
+            DiskRegistry::decode,
+            CatalogException::ofTable));
+  }
+
   /** Follows the other servers' lists from now on. */
   public void start() {
     lists.start();

@@ -427,6 +427,25 @@ public final class DiskService implements AutoCloseable {
     return isInMaintenance.getAsBoolean();
   }
 
+  public String classOf(int disk) {
+    return "ssd";
+  }
+
+  /** The disks that are or may again be in use. */
+  public List<DiskList.Entry> entries() {
+    return registry.list().disks().stream().filter(entry -> !entry.use().isGivenUp()).toList();
+  }
+
+  /** Counters of a disk's work by all processes; none unless it is a block device of its own. */
+  public List<Long> deviceAccesses(int disk) {
+    return watcher.deviceOf(disk).map(BlockDevice::accesses).orElse(List.of());
+  }
+
+  /** Says whether the planner evens the disks out, and how many servers can hold a copy. */
+  public void followPlanner(boolean evensSpace, int servers) {
+    mover.followPlanner(evensSpace, servers);
+  }
+
   /** Doesn't wait for added disks. */
   public List<DiskStatus> statuses() {
     return registry.list().disks().stream().map(this::status).toList();

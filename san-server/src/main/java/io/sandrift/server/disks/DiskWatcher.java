@@ -91,6 +91,10 @@ final class DiskWatcher implements AutoCloseable {
     return Optional.ofNullable(open.get(disk)).map(AddedDisk::mount);
   }
 
+  Optional<BlockDevice> deviceOf(int disk) {
+    return Optional.ofNullable(open.get(disk)).flatMap(AddedDisk::device);
+  }
+
   /** Why a disk that was found isn't open. */
   Optional<String> refusal(int disk) {
     return Optional.ofNullable(refusals.get(disk)).map(Refusal::reason);

@@ -104,6 +104,8 @@ public final class Distribution
   private final SessionMover moves;
   private final Balancer balancer;
   private final Drainer draining;
+  private volatile Runnable wakeDrainer = () -> {};
+  private volatile Set<ServerId> aside = Set.of();
   private final SessionDirectory directory;
   private final SessionLists lists;
   private volatile boolean isLeaving;
@@ -183,7 +185,12 @@ public final class Distribution
   public void start() throws Exception {
     policies.start();
     drains.onChange(waiting.whileNeeded(Duration.ofSeconds(1), maintenance::endOverdue)::wake);
-    drains.start(thread.whileNeeded(Duration.ofSeconds(1), draining::goOn)::wake);
+    wakeDrainer =
+        thread.whileNeeded(
+                Duration.ofSeconds(1), () -> draining.goOn(aside.contains(environment.self())))
+            ::wake;
+    drains.start(wakeDrainer);
+    wakeDrainer.run();
     designations.start();
     intakes.start();
     election.start();
@@ -347,7 +354,7 @@ public final class Distribution
     if (self.equals(to)) {
       return CompletableFuture.completedFuture(new LoginRoute.Here(id, who.tracing()));
     }
-    if (target.multipath() && !isDraining(self)) {
+    if (target.multipath() && !takesNoSessions(self)) {
       return CompletableFuture.completedFuture(
           here(who, assignment(who, target, self, "multipath", "the host has chosen this path")));
     }
@@ -429,7 +436,7 @@ public final class Distribution
                     policies.of(target.service()).link(),
                     to,
                     address,
-                    isDraining(environment.self())))
+                    takesNoSessions(environment.self())))
         .orElseGet(() -> new LoginRoute.Unavailable(to + " has just gone"));
   }
 
@@ -715,6 +722,17 @@ public final class Distribution
                                     TransferException.Reason.NO_SUCH_SESSION,
                                     "there is no session " + session))),
             thread);
+  }
+
+  /** Has these slow servers give up their sessions, and take no new ones. Any thread. */
+  public void setAside(Set<ServerId> servers) {
+    aside = servers;
+    wakeDrainer.run();
+  }
+
+  @Override
+  public boolean takesNoSessions(ServerId server) {
+    return isDraining(server) || aside.contains(server);
   }
 
   // ---- What administrators set and see.

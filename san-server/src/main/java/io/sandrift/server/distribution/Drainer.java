@@ -65,13 +65,18 @@ final class Drainer {
     this.clock = clock;
   }
 
-  /** Takes the next steps; returns whether this server is being drained. */
-  boolean goOn() {
+  /**
+   * Takes the next steps; returns whether this server is being emptied.
+   *
+   * @param isAside whether the planner has set it aside
+   */
+  boolean goOn(boolean isAside) {
     Drain drain = flags.find(self);
-    if (drain == null) {
+    if (drain != null) {
+      tellWhetherEmpty(drain);
+    } else if (!isAside) {
       return false;
     }
-    tellWhetherEmpty(drain);
     links.end(this::askToLogInAgain);
     for (ServedSessions.Served each : served.all()) {
       if (!handover.hasRoom()) {
@@ -131,7 +136,11 @@ final class Drainer {
                         each.id(),
                         to.server().value(),
                         POLICY,
-                        self + " is being drained; " + to.reason(),
+                        self
+                            + (flags.find(self) == null
+                                ? " is slow, and set aside; "
+                                : " is being drained; ")
+                            + to.reason(),
                         to.numbers(),
                         Trace.begin().toString())));
   }

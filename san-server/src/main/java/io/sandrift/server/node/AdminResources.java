@@ -3,6 +3,7 @@ package io.sandrift.server.node;
 import io.sandrift.load.ensemble.roster.RosterZnodes;
 import io.sandrift.server.admin.backups.BackupOperations;
 import io.sandrift.server.admin.backups.BackupsResource;
+import io.sandrift.server.admin.cluster.BalanceResource;
 import io.sandrift.server.admin.cluster.CatalogRecoveryResource;
 import io.sandrift.server.admin.cluster.ClusterResource;
 import io.sandrift.server.admin.cluster.DisksResource;
@@ -66,6 +67,7 @@ import io.sandrift.server.admin.volumes.VolumeUse;
 import io.sandrift.server.admin.volumes.VolumeViews;
 import io.sandrift.server.admin.volumes.VolumesResource;
 import io.sandrift.server.admin.volumes.WhyResource;
+import io.sandrift.server.balance.DataBalancer;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.hosting.AttachedHosts;
 import io.sandrift.server.hosting.snapshot.Snapshots;
@@ -112,6 +114,7 @@ final class AdminResources {
   private final CatalogMirror mirror;
   private final History history;
   private final Repartitioner repartitioner;
+  private final DataBalancer balancer;
   private final Distribution distribution;
   private final SessionEnding ending;
   private final Detachments detachments;
@@ -149,6 +152,7 @@ final class AdminResources {
     mirror = volumes.mirror();
     history = jobs.history();
     repartitioner = balancing.repartitioner();
+    balancer = balancing.data().balancer();
     distribution = balancing.distribution();
     ending = new SessionEnding(distribution, volumes.disconnects());
     detachments = new Detachments(volumes.access().lists(), ending::fence);
@@ -265,7 +269,8 @@ final class AdminResources {
     return List.of(
         new VolumeMapResource(catalog, maps, usageQuery, link, redundancies),
         new RecoveryResource(catalog, maps, redundancies, status, link, lineageLookup),
-        new RepartitionResource(repartitioner, catalog));
+        new RepartitionResource(repartitioner, catalog),
+        new BalanceResource(balancer, volumes.data().balance()));
   }
 
   private List<AdminResource> snapshots() {

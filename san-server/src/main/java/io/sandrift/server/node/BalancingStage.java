@@ -31,7 +31,8 @@ record BalancingStage(
     Reconciler reconciler,
     Distribution distribution,
     IsolationWatch isolation,
-    NodeClusterView view) {
+    NodeClusterView view,
+    NodeBalance data) {
 
   static BalancingStage open(
       NodeSettings settings,
@@ -39,7 +40,8 @@ record BalancingStage(
       ClusterStage cluster,
       VolumeStage volumes,
       Clock clock,
-      OpenParts parts) {
+      OpenParts parts)
+      throws SetupException {
     NodeLoad load = volumes.data().load();
     Distribution distribution =
         parts.add(
@@ -110,7 +112,10 @@ record BalancingStage(
                         && self.containsAll(volumes.mirror().holders())));
     cluster.onMembersChanged(isolation::wake);
     volumes.mirror().watchMaps(map -> isolation.wake());
-    return new BalancingStage(repartitioner, reconciler, distribution, isolation, view);
+    NodeBalance data =
+        NodeBalance.open(storage, cluster, volumes, view, repartitioner, clock, parts);
+    volumes.data().balance().onChange(reconciler::call);
+    return new BalancingStage(repartitioner, reconciler, distribution, isolation, view, data);
   }
 
   /** A server of 0.1 begins a move with this topic, and is then told that it is to be upgraded. */
@@ -143,6 +148,7 @@ record BalancingStage(
   void startRepartition(NodeSettings settings) {
     repartitioner.start();
     reconciler.start();
+    data.balancer().start();
     if (settings.get(ServerSettings.REPARTITION_AUTO_REBALANCE)) {
       repartitioner.rebalanceAlone(
           settings.get(ServerSettings.REPARTITION_AUTO_REBALANCE_INTERVAL));

@@ -8,6 +8,7 @@ import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.net.versions.ClusterVersions;
 import io.sandrift.server.replication.reconcile.ClusterView;
 import io.sandrift.server.replication.repair.DiskScrubs;
+import io.sandrift.volume.balance.Standings;
 import java.util.List;
 import java.util.Set;
 
@@ -17,7 +18,8 @@ record NodeClusterView(
     NodeLoad load,
     Distribution distribution,
     ClusterVersions versions,
-    DiskScrubs scrubs)
+    DiskScrubs scrubs,
+    Standings standings)
     implements ClusterView {
 
   static NodeClusterView of(ClusterStage cluster, VolumeStage volumes, Distribution distribution) {
@@ -26,7 +28,8 @@ record NodeClusterView(
         volumes.data().load(),
         distribution,
         volumes.data().versions(),
-        volumes.upkeep().scrubs());
+        volumes.upkeep().scrubs(),
+        volumes.data().balance());
   }
 
   @Override

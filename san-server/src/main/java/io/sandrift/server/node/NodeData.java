@@ -1,5 +1,6 @@
 package io.sandrift.server.node;
 
+import io.sandrift.server.balance.BalanceTable;
 import io.sandrift.server.hosting.OnlineVolumes;
 import io.sandrift.server.hosting.SpaceRequests;
 import io.sandrift.server.hosting.isolation.SplitWatch;
@@ -12,6 +13,7 @@ import io.sandrift.server.replication.LeaseSetting;
 import io.sandrift.server.replication.Replication;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
+import io.sandrift.volume.balance.Mode;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.EntryChanges;
@@ -30,7 +32,8 @@ record NodeData(
     Replication replication,
     NodeLoad load,
     Departures departures,
-    ClusterVersions versions) {
+    ClusterVersions versions,
+    BalanceTable balance) {
 
   static NodeData open(
       NodeSettings settings,
@@ -82,6 +85,10 @@ record NodeData(
         new Departures(load::isDraining, load::isRemoved, online::areAllAwayFrom);
     ClusterVersions versions =
         new ClusterVersions(storage.zookeeper(), departures::isEmptied, System::nanoTime);
-    return new NodeData(guard, disks, online, splits, replication, load, departures, versions);
+    Mode unlessSet =
+        settings.get(ServerSettings.REPARTITION_AUTO_REBALANCE) ? Mode.FULL : Mode.ADVISE;
+    BalanceTable balance = parts.add(new BalanceTable(storage.zookeeper(), unlessSet));
+    return new NodeData(
+        guard, disks, online, splits, replication, load, departures, versions, balance);
   }
 }

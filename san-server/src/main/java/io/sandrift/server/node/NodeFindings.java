@@ -89,6 +89,7 @@ final class NodeFindings {
         .map(LoadFindings::of)
         .ifPresent(findings::addAll);
     findings.addAll(ofCatalog());
+    findings.addAll(volumes.data().balance().findings(self));
     machine.ownFinding().ifPresent(findings::add);
     volumes
         .upkeep()

@@ -146,7 +146,7 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
             new Availability() {
               @Override
               public boolean isDraining(ServerId id) {
-                return availability.isDraining(id);
+                return availability.takesNoSessions(id);
               }
 
               @Override

@@ -55,6 +55,7 @@ public final class CatalogCheck implements AutoCloseable {
   private static final Duration MAP_INTERVAL = Duration.ofMillis(50);
 
   private final CuratorFramework zookeeper;
+  private volatile boolean hasNamedCluster;
   private final ServerId self;
   private final UUID dataId;
   private final Path directory;
@@ -305,9 +306,15 @@ public final class CatalogCheck implements AutoCloseable {
     return new CatalogFile(directory.resolve("catalog.v1"));
   }
 
+  /** Whether ZooKeeper knew of no cluster when this server began. */
+  public boolean hasNamedCluster() {
+    return hasNamedCluster;
+  }
+
   private ClusterIdentity findOrCreateIdentity() {
     if (ClusterIdentity.read(zookeeper).equals(ClusterIdentity.NONE)) {
       createIfMissing(CatalogPaths.IDENTITY, new ClusterIdentity(UUID.randomUUID(), 1, 0).encode());
+      hasNamedCluster = true;
     }
     return ClusterIdentity.read(zookeeper);
   }

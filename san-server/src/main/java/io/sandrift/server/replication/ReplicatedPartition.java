@@ -112,7 +112,7 @@ final class ReplicatedPartition implements Stage {
   private void readAsSecondary(BlockRequest request) {
     Disk disk = store.home().disk();
     SecondaryReads.Read read =
-        request.view().isWritable() && !disk.store().hasWaitingReads()
+        request.view().isWritable() && !disk.isSlow() && !disk.store().hasWaitingReads()
             ? replica.beginRead(request.epoch(), copy.rangeOf(request))
             : null;
     if (read == null) {

@@ -128,6 +128,11 @@ public final class Replication implements ReplicaControl, AutoCloseable {
             partition -> heldBack.contains(partition));
   }
 
+  /** Leaves the copies that are aside out of their sets from now on. */
+  public void follow(SlowCopies copies) {
+    environment.follow(copies);
+  }
+
   /** Answers other servers from now on. */
   public void start() {
     messages.serve(this::receive);

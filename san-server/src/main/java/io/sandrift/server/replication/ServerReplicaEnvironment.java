@@ -36,6 +36,7 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
   private final Supplier<Set<ServerId>> servers;
   private final Splits splits;
   private final AtomicLong takeovers = new AtomicLong();
+  private volatile SlowCopies slowCopies = SlowCopies.NONE;
 
   ServerReplicaEnvironment(
       PeerMessages messages,
@@ -52,6 +53,22 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
     this.checks = checks;
     this.servers = servers;
     this.splits = splits;
+  }
+
+  void follow(SlowCopies copies) {
+    slowCopies = copies;
+  }
+
+  @Override
+  public boolean isAside(PartitionId partition, ServerId server, int others) {
+    LineageReplicas volume =
+        slowCopies.isAside(partition, server) ? volumes.get(partition.volume()) : null;
+    return volume != null && others >= volume.minInSync();
+  }
+
+  @Override
+  public void answeredAfter(ServerId server, long nanos) {
+    slowCopies.answeredAfter(server, nanos);
   }
 
   long takeovers() {

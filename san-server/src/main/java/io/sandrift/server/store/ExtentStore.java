@@ -105,6 +105,8 @@ public final class ExtentStore implements AutoCloseable {
       new DiskHealth(
           () -> !isHealthy() || failures.isTooLong() || hasFileSystemFailed, System::nanoTime);
 
+  private final DiskMeter meter = new DiskMeter();
+
   /** For {@link StoreOpener}, which enters what the index knows, and then starts it. */
   ExtentStore(
       Path directory,
@@ -124,7 +126,7 @@ public final class ExtentStore implements AutoCloseable {
     this.layers = new StoreLayers(directory, layer, index.writer());
     this.run = run;
     this.hasLostPower = hasLostPower;
-    this.syncer = new Syncer(index, inline);
+    this.syncer = new Syncer(index, inline, meter);
     this.reclaimer = new SlotReclaimer(syncer);
     this.writeback = new Writeback(options.flushTarget(), syncer::failed);
     this.writebackThread = new Thread(writeback, "store-writeback");
@@ -388,6 +390,14 @@ public final class ExtentStore implements AutoCloseable {
 
   DiskWatch.Progress waitingReads() {
     return options.isIsolated() ? health.watch().misses : unwatchedMisses;
+  }
+
+  public DiskMeter meter() {
+    return meter;
+  }
+
+  public DiskExercise exercise() {
+    return new DiskExercise(layer, directory, meter);
   }
 
   MissedReads misses() {

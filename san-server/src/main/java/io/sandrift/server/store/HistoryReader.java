@@ -8,6 +8,7 @@ import io.sandrift.server.store.file.Zeros;
 import io.sandrift.server.store.layer.BlockMasks;
 import io.sandrift.server.store.layer.LayerKey;
 import io.sandrift.server.store.layer.Patch;
+import io.sandrift.server.store.slot.SlotPool;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Map;
@@ -39,6 +40,11 @@ final class HistoryReader {
           if (!first.isBase() && !records.merges().isPinned(unit)) {
             throw new IoStatusException(
                 IoStatus.UNAVAILABLE); // layers may have merged since the last part
+          }
+          int offset = piece * BlockMasks.PIECE_BYTES;
+          if (first.isBase() && offset % SlotPool.PREFETCH_BYTES == 0 && records.hasHome(unit)) {
+            // The next pieces are likely to follow, and would each take a turn at a busy disk.
+            records.slots().homes().prefetch(records.home(unit), offset);
           }
           try {
             PieceHistory part = readPart(first);

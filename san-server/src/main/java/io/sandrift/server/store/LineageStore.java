@@ -56,6 +56,7 @@ public final class LineageStore implements Stage, ExtentUsage {
   private final VolumeId id;
   private final UnitRecords records;
   private final UnitIo io;
+  private final PartitionHeat heat = new PartitionHeat();
   private final StoreReads reads;
   private final AtomicRequests atomic;
   private volatile @Nullable WriteListener writeListener;
@@ -68,12 +69,16 @@ public final class LineageStore implements Stage, ExtentUsage {
     this.id = summary.id();
     this.records = new UnitRecords(store, summary, syncedGeneration);
     this.io = new UnitIo(id, records, store.layers(), store.failures());
-    this.reads = new StoreReads(store, id, io);
+    this.reads = new StoreReads(store, id, io, heat);
     this.atomic = new AtomicRequests(io, summary.unitBytes(), store.gate());
   }
 
   VolumeId id() {
     return id;
+  }
+
+  public PartitionHeat heat() {
+    return heat;
   }
 
   UnitRecords records() {
@@ -172,13 +177,27 @@ public final class LineageStore implements Stage, ExtentUsage {
 
   private void write(BlockRequest request) {
     store.syncer().loneWriter().wrote(this);
+    store.meter().wrote(request.length());
+    heat.wrote(request);
     if (store.writeback().isBehind()) {
+      time(request);
       store.writeback().hold(request.length(), () -> writePooled(request));
     } else if (!store.gate().isInline()) {
+      time(request);
       writePooled(request);
     } else {
       store.inline().attempt(id, () -> writeAtOnce(request), status -> wrote(request, status));
     }
+  }
+
+  /** Counts a write as waiting for the disk until it ends. */
+  private void time(BlockRequest write) {
+    store.meter().begin();
+    write.onEnd(
+        (same, status) -> {
+          store.meter().end();
+          same.end(status);
+        });
   }
 
   private @Nullable IoStatus writeAtOnce(BlockRequest request) {
@@ -351,6 +370,7 @@ public final class LineageStore implements Stage, ExtentUsage {
    * @param history borrowed until the completion
    */
   public void restoreHistory(long unit, int piece, PieceHistory history, IoCompletion completion) {
+    store.meter().wrote(BlockMasks.PIECE_BYTES);
     HistoryRestorer restoring;
     try {
       restoring = new HistoryRestorer(records, io, unit, piece, history);

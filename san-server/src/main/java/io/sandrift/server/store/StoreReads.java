@@ -19,8 +19,10 @@ final class StoreReads {
   private final ExtentStore store;
   private final VolumeId id;
   private final UnitIo io;
+  private final PartitionHeat heat;
 
-  StoreReads(ExtentStore store, VolumeId id, UnitIo io) {
+  StoreReads(ExtentStore store, VolumeId id, UnitIo io, PartitionHeat heat) {
+    this.heat = heat;
     this.store = store;
     this.id = id;
     this.io = io;
@@ -67,6 +69,7 @@ final class StoreReads {
       this.request = request;
       this.wasTried = wasTried;
       store.waitingReads().begin();
+      store.meter().begin();
     }
 
     @Override
@@ -95,6 +98,9 @@ final class StoreReads {
       IoStatus status = InlineIo.guarded(id, work);
       if (status != null) {
         store.waitingReads().end();
+        store.meter().end();
+        store.meter().read(request.length());
+        heat.read(request);
         try {
           request.end(status);
         } catch (RuntimeException | Error e) {

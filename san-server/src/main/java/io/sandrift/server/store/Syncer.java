@@ -58,6 +58,7 @@ final class Syncer implements AutoCloseable {
 
   private final ExtentIndex index;
   private final InlineIo inline;
+  private final DiskMeter meter;
   private final LinkedBlockingQueue<Runnable> requests = new LinkedBlockingQueue<>();
   private final List<Flush> waiting = new ArrayList<>();
   private final SingleWriterDetector loneWriter = new SingleWriterDetector();
@@ -85,7 +86,8 @@ final class Syncer implements AutoCloseable {
   private volatile boolean isFailed;
   private volatile boolean isClosed;
 
-  Syncer(ExtentIndex index, InlineIo inline) {
+  Syncer(ExtentIndex index, InlineIo inline, DiskMeter meter) {
+    this.meter = meter;
     this.inline = inline;
     this.index = index;
     thread.setDaemon(true);
@@ -159,11 +161,13 @@ final class Syncer implements AutoCloseable {
       completion.done(IoStatus.OK);
     } else {
       volume.dirty().flushBegan();
+      meter.begin();
       Flush flush =
           new Flush(
               volume,
               status -> {
                 volume.dirty().flushEnded();
+                meter.end();
                 completion.done(status);
               });
       if (isShort(volume)) {

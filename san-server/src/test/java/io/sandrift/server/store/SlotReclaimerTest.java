@@ -41,7 +41,7 @@ class SlotReclaimerTest {
             new IndexDatabase(
                 directory.resolve("index"), directory.resolve("synced"), files, List.of()));
     index.begin();
-    syncer = new Syncer(index, new InlineIo(false));
+    syncer = new Syncer(index, new InlineIo(false), new DiskMeter());
     reclaimer = new SlotReclaimer(syncer);
     reclaimer.start();
   }

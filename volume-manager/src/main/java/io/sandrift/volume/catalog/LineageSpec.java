@@ -74,4 +74,9 @@ public record LineageSpec(
   public static Volume oldest(List<Volume> members) {
     return Collections.min(members, OLDEST_FIRST);
   }
+
+  /** The class of disk that its copies are to be on; empty for any. */
+  public String diskClass() {
+    return "";
+  }
 }

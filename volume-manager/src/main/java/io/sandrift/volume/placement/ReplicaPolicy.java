@@ -114,6 +114,9 @@ public final class ReplicaPolicy {
     if (servers.draining().contains(entry.primary())) {
       return successor().map(PlacementStep.HandOver::new);
     }
+    if (isSlow(entry.primary())) {
+      return successor().filter(next -> !isSlow(next)).map(PlacementStep.HandOver::new);
+    }
     // A hand-over would restart the joins in progress.
     return shouldLeadReturn() && situation.isSteady() && order.stream().noneMatch(this::isJoining)
         ? Optional.of(new PlacementStep.HandOver(target.get(0)))
@@ -122,11 +125,14 @@ public final class ReplicaPolicy {
 
   private boolean shouldLeadReturn() {
     ServerId preferred = target.get(0);
-    return !preferred.equals(entry.primary()) && mayLead(preferred) && !isMovingOut(preferred);
+    return !preferred.equals(entry.primary())
+        && mayLead(preferred)
+        && !isMovingOut(preferred)
+        && !isSlow(preferred);
   }
 
   private Optional<ServerId> successor() {
-    return target.stream().filter(this::mayLead).findFirst();
+    return target.stream().filter(this::mayLead).min(Comparator.comparing(this::isSlow));
   }
 
   private boolean mayLead(ServerId server) {
@@ -197,6 +203,7 @@ public final class ReplicaPolicy {
         .filter(server -> !order.contains(server))
         .sorted(
             Comparator.<ServerId, Boolean>comparing(server -> servers.sharesZone(server, staying))
+                .thenComparing(this::isSlow)
                 .thenComparingInt(server -> rankInPlan(server, replaced)))
         .toList();
   }
@@ -243,6 +250,10 @@ public final class ReplicaPolicy {
   private boolean isLost(ServerId server) {
     return !entry.inSync().contains(server)
         && (situation.overdue().contains(server) || servers.hasLeft(server));
+  }
+
+  private boolean isSlow(ServerId server) {
+    return situation.slow().contains(server);
   }
 
   private boolean isMovingOut(ServerId server) {

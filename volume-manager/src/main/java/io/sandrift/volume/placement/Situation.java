@@ -13,6 +13,7 @@ import java.util.Set;
  * @param overdue replicas that have been out of the set for too long, without catching up
  * @param isSteady whether the entry has been the same for some seconds
  * @param moves this partition's moves in a running plan, including finished moves
+ * @param slow the servers whose copy is on a slow part, or would be
  */
 public record Situation(
     int partition,
@@ -20,4 +21,17 @@ public record Situation(
     int wanted,
     Set<ServerId> overdue,
     boolean isSteady,
-    List<Move> moves) {}
+    List<Move> moves,
+    Set<ServerId> slow) {
+
+  /** Creates a situation without slow parts. */
+  public Situation(
+      int partition,
+      PartitionEntry entry,
+      int wanted,
+      Set<ServerId> overdue,
+      boolean isSteady,
+      List<Move> moves) {
+    this(partition, entry, wanted, overdue, isSteady, moves, Set.of());
+  }
+}

@@ -46,6 +46,7 @@ final class Limiter {
   private LimitShare commands;
   private LimitShare bytes;
   private int sessions;
+  private int maxIops;
   private long usedNanos;
   private boolean isAwake;
 
@@ -55,6 +56,7 @@ final class Limiter {
    */
   Limiter(Limits limits, LongSupplier clock, Consumer<Limiter> onWake) {
     this.limits = limits;
+    this.maxIops = limits.maxIops();
     this.limitsHash = limits.json().toString().hashCode();
     this.clock = clock;
     this.onWake = onWake;
@@ -66,6 +68,12 @@ final class Limiter {
   synchronized Throttle join() {
     sessions++;
     return new SessionThrottle();
+  }
+
+  /** Lowers the limit of commands for now, or restores it for 0. The servers' shares stay. */
+  synchronized void lowerTo(int iops) {
+    maxIops =
+        iops == 0 || (limits.maxIops() != 0 && limits.maxIops() < iops) ? limits.maxIops() : iops;
   }
 
   /** A session has ended. */
@@ -143,7 +151,7 @@ final class Limiter {
         }
         if (!isInLine) {
           length = lengthBytes;
-          commandPlace = commands.bucket().take(cost(1, limits.maxIops()), now);
+          commandPlace = commands.bucket().take(cost(1, maxIops), now);
           bytePlace = bytes.bucket().take(cost(length, limits.maxBytesPerSecond()), now);
         }
         double seconds =
@@ -162,7 +170,7 @@ final class Limiter {
       synchronized (Limiter.this) {
         if (isInLine) {
           isInLine = false;
-          commands.bucket().refund(cost(1, limits.maxIops()));
+          commands.bucket().refund(cost(1, maxIops));
           bytes.bucket().refund(cost(length, limits.maxBytesPerSecond()));
         }
       }
@@ -174,7 +182,7 @@ final class Limiter {
       synchronized (Limiter.this) {
         double secondsEach =
             Math.max(
-                cost(1, limits.maxIops()) / commands.bucket().rate(),
+                cost(1, maxIops) / commands.bucket().rate(),
                 cost(Math.max(EXPECTED_BYTES, lengthBytes), limits.maxBytesPerSecond())
                     / bytes.bucket().rate());
         return (int) Math.max(1, 1 / (secondsEach * sessions));

@@ -45,13 +45,20 @@ final class MountedVolume {
     }
   }
 
-  synchronized void limitTo(Limits now) {
-    if (!now.equals(limits)) {
+  /**
+   * @param loweredIops a temporary limit; 0 for none
+   */
+  synchronized void limitTo(Limits now, int loweredIops) {
+    boolean isLimited = now.hasMaximum() || loweredIops > 0;
+    if (!now.equals(limits) || isLimited == (limiter == null)) {
       limits = now;
-      limiter = now.hasMaximum() ? new Limiter(now, System::nanoTime, this::woke) : null;
+      limiter = isLimited ? new Limiter(now, System::nanoTime, this::woke) : null;
       for (Session session : sessions.keySet()) {
         session.limitBy(limiter == null ? null : limiter.join());
       }
+    }
+    if (limiter != null) {
+      limiter.lowerTo(loweredIops);
     }
   }
 
@@ -89,8 +96,13 @@ final class MountedVolume {
     return limits;
   }
 
+  /** Up to this moment. */
   synchronized Traffic total() {
-    return total;
+    Traffic sum = total.plus(ofEnded);
+    for (Map.Entry<Session, Traffic> entry : sessions.entrySet()) {
+      sum = sum.plus(Traffic.of(entry.getKey().counters()).minus(entry.getValue()));
+    }
+    return sum;
   }
 
   synchronized Traffic rates() {

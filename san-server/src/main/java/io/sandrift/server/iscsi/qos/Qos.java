@@ -5,8 +5,10 @@ import io.sandrift.load.task.Worker;
 import io.sandrift.server.iscsi.SessionWatcher;
 import io.sandrift.server.iscsi.session.Session;
 import io.sandrift.server.net.peer.PeerCalls;
+import io.sandrift.volume.balance.NeighbourLimit;
 import io.sandrift.volume.catalog.Limits;
 import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeListener;
 import io.sandrift.volume.catalog.VolumeName;
 import java.util.HashMap;
@@ -38,6 +40,7 @@ public final class Qos implements SessionWatcher, VolumeListener, AutoCloseable 
   private final Map<String, MountedVolume> mounted = new ConcurrentHashMap<>();
   private long measuredNanos = System.nanoTime();
   private volatile long guaranteedIops;
+  private volatile List<NeighbourLimit> lowered = List.of();
 
   /**
    * @param volumes finds a target's volume in memory
@@ -135,7 +138,7 @@ public final class Qos implements SessionWatcher, VolumeListener, AutoCloseable 
 
   private MountedVolume mount(String name) {
     MountedVolume volume = new MountedVolume(limiter -> sharing.wake(name, limiter));
-    volume.limitTo(limitsOf(name));
+    limit(name, volume);
     return volume;
   }
 
@@ -168,7 +171,30 @@ public final class Qos implements SessionWatcher, VolumeListener, AutoCloseable 
   }
 
   private void applyLimits() {
-    thread.execute(() -> all().forEach((name, volume) -> volume.limitTo(limitsOf(name))));
+    thread.execute(() -> all().forEach(this::limit));
+  }
+
+  private void limit(String target, MountedVolume volume) {
+    volume.limitTo(
+        limitsOf(target), loweredFor(nameOf(target)).map(NeighbourLimit::maxIops).orElse(0));
+  }
+
+  /** Replaces the temporary limits that keep other volumes' minimums. */
+  public void lower(List<NeighbourLimit> limits) {
+    if (!limits.equals(lowered)) {
+      lowered = List.copyOf(limits);
+      applyLimits();
+    }
+  }
+
+  /** The temporary limit of the volume or snapshot of that name. */
+  public Optional<NeighbourLimit> loweredFor(String name) {
+    return lowered.stream().filter(limit -> limit.volume().equals(name)).findAny();
+  }
+
+  /** The lineage of the volume or snapshot of that name. */
+  public Optional<VolumeId> lineageOf(String name) {
+    return byName.apply(new VolumeName(name.split(":")[0])).map(Volume::lineage);
   }
 
   /** Includes a volume that is being mounted with the limits from before a change. */

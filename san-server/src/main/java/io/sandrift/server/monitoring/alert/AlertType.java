@@ -15,6 +15,8 @@ public enum AlertType {
   DISK_MISSING("DiskMissing", "critical", Duration.ZERO),
   DISK_FULL("DiskFull", "critical", Duration.ofSeconds(30)),
   DISK_HUNG("DiskHung", "critical", Duration.ofSeconds(5)),
+  DISK_SLOW("DiskSlow", "warning", Duration.ZERO),
+  SERVER_SLOW("ServerSlow", "warning", Duration.ZERO),
   BLOCKS_DAMAGED("BlocksDamaged", "critical", Duration.ofSeconds(30)),
   COPIES_DIFFERED("CopiesDiffered", "critical", Duration.ZERO),
   OVERCOMMITTED("Overcommitted", "warning", Duration.ZERO),

@@ -58,7 +58,9 @@ public enum Feature {
   /** Backup targets with locks, or with the bucket in the name of the host. */
   IMMUTABLE_BACKUPS(4),
   /** Writes that the replicas sync without a flush. */
-  DURABLE_WRITES(5);
+  DURABLE_WRITES(5),
+  /** Reporting to the planner, and following its standings, limits and classes of disks. */
+  BALANCE(5);
 
   private final int version;
   private final @Nullable String ability;

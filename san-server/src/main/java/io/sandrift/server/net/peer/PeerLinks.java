@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -39,6 +40,7 @@ public final class PeerLinks implements AutoCloseable {
 
   private final ServerId self;
   private final PeerSecurity security;
+  private final Set<Channel> channels = ConcurrentHashMap.newKeySet();
   private final Handshake handshake;
   private final PeerLimits limits;
   private final Lanes lanes;
@@ -244,6 +246,8 @@ public final class PeerLinks implements AutoCloseable {
         connection.decoder().sizeReceives(channel);
       }
       limits.congestionControl().use(channel);
+      channels.add(channel);
+      channel.closeFuture().addListener(closed -> channels.remove(channel));
       channel.pipeline().addLast(connection.decoder(), connection);
       channel.closeFuture().addListener(closed -> closed(peer));
       return connection;
@@ -278,5 +282,9 @@ public final class PeerLinks implements AutoCloseable {
       connections.values().forEach(connection -> connection.close("this server stops"));
       connections.clear();
     }
+  }
+
+  List<Channel> channels() {
+    return List.copyOf(channels);
   }
 }

@@ -12,6 +12,7 @@ import io.sandrift.server.net.ListenerOptions;
 import io.sandrift.volume.catalog.VolumeId;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -194,5 +195,9 @@ public final class PeerServer implements AutoCloseable {
     channel
         .pipeline()
         .addLast(decoder, new ServingHandler(this, handshake, decoder, limits, channel));
+  }
+
+  List<Channel> channels() {
+    return List.copyOf(connections);
   }
 }

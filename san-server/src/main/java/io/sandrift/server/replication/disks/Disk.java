@@ -11,6 +11,7 @@ import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.LineageStore;
 import io.sandrift.server.store.StoreUsage;
 import io.sandrift.server.store.file.StoreException;
+import io.sandrift.volume.balance.Standing;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
@@ -53,6 +54,7 @@ public final class Disk {
   private final Worker thread;
   private final Set<OwnRead> reads = ConcurrentHashMap.newKeySet();
   private volatile State state = State.WORKING;
+  private volatile Standing standing = Standing.NORMAL;
   private volatile StoreUsage usage = new StoreUsage(0, 0, 0);
 
   public Disk(int number, ExtentStore store, Ledger ledger) {
@@ -80,6 +82,18 @@ public final class Disk {
 
   public State state() {
     return state;
+  }
+
+  public Standing standing() {
+    return standing;
+  }
+
+  public void setStanding(Standing now) {
+    standing = now;
+  }
+
+  public boolean isSlow() {
+    return standing != Standing.NORMAL;
   }
 
   public boolean isWorking() {

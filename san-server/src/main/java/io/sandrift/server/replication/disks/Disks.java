@@ -61,6 +61,7 @@ public final class Disks {
   private final Map<VolumeId, SpreadLineage> lineages = new ConcurrentHashMap<>();
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private final RandomGenerator random = new SplittableRandom();
+  private volatile Map<VolumeId, Map<Integer, Integer>> planned = Map.of();
   private volatile Consumer<VolumeId> onHomeless = id -> {};
 
   public Disks(ServerId self, ExtentStore store, Ledger ledger, HomeRecords records) {
@@ -113,6 +114,22 @@ public final class Disks {
   /** The disks that may get new copies. */
   public List<Disk> takingCopies() {
     return working().stream().filter(disk -> records.takesCopies(disk.number())).toList();
+  }
+
+  /** Those of them that aren't slow, if there are any. */
+  private List<Disk> preferred() {
+    List<Disk> all = takingCopies();
+    List<Disk> fast = all.stream().filter(disk -> !disk.isSlow()).toList();
+    return fast.isEmpty() ? all : fast;
+  }
+
+  /** Sets the disks that the planner wants for partitions, by lineage. Replaces the last call's. */
+  public void setPlanned(Map<VolumeId, Map<Integer, Integer>> homes) {
+    planned = homes;
+  }
+
+  public Map<VolumeId, Map<Integer, Integer>> planned() {
+    return planned;
   }
 
   /** Tells a listener when a disk comes, goes or changes its state. It must not block. */
@@ -512,7 +529,7 @@ public final class Disks {
       return;
     }
     // A disk that comes after the search for moved copies must not be chosen, and erased.
-    List<Disk> candidates = takingCopies();
+    List<Disk> candidates = preferred();
     correctHomes(spec, map, partition -> recorded.diskOf(partition) == Homes.NONE);
     Homes homes = homesOf(spec.id());
     List<Integer> homeless =
@@ -541,6 +558,16 @@ public final class Disks {
             candidates.stream()
                 .collect(Collectors.toMap(Disk::number, disk -> disk.usage().free())),
             random);
+    for (Disk disk : candidates) {
+      planned
+          .getOrDefault(spec.id(), Map.of())
+          .forEach(
+              (partition, wanted) -> {
+                if (wanted == disk.number()) {
+                  chosen.replace(partition, wanted);
+                }
+              });
+    }
     for (Disk disk : candidates) {
       for (int partition : homeless) {
         if (Objects.equals(chosen.get(partition), disk.number())) {

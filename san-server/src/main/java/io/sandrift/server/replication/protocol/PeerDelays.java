@@ -64,6 +64,9 @@ final class PeerDelays {
       return;
     }
     long now = environment.now();
+    if (isPeriodic) {
+      environment.answeredAfter(server, now - askedAt);
+    }
     peer.refuses = !(answer instanceof Answer.Granted);
     if (now - askedAt <= PROMPT) {
       peer.lateInARow = 0;

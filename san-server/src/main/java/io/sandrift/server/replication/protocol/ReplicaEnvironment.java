@@ -52,6 +52,18 @@ public interface ReplicaEnvironment {
     return false;
   }
 
+  /**
+   * Whether a slow replica is to be out of the set.
+   *
+   * @param others how many replicas are in sync without it, this server's included
+   */
+  default boolean isAside(PartitionId partition, ServerId server, int others) {
+    return false;
+  }
+
+  /** Reports how long a server took to answer a periodic renewal of leases. */
+  default void answeredAfter(ServerId server, long nanos) {}
+
   /** Runs a task after all requests of the current batch have been submitted. */
   default void afterBatch(Runnable then) {
     then.run();

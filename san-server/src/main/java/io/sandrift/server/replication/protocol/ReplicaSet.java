@@ -161,6 +161,8 @@ final class ReplicaSet {
       if (!member.isLost && (member.isOverdue(now) || hasNoLease(member, now))) {
         member.isSilent = true;
         lost(member);
+      } else if (!member.isLost && !isChanging && isAside(member.server)) {
+        lost(member);
       }
     }
     for (ServerId server : replica.entry().replicas()) {
@@ -168,11 +170,26 @@ final class ReplicaSet {
           && !primaryRole.isOver()
           && !members.containsKey(server)
           && !replica.entry().inSync().contains(server)
-          && now - restUntil.getOrDefault(server, now) >= 0) {
+          && now - restUntil.getOrDefault(server, now) >= 0
+          && !isAside(server)) {
         primaryRole.join(open(server, false));
       }
     }
     change();
+  }
+
+  /** A primary whose own replica is in doubt keeps all others. */
+  private boolean isAside(ServerId server) {
+    int others = 1;
+    for (SecondaryLink member : members.values()) {
+      if (!member.isLost
+          && !member.server.equals(server)
+          && replica.entry().inSync().contains(member.server)) {
+        others++;
+      }
+    }
+    return !replica.copy().hasFailed()
+        && replica.environment().isAside(replica.partition(), server, others);
   }
 
   private static boolean hasNoLease(SecondaryLink member, long now) {

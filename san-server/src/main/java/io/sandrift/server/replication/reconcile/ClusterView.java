@@ -2,6 +2,7 @@ package io.sandrift.server.replication.reconcile;
 
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.balance.Standings;
 import java.util.List;
 import java.util.Set;
 
@@ -20,6 +21,10 @@ public interface ClusterView {
   /** The servers whose copies are waited for, however long they are away. */
   default Set<ServerId> inMaintenance() {
     return Set.of();
+  }
+
+  default Standings standings() {
+    return Standings.NORMAL;
   }
 
   /** Whether all servers, absent ones included, have a version that knows replicas. */

@@ -6,6 +6,7 @@ import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.replication.ReplicaControl;
 import io.sandrift.server.replication.ReplicaStatus;
+import io.sandrift.volume.balance.Standing;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.MissingDisk;
 import io.sandrift.volume.partition.PartitionEntry;
@@ -78,6 +79,7 @@ final class Reconciliation {
   /** When a join last made progress. */
   private OptionalLong copiedAt = OptionalLong.empty();
 
+  private long standingsVersion;
   private boolean hasWarnedOfRoom;
   private boolean isAtRest;
   private volatile ReconcileInputs outlook = ReconcileInputs.NONE;
@@ -118,6 +120,11 @@ final class Reconciliation {
     }
     followVolumes();
     followServers();
+    long version = cluster.standings().version();
+    if (version != standingsVersion) {
+      standingsVersion = version;
+      known.values().forEach(WatchedLineage::unsettle);
+    }
     if (!servers.isPresent(self)) {
       // This server's ZooKeeper session has ended, so its view of the others can't be
       // trusted.
@@ -232,6 +239,16 @@ final class Reconciliation {
     List<Move> moves = volume.moves(partition);
     boolean isBrokenOff = moves.stream().anyMatch(move -> breaksOff(move, led, volume.wanted()));
     Set<ServerId> overdue = overdue(led, round.now);
+    Set<ServerId> slow = new HashSet<>(cluster.standings().slowServers());
+    for (ServerId server : entry.replicas()) {
+      Standing standing = cluster.standings().of(volume.spec().id(), partition, server);
+      if (standing != Standing.NORMAL) {
+        slow.add(server);
+      }
+      if (standing == Standing.ASIDE) {
+        overdue.add(server); // once it has left the set, it is replaced without a wait
+      }
+    }
     Situation situation =
         new Situation(
             partition,
@@ -239,7 +256,8 @@ final class Reconciliation {
             volume.wanted(),
             overdue,
             led.isSteady(),
-            isBrokenOff ? List.of() : moves);
+            isBrokenOff ? List.of() : moves,
+            slow);
     PlacementStep step =
         led.isChanging()
             ? new PlacementStep.Wait()

@@ -51,6 +51,9 @@ public final class Repartitioner implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(Repartitioner.class);
 
+  /** No user can have this name. */
+  private static final String PLANNER = "the planner";
+
   /** How a request to run or change a plan ended. */
   public sealed interface Answer {
 
@@ -230,6 +233,10 @@ public final class Repartitioner implements AutoCloseable {
     if (plan.moves().isEmpty()) {
       return new Answer.Refused("the plan has no moves: all is as it should be");
     }
+    records
+        .inTheWayOf(plan)
+        .filter(Repartitioner::isThePlanners)
+        .ifPresent(its -> cancel(its.id(), true));
     Optional<String> obstacle =
         upgrade
             .get()
@@ -243,6 +250,20 @@ public final class Repartitioner implements AutoCloseable {
       return new Answer.Refused(inTheWay(busy.other()));
     }
     return new Answer.Done(((PlanRecords.Beginning.Begun) beginning).record());
+  }
+
+  /** Runs the planner's moves, which it has checked itself. They give way to any other plan. */
+  public boolean runForPlanner(Plan plan) {
+    return records.begin(plan, 0, PLANNER) instanceof PlanRecords.Beginning.Begun;
+  }
+
+  public static boolean isThePlanners(PlanRecord record) {
+    return record.by().equals(PLANNER);
+  }
+
+  /** The plans that aren't over, from memory. */
+  public List<PlanRecord> unfinished() {
+    return records.cached().stream().filter(record -> !record.state().isOver()).toList();
   }
 
   private static String inTheWay(PlanRecord other) {

@@ -638,6 +638,11 @@ public final class CheckedFile implements ExtentFile {
   }
 
   @Override
+  public void advise(long position, long length, boolean isNeeded) {
+    data.advise(position, length, isNeeded);
+  }
+
+  @Override
   public void awaitWriteback(long position, long length) throws IOException {
     data.awaitWriteback(position, length);
   }

@@ -109,6 +109,9 @@ public interface FileLayer {
     /** Begins to hand a part to the disk, where the system can do that. Makes nothing durable. */
     default void startWriteback(long position, long length) throws IOException {}
 
+    /** Asks the system to fetch a part into its cache, or to drop it from there. Only a hint. */
+    default void advise(long position, long length, boolean isNeeded) {}
+
     /** Waits until the disk has taken it. */
     default void awaitWriteback(long position, long length) throws IOException {}
 

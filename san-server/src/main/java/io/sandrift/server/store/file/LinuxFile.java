@@ -47,6 +47,11 @@ final class LinuxFile implements AutoCloseable {
   /** sync_file_range(2): SYNC_FILE_RANGE_WAIT_AFTER. */
   private static final int AWAIT_WRITING = 4;
 
+  /** posix_fadvise(2): POSIX_FADV_WILLNEED and POSIX_FADV_DONTNEED. */
+  private static final int WILL_NEED = 3;
+
+  private static final int DONT_NEED = 4;
+
   private static final int EINTR = 4;
   private static final int ENXIO = 6;
 
@@ -157,6 +162,10 @@ final class LinuxFile implements AutoCloseable {
     syncRange(position, length, START_WRITING);
   }
 
+  void advise(long position, long length, boolean isNeeded) {
+    Calls.posix_fadvise(descriptor, position, length, isNeeded ? WILL_NEED : DONT_NEED);
+  }
+
   void awaitWriteback(long position, long length) throws IOException {
     syncRange(position, length, AWAIT_WRITING);
   }
@@ -242,6 +251,8 @@ final class LinuxFile implements AutoCloseable {
     static native long lseek(int descriptor, long position, int from);
 
     static native int sync_file_range(int descriptor, long position, long length, int flags);
+
+    static native int posix_fadvise(int descriptor, long position, long length, int advice);
 
     static native int syncfs(int descriptor);
 

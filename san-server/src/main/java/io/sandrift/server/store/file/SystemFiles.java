@@ -211,6 +211,13 @@ public final class SystemFiles implements FileLayer {
     }
 
     @Override
+    public void advise(long position, long length, boolean isNeeded) {
+      if (linux != null && channel.isOpen()) {
+        linux.advise(position, length, isNeeded);
+      }
+    }
+
+    @Override
     public void awaitWriteback(long position, long length) throws IOException {
       if (linux != null) {
         linux.awaitWriteback(position, length);

@@ -41,6 +41,8 @@ public final class SlotPool implements Closeable {
   /** A shorter hole costs more than it gives back, and cuts the file into pieces. */
   private static final int SHORTEST_HOLE_BYTES = 32 * 1024;
 
+  public static final int PREFETCH_BYTES = 1 << 20;
+
   private final CheckedFiles opener;
   private final Writeback writeback;
   private final Path directory;
@@ -271,6 +273,12 @@ public final class SlotPool implements Closeable {
    */
   public void read(long slot, int offset, ByteBuffer destination) throws IOException {
     fileOf(slot).read(destination, position(slot) + offset);
+  }
+
+  /** Has the disk fetch a slot from an offset on, up to 1 MiB, in one access. */
+  public void prefetch(long slot, int offset) throws IOException {
+    fileOf(slot)
+        .advise(position(slot) + offset, Math.min(PREFETCH_BYTES, slotBytes - offset), true);
   }
 
   /** See {@link CheckedFile#readCached}. Opens no file. */

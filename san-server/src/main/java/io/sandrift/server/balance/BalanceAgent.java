@@ -1,0 +1,274 @@
+package io.sandrift.server.balance;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.Worker;
+import io.sandrift.server.block.HostedLineage;
+import io.sandrift.server.block.HostedLineages;
+import io.sandrift.server.disks.DiskList;
+import io.sandrift.server.disks.DiskService;
+import io.sandrift.server.iscsi.qos.Qos;
+import io.sandrift.server.iscsi.qos.Traffic;
+import io.sandrift.server.net.peer.PeerCalls;
+import io.sandrift.server.net.peer.PeerRpc;
+import io.sandrift.server.replication.ReplicaControl;
+import io.sandrift.server.replication.SlowCopies;
+import io.sandrift.server.replication.disks.Disk;
+import io.sandrift.server.replication.disks.Disks;
+import io.sandrift.server.replication.protocol.PartitionId;
+import io.sandrift.server.store.StoreUsage;
+import io.sandrift.volume.balance.BalanceState;
+import io.sandrift.volume.balance.Mode;
+import io.sandrift.volume.balance.Part;
+import io.sandrift.volume.balance.ServerReport;
+import io.sandrift.volume.balance.ServerReport.Activity;
+import io.sandrift.volume.balance.ServerReport.DiskLoad;
+import io.sandrift.volume.balance.ServerReport.VolumeLoad;
+import io.sandrift.volume.balance.Shift;
+import io.sandrift.volume.balance.Standing;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionMap;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** This server's side of the planner: carries out the master's orders, and reports. */
+public final class BalanceAgent implements SlowCopies, AutoCloseable {
+
+  private static final Duration LAPSE = Duration.ofSeconds(30);
+  private static final int MOST_VOLUMES = 64;
+
+  /**
+   * The parts of this server that are measured and steered.
+   *
+   * @param hasDamage whether blocks here await their repair from another copy
+   */
+  public record Local(
+      ServerId self,
+      Disks disks,
+      DiskService service,
+      HostedLineages volumes,
+      ReplicaControl replicas,
+      Qos qos,
+      BooleanSupplier hasDamage) {}
+
+  private final Local local;
+  private final BalanceTable table;
+  private final LinkGauge link;
+  private final Supplier<Set<ServerId>> servers;
+  private final Worker thread = new Worker("balance-agent");
+  private final Map<Disk, DiskGauge> gauges = new ConcurrentHashMap<>();
+  private volatile boolean hasDamage;
+
+  // Owned by the thread.
+  private Map<String, Traffic> totals = Map.of();
+  private long totalsAt = System.nanoTime();
+  private Future<?> lapse = CompletableFuture.completedFuture(null);
+
+  /**
+   * @param servers those that run
+   */
+  public BalanceAgent(
+      Local local, BalanceTable table, LinkGauge link, Supplier<Set<ServerId>> servers) {
+    this.local = local;
+    this.table = table;
+    this.link = link;
+    this.servers = servers;
+  }
+
+  public void start(PeerCalls calls) {
+    link.start();
+    Runnable follow =
+        () ->
+            thread.execute(
+                () ->
+                    local
+                        .disks
+                        .all()
+                        .forEach(
+                            disk -> disk.setStanding(table.ofDisk(local.self, disk.number()))));
+    table.onChange(follow);
+    local.disks.onChange(follow);
+    new PeerRpc(calls).serve(Orders.TOPIC, (from, orders) -> thread.submit(() -> answer(orders)));
+  }
+
+  @Override
+  public void close() {
+    thread.close();
+  }
+
+  @Override
+  public boolean isAside(PartitionId partition, ServerId server) {
+    return table.of(partition.volume(), partition.number(), server) == Standing.ASIDE
+        && table.of(partition.volume(), partition.number(), local.self) == Standing.NORMAL
+        && !hasDamage;
+  }
+
+  @Override
+  public void answeredAfter(ServerId server, long nanos) {
+    link.answeredAfter(server, nanos);
+  }
+
+  /** A disk's activity, as last reported. On any thread. */
+  public Activity activity(int disk) {
+    return local.disks.find(disk).map(gauges::get).map(DiskGauge::activity).orElse(Activity.NONE);
+  }
+
+  private Orders.Answer answer(Orders orders) {
+    hasDamage = local.hasDamage.getAsBoolean();
+    CopyLists copies = new CopyLists(local.self, local.disks, local.volumes);
+    gauges.keySet().retainAll(local.disks.all());
+    ServerReport report =
+        new ServerReport(
+            local.self,
+            local.service.entries().stream()
+                .map(entry -> load(entry, copies, orders.wantsCopies()))
+                .toList(),
+            link.latePeers(),
+            link.speed(),
+            volumes(),
+            local.volumes.allHosted().stream().anyMatch(this::lacksCopies));
+    List<Shift> awaited = new ArrayList<>();
+    for (Shift shift : orders.shifts()) {
+      PartitionId partition = new PartitionId(shift.copy().lineage(), shift.copy().partition());
+      if (shift.goal() == Shift.Goal.LEAD) {
+        copies.entry(partition).ifPresent(entry -> prefer(shift.to().server(), partition, entry));
+      } else if (copies.entry(partition).isPresent()
+          && !copies.isOn(shift.to().disk(), partition)) {
+        awaited.add(shift);
+      }
+    }
+    orders.tests().forEach(this::test);
+    hold(orders, table.mode() == Mode.FULL);
+    lapse.cancel(false);
+    lapse = thread.after(LAPSE, () -> hold(Orders.NONE, false));
+    return new Orders.Answer(report, awaited);
+  }
+
+  private void hold(Orders orders, boolean isEvenedByPlanner) {
+    Map<VolumeId, Map<Integer, Integer>> homes = new HashMap<>();
+    orders.shifts().stream()
+        .filter(shift -> shift.goal() != Shift.Goal.LEAD)
+        .forEach(
+            shift ->
+                homes
+                    .computeIfAbsent(shift.copy().lineage(), first -> new HashMap<>())
+                    .put(shift.copy().partition(), shift.to().disk()));
+    local.disks.setPlanned(homes);
+    local.service.followPlanner(isEvenedByPlanner, servers.get().size());
+    local.qos.lower(orders.limits());
+  }
+
+  /** Puts a server first among the replicas. The reconciler then hands it the primary role. */
+  private void prefer(ServerId server, PartitionId partition, PartitionEntry entry) {
+    if (entry.primary().equals(local.self) && entry.inSync().containsAll(entry.replicas())) {
+      List<ServerId> order =
+          entry.replicas().stream()
+              .sorted(Comparator.comparing(each -> !each.equals(server)))
+              .toList();
+      local.replicas.place(partition.volume(), partition.number(), entry.epoch(), order);
+    }
+  }
+
+  private void test(Part part) {
+    if (part.namesADisk()) {
+      local.disks.find(part.disk()).map(gauges::get).ifPresent(DiskGauge::test);
+    } else {
+      Set<ServerId> slow =
+          table.state().slow().stream()
+              .map(BalanceState.SlowPart::part)
+              .filter(each -> !each.namesADisk())
+              .map(Part::server)
+              .collect(Collectors.toSet());
+      link.test(
+          servers.get().stream()
+              .filter(peer -> !peer.equals(local.self) && !slow.contains(peer))
+              .toList());
+    }
+  }
+
+  private DiskLoad load(DiskList.Entry entry, CopyLists copies, boolean wantsCopies) {
+    int number = entry.number();
+    Part part = new Part(local.self, number, entry.name());
+    String diskClass = local.service.classOf(number);
+    Disk disk = local.disks.find(number).orElse(null);
+    if (disk == null) {
+      return new DiskLoad(part, diskClass, false, false, 0, 0, Activity.NONE, null, List.of());
+    }
+    DiskGauge gauge =
+        gauges.computeIfAbsent(
+            disk, first -> new DiskGauge(disk, () -> local.service.deviceAccesses(number)));
+    boolean works = disk.isWorking() && disk.store().health().isWorking();
+    gauge.measure(
+        works ? local.volumes.allHosted() : List.of(), partition -> copies.isOn(number, partition));
+    StoreUsage usage = disk.usage();
+    return new DiskLoad(
+        part,
+        diskClass,
+        works,
+        entry.use() == DiskList.Use.ACTIVE,
+        usage.capacity(),
+        usage.allocated(),
+        gauge.activity(),
+        gauge.speed(),
+        wantsCopies && works ? copies.of(disk, diskClass, gauge.heats()) : List.of());
+  }
+
+  private List<VolumeLoad> volumes() {
+    long now = System.nanoTime();
+    double seconds = Math.max(1, now - totalsAt) / 1e9;
+    Map<String, Traffic> next = new HashMap<>();
+    List<VolumeLoad> loads = new ArrayList<>();
+    for (Qos.Usage usage : local.qos.usage()) {
+      next.put(usage.name(), usage.total());
+      Traffic rate =
+          usage.total().minus(totals.getOrDefault(usage.name(), usage.total())).per(seconds);
+      local
+          .qos
+          .lineageOf(usage.name())
+          .ifPresent(
+              lineage ->
+                  loads.add(
+                      new VolumeLoad(
+                          usage.name(),
+                          lineage,
+                          usage.limits().minIops(),
+                          Math.max(0, rate.commands()),
+                          Math.max(0, rate.busySeconds()))));
+    }
+    totals = next;
+    totalsAt = now;
+    return loads.stream()
+        .sorted(
+            Comparator.comparing(
+                    (VolumeLoad each) -> each.iops() >= each.minIops() || each.waiting() < 0.1)
+                .thenComparingDouble(each -> -each.iops()))
+        .limit(MOST_VOLUMES)
+        .toList();
+  }
+
+  private boolean lacksCopies(HostedLineage volume) {
+    PartitionMap map = volume.map();
+    return IntStream.range(0, map.size())
+        .anyMatch(
+            p -> {
+              PartitionEntry entry = map.entry(p);
+              return entry.inSync().size()
+                      < Math.min(volume.spec().replicas(), entry.replicas().size())
+                  && entry.primary().equals(local.self)
+                  && entry.replicas().stream()
+                      .allMatch(server -> table.of(map.volume(), p, server) == Standing.NORMAL);
+            });
+  }
+}

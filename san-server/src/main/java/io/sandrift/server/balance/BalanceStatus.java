@@ -1,0 +1,85 @@
+package io.sandrift.server.balance;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.balance.BalanceState.SlowPart;
+import io.sandrift.volume.balance.Decision;
+import io.sandrift.volume.balance.Mode;
+import io.sandrift.volume.balance.NeighbourLimit;
+import io.sandrift.volume.balance.ServerReport.DiskLoad;
+import io.sandrift.volume.balance.Shift;
+import io.sandrift.volume.balance.Standing;
+import io.sandrift.volume.catalog.VolumeName;
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * What the planner sees and does, as users get it.
+ *
+ * @param obstacle why it does less than its mode allows; empty if nothing is in the way
+ * @param decisions the newest first
+ */
+public record BalanceStatus(
+    Mode mode,
+    ServerId master,
+    String obstacle,
+    List<DiskRow> disks,
+    List<SlowRow> slow,
+    List<MoveRow> moves,
+    List<NeighbourLimit> limits,
+    List<Decision> decisions) {
+
+  /**
+   * @param busy the share of the time in which requests waited for it
+   * @param heat the accesses a second that hosts ask of it
+   */
+  public record DiskRow(
+      ServerId server,
+      String name,
+      String diskClass,
+      long capacityBytes,
+      long usedBytes,
+      double busy,
+      double waitMillis,
+      long heat) {
+
+    static DiskRow of(DiskLoad disk) {
+      return new DiskRow(
+          disk.part().server(),
+          disk.part().name(),
+          disk.diskClass(),
+          disk.capacityBytes(),
+          disk.usedBytes(),
+          Math.round(100 * disk.activity().busy()) / 100.0,
+          Math.round(10 * disk.activity().waitMillis()) / 10.0,
+          Math.round(disk.activity().heat()));
+    }
+  }
+
+  /**
+   * @param disk empty if the server itself is slow
+   */
+  public record SlowRow(
+      ServerId server, String disk, Standing standing, Instant since, String reason) {
+    static SlowRow of(SlowPart slow) {
+      return new SlowRow(
+          slow.part().server(), slow.part().name(), slow.standing(), slow.since(), slow.reason());
+    }
+  }
+
+  /**
+   * @param from a disk, as in {@code b:d1}
+   * @param reason why the copy leaves that disk
+   */
+  public record MoveRow(
+      VolumeName volume, int partition, long bytes, String from, String to, String reason) {
+    static MoveRow of(Shift shift) {
+      return new MoveRow(
+          shift.copy().volume(),
+          shift.copy().partition(),
+          shift.copy().bytes(),
+          shift.from().toString(),
+          shift.to().toString(),
+          shift.goal().reason());
+    }
+  }
+}

@@ -1,0 +1,202 @@
+package io.sandrift.server.balance;
+
+import io.sandrift.load.ensemble.ZnodeTable;
+import io.sandrift.load.ensemble.ZnodeTree;
+import io.sandrift.load.json.Json;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.disks.DiskRegistry;
+import io.sandrift.server.monitoring.alert.AlertType;
+import io.sandrift.server.monitoring.alert.Finding;
+import io.sandrift.server.replication.disks.Homes;
+import io.sandrift.volume.balance.BalanceState;
+import io.sandrift.volume.balance.BalanceState.SlowPart;
+import io.sandrift.volume.balance.Mode;
+import io.sandrift.volume.balance.Part;
+import io.sandrift.volume.balance.Standing;
+import io.sandrift.volume.balance.Standings;
+import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.VolumeId;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import org.apache.curator.framework.CuratorFramework;
+
+/**
+ * The planner's state in ZooKeeper, and what it means for each copy. Safe for all threads.
+ *
+ * <p>Only a server knows which of its disks has a copy. So while one of them is slow, the other
+ * servers watch that server's homes.
+ */
+public final class BalanceTable implements Standings, AutoCloseable {
+
+  private static final int FORMAT = 1;
+  private static final String KEY = "state";
+
+  private final CuratorFramework zookeeper;
+  private final Mode unlessSet;
+  private final ZnodeTable<BalanceState> table;
+  private final Map<ServerId, ZnodeTable<Homes>> homes = new ConcurrentHashMap<>();
+  private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+  private final AtomicLong version = new AtomicLong();
+
+  /** The parts that are avoided or aside. */
+  private volatile Map<ServerId, List<SlowPart>> byServer = Map.of();
+
+  /**
+   * @param unlessSet the mode of a cluster that was upgraded
+   */
+  public BalanceTable(CuratorFramework zookeeper, Mode unlessSet) {
+    this.zookeeper = zookeeper;
+    this.unlessSet = unlessSet;
+    this.table =
+        ZnodeTable.single(
+            zookeeper,
+            ZnodeTree.BALANCE.path(),
+            KEY,
+            new ZnodeTable.Format<>(
+                state -> Json.stored(FORMAT, state),
+                znode -> Json.readStored(znode.getData(), FORMAT, BalanceState.class),
+                CatalogException::ofTable));
+  }
+
+  /** Blocks in a new cluster. */
+  public void start(boolean isNewCluster) {
+    if (isNewCluster) {
+      table.create(KEY, BalanceState.EMPTY.with(Mode.FULL));
+    }
+    table.onChange(key -> follow());
+    table.start();
+  }
+
+  /** Tells a listener now, and whenever a standing may have changed. It must not block. */
+  public synchronized void onChange(Runnable listener) {
+    listeners.add(listener);
+    listener.run();
+  }
+
+  /** From memory. */
+  public BalanceState state() {
+    return table.cached(KEY).orElse(BalanceState.EMPTY);
+  }
+
+  public Mode mode() {
+    return modeOf(state());
+  }
+
+  Mode modeOf(BalanceState state) {
+    return Objects.requireNonNullElse(state.mode(), unlessSet);
+  }
+
+  /** Blocks. */
+  public void set(Mode mode) {
+    table.update(KEY, before -> Optional.of(before.orElse(BalanceState.EMPTY).with(mode)));
+  }
+
+  /** Returns false if an administrator or another master has changed the state first. Blocks. */
+  boolean replace(BalanceState expected, BalanceState next) {
+    return next.equals(expected)
+        || table
+            .update(
+                KEY,
+                now -> now.orElse(BalanceState.EMPTY).equals(expected) ? Optional.of(next) : now)
+            .equals(Optional.of(next));
+  }
+
+  @Override
+  public Standing of(VolumeId lineage, int partition, ServerId server) {
+    Standing worst = Standing.NORMAL;
+    for (SlowPart slow : byServer.getOrDefault(server, List.of())) {
+      if (slow.standing().compareTo(worst) > 0 && holds(slow.part(), lineage, partition)) {
+        worst = slow.standing();
+      }
+    }
+    return worst;
+  }
+
+  private boolean holds(Part part, VolumeId lineage, int partition) {
+    ZnodeTable<Homes> its = homes.get(part.server());
+    return !part.namesADisk()
+        || (its != null
+            && its.cached(lineage.toString()).orElse(Homes.FIRST_DISK).diskOf(partition)
+                == part.disk());
+  }
+
+  Standing ofDisk(ServerId server, int disk) {
+    return byServer.getOrDefault(server, List.of()).stream()
+        .filter(slow -> slow.part().disk() == disk)
+        .map(SlowPart::standing)
+        .findAny()
+        .orElse(Standing.NORMAL);
+  }
+
+  @Override
+  public Set<ServerId> slowServers() {
+    return serversFrom(Standing.AVOIDED);
+  }
+
+  /** The servers whose own standing is that, or worse. */
+  public Set<ServerId> serversFrom(Standing least) {
+    return byServer.values().stream()
+        .flatMap(List::stream)
+        .filter(slow -> !slow.part().namesADisk() && slow.standing().compareTo(least) >= 0)
+        .map(slow -> slow.part().server())
+        .collect(Collectors.toSet());
+  }
+
+  @Override
+  public long version() {
+    return version.get();
+  }
+
+  /** The alerts for a server's slow parts. */
+  public List<Finding> findings(ServerId server) {
+    return state().slow().stream()
+        .filter(slow -> slow.part().server().equals(server))
+        .collect(
+            Collectors.groupingBy(
+                slow -> slow.part().namesADisk() ? AlertType.DISK_SLOW : AlertType.SERVER_SLOW,
+                Collectors.mapping(SlowPart::inWords, Collectors.joining(". "))))
+        .entrySet()
+        .stream()
+        .map(each -> new Finding(each.getKey(), each.getValue()))
+        .toList();
+  }
+
+  private synchronized void follow() {
+    Map<ServerId, List<SlowPart>> now =
+        state().slow().stream()
+            .filter(slow -> slow.standing() != Standing.NORMAL)
+            .collect(Collectors.groupingBy(slow -> slow.part().server()));
+    if (now.equals(byServer)) {
+      return;
+    }
+    for (ServerId server : Set.copyOf(homes.keySet())) {
+      if (!now.containsKey(server)) {
+        Objects.requireNonNull(homes.remove(server)).close();
+      }
+    }
+    now.keySet().forEach(server -> homes.computeIfAbsent(server, this::watchHomes));
+    byServer = now;
+    version.incrementAndGet();
+    listeners.forEach(Runnable::run);
+  }
+
+  private ZnodeTable<Homes> watchHomes(ServerId server) {
+    ZnodeTable<Homes> its = DiskRegistry.homesAt(zookeeper, server);
+    its.onChange(lineage -> version.incrementAndGet());
+    its.start();
+    return its;
+  }
+
+  @Override
+  public void close() {
+    table.close();
+    homes.values().forEach(ZnodeTable::close);
+  }
+}

@@ -1,0 +1,138 @@
+package io.sandrift.server.balance;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.block.HostedLineages;
+import io.sandrift.server.block.KnownLineage;
+import io.sandrift.server.replication.disks.Disk;
+import io.sandrift.server.replication.disks.Disks;
+import io.sandrift.server.replication.protocol.PartitionId;
+import io.sandrift.volume.balance.ServerReport.CopyLoad;
+import io.sandrift.volume.catalog.LineageSpec;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionMap;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Chooses the copies that a report lists for each disk. For one report and one thread. */
+final class CopyLists {
+
+  private static final int HOTTEST = 48;
+  private static final int MOST = 96;
+  private static final int MOST_OF_ONE_LINEAGE = 16;
+  private static final int LARGEST_LINEAGES = 2;
+
+  private final ServerId self;
+  private final Disks disks;
+  private final HostedLineages volumes;
+  private final Map<VolumeId, Optional<PartitionMap>> maps = new HashMap<>();
+
+  CopyLists(ServerId self, Disks disks, HostedLineages volumes) {
+    this.self = self;
+    this.disks = disks;
+    this.volumes = volumes;
+  }
+
+  /** Empty if the volume was deleted. */
+  Optional<PartitionEntry> entry(PartitionId partition) {
+    return maps.computeIfAbsent(partition.volume(), volumes::mapOf)
+        .map(map -> map.entry(partition.number()));
+  }
+
+  /** Whether the disk has a copy of the partition that is in sync. */
+  boolean isOn(int disk, PartitionId partition) {
+    return disks.homesOf(partition.volume()).diskOf(partition.number()) == disk
+        && entry(partition).filter(entry -> entry.inSync().contains(self)).isPresent();
+  }
+
+  /** The hottest; then some that are on the wrong class of disk, some large ones, and any. */
+  List<CopyLoad> of(Disk disk, String diskClass, Map<PartitionId, DiskGauge.Heat> heats) {
+    Set<PartitionId> chosen = new LinkedHashSet<>();
+    heats.entrySet().stream()
+        .sorted(Comparator.comparingDouble(copy -> -copy.getValue().sum()))
+        .limit(HOTTEST)
+        .forEach(copy -> chosen.add(copy.getKey()));
+    for (LineageSpec spec : byInterest(disk, diskClass)) {
+      if (chosen.size() < MOST) {
+        partitionsOn(disk, spec)
+            .limit(Math.min(MOST_OF_ONE_LINEAGE, MOST - chosen.size()))
+            .forEach(chosen::add);
+      }
+    }
+    List<CopyLoad> copies = new ArrayList<>();
+    Map<VolumeId, Long> sizes = new HashMap<>();
+    for (PartitionId partition : chosen) {
+      LineageSpec spec = spec(partition.volume()).orElse(null);
+      PartitionEntry entry = entry(partition).orElse(null);
+      if (spec != null && entry != null) {
+        DiskGauge.Heat heat = heats.getOrDefault(partition, new DiskGauge.Heat());
+        boolean isSettled =
+            entry.inSync().size() == entry.replicas().size()
+                && entry.replicas().size() <= spec.replicas();
+        long bytes = sizes.computeIfAbsent(spec.id(), id -> meanBytes(disk, spec));
+        copies.add(
+            new CopyLoad(
+                spec.id(),
+                spec.name(),
+                partition.number(),
+                bytes,
+                heat.reads(),
+                heat.writes(),
+                entry.replicas(),
+                isSettled,
+                spec.diskClass()));
+      }
+    }
+    return copies;
+  }
+
+  /**
+   * Striping makes a volume's partitions about equal, and exact sizes would need its whole index.
+   */
+  private long meanBytes(Disk disk, LineageSpec spec) {
+    return disk.store().allocatedBytes(spec.id()) / Math.max(1, partitionsOn(disk, spec).count());
+  }
+
+  private List<LineageSpec> byInterest(Disk disk, String diskClass) {
+    Map<VolumeId, Long> bytes = new HashMap<>();
+    disk.store().volumes().forEach(id -> bytes.put(id, disk.store().allocatedBytes(id)));
+    Predicate<LineageSpec> isMisplaced =
+        spec -> !spec.diskClass().isEmpty() && !spec.diskClass().equals(diskClass);
+    List<LineageSpec> specs =
+        bytes.keySet().stream()
+            .flatMap(id -> spec(id).stream())
+            .filter(isMisplaced.or(spec -> bytes.getOrDefault(spec.id(), 0L) > 0))
+            .sorted(Comparator.comparingLong(spec -> -bytes.getOrDefault(spec.id(), 0L)))
+            .collect(Collectors.toCollection(ArrayList::new));
+    Collections.shuffle(specs.subList(Math.min(LARGEST_LINEAGES, specs.size()), specs.size()));
+    return Stream.concat(
+            specs.stream()
+                .filter(isMisplaced)
+                .filter(spec -> partitionsOn(disk, spec).findAny().isPresent())
+                .limit(2),
+            specs.stream())
+        .toList();
+  }
+
+  /** Empty for a lineage in the trash, which isn't worth a move. */
+  private Optional<LineageSpec> spec(VolumeId id) {
+    return volumes.known().find(id).map(KnownLineage::spec).filter(spec -> !spec.isInTrash());
+  }
+
+  private Stream<PartitionId> partitionsOn(Disk disk, LineageSpec spec) {
+    return IntStream.range(0, spec.partitions())
+        .mapToObj(p -> new PartitionId(spec.id(), p))
+        .filter(partition -> isOn(disk.number(), partition));
+  }
+}

@@ -1,0 +1,109 @@
+package io.sandrift.server.balance;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.net.peer.Feature;
+import io.sandrift.server.net.peer.PeerCalls;
+import io.sandrift.server.net.peer.PeerRpc;
+import io.sandrift.server.net.peer.PeerTraffic;
+import io.sandrift.server.net.peer.Topic;
+import io.sandrift.volume.balance.ServerReport.LatePeer;
+import io.sandrift.volume.balance.ServerReport.Speed;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the peers that answer late, and tests this server's own link. Safe for all threads. */
+public final class LinkGauge {
+
+  private static final Topic<byte[], byte[]> ECHO =
+      Topic.binary("balance.echo").since(Feature.BALANCE);
+  private static final int ECHO_BYTES = 32 << 10;
+  private static final Duration ECHO_LIMIT = Duration.ofSeconds(5);
+
+  private static final double LATE_MILLIS = 10;
+  private static final double LATER = 3;
+  private static final int MOST_NAMED = 4;
+
+  /** The mean follows about the last three seconds. */
+  private static final double NEWS = 0.08;
+
+  private static final long FORGET_NANOS = Duration.ofSeconds(5).toNanos();
+
+  private record Delay(double millis, long atNanos) {
+    Delay then(Delay next) {
+      return new Delay(millis + NEWS * (next.millis - millis), next.atNanos);
+    }
+  }
+
+  private final PeerRpc calls;
+  private final Supplier<PeerTraffic> traffic;
+  private final Map<ServerId, Delay> delays = new ConcurrentHashMap<>();
+  private final SpeedTest test = new SpeedTest();
+
+  /**
+   * @param traffic begins to count this server's traffic
+   */
+  public LinkGauge(PeerCalls calls, Supplier<PeerTraffic> traffic) {
+    this.calls = new PeerRpc(calls);
+    this.traffic = traffic;
+  }
+
+  void start() {
+    calls.serve(ECHO, (from, bytes) -> CompletableFuture.completedFuture(bytes));
+  }
+
+  void answeredAfter(ServerId peer, long nanos) {
+    delays.merge(peer, new Delay(nanos / 1e6, System.nanoTime()), Delay::then);
+  }
+
+  /** None if most are late, since the fault is then this server's own. */
+  List<LatePeer> latePeers() {
+    delays.values().removeIf(delay -> System.nanoTime() - delay.atNanos > FORGET_NANOS);
+    List<LatePeer> latestFirst =
+        delays.entrySet().stream()
+            .map(each -> new LatePeer(each.getKey(), each.getValue().millis))
+            .sorted(Comparator.comparingDouble(LatePeer::millis).reversed())
+            .toList();
+    return latestFirst.stream()
+        .filter(
+            peer ->
+                peer.millis()
+                    > Math.max(
+                        LATE_MILLIS, LATER * latestFirst.get(latestFirst.size() / 2).millis()))
+        .limit(MOST_NAMED)
+        .toList();
+  }
+
+  /** Sends data to the promptest of these servers, which sends them back. */
+  void test(Collection<ServerId> peers) {
+    Delay unknown = new Delay(LATE_MILLIS, 0);
+    peers.stream()
+        .min(Comparator.comparingDouble(peer -> delays.getOrDefault(peer, unknown).millis))
+        .ifPresent(this::test);
+  }
+
+  private void test(ServerId peer) {
+    PeerTraffic counted = traffic.get();
+    LongAdder echoed = new LongAdder(); // the test's own connection may be too new to be counted
+    test.begin(
+        (lane, goesOn) -> {
+          while (goesOn.getAsBoolean()) {
+            echoed.add(calls.ask(peer, ECHO, new byte[ECHO_BYTES], ECHO_LIMIT).join().length);
+          }
+        },
+        () -> Stream.concat(Stream.of(echoed.sum()), counted.bytes().stream()).toList(),
+        counted::close);
+  }
+
+  @Nullable Speed speed() {
+    return test.speed(true);
+  }
+}

@@ -1,0 +1,30 @@
+package io.sandrift.server.balance;
+
+import io.sandrift.server.net.peer.Feature;
+import io.sandrift.server.net.peer.Topic;
+import io.sandrift.volume.balance.NeighbourLimit;
+import io.sandrift.volume.balance.Part;
+import io.sandrift.volume.balance.ServerReport;
+import io.sandrift.volume.balance.Shift;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * What the master asks of one server, in each round. The answer is the server's report. Orders
+ * lapse unless they are repeated, so a master that dies leaves nothing behind.
+ *
+ * @param shifts those under way that concern this server
+ */
+record Orders(
+    Set<Part> tests, List<Shift> shifts, List<NeighbourLimit> limits, boolean wantsCopies) {
+
+  static final Orders NONE = new Orders(Set.of(), List.of(), List.of(), false);
+
+  static final Topic<Orders, Answer> TOPIC =
+      Topic.json("balance.orders", Orders.class, Answer.class).since(Feature.BALANCE);
+
+  /**
+   * @param awaited the shifts whose copy isn't on its disk of this server yet
+   */
+  record Answer(ServerReport report, List<Shift> awaited) {}
+}

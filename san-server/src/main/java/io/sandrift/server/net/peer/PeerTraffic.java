@@ -1,0 +1,62 @@
+package io.sandrift.server.net.peer;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
+import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
+
+/**
+ * Counts the bytes of some connections between servers, from its making until it is closed. So the
+ * data path pays for it only during a test. Safe for all threads.
+ */
+@ChannelHandler.Sharable
+public final class PeerTraffic extends ChannelDuplexHandler implements AutoCloseable {
+
+  private final LongAdder received = new LongAdder();
+  private final LongAdder sent = new LongAdder();
+  private volatile boolean isClosed;
+
+  /** Counts on all connections that this server has now. */
+  public static PeerTraffic of(PeerServer server, PeerLinks links) {
+    PeerTraffic traffic = new PeerTraffic();
+    Stream.concat(server.channels().stream(), links.channels().stream())
+        .forEach(channel -> channel.pipeline().addFirst(traffic));
+    return traffic;
+  }
+
+  /** The bytes received, and those sent. */
+  public List<Long> bytes() {
+    return List.of(received.sum(), sent.sum());
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext ctx, Object message) {
+    count(received, message);
+    if (isClosed) {
+      ctx.pipeline().remove(this);
+    }
+    ctx.fireChannelRead(message);
+  }
+
+  @Override
+  public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
+    count(sent, message);
+    ctx.write(message, promise);
+  }
+
+  private static void count(LongAdder sum, Object message) {
+    if (message instanceof ByteBuf bytes) {
+      sum.add(bytes.readableBytes());
+    }
+  }
+
+  /** It leaves each connection at its next receive. */
+  @Override
+  public void close() {
+    isClosed = true;
+  }
+}

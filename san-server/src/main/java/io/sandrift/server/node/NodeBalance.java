@@ -1,0 +1,63 @@
+package io.sandrift.server.node;
+
+import io.sandrift.server.balance.BalanceAgent;
+import io.sandrift.server.balance.BalanceTable;
+import io.sandrift.server.balance.DataBalancer;
+import io.sandrift.server.balance.LinkGauge;
+import io.sandrift.server.net.peer.Feature;
+import io.sandrift.server.net.peer.PeerTraffic;
+import io.sandrift.server.node.setup.SetupException;
+import io.sandrift.server.replication.repartition.Repartitioner;
+import io.sandrift.volume.balance.Standing;
+import io.sandrift.volume.catalog.CatalogException;
+import java.time.Clock;
+
+/** Wires the planner: this server's agent, and the balancer that runs while it is the master. */
+record NodeBalance(BalanceAgent agent, DataBalancer balancer) {
+
+  static NodeBalance open(
+      StorageStage storage,
+      ClusterStage cluster,
+      VolumeStage volumes,
+      NodeClusterView view,
+      Repartitioner plans,
+      Clock clock,
+      OpenParts parts)
+      throws SetupException {
+    NodeData data = volumes.data();
+    BalanceTable table = data.balance();
+    try {
+      table.start(
+          storage.catalog().check().hasNamedCluster() && volumes.mirror().holders().isEmpty());
+    } catch (CatalogException e) {
+      throw new SetupException(String.valueOf(e.getMessage()), e);
+    }
+    table.onChange(() -> view.distribution().setAside(table.serversFrom(Standing.ASIDE)));
+    Peers peers = cluster.peers();
+    BalanceAgent agent =
+        new BalanceAgent(
+            new BalanceAgent.Local(
+                storage.self(),
+                data.disks().open(),
+                data.disks().service(),
+                data.online(),
+                data.replication(),
+                volumes.access().qos(),
+                view::isRepairing),
+            table,
+            new LinkGauge(peers.bulk(), () -> PeerTraffic.of(peers.server(), peers.links())),
+            cluster::servers);
+    parts.add(agent).start(peers.calls());
+    data.replication().follow(agent);
+    DataBalancer.Cluster known =
+        new DataBalancer.Cluster(
+            cluster.membership(),
+            view,
+            volumes.mirror()::holders,
+            () -> data.versions().isEverywhere(Feature.BALANCE, view.members()),
+            storage.zookeeper().getZookeeperClient()::isConnected);
+    return new NodeBalance(
+        agent,
+        parts.add(new DataBalancer(storage.self(), known, table, plans, peers.calls(), clock)));
+  }
+}

@@ -1,0 +1,16 @@
+package io.sandrift.server.replication;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.replication.protocol.PartitionId;
+
+/** What replicas and the planner tell each other. Called in the replicas' turns; must not block. */
+public interface SlowCopies {
+
+  SlowCopies NONE = (partition, server) -> false;
+
+  /** Whether another server's copy is aside, and this server's is fit to go on without it. */
+  boolean isAside(PartitionId partition, ServerId server);
+
+  /** A server that shares replicas with this one has answered, as it does four times a second. */
+  default void answeredAfter(ServerId server, long nanos) {}
+}

@@ -1,0 +1,39 @@
+package io.sandrift.server.store;
+
+import io.sandrift.server.block.BlockRequest;
+
+/**
+ * Counts the accesses that each partition of a lineage asks of one disk. Any thread counts without
+ * a lock; a lost count costs only a little accuracy.
+ */
+public final class PartitionHeat {
+
+  /** By partition; empty if nobody has asked before. */
+  public record Counts(int[] reads, int[] writes) {}
+
+  private static final Counts NONE = new Counts(new int[0], new int[0]);
+
+  private volatile Counts counts = NONE;
+
+  void read(BlockRequest request) {
+    count(counts.reads, request);
+  }
+
+  void wrote(BlockRequest request) {
+    count(counts.writes, request);
+  }
+
+  private static void count(int[] partitions, BlockRequest request) {
+    if (partitions.length > 0) {
+      partitions[(int) (request.unit() % partitions.length)] +=
+          DiskMeter.accesses(request.length());
+    }
+  }
+
+  /** Returns the counts since the last call, and begins anew. */
+  public Counts take(int partitions) {
+    Counts taken = counts;
+    counts = new Counts(new int[partitions], new int[partitions]);
+    return taken;
+  }
+}

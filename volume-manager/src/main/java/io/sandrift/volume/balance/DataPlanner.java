@@ -1,0 +1,104 @@
+package io.sandrift.volume.balance;
+
+import io.sandrift.volume.balance.BalanceState.SlowPart;
+import io.sandrift.volume.balance.Decision.Lever;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Decides how data follow speed, space and heat. It pulls the cheapest lever first, and goes on
+ * only if hosts still wait. A new master makes a new one, and continues from the stored state. Used
+ * by one thread.
+ */
+public final class DataPlanner {
+
+  /** How often to plan while hosts work. */
+  public static final Duration INTERVAL = Duration.ofSeconds(2);
+
+  private static final int DECISIONS_KEPT = 50;
+
+  /**
+   * @param tests the parts whose speed is to be tested
+   * @param shifts to begin now
+   * @param limits all that are to hold now
+   * @param wantsCopies whether the next survey is to list copies
+   */
+  public record Outcome(
+      BalanceState state,
+      Set<Part> tests,
+      List<Shift> shifts,
+      List<NeighbourLimit> limits,
+      boolean wantsCopies) {}
+
+  private final SlowParts slowParts = new SlowParts();
+  private final MoveRounds moves = new MoveRounds();
+  private final Minimums minimums = new Minimums();
+
+  /** When each decision's gain is to be measured. */
+  private final Map<Decision, Double> gainAt = new HashMap<>();
+
+  /**
+   * @param at only dates what users read
+   * @param uptime of this planner, by a monotonic clock
+   */
+  public Outcome plan(Mode mode, BalanceState state, Survey survey, Instant at, Duration uptime) {
+    if (mode == Mode.OFF) {
+      return new Outcome(
+          new BalanceState(state.mode(), List.of(), state.decisions()),
+          Set.of(),
+          List.of(),
+          List.of(),
+          false);
+    }
+    Round round = new Round(mode, survey, at, uptime.toMillis() / 1e3);
+    List<SlowPart> slow = slowParts.judge(state.slow(), round);
+    List<Shift> shifts =
+        moves.next(
+            slow.stream().map(SlowPart::part).collect(Collectors.toSet()),
+            slowParts.pressing(),
+            round);
+    List<NeighbourLimit> limits = minimums.next(round);
+    return new Outcome(
+        new BalanceState(state.mode(), slow, log(state.decisions(), round)),
+        slowParts.tests(),
+        shifts,
+        limits,
+        moves.wantsCopies() || minimums.wantsCopies());
+  }
+
+  private List<Decision> log(List<Decision> earlier, Round round) {
+    gainAt.keySet().retainAll(earlier);
+    Deque<Decision> all = new ArrayDeque<>();
+    earlier.forEach(decision -> all.add(withGain(decision, round)));
+    for (Decision decision : round.decisions) {
+      all.addFirst(decision);
+      if (!decision.advice()) {
+        gainAt.put(decision, round.now + Round.PATIENCE_SECONDS);
+      }
+    }
+    return all.stream().limit(DECISIONS_KEPT).toList();
+  }
+
+  private Decision withGain(Decision decision, Round round) {
+    if (decision.lever() == Lever.MOVE && round.survey.isMoving()) {
+      gainAt.replace(decision, round.now + Round.PATIENCE_SECONDS);
+    }
+    if (round.now < gainAt.getOrDefault(decision, Double.POSITIVE_INFINITY)) {
+      return decision;
+    }
+    Decision.Service now = round.survey.service(decision.volume());
+    if (decision.lever() == Lever.MOVE
+        && now.iops() <= decision.before().iops()
+        && now.waitMillis() >= decision.before().waitMillis()) {
+      moves.noteUseless(round.now);
+    }
+    return decision.withGain(now);
+  }
+}

@@ -1,0 +1,216 @@
+package io.sandrift.volume.balance;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.balance.ServerReport.CopyLoad;
+import io.sandrift.volume.balance.ServerReport.DiskLoad;
+import io.sandrift.volume.balance.ServerReport.Speed;
+import io.sandrift.volume.catalog.VolumeId;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalDouble;
+import java.util.Set;
+
+/** The disks and their copies, as they will be after the shifts so far. Used by one thread. */
+final class Layout {
+
+  /** Accesses a second, where no test has told. */
+  private static final double HDD_SPEED = 150;
+
+  private static final double OTHER_SPEED = 5000;
+  private static final double TEST_VALID_SECONDS = 120;
+
+  /** Tests are rough, so speeds within this factor of their class's count as equal. */
+  private static final double SAME_SPEED = 2;
+
+  /** A disk begins no further copy once it gives or takes this much, so that plans stay short. */
+  private static final long BATCH_BYTES = 16L << 30;
+
+  record Partition(VolumeId lineage, int number) {
+    static Partition of(CopyLoad copy) {
+      return new Partition(copy.lineage(), copy.partition());
+    }
+  }
+
+  /** One copy of a partition. */
+  record Place(Partition partition, ServerId server) {
+    static Place after(Shift shift) {
+      return new Place(Partition.of(shift.copy()), shift.to().server());
+    }
+  }
+
+  /**
+   * @param heat its writes, and an equal share of the partition's reads, since any copy can answer
+   * @param led all reads of the partition if it is the primary, else 0
+   */
+  record Copy(CopyLoad load, double heat, double led) {
+    long bytes() {
+      return load.bytes();
+    }
+  }
+
+  static final class Disk {
+    final DiskLoad report;
+    final List<Copy> copies = new ArrayList<>();
+    boolean isSlow;
+    boolean takesCopies;
+    double speed;
+    double heat;
+    double led;
+    int arrivals;
+    long arriving;
+    long leaving;
+
+    Disk(DiskLoad report) {
+      this.report = report;
+      this.heat = report.activity().heat();
+    }
+
+    ServerId server() {
+      return report.part().server();
+    }
+
+    double busy() {
+      return report.activity().busy();
+    }
+
+    /** Its heat for its speed, with so much more. */
+    double load(double more) {
+      return (heat + more) / speed;
+    }
+
+    /** How full it will be, with so many more bytes. */
+    double fill(long more) {
+      return (double) (report.usedBytes() + arriving - leaving + more) / report.capacityBytes();
+    }
+  }
+
+  final List<Disk> disks = new ArrayList<>();
+  final List<Shift> shifts = new ArrayList<>();
+  private final Map<ServerId, Survey.Site> sites;
+  private final Map<Partition, List<Disk>> holders = new HashMap<>();
+  private final Set<Partition> shifted = new HashSet<>();
+
+  Layout(Survey survey, Set<Part> slow) {
+    this.sites = survey.sites();
+    List<DiskLoad> all =
+        survey.disks().stream().filter(disk -> disk.works() && disk.capacityBytes() > 0).toList();
+    Map<Partition, Double> reads = new HashMap<>();
+    all.forEach(
+        disk ->
+            disk.copies()
+                .forEach(copy -> reads.merge(Partition.of(copy), copy.reads(), Double::sum)));
+    Map<String, Double> usual = new HashMap<>();
+    boolean hasAddedDisks = all.stream().anyMatch(disk -> disk.part().disk() > 0);
+    for (DiskLoad report : all) {
+      Disk disk = new Disk(report);
+      Survey.Site site = sites.get(disk.server());
+      // A machine that has just joined is about to get disks; its system disk is not for data.
+      boolean isSpared = hasAddedDisks && report.part().disk() == 0 && report.usedBytes() == 0;
+      disk.isSlow = slow.contains(report.part()) || slow.contains(Part.of(disk.server()));
+      disk.takesCopies =
+          report.takesCopies() && !disk.isSlow && !isSpared && site != null && !site.isDraining();
+      double ofClass =
+          usual.computeIfAbsent(report.diskClass(), name -> usualSpeed(name, all, slow));
+      double own = tested(report).orElse(ofClass);
+      disk.speed = own * SAME_SPEED > ofClass && own < ofClass * SAME_SPEED ? ofClass : own;
+      report.copies().forEach(copy -> add(disk, copy, reads.getOrDefault(Partition.of(copy), 0.0)));
+      if (report.takesCopies()) {
+        disks.add(disk); // the others are being drained by their servers
+      }
+    }
+  }
+
+  private void add(Disk disk, CopyLoad load, double reads) {
+    double share = reads / load.replicas().size();
+    Copy copy =
+        new Copy(
+            load, load.writes() + share, load.replicas().get(0).equals(disk.server()) ? reads : 0);
+    disk.copies.add(copy);
+    disk.heat += share - load.reads();
+    disk.led += copy.led();
+    holders.computeIfAbsent(Partition.of(load), first -> new ArrayList<>()).add(disk);
+  }
+
+  private static OptionalDouble tested(DiskLoad disk) {
+    Speed speed = disk.speed();
+    return speed == null || speed.ageSeconds() > TEST_VALID_SECONDS
+        ? OptionalDouble.empty()
+        : OptionalDouble.of(Math.max(1, speed.rate()));
+  }
+
+  private static double usualSpeed(String diskClass, List<DiskLoad> all, Set<Part> slow) {
+    double[] speeds =
+        all.stream()
+            .filter(disk -> disk.diskClass().equals(diskClass) && !slow.contains(disk.part()))
+            .flatMapToDouble(disk -> tested(disk).stream())
+            .sorted()
+            .toArray();
+    if (speeds.length > 0) {
+      return speeds[speeds.length / 2];
+    }
+    return diskClass.equals("hdd") ? HDD_SPEED : OTHER_SPEED;
+  }
+
+  /** One copy of a partition shifts at a time, and only while all are in sync. */
+  boolean mayLeave(Copy copy, Disk from) {
+    return copy.load().settled()
+        && from.leaving < BATCH_BYTES
+        && !shifted.contains(Partition.of(copy.load()));
+  }
+
+  /**
+   * @param fullest how full the disk may be before anything has left it
+   */
+  boolean suits(Copy copy, Disk from, Disk to, double fullest) {
+    String wanted = copy.load().diskClass();
+    return to.takesCopies
+        && !to.equals(from)
+        && to.arriving < BATCH_BYTES
+        && to.fill(to.leaving + copy.bytes()) <= fullest
+        && (wanted.isEmpty() || wanted.equals(to.report.diskClass()))
+        && (to.server().equals(from.server())
+            || (!copy.load().replicas().contains(to.server())
+                && (!sharesZone(copy, from, to.server())
+                    || sharesZone(copy, from, from.server()))));
+  }
+
+  private boolean sharesZone(Copy copy, Disk from, ServerId at) {
+    return !zone(at).isEmpty()
+        && copy.load().replicas().stream()
+            .anyMatch(other -> !other.equals(from.server()) && zone(other).equals(zone(at)));
+  }
+
+  private String zone(ServerId server) {
+    Survey.Site site = sites.get(server);
+    return site == null ? "" : site.zone();
+  }
+
+  /** Whether an administrator has given the two servers different shares of the data. */
+  boolean areWeighted(Disk one, Disk other) {
+    Survey.Site first = sites.get(one.server());
+    Survey.Site second = sites.get(other.server());
+    return first != null && second != null && first.weight() != second.weight();
+  }
+
+  /** The disks that are known to have a copy of the same partition. */
+  List<Disk> holders(Copy copy) {
+    return holders.getOrDefault(Partition.of(copy.load()), List.of());
+  }
+
+  void shift(Copy copy, Disk from, Disk to, Shift.Goal goal) {
+    shifts.add(new Shift(copy.load(), from.report.part(), to.report.part(), goal));
+    shifted.add(Partition.of(copy.load()));
+    from.led -= copy.led();
+    to.led += copy.led();
+    if (goal != Shift.Goal.LEAD) {
+      from.heat -= copy.heat();
+      to.heat += copy.heat();
+      from.leaving += copy.bytes();
+      to.arriving += copy.bytes();
+      to.arrivals++;
+    }
+  }
+}

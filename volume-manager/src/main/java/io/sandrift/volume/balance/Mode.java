@@ -1,0 +1,39 @@
+package io.sandrift.volume.balance;
+
+import com.fasterxml.jackson.annotation.JsonValue;
+import java.util.Locale;
+import java.util.stream.Stream;
+
+/** How much the planner may do. Each mode includes those before it. */
+public enum Mode {
+  OFF,
+  /** Names slow parts, and says what it would do. */
+  ADVISE,
+  /** Chooses which copy is read and which is primary. */
+  ROLES,
+  /** Also sets slow copies aside, moves partitions, and limits busy neighbours. */
+  FULL;
+
+  /**
+   * @throws IllegalArgumentException if there is no such mode
+   */
+  public static Mode parse(String text) {
+    return Stream.of(values())
+        .filter(mode -> mode.name().equalsIgnoreCase(text.strip()))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    "mode '" + text + "' is not off, advise, roles or full"));
+  }
+
+  public boolean allows(Mode other) {
+    return compareTo(other) >= 0;
+  }
+
+  @JsonValue
+  @Override
+  public String toString() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+}

@@ -1,0 +1,207 @@
+package io.sandrift.volume.balance;
+
+import io.sandrift.volume.balance.Decision.Lever;
+import io.sandrift.volume.balance.Layout.Disk;
+import io.sandrift.volume.balance.Shift.Goal;
+import io.sandrift.volume.catalog.ByteSize;
+import io.sandrift.volume.text.Words;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Decides when data move, and {@link MoveSearch} which. Moves come in batches, each planned from
+ * what was measured after the last. Used by one thread.
+ */
+final class MoveRounds {
+
+  private static final double OVERLOADED = 0.8;
+  private static final double SECONDS_TO_MEASURE = 3;
+  private static final double COPY_STAYS_SECONDS = 3600;
+  private static final double USELESS_STAYS_SECONDS = 24 * 3600;
+  private static final double LEAD_STAYS_SECONDS = 60;
+  private static final double SECONDS_BETWEEN_ADVICE = 600;
+  private static final double SECONDS_BETWEEN_SEARCHES = 30;
+  private static final int SHIFTS_FOR_EACH_DISK = 8;
+  private static final int MOST_SHIFTS = 1024;
+
+  private final Map<Part, Persistence> overloads = new HashMap<>();
+  private final Map<Layout.Place, Double> staysUntil = new HashMap<>();
+
+  /** The slow or hot disks whose relief has begun. It goes on until nothing more is gained. */
+  private final Set<Part> relieved = new HashSet<>();
+
+  private List<Shift> last = List.of();
+  private double measuredAt;
+  private double leadsStayUntil;
+  private double adviceAt;
+  private double searchAt;
+  private boolean wasUneven;
+  private boolean wantsCopies;
+
+  /** Whether the next survey is to list copies. */
+  boolean wantsCopies() {
+    return wantsCopies;
+  }
+
+  /**
+   * @param pressing the slow parts for which hosts still wait
+   */
+  List<Shift> next(Set<Part> slow, Set<Part> pressing, Round round) {
+    Layout layout = new Layout(round.survey, slow);
+    staysUntil.values().removeIf(until -> until <= round.now);
+    MoveSearch search =
+        new MoveSearch(
+            layout,
+            staysUntil::containsKey,
+            Math.min(MOST_SHIFTS, SHIFTS_FOR_EACH_DISK * layout.disks.size()));
+    boolean hasCopies = wantsCopies;
+    boolean isBusy = noteOverloads(layout, round.now);
+    boolean isUneven = search.isUneven();
+    if (round.survey.isMoving() || !round.survey.isWhole()) {
+      measuredAt = round.now + SECONDS_TO_MEASURE;
+    } else if (hasCopies) {
+      // Space changes at once, but heat must be measured anew.
+      boolean knowsHeat = round.now >= measuredAt;
+      if (knowsHeat) {
+        beginRelief(layout, search, pressing);
+      }
+      search(layout, search, knowsHeat, round);
+      searchAt =
+          layout.shifts.isEmpty() || !round.allows(Lever.MOVE)
+              ? round.now + SECONDS_BETWEEN_SEARCHES
+              : round.now;
+    }
+    boolean isFilling =
+        isUneven
+            && (!wasUneven
+                || layout.disks.stream()
+                    .anyMatch(disk -> disk.fill(0) > MoveSearch.FULL && disk.heat > 0));
+    searchAt = isFilling ? round.now : searchAt;
+    wasUneven = isUneven;
+    wantsCopies =
+        layout.disks.size() > 1
+            && (isBusy || !pressing.isEmpty() || !relieved.isEmpty() || round.now >= searchAt);
+    return announce(layout, round);
+  }
+
+  private boolean noteOverloads(Layout layout, double now) {
+    overloads
+        .keySet()
+        .retainAll(
+            layout.disks.stream().map(disk -> disk.report.part()).collect(Collectors.toSet()));
+    for (Disk disk : layout.disks) {
+      overload(disk).note(disk.busy() > OVERLOADED, now);
+    }
+    return overloads.values().stream().anyMatch(each -> each.seconds() > 0);
+  }
+
+  private Persistence overload(Disk disk) {
+    return overloads.computeIfAbsent(disk.report.part(), first -> new Persistence());
+  }
+
+  private void beginRelief(Layout layout, MoveSearch search, Set<Part> pressing) {
+    double hottest = 0;
+    for (Disk disk : layout.disks) {
+      if (!disk.isSlow && overload(disk).hasLasted() && search.hasColderDisk(disk)) {
+        hottest = Math.max(hottest, disk.load(0));
+      }
+    }
+    // Hosts queue at the worst disk, which hides those that they will wait for next.
+    for (Disk disk : layout.disks) {
+      if (disk.isSlow ? !pressing.isEmpty() : hottest > 0 && 2 * disk.load(0) >= hottest) {
+        relieved.add(disk.report.part());
+      }
+    }
+  }
+
+  private void search(Layout layout, MoveSearch search, boolean knowsHeat, Round round) {
+    Predicate<Disk> isRelieved = disk -> knowsHeat && relieved.contains(disk.report.part());
+    if (round.now >= leadsStayUntil) {
+      search.spreadLeads(isRelieved.and(disk -> !disk.isSlow && disk.led > 1.5 * disk.heat));
+    }
+    search.leaveSlowDisks(isRelieved.and(disk -> disk.isSlow));
+    search.followClasses();
+    search.spreadHeat(isRelieved.and(disk -> !disk.isSlow));
+    if (knowsHeat && (layout.shifts.isEmpty() || !round.allows(Lever.MOVE))) {
+      relieved.clear();
+    }
+    search.evenSpace();
+  }
+
+  /** Logs one decision for each goal, and returns the shifts that the mode allows. */
+  private List<Shift> announce(Layout layout, Round round) {
+    boolean advises = round.now >= adviceAt;
+    List<Shift> allowed = new ArrayList<>();
+    for (Goal goal : Goal.values()) {
+      List<Shift> shifts = layout.shifts.stream().filter(shift -> shift.goal() == goal).toList();
+      Lever lever = goal == Goal.LEAD ? Lever.LEAD : Lever.MOVE;
+      if (shifts.isEmpty() || !(round.allows(lever) || advises)) {
+        continue;
+      }
+      round.decide(lever, action(goal, shifts), reason(shifts.get(0), round.survey));
+      if (round.allows(lever)) {
+        allowed.addAll(shifts);
+      } else {
+        adviceAt = round.now + SECONDS_BETWEEN_ADVICE;
+      }
+    }
+    for (Shift shift : allowed) {
+      if (shift.goal() == Goal.LEAD) {
+        leadsStayUntil = round.now + LEAD_STAYS_SECONDS;
+      } else {
+        staysUntil.put(Layout.Place.after(shift), round.now + COPY_STAYS_SECONDS);
+      }
+      measuredAt = round.now + SECONDS_TO_MEASURE;
+    }
+    last = allowed.isEmpty() ? last : allowed;
+    return allowed;
+  }
+
+  /** Hosts have gained nothing from the last moves. */
+  void noteUseless(double now) {
+    last.stream()
+        .filter(shift -> shift.goal() == Goal.HEAT)
+        .forEach(shift -> staysUntil.put(Layout.Place.after(shift), now + USELESS_STAYS_SECONDS));
+  }
+
+  private static String action(Goal goal, List<Shift> shifts) {
+    long bytes = shifts.stream().mapToLong(shift -> shift.copy().bytes()).sum();
+    String what =
+        goal == Goal.LEAD
+            ? "hand " + Words.counted(shifts.size(), "primary role")
+            : "move %s (%s)"
+                .formatted(Words.counted(shifts.size(), "copy", "copies"), new ByteSize(bytes));
+    return "%s of %s from %s to %s"
+        .formatted(
+            what,
+            listed(shifts, shift -> shift.copy().volume()),
+            listed(shifts, Shift::from),
+            listed(shifts, Shift::to));
+  }
+
+  private static String listed(List<Shift> shifts, Function<Shift, Object> name) {
+    return Words.listed(
+        shifts.stream().map(name).map(String::valueOf).distinct().sorted().toList());
+  }
+
+  private static String reason(Shift first, Survey survey) {
+    ServerReport.DiskLoad disk =
+        survey.disks().stream()
+            .filter(each -> each.part().equals(first.from()))
+            .findFirst()
+            .orElseThrow();
+    return "%s is %d %% busy and %d %% full, and %s"
+        .formatted(
+            disk.part(),
+            Math.round(100 * disk.activity().busy()),
+            100 * disk.usedBytes() / disk.capacityBytes(),
+            first.goal().reason());
+  }
+}

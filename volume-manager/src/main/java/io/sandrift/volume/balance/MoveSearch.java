@@ -1,0 +1,241 @@
+package io.sandrift.volume.balance;
+
+import io.sandrift.volume.balance.Layout.Copy;
+import io.sandrift.volume.balance.Layout.Disk;
+import io.sandrift.volume.balance.Shift.Goal;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
+
+/**
+ * Chooses shifts for one goal after another. For each, the worst disk gives away the copy that
+ * gains most, until no disk can gain. No shift harms an earlier goal. Used by one thread.
+ */
+final class MoveSearch {
+
+  /** A fuller disk gives to any that is clearly emptier, and gets no copies for other reasons. */
+  static final double FULL = 0.85;
+
+  private static final double FULLEST = 0.96;
+  private static final double CLEARLY_EMPTIER = 0.04;
+
+  /** Disks of a class count as equally full within this gap. */
+  private static final double EVEN = 0.10;
+
+  static final double HALF_BUSY = 0.5;
+
+  /** A move must repay its copying within an hour. An access copies about 256 KiB. */
+  private static final double BYTES_REPAID_BY_HEAT = 3600.0 * (256 << 10);
+
+  /** Heat is noisy, so a shift must still gain if its copy is this much hotter than it seems. */
+  private static final double MARGIN = 1.5;
+
+  private static final int DESTINATIONS = 24;
+
+  /** What a shift gains; 0 or less if it isn't to be made. */
+  private interface Gain {
+    double of(Copy copy, Disk from, Disk to);
+  }
+
+  private final Layout layout;
+  private final Predicate<Layout.Place> hasMovedLately;
+  private final int most;
+
+  MoveSearch(Layout layout, Predicate<Layout.Place> hasMovedLately, int most) {
+    this.layout = layout;
+    this.hasMovedLately = hasMovedLately;
+    this.most = most;
+  }
+
+  /** Takes the copies that hosts use off these slow disks. */
+  void leaveSlowDisks(Predicate<Disk> isLeft) {
+    search(
+        Goal.SLOW,
+        isLeft,
+        disk -> disk.load(0),
+        (copy, from, to) ->
+            copy.heat() > 0 && layout.suits(copy, from, to, FULL)
+                ? copy.heat() / to.load(copy.heat())
+                : 0);
+  }
+
+  /** Brings copies to the class of disk that their volume asks for. They are dealt out in turn. */
+  void followClasses() {
+    search(
+        Goal.CLASS,
+        disk -> disk.copies.stream().anyMatch(copy -> isMisplaced(copy, disk)),
+        disk -> disk.fill(0),
+        (copy, from, to) ->
+            isMisplaced(copy, from) && layout.suits(copy, from, to, FULL)
+                ? (1 - to.fill(0)) / (1 + to.arrivals)
+                : 0);
+  }
+
+  private static boolean isMisplaced(Copy copy, Disk disk) {
+    return !copy.load().diskClass().isEmpty()
+        && !copy.load().diskClass().equals(disk.report.diskClass());
+  }
+
+  /** Whether {@link #evenSpace} may find something, which needs no list of copies. */
+  boolean isUneven() {
+    return !uneven().isEmpty();
+  }
+
+  private Set<Disk> uneven() {
+    Map<String, Double> emptiest = new HashMap<>();
+    layout.disks.stream()
+        .filter(disk -> disk.takesCopies)
+        .forEach(disk -> emptiest.merge(disk.report.diskClass(), disk.fill(0), Math::min));
+    double ofAll = emptiest.values().stream().min(Double::compare).orElse(1.0);
+    return layout.disks.stream()
+        .filter(
+            disk ->
+                disk.fill(0) > Math.max(FULL, ofAll + CLEARLY_EMPTIER)
+                    || disk.fill(0) > emptiest.getOrDefault(disk.report.diskClass(), 1.0) + EVEN)
+        .collect(Collectors.toSet());
+  }
+
+  /** Relieves full disks, and evens out the disks of each class. */
+  void evenSpace() {
+    boolean isCalm = layout.disks.stream().allMatch(disk -> disk.busy() < HALF_BUSY);
+    search(
+        Goal.SPACE,
+        uneven()::contains,
+        disk -> disk.fill(0),
+        (copy, from, to) -> spaceGain(copy, from, to, isCalm));
+  }
+
+  /** Prefers a copy whose heat is better placed there too, then an unused one, then a large one. */
+  private double spaceGain(Copy copy, Disk from, Disk to, boolean isCalm) {
+    boolean isSameClass = from.report.diskClass().equals(to.report.diskClass());
+    boolean evensHeat = !isCalm && evensHeat(copy, from, to);
+    boolean mayMove =
+        from.fill(0) > FULL
+            || (isSameClass
+                && !layout.areWeighted(from, to)
+                && !isResting(copy, from)
+                && (isCalm || evensHeat || copy.heat() == 0));
+    if (!mayMove
+        || copy.bytes() == 0
+        || to.fill(copy.bytes()) > from.fill(-copy.bytes() / 4)
+        || !layout.suits(copy, from, to, FULLEST)) {
+      return 0;
+    }
+    double evened =
+        (from.fill(0) - to.fill(copy.bytes())) * (from.fill(0) - from.fill(-copy.bytes()));
+    return (isSameClass ? 4 : 0)
+        + (evensHeat
+            ? 2 + heatGain(copy, from, to) / (1 + heatGain(copy, from, to))
+            : 1 / (1 + copy.heat()) + evened);
+  }
+
+  /** Whether a disk has twice the load of one that has time. An even load never has that. */
+  boolean hasColderDisk(Disk hot) {
+    return layout.disks.stream()
+        .anyMatch(
+            disk -> disk.takesCopies && disk.busy() < HALF_BUSY && 2 * disk.load(0) < hot.load(0));
+  }
+
+  /** Moves hot copies off these disks, until no other disk would serve them better. */
+  void spreadHeat(Predicate<Disk> isHot) {
+    search(
+        Goal.HEAT,
+        isHot,
+        disk -> disk.load(0),
+        (copy, from, to) ->
+            evensHeat(copy, from, to)
+                    && !isResting(copy, from)
+                    && copy.bytes() <= copy.heat() * BYTES_REPAID_BY_HEAT
+                    && layout.suits(copy, from, to, FULL)
+                ? heatGain(copy, from, to) / Math.max(1, copy.bytes())
+                : 0);
+  }
+
+  private static boolean evensHeat(Copy copy, Disk from, Disk to) {
+    return copy.heat() > from.heat / 1000 && to.load(MARGIN * copy.heat()) < from.load(0);
+  }
+
+  /** The primary role moves with its copy, so a move that evens the roles too counts double. */
+  private static double heatGain(Copy copy, Disk from, Disk to) {
+    boolean needsLeads =
+        (to.led + copy.heat()) / to.speed < (from.led - copy.heat()) / from.speed
+            && to.led <= to.heat;
+    return copy.heat()
+        * (from.load(0) - to.load(copy.heat()))
+        * (needsLeads == copy.led() > 0 ? 2 : 1);
+  }
+
+  /** Hands primary roles to the copies on disks that answer fewer reads. This copies nothing. */
+  void spreadLeads(Predicate<Disk> isHot) {
+    for (Disk from : layout.disks.stream().filter(isHot).toList()) {
+      for (Copy copy : from.copies) {
+        if (copy.led() > 0 && layout.mayLeave(copy, from) && layout.shifts.size() < most) {
+          layout.holders(copy).stream()
+              .filter(
+                  to ->
+                      to.takesCopies
+                          && (to.led + MARGIN * copy.led()) / to.speed < from.led / from.speed)
+              .min(Comparator.comparingDouble(to -> to.led / to.speed))
+              .ifPresent(to -> layout.shift(copy, from, to, Goal.LEAD));
+        }
+      }
+    }
+  }
+
+  private boolean isResting(Copy copy, Disk disk) {
+    return hasMovedLately.test(new Layout.Place(Layout.Partition.of(copy.load()), disk.server()));
+  }
+
+  private void search(
+      Goal goal, Predicate<Disk> isSource, ToDoubleFunction<Disk> badness, Gain gain) {
+    Comparator<Disk> order = Comparator.comparingDouble(badness);
+    List<Disk> sources = new ArrayList<>(layout.disks.stream().filter(isSource).toList());
+    List<Disk> takers =
+        new ArrayList<>(layout.disks.stream().filter(disk -> disk.takesCopies).toList());
+    while (!sources.isEmpty() && layout.shifts.size() < most) {
+      Disk from = Collections.max(sources, order);
+      takers.sort(order);
+      if (!shiftBest(from, destinations(from, takers), goal, gain)) {
+        sources.remove(from);
+      }
+    }
+  }
+
+  /** The disks of its own server, and the best few of each class. */
+  private static List<Disk> destinations(Disk from, List<Disk> bestFirst) {
+    Map<String, Integer> taken = new HashMap<>();
+    List<Disk> chosen = new ArrayList<>();
+    for (Disk to : bestFirst) {
+      if (to.server().equals(from.server())
+          || taken.merge(to.report.diskClass(), 1, Integer::sum) <= DESTINATIONS) {
+        chosen.add(to);
+      }
+    }
+    return chosen;
+  }
+
+  private boolean shiftBest(Disk from, List<Disk> destinations, Goal goal, Gain gain) {
+    Runnable best = null;
+    double highest = 0;
+    for (Copy copy : from.copies) {
+      for (Disk to : layout.mayLeave(copy, from) ? destinations : List.<Disk>of()) {
+        double gained = gain.of(copy, from, to);
+        if (gained > highest) {
+          highest = gained;
+          best = () -> layout.shift(copy, from, to, goal);
+        }
+      }
+    }
+    if (best != null) {
+      best.run();
+    }
+    return best != null;
+  }
+}

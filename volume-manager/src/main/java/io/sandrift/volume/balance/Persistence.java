@@ -1,0 +1,33 @@
+package io.sandrift.volume.balance;
+
+/** How long a trouble has lasted. A good round counts against it, but doesn't start it over. */
+final class Persistence {
+
+  /** After a pause of the planner, one reading must not count for all of it. */
+  private static final double LONGEST_ROUND_SECONDS = 4;
+
+  private double seconds;
+  private double notedAt = Double.NaN;
+  private double beganAt;
+
+  void note(boolean isTrouble, double now) {
+    double passed = Double.isNaN(notedAt) ? 0 : Math.min(LONGEST_ROUND_SECONDS, now - notedAt);
+    beganAt = seconds == 0 ? now - passed : beganAt;
+    notedAt = now;
+    seconds =
+        Math.max(0, Math.min(Round.PATIENCE_SECONDS, seconds + (isTrouble ? passed : -passed)));
+  }
+
+  double seconds() {
+    return seconds;
+  }
+
+  boolean hasLasted() {
+    return seconds >= Round.PATIENCE_SECONDS;
+  }
+
+  /** The seconds since it began. */
+  double age(double now) {
+    return now - beganAt;
+  }
+}

@@ -1,0 +1,30 @@
+package io.sandrift.volume.balance;
+
+import io.sandrift.volume.balance.ServerReport.CopyLoad;
+
+/** A copy goes to another disk; or, for {@link Goal#LEAD}, only the primary role does. */
+public record Shift(CopyLoad copy, Part from, Part to, Goal goal) {
+
+  public enum Goal {
+    SLOW("it is slow"),
+    CLASS("the volume asks for another class of disk"),
+    SPACE("other disks are emptier"),
+    HEAT("hosts wait for it while other disks have time"),
+    LEAD("it answers more than its share of reads");
+
+    private final String reason;
+
+    Goal(String reason) {
+      this.reason = reason;
+    }
+
+    /** Why something leaves its disk. */
+    public String reason() {
+      return reason;
+    }
+  }
+
+  public boolean changesServer() {
+    return goal != Goal.LEAD && !from.server().equals(to.server());
+  }
+}

@@ -1,0 +1,59 @@
+package io.sandrift.volume.balance;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.balance.ServerReport.DiskLoad;
+import io.sandrift.volume.balance.ServerReport.VolumeLoad;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * The cluster in one round of the planner.
+ *
+ * @param sites the running servers
+ * @param absent the servers that hold copies and don't report, or are in maintenance
+ * @param isMoving whether a plan or the planner's last moves are still under way
+ */
+public record Survey(
+    List<ServerReport> reports, Map<ServerId, Site> sites, Set<ServerId> absent, boolean isMoving) {
+
+  /**
+   * @param zone empty if it names none
+   */
+  public record Site(String zone, double weight, boolean isDraining) {}
+
+  public List<DiskLoad> disks() {
+    return reports.stream().flatMap(report -> report.disks().stream()).toList();
+  }
+
+  /** The volumes in use, over all servers. */
+  Collection<VolumeLoad> volumes() {
+    Map<String, VolumeLoad> sums = new TreeMap<>();
+    reports.forEach(
+        report -> report.volumes().forEach(its -> sums.merge(its.name(), its, VolumeLoad::plus)));
+    return sums.values();
+  }
+
+  /** What the hosts of one volume get, or of all if the name is empty. */
+  Decision.Service service(String volume) {
+    List<VolumeLoad> counted =
+        volumes().stream().filter(each -> volume.isEmpty() || each.name().equals(volume)).toList();
+    double iops = counted.stream().mapToDouble(VolumeLoad::iops).sum();
+    double waiting = counted.stream().mapToDouble(VolumeLoad::waiting).sum();
+    return new Decision.Service(
+        Math.round(iops), iops == 0 ? 0 : Math.round(1e4 * waiting / iops) / 10.0);
+  }
+
+  /** Whether a server or a disk is away, other than this server and its disks. */
+  boolean hasFailureBesides(ServerId server) {
+    return absent.stream().anyMatch(other -> !other.equals(server))
+        || disks().stream().anyMatch(disk -> !disk.works() && !disk.part().server().equals(server));
+  }
+
+  /** Whether no repair is under way or due, which would go before balance. */
+  boolean isWhole() {
+    return absent.isEmpty() && reports.stream().noneMatch(ServerReport::lacksCopies);
+  }
+}
