@@ -108,6 +108,7 @@ public class BlockRequest {
   private boolean isLate;
   private boolean wantsDurability;
   private boolean isDurable;
+  private boolean mayLoseBuffer;
   private View view = View.PLAIN;
   private @Nullable NexusGate nexus;
   private @Nullable RetryToken ticket;
@@ -270,6 +271,15 @@ public class BlockRequest {
 
   public final void setWantsDurability(boolean wants) {
     wantsDurability = wants;
+  }
+
+  /** Whether the caller of a READ can bear {@link IoStatus#BUFFER_LOST}, which saves a copy. */
+  public final boolean mayLoseBuffer() {
+    return mayLoseBuffer;
+  }
+
+  public final void allowLossOfBuffer() {
+    mayLoseBuffer = true;
   }
 
   // ---- The answer.

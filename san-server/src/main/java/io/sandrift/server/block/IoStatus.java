@@ -43,5 +43,10 @@ public enum IoStatus {
    * A flush has succeeded, but writes that it should have covered may have been lost before. Never
    * sent between servers; see {@link LossNotice}.
    */
-  WRITES_LOST
+  WRITES_LOST,
+  /**
+   * A read waits for a hung disk, which may still write into its buffer. Read again, into another
+   * one. Only for a request that {@linkplain BlockRequest#mayLoseBuffer allows it}.
+   */
+  BUFFER_LOST
 }

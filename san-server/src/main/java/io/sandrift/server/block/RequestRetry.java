@@ -128,7 +128,10 @@ class RequestRetry implements EndListener {
 
   @Override
   public final void ended(BlockRequest same, IoStatus status) {
-    if (request.isAtSecondary() && status != IoStatus.OK && status != IoStatus.FENCED) {
+    if (request.isAtSecondary()
+        && status != IoStatus.OK
+        && status != IoStatus.BUFFER_LOST
+        && status != IoStatus.FENCED) {
       begin();
       return;
     }

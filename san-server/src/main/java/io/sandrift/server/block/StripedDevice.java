@@ -100,6 +100,24 @@ public final class StripedDevice {
     submit(Operation.READ, offset, size, destination, index, completion);
   }
 
+  /** As {@link #read}, for a caller that can bear {@link IoStatus#BUFFER_LOST}. */
+  public void readInPlace(
+      long offset, ByteBuf destination, int index, int size, IoCompletion completion) {
+    if (layout.lengthInUnit(offset, size) < size) {
+      read(offset, destination, index, size, completion);
+      return;
+    }
+    BlockRequest read = request(Operation.READ, offset, destination, index, size, completion);
+    read.allowLossOfBuffer();
+    stage.submit(read);
+  }
+
+  private BlockRequest request(
+      Operation operation, long offset, ByteBuf buffer, int index, int size, EndListener asker) {
+    return new BlockRequest(
+        operation, layout.unitOf(offset), layout.offsetInUnit(offset), buffer, index, size, asker);
+  }
+
   /** Writes {@code size} bytes of {@code source} at {@code index} to {@code offset}. */
   public void write(long offset, ByteBuf source, int index, int size, IoCompletion completion) {
     submit(Operation.WRITE, offset, size, source, index, completion);
@@ -121,10 +139,9 @@ public final class StripedDevice {
       return;
     }
     BlockRequest write =
-        new BlockRequest(
+        request(
             Operation.WRITE,
-            layout.unitOf(offset),
-            layout.offsetInUnit(offset),
+            offset,
             source,
             index,
             size,
@@ -151,15 +168,7 @@ public final class StripedDevice {
    */
   public void compareAndWrite(
       long offset, ByteBuf source, int index, int size, EndListener listener) {
-    stage.submit(
-        new BlockRequest(
-            Operation.COMPARE_AND_WRITE,
-            layout.unitOf(offset),
-            layout.offsetInUnit(offset),
-            source,
-            index,
-            size,
-            listener));
+    stage.submit(request(Operation.COMPARE_AND_WRITE, offset, source, index, size, listener));
   }
 
   /** Replaces each byte by its OR with {@code source}'s; atomic within each unit. */
@@ -233,15 +242,7 @@ public final class StripedDevice {
     for (long done = 0; done < size; ) {
       long from = offset + done;
       int length = layout.lengthInUnit(from, size - done);
-      stage.submit(
-          new BlockRequest(
-              operation,
-              layout.unitOf(from),
-              layout.offsetInUnit(from),
-              buffer,
-              index + (int) done,
-              length,
-              ended));
+      stage.submit(request(operation, from, buffer, index + (int) done, length, ended));
       done += length;
     }
   }

@@ -8,6 +8,7 @@ import io.sandrift.iscsi.pdu.Residual;
 import io.sandrift.server.scsi.task.Execution;
 import io.sandrift.server.scsi.task.Response;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
@@ -70,12 +71,20 @@ final class DataInTransfer {
 
   /** Ends the transfer. Reads in flight still free their room when they complete. */
   void close() {
-    for (Read read = ahead.poll(); read != null; read = ahead.poll()) {
+    dropAhead();
+    held.release();
+  }
+
+  private void dropAhead() {
+    List<Read> dropped = ahead.isEmpty() ? List.of() : List.copyOf(ahead);
+    ahead.clear();
+    asked = sent;
+    for (Read read : dropped) {
+      read.isDropped = true;
       if (read.hasArrived()) {
         read.drop();
       }
     }
-    held.release();
   }
 
   int sentPdus() {
@@ -140,6 +149,9 @@ final class DataInTransfer {
       if (response.isSuccess()) {
         session.transmitter().sendDetached(read.room(), dataIn(read.length, response));
         advance(read.length);
+      } else if (response.equals(Response.READ_AGAIN)) {
+        dropAhead();
+        read.drop();
       } else {
         read.drop();
         session.finish(task, response, task.residual(sent), dataSn);
@@ -200,6 +212,8 @@ final class DataInTransfer {
     /** Null until it has ended. */
     private @Nullable Response response;
 
+    private boolean isDropped;
+
     Read(int length) {
       super(task);
       this.length = length;
@@ -219,7 +233,7 @@ final class DataInTransfer {
 
     @Override
     void later(Response result) {
-      if (task.isOver()) {
+      if (task.isOver() || isDropped) {
         drop();
       } else {
         response = result;

@@ -186,6 +186,7 @@ final class ServedNexuses {
     request.setEpoch(io.epoch());
     request.setViewNumber(opened.viewNumber);
     request.setTicket(io.ticket());
+    request.allowLossOfBuffer();
     request.setWantsDurability(io.wantsDurability());
     if (io.deadline() != PeerClock.NONE) {
       request.setDeadlineNanos(
@@ -196,7 +197,9 @@ final class ServedNexuses {
 
   /** The store has answered; on any thread. */
   private void ended(int id, BlockRequest request, IoStatus status) {
-    sender.onLoop(() -> answer(id, request, status));
+    // The sender's own buffer is intact, so it only has to find the next primary.
+    sender.onLoop(
+        () -> answer(id, request, status == IoStatus.BUFFER_LOST ? IoStatus.MOVED : status));
   }
 
   private void answer(int id, BlockRequest request, IoStatus status) {

@@ -167,14 +167,12 @@ public final class Disk {
     T run() throws StoreException;
   }
 
-  /** Reads for a primary. If an added disk hangs, the read ends with MOVED. */
+  /** Reads for a primary. If an added disk hangs, the read ends with MOVED or BUFFER_LOST. */
   public void read(LineageStore extents, BlockRequest request) {
     if (isFirst()) {
       store.health().watch().read(extents, request);
-    } else if (answers()) {
-      new OwnRead(request).begin(extents);
     } else {
-      request.end(IoStatus.MOVED);
+      new OwnRead(request).begin(extents);
     }
   }
 
@@ -183,45 +181,53 @@ public final class Disk {
     thread.close();
   }
 
-  /** A read into a buffer of its own, since the request's buffer may be reused before it ends. */
+  /**
+   * A read that may outlast its request. So it needs a buffer of its own, or one that it may keep.
+   */
   private final class OwnRead implements EndListener {
     private final BlockRequest request;
+    private final boolean isInPlace;
 
     OwnRead(BlockRequest request) {
       this.request = request;
+      this.isInPlace = request.mayLoseBuffer();
     }
 
     void begin(LineageStore extents) {
       int length = request.length();
-      ByteBuf buffer = ByteBufAllocator.DEFAULT.directBuffer(length, length);
+      ByteBuf buffer =
+          isInPlace
+              ? request.buffer().retain()
+              : ByteBufAllocator.DEFAULT.directBuffer(length, length);
       BlockRequest own =
           new BlockRequest(
               BlockRequest.Operation.READ,
               request.unit(),
               request.offset(),
               buffer,
-              0,
+              isInPlace ? request.index() : 0,
               length,
               this);
       own.setView(request.view());
       own.setViewNumber(request.viewNumber());
       reads.add(this);
-      store.health().watch().read(extents, own);
-      if (!answers()) {
-        abandon();
+      if (answers()) {
+        store.health().watch().read(extents, own);
+      } else {
+        own.end(IoStatus.MOVED);
       }
     }
 
     void abandon() {
       if (reads.remove(this)) {
-        request.end(IoStatus.MOVED);
+        request.end(isInPlace ? IoStatus.BUFFER_LOST : IoStatus.MOVED);
       }
     }
 
     @Override
     public void ended(BlockRequest own, IoStatus status) {
       boolean isAwaited = reads.remove(this);
-      if (isAwaited && status == IoStatus.OK) {
+      if (isAwaited && !isInPlace && status == IoStatus.OK) {
         request
             .buffer()
             .nioBuffer(request.index(), own.length())

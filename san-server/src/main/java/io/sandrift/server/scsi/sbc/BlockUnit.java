@@ -375,6 +375,7 @@ public final class BlockUnit {
     return switch (status) {
       case OK -> Response.GOOD;
       case UNAVAILABLE, FENCED, MOVED -> Response.of(ScsiStatus.BUSY);
+      case BUFFER_LOST -> Response.READ_AGAIN;
       case CUT_OFF, IN_DOUBT ->
           check(
               SenseData.of(

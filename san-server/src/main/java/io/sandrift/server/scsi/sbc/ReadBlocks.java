@@ -32,7 +32,7 @@ final class ReadBlocks implements Execution.DataSource {
         status ->
             listener.done(status == IoStatus.OK ? Response.GOOD : unit.response(status, false));
     if (!forceUnitAccess) {
-      unit.device().read(start + offset, destination, index, length, answer);
+      unit.device().readInPlace(start + offset, destination, index, length, answer);
       return;
     }
     unit.device()

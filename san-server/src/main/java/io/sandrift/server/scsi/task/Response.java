@@ -13,6 +13,12 @@ public record Response(ScsiStatus status, byte[] sense) {
   /** Status GOOD. A shared instance, so that the common case allocates nothing. */
   public static final Response GOOD = new Response(ScsiStatus.GOOD, NO_SENSE);
 
+  /**
+   * Tells the transport to read the data again, into another buffer: a hung disk may still write
+   * into this one. It equals no other response, since arrays are compared by identity.
+   */
+  public static final Response READ_AGAIN = new Response(ScsiStatus.BUSY, new byte[0]);
+
   /** A response without sense data. */
   public static Response of(ScsiStatus status) {
     return status == ScsiStatus.GOOD ? GOOD : new Response(status, NO_SENSE);

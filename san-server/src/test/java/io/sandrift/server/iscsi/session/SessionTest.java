@@ -2,6 +2,7 @@ package io.sandrift.server.iscsi.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.sandrift.iscsi.pdu.BasicHeader;
 import io.sandrift.iscsi.pdu.DataIn;
@@ -98,6 +99,37 @@ class SessionTest extends SessionOnAWire {
     assertThat(source.reads).hasSize(5);
     source.complete(Response.GOOD);
     assertThat(whole(sent())).isEqualTo(patternBytes(0, 5000));
+  }
+
+  @Test
+  void dataWhoseBufferAHungDiskKeepsAreReadAgainIntoAnother() {
+    LateSource late = new LateSource();
+    List<ByteBuf> kept = new ArrayList<>();
+    Execution.DataSource source =
+        (offset, destination, index, length, listener) -> {
+          boolean hangs = offset > 0 && kept.isEmpty();
+          if (hangs) {
+            kept.add(destination.retainedSlice(index, length));
+          }
+          late.read(
+              offset,
+              destination,
+              index,
+              length,
+              response -> {
+                kept.forEach(buffer -> buffer.setZero(0, buffer.capacity()));
+                listener.done(hangs ? Response.READ_AGAIN : response);
+              });
+        };
+    device.script = command -> new Execution.SendData(3000, source);
+    receive(read(1, 3000));
+
+    while (!late.reads.isEmpty()) {
+      late.complete(Response.GOOD);
+    }
+
+    assertThat(whole(sent())).isEqualTo(patternBytes(0, 3000));
+    kept.forEach(ByteBuf::release);
   }
 
   @Test
