@@ -1,5 +1,6 @@
 package io.sandrift.volume.balance;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.time.Instant;
 import java.util.Locale;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param volume whose service is given; empty for that of all hosts
  * @param after measured ten seconds after the step has ended; null until then
  */
+@JsonInclude(JsonInclude.Include.NON_NULL)
 public record Decision(
     Instant at,
     Lever lever,
