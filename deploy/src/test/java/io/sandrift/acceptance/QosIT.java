@@ -153,28 +153,6 @@ class QosIT {
   }
 
   @Test
-  void aClientWithAMinimumGoesWhereLessIsGuaranteed() throws Exception {
-    cluster.createVolume("first", Map.of("sizeBytes", MIB, "multipath", true, "minIops", 9000));
-    cluster.createVolume("second", Map.of("sizeBytes", MIB, "minIops", 10));
-    devices.add(open("first", 1));
-
-    await()
-        .atMost(PATIENCE)
-        .untilAsserted(
-            () -> {
-              try (BlockDevice second = open("second", 1)) {
-                assertThat(second.info().portal()).isEqualTo(cluster.server(2).portal());
-                List<String> ids =
-                    JSON.readTree(cluster.get(cluster.server(1), "/v1/sessions?volume=second"))
-                        .findValuesAsText("id");
-                assertThat(ids).hasSize(1);
-                assertThat(sandrift(0, "session show " + ids.get(0)))
-                    .contains("guaranteed minimums ruled out server-1");
-              }
-            });
-  }
-
-  @Test
   void mistakesAreAnsweredWithWhatToType() {
     assertThat(sandrift(2, "volume limit db --max-bandwidth fast")).contains("such as 200MiB/s");
     assertThat(sandrift(2, "volume limit db --burst twice")).contains("such as 2x:60s");

@@ -11,7 +11,9 @@ import java.util.List;
  */
 record Faults(double share, List<Bottleneck> kinds) {
 
-  static final Faults NONE = new Faults(0, List.of(Bottleneck.values()));
+  /** Its kinds are those that a move of sessions can cure. */
+  static final Faults NONE =
+      new Faults(0, List.of(Bottleneck.LINK, Bottleneck.PROCESSOR, Bottleneck.ERRORS));
 
   Faults {
     kinds = List.copyOf(kinds);

@@ -188,7 +188,7 @@ class SimulationTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Bottleneck.class)
+  @EnumSource(names = {"LINK", "PROCESSOR", "ERRORS"})
   @Tag("S2")
   void adaptiveRelievesASickServerWhoseClientsRoundRobinLeavesWaiting(Bottleneck fault) {
     Scenario scenario = sick(20, 6, new Faults(0.05, List.of(fault)));

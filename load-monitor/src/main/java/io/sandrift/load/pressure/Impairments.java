@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * thread.
  *
  * <p>Waiting alone is no impairment, because a healthy server under too much load makes clients
- * wait too. A server is impaired if they wait at work that a typical server handles well.
+ * wait too. A server is impaired if they wait at work that a typical server handles well. Disks are
+ * left to the planner, which can tell a slow one from a busy one.
  *
  * <p>The waiting ends when the clients leave, but its cause doesn't. So the finding stays until the
  * server does as much as then without waits, or until it expires. One that returns stays longer.
@@ -27,9 +28,6 @@ public final class Impairments {
 
   /** A short burst of another program, or the compiler after a start, soon passes. */
   static final Duration FIRST_PROCESSOR_MEMORY = Duration.ofMinutes(1);
-
-  /** A disk keeps its requests when sessions leave, so its state needs no memory. */
-  private static final Duration DISK_MEMORY = Duration.ofSeconds(10);
 
   /** A full link is slow if it carries less than this share of what it should. */
   private static final double SLOW_LINK = 0.6;
@@ -100,7 +98,9 @@ public final class Impairments {
     double highest = 1;
     for (Bottleneck cause : Bottleneck.values()) {
       double pressure = formula.measured(own, cause);
-      if (pressure > highest && isWorseThanOthers(cause, own, typical)) {
+      if (cause != Bottleneck.DISK
+          && pressure > highest
+          && isWorseThanOthers(cause, own, typical)) {
         worst = cause;
         highest = pressure;
       }
@@ -130,7 +130,7 @@ public final class Impairments {
     expires = own.takenAt().plus(memory);
     // While the last clients leave, the smoothed waits fade although nothing has improved.
     double pressureBefore = before == null || isNew ? 0 : before.pressure();
-    if (cause == Bottleneck.DISK || pressure >= pressureBefore || now >= SAME_WORK * work) {
+    if (pressure >= pressureBefore || now >= SAME_WORK * work) {
       work = pressure >= 2 * pressureBefore ? now : mean(now);
       double capacity =
           cause == Bottleneck.ERRORS ? 0 : Math.min(1, now / expectedWork(cause, typical));
@@ -143,9 +143,7 @@ public final class Impairments {
   }
 
   private Duration memoryFor(Bottleneck cause) {
-    if (cause == Bottleneck.DISK) {
-      return DISK_MEMORY;
-    }
+
     if (isRelapse) {
       long doubled = Math.max(MEMORY.toSeconds(), 2 * memory.toSeconds());
       return Duration.ofSeconds(Math.min(LONGEST_MEMORY.toSeconds(), doubled));

@@ -108,7 +108,7 @@ class ImpairmentsTest {
   void aServerIsNotFoundWorseThanServersThatMeasureNoWaits() {
     TypicalServer older = TypicalServer.of(List.of(sample(160, null)), FORMULA);
     for (int window = 0; window < 10; window++) {
-      impairments.judge(sample(100, SLOW_DISK), older);
+      impairments.judge(sample(100, STARVED), older);
     }
     assertThat(impairments.current()).isNull();
   }
@@ -120,9 +120,8 @@ class ImpairmentsTest {
   }
 
   @Test
-  void aDiskThatIsFastAgainIsSoonForgiven() {
-    assertThat(pass(10, 100, SLOW_DISK)).isNotNull();
-    assertThat(pass(11, 0, Waits.NONE)).isNull();
+  void waitsForADiskAreNoImpairment() {
+    assertThat(pass(60, 100, SLOW_DISK)).isNull();
   }
 
   @Test

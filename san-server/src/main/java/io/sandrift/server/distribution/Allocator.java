@@ -9,7 +9,6 @@ import io.sandrift.server.distribution.policy.Allocation;
 import io.sandrift.server.distribution.policy.AllocationPolicy;
 import io.sandrift.server.distribution.policy.AllocationRequest;
 import io.sandrift.server.distribution.policy.BalancingPolicy;
-import io.sandrift.server.distribution.policy.Guarantees;
 import io.sandrift.server.distribution.policy.IntakePolicy;
 import io.sandrift.server.distribution.policy.RoundRobinPolicy;
 import io.sandrift.server.distribution.policy.SessionMove;
@@ -33,7 +32,7 @@ final class Allocator {
   private final DistributionEnvironment environment;
   private final Function<String, ServicePolicy> policies;
   private final Clock clock;
-  private final Guarantees guarantees = new Guarantees();
+
   private final SplittableRandom random = new SplittableRandom();
   private final Map<String, Held> held = new HashMap<>();
 
@@ -69,12 +68,7 @@ final class Allocator {
   }
 
   Optional<Allocation> allocate(AllocationRequest request) {
-    return guarantees.allocate(
-        policy(request.service()),
-        request,
-        environment.minIops(request.volume()),
-        environment.load(),
-        clock.instant());
+    return policy(request.service()).allocate(request, environment.load(), clock.instant());
   }
 
   List<SessionMove> balance(String service) {

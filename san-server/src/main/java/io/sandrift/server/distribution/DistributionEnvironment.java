@@ -81,11 +81,6 @@ public interface DistributionEnvironment extends Nodes {
    */
   Map<ServerId, Double> locality(String targetName);
 
-  /** The guaranteed minimum of a volume; 0 for none. */
-  default int minIops(String volume) {
-    return 0;
-  }
-
   /** The longest encoded sample that a request carries; see {@code SampleJson}. */
   int MAX_SAMPLE_BYTES = 16 << 10;
 

@@ -41,7 +41,6 @@ final class NodeDistribution implements DistributionEnvironment {
   private final NodeLoad load;
   private final VolumeTargets targets;
   private final HostedLineages volumes;
-  private final Qos qos;
 
   NodeDistribution(
       ServerId self,
@@ -55,7 +54,6 @@ final class NodeDistribution implements DistributionEnvironment {
     this.load = load;
     this.targets = targets;
     this.volumes = volumes;
-    this.qos = qos;
   }
 
   @Override
@@ -146,11 +144,6 @@ final class NodeDistribution implements DistributionEnvironment {
   @Override
   public CompletableFuture<Optional<NodeIntake>> enterInNode(IntakeClaim claim) {
     return load.enter(claim);
-  }
-
-  @Override
-  public int minIops(String volume) {
-    return qos.guaranteeOf(volume);
   }
 
   @Override

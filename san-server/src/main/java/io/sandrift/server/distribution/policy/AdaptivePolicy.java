@@ -64,6 +64,7 @@ final class AdaptivePolicy implements BalancingPolicy {
   private final Map<ServerId, ServerTrack> tracks = new HashMap<>();
   private final MovesUnderWay underWay = new MovesUnderWay();
   private final MoveBudget budget = new MoveBudget();
+  private final DataWaits dataWaits = new DataWaits();
   private final MoveHistory history;
 
   AdaptivePolicy(AdaptiveRules rules, RandomGenerator random) {
@@ -147,6 +148,7 @@ final class AdaptivePolicy implements BalancingPolicy {
   public List<SessionMove> balance(String service, SystemLoad load, Instant now) {
     List<ServerTrack> servers = observe(service, load, now);
     history.observe(load, now);
+    dataWaits.observe(load, now);
     if (servers.size() < 2) {
       return List.of();
     }
@@ -372,7 +374,10 @@ final class AdaptivePolicy implements BalancingPolicy {
     for (SessionLoad session : sample.clients()) {
       double leaving = from.weight(session.session());
       boolean isWitness = from.needsWitnesses() && from.belief() < LAST_TWO * leaving;
-      if (isWitness || leaving <= rules.leastBenefit() || !mayMove(session, service, sample)) {
+      if (isWitness
+          || leaving <= rules.leastBenefit()
+          || !mayMove(session, service, sample)
+          || dataWaits.explain(session, from.load())) {
         continue;
       }
       for (ServerTrack to : drawn) {
@@ -434,7 +439,6 @@ final class AdaptivePolicy implements BalancingPolicy {
     return to != from
         && to.temperature() != Temperature.HOT
         && to.load().admits(service)
-        && !Guarantees.isReserved(to.load())
         && predicted(to) < from.belief();
   }
 

@@ -97,17 +97,8 @@ public record AllocationRequest(
 
   /** The next attempt, after {@code server} has refused. */
   public AllocationRequest refusedBy(ServerId server) {
-    return without(Set.of(server), attempt + 1);
-  }
-
-  /** Returns the same attempt, with more servers excluded. */
-  AllocationRequest avoiding(Set<ServerId> servers) {
-    return without(servers, attempt);
-  }
-
-  private AllocationRequest without(Set<ServerId> servers, int nextAttempt) {
     Set<ServerId> all = new HashSet<>(refused);
-    all.addAll(servers);
+    all.add(server);
     return new AllocationRequest(
         session,
         client,
@@ -117,7 +108,7 @@ public record AllocationRequest(
         siblings,
         locality,
         expectedPressure,
-        nextAttempt,
+        attempt + 1,
         all,
         reachedLoad);
   }

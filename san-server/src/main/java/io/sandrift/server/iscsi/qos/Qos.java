@@ -97,13 +97,6 @@ public final class Qos implements SessionWatcher, VolumeListener, AutoCloseable 
     return volumes.apply(new VolumeName(name)).map(classes::inForce).orElse(Limits.NONE);
   }
 
-  /** The minimum IOPS of the volume of that name. Snapshots have none. */
-  public int guaranteeOf(String name) {
-    return name.contains(":")
-        ? 0
-        : byName.apply(new VolumeName(name)).map(classes::inForce).orElse(Limits.NONE).minIops();
-  }
-
   /** The traffic of a volume's sessions here in the last second. */
   public Traffic useOf(String name) {
     MountedVolume volume = mounted.get(name);

@@ -1,6 +1,7 @@
 package io.sandrift.server.monitoring.alert;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.sample.Bottleneck;
 import io.sandrift.load.sample.Impairment;
 import io.sandrift.load.sample.Sample;
 import io.sandrift.load.view.ServerLoad;
@@ -24,7 +25,8 @@ public final class LoadFindings {
     Impairment impairment = load.impairment();
     if (impairment != null) {
       findings.add(new Finding(AlertType.SERVER_IMPAIRED, describe(load.server(), impairment)));
-    } else if (load.pressure().value() > MOST_PRESSURE) {
+    } else if (load.pressure().value() > MOST_PRESSURE
+        && load.pressure().largest().bottleneck() != Bottleneck.DISK) {
       findings.add(
           new Finding(
               AlertType.SATURATED,
@@ -58,6 +60,7 @@ public final class LoadFindings {
       case PEERS ->
           "the link of server %s to the other servers is slow or loses packets; check its cable and switch port (ping, ethtool)"
               .formatted(server);
+      // Only servers of older versions report this.
       case DISK ->
           "the disk of server %s is much slower than those of the others; check it (iostat -x, smartctl), or move its partitions with 'sandrift repartition'"
               .formatted(server);

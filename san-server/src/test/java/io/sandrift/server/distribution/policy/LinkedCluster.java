@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /**
@@ -43,6 +44,14 @@ final class LinkedCluster {
 
   /** The server that serves ten times slower than its pressure says; -1 for none. */
   int deceiving = -1;
+
+  /** Changes what the servers report. */
+  UnaryOperator<Sample> reported = sample -> sample;
+
+  /** The commands that each session has inside its server. */
+  double queue = 0.01;
+
+  Map<ServerId, Double> locality = Map.of();
 
   /** The servers that take no sessions. */
   final Set<Integer> draining = new HashSet<>();
@@ -110,7 +119,8 @@ final class LinkedCluster {
 
   private void measure() {
     now = now.plusSeconds(1);
-    List<Sample> samples = IntStream.range(0, mbits.length).mapToObj(this::sample).toList();
+    List<Sample> samples =
+        IntStream.range(0, mbits.length).mapToObj(this::sample).map(reported).toList();
     List<ServerLoad> loads = new ArrayList<>();
     for (int server = 0; server < mbits.length; server++) {
       List<Sample> others = new ArrayList<>(samples);
@@ -149,8 +159,8 @@ final class LinkedCluster {
                 since.getOrDefault(session, Instant.EPOCH),
                 own,
                 READ_BYTES * own,
-                0.01,
-                Map.of(),
+                queue,
+                locality,
                 waitMillis * slower,
                 failing[server]));
       }
@@ -171,7 +181,7 @@ final class LinkedCluster {
         now,
         Duration.ofSeconds(1),
         count,
-        0.01 * count,
+        queue * count,
         32,
         reads,
         0,

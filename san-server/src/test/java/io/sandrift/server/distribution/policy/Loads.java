@@ -35,7 +35,7 @@ final class Loads {
   private int sessions;
   private double knee = 32;
   private double cpu;
-  private long guaranteed;
+
   private double gcPause;
   private Instant at = NOW;
   private boolean sampled = true;
@@ -55,11 +55,6 @@ final class Loads {
 
   Loads part(Part part, double value) {
     parts.put(part, value);
-    return this;
-  }
-
-  Loads guaranteeing(long iops) {
-    guaranteed = iops;
     return this;
   }
 
@@ -149,7 +144,7 @@ final class Loads {
             1L << 40,
             List.of(),
             clients,
-            guaranteed,
+            0,
             null);
     return new ServerLoad(
         server,

@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.load.sample.Waits;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -87,6 +88,27 @@ class WaitingClientsTest {
     int moves = cluster.moves.size();
     cluster.run(600);
     assertThat(cluster.moves).hasSize(moves).hasSizeLessThanOrEqualTo(5);
+  }
+
+  @ParameterizedTest
+  @Tag("S10")
+  @CsvSource({
+    "0, 0, 0, true",
+    "0, 80, 0, false",
+    "0, 0, 80, false",
+    "1, 12, 0, false",
+    "1, 0, 12, false",
+    "2, 0, 12, true"
+  })
+  void sessionsStayWhileTheyWaitForTheirData(
+      int slow, int peersMillis, int diskMillis, boolean move) {
+    LinkedCluster cluster = new LinkedCluster(1, 12, 0, 0, 0);
+    cluster.queue = 8;
+    cluster.locality = Map.of(id(0), 0.5, id(1), 0.5);
+    Waits waits = new Waits(0, peersMillis, diskMillis, 0, 0, 0, 0, null);
+    cluster.reported = sample -> sample.with(sample.server().equals(id(slow)) ? waits : Waits.NONE);
+    cluster.run(120);
+    assertThat(!cluster.moves.isEmpty()).isEqualTo(move);
   }
 
   @Test
