@@ -3,10 +3,12 @@ package io.sandrift.deploy.simulation;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.json.Json;
 import io.sandrift.load.sample.Bottleneck;
 import io.sandrift.server.distribution.policy.PolicyCatalog;
 import io.sandrift.server.distribution.policy.PolicyKind;
 import io.sandrift.server.distribution.policy.PolicySpec;
+import io.sandrift.volume.balance.Mode;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.OutputOption;
@@ -23,6 +25,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -57,6 +60,7 @@ import picocli.CommandLine.Spec;
       "  sandrift simulate",
       "  sandrift simulate --servers 1000 --clients 100000 --svg policies.svg",
       "  sandrift simulate --servers 1000 --clients 50000 --sick 0.02",
+      "  sandrift simulate --servers 1000 --slow-disks 0.02 --minutes 5",
       "  sandrift simulate --policy adaptive --policy adaptive,enter=1.3,residence=300",
       "  sandrift simulate --gossip-delay 5 --gossip-loss 0.2 -o json"
     })
@@ -160,6 +164,14 @@ public final class SimulateCommand implements Runnable {
   private List<String> faults = new ArrayList<>();
 
   @Option(
+      names = "--slow-disks",
+      paramLabel = "SHARE",
+      description =
+          "Compare the modes of 'sandrift balance' instead, while so many of the disks do a tenth."
+              + " Only --servers, --minutes, --utilisation and --seed count then.")
+  private @Nullable Double slowDisks;
+
+  @Option(
       names = "--no-master",
       description = "Each server decides on its own, as while there is no master; nothing moves.")
   private boolean noMaster;
@@ -180,6 +192,10 @@ public final class SimulateCommand implements Runnable {
     Map<String, PolicySpec> compared;
     try {
       scenario = scenario();
+      if (slowDisks != null) {
+        compareModes(scenario, slowDisks);
+        return;
+      }
       compared = compared();
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
@@ -203,6 +219,23 @@ public final class SimulateCommand implements Runnable {
             ExitCode.FAILURE, "the picture can't be written: " + FileFailure.told(e), e);
       }
     }
+  }
+
+  private void compareModes(Scenario scenario, double share) {
+    List<SlowDiskOutcome> outcomes =
+        Stream.of(Mode.OFF, Mode.ROLES, Mode.FULL)
+            .map(
+                mode ->
+                    SlowDiskOutcome.of(mode, servers, share, utilisation, scenario.time(), seed))
+            .toList();
+    TextTable table = TextTable.headed("MODE", "GOT", "SLOWEST", "SLOW DISKS", "NAMED", "MOVES");
+    outcomes.forEach(outcome -> table.row(outcome.row()));
+    output
+        .format()
+        .print(
+            spec.commandLine().getOut(),
+            Json.MAPPER.valueToTree(Map.of("modes", outcomes)),
+            () -> table);
   }
 
   private Scenario scenario() {

@@ -126,6 +126,10 @@ public final class DataBalancer implements AutoCloseable {
     thread.close();
   }
 
+  public boolean mayMoveData() {
+    return table.mode() == Mode.FULL;
+  }
+
   /** Asks the master. Without its answer, gives only what ZooKeeper has. Blocks. */
   public BalanceStatus status() {
     ServerId master = master().orElse(self);

@@ -151,7 +151,8 @@ record BalancingStage(
     data.balancer().start();
     if (settings.get(ServerSettings.REPARTITION_AUTO_REBALANCE)) {
       repartitioner.rebalanceAlone(
-          settings.get(ServerSettings.REPARTITION_AUTO_REBALANCE_INTERVAL));
+          settings.get(ServerSettings.REPARTITION_AUTO_REBALANCE_INTERVAL),
+          data.balancer()::mayMoveData);
     }
   }
 }

@@ -54,7 +54,10 @@ final class MoveSearch {
     this.most = most;
   }
 
-  /** Takes the copies that hosts use off these slow disks. */
+  /**
+   * Takes the copies that hosts use off these slow disks. Another server is better, since it gets
+   * the data from the healthy copy.
+   */
   void leaveSlowDisks(Predicate<Disk> isLeft) {
     search(
         Goal.SLOW,
@@ -62,7 +65,7 @@ final class MoveSearch {
         disk -> disk.load(0),
         (copy, from, to) ->
             copy.heat() > 0 && layout.suits(copy, from, to, FULL)
-                ? copy.heat() / to.load(copy.heat())
+                ? copy.heat() / to.load(copy.heat()) * (to.server().equals(from.server()) ? 0.8 : 1)
                 : 0);
   }
 

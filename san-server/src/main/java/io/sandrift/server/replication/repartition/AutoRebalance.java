@@ -7,7 +7,6 @@ import io.sandrift.volume.repartition.PlanRecord;
 import io.sandrift.volume.repartition.PlanRequest;
 import io.sandrift.volume.repartition.Planner;
 import io.sandrift.volume.repartition.Planning;
-import io.sandrift.volume.repartition.Rebalance;
 import io.sandrift.volume.repartition.ServerStanding;
 import java.time.Duration;
 import java.time.Instant;
@@ -16,12 +15,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides on automatic partition moves: an empty server gets its share, and pressures are evened
- * out. Pure; used by one thread.
+ * Gives an empty server its share, for the setting {@code repartition.auto-rebalance}. The planner
+ * alone would wait until the other disks are fuller or busier. Pure; used by one thread.
  *
  * <p>To prevent flapping, a decision must repeat {@link #WINDOWS} times in a row. Nothing starts
- * while a plan runs, or within {@link #REST} after one ends. The planner skips moves that cost more
- * than they gain.
+ * while a plan runs, or within {@link #REST} after one ends.
  */
 final class AutoRebalance {
 
@@ -68,9 +66,9 @@ final class AutoRebalance {
             .map(ServerStanding::id)
             .filter(server -> !owns(standing, server))
             .min(Comparator.naturalOrder());
-    PlanRequest request =
-        newcomer.map(PlanRequest::adding).orElseGet(() -> PlanRequest.rebalancing(Rebalance.LOAD));
-    return Planner.plan(standing, request, bytesPerSecond) instanceof Planning.Planned planned
+    return newcomer.isPresent()
+            && Planner.plan(standing, PlanRequest.adding(newcomer.get()), bytesPerSecond)
+                instanceof Planning.Planned planned
             && !planned.plan().moves().isEmpty()
         ? Optional.of(planned.plan())
         : Optional.empty();

@@ -37,6 +37,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -173,14 +174,16 @@ public final class Repartitioner implements AutoCloseable {
    * with the first id acts. If two briefly both act, only one plan starts.
    *
    * @param interval between two looks
+   * @param isAllowed whether data may move without a command now
    */
-  public void rebalanceAlone(Duration interval) {
+  public void rebalanceAlone(Duration interval, BooleanSupplier isAllowed) {
     AutoRebalance auto = new AutoRebalance();
     automatic.every(
         interval,
         () -> {
           try {
-            if (Membership.isFirst(self, members.get().stream().map(Member::id).toList())) {
+            if (isAllowed.getAsBoolean()
+                && Membership.isFirst(self, members.get().stream().map(Member::id).toList())) {
               auto.look(standing(), history(), expectedRate(), clock.instant())
                   .ifPresent(plan -> run(plan, 0, "auto-rebalance"));
             }

@@ -157,6 +157,22 @@ final class ReplicaSimulation {
     return simulation.runAndTell(seed);
   }
 
+  /** A schedule in which one server after another is set aside, whatever else happens. */
+  static Optional<String> violationWithCopiesAside(long seed, boolean isRecorded) {
+    ReplicaSimulation simulation = new ReplicaSimulation(seed, SafetyRule.Book.ALL, isRecorded);
+    simulation.world.readsSecondaries = true;
+    simulation.world.writesDurably = true;
+    simulation.nextAside();
+    return simulation.runAndTell(seed);
+  }
+
+  private void nextAside() {
+    world.aside = world.now() < TROUBLE && world.happens(0.5) ? any().id : null;
+    if (world.now() < TROUBLE) {
+      world.after(world.random(100 * World.MILLI, 4 * World.SECOND), this::nextAside);
+    }
+  }
+
   private Optional<String> runAndTell(long seed) {
     return run().map(end -> "seed " + seed + ": " + end + "\n" + String.join("\n", world.lines()));
   }

@@ -414,4 +414,9 @@ final class SimulatedServer implements ReplicaEnvironment {
   public boolean knowsReadLeases(ServerId server) {
     return !server.equals(world.olderVersion);
   }
+
+  @Override
+  public boolean isAside(PartitionId partition, ServerId server, int others) {
+    return server.equals(world.aside) && others >= world.minInSync;
+  }
 }

@@ -71,6 +71,11 @@ final class World {
   /** Whether clients send two writes in three as durable ones. */
   boolean writesDurably;
 
+  /** The server whose copies are to leave their sets, as far as so many others stay. */
+  ServerId aside;
+
+  int minInSync = 1;
+
   /** A server that doesn't know read leases. */
   ServerId olderVersion;
 

@@ -81,16 +81,11 @@ class AutoRebalanceTest {
   }
 
   @Test
-  void aBusyServerGivesToAnIdleOneOnceAllHaveSomething() {
+  void loadIsLeftToThePlanner() {
     ClusterStanding uneven = standing(List.of(OLD, OLD, OLD, NEW), 0.9);
     look(uneven, List.of());
     look(uneven, List.of());
-    assertThat(look(uneven, List.of()))
-        .hasValueSatisfying(
-            plan -> {
-              assertThat(plan.purpose()).isEqualTo("rebalance load");
-              assertThat(plan.moves()).isNotEmpty().allMatch(move -> move.to().equals(NEW));
-            });
+    assertThat(look(uneven, List.of())).isEmpty();
   }
 
   @Test

@@ -465,12 +465,12 @@ class RepartitionerTest {
 
   @Test
   void partitionsMoveByThemselvesToAServerThatHasNone() {
-    b.repartitioner.rebalanceAlone(Duration.ofMillis(20));
+    b.repartitioner.rebalanceAlone(Duration.ofMillis(20), () -> true);
     await()
         .during(Duration.ofMillis(300))
         .atMost(SOON)
         .until(() -> a.repartitioner.history().isEmpty());
-    a.repartitioner.rebalanceAlone(Duration.ofMillis(20));
+    a.repartitioner.rebalanceAlone(Duration.ofMillis(20), () -> true);
     await().atMost(SOON).until(() -> cluster.holders().contains("b"));
     assertThat(a.repartitioner.history().get(0).by()).isEqualTo("auto-rebalance");
   }

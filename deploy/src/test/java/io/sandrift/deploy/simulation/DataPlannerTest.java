@@ -1,0 +1,245 @@
+package io.sandrift.deploy.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sandrift.deploy.simulation.SimulatedDisks.Disk;
+import io.sandrift.deploy.simulation.SimulatedDisks.Volume;
+import io.sandrift.volume.balance.BalanceState.SlowPart;
+import io.sandrift.volume.balance.Decision;
+import io.sandrift.volume.balance.Decision.Lever;
+import io.sandrift.volume.balance.Mode;
+import io.sandrift.volume.balance.Standing;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The planner, with three simulated servers of two disks each. */
+class DataPlannerTest {
+  private static final long SMALL = 64 << 20;
+  private static final double HALF = SimulatedDisks.iopsOf(3);
+  private static final double GREEDY = SimulatedDisks.iopsOf(100);
+
+  private final SimulatedDisks cluster = new SimulatedDisks(Mode.FULL, 1);
+
+  DataPlannerTest() {
+    cluster.addServers(3, 2);
+  }
+
+  @Test
+  @Tag("D2")
+  void aSlowDiskIsAvoidedFirstAndThenSetAside() {
+    Volume volume = cluster.addVolume(HALF, SMALL, 0, 6);
+    Disk slow = slowDown(0);
+
+    cluster.run(40);
+
+    assertThat(cluster.state().slow()).extracting(SlowPart::part).containsExactly(slow.part);
+    assertThat(levers()).startsWith(Lever.AVOID, Lever.ASIDE);
+    assertThat(volume.share()).isGreaterThan(0.9);
+  }
+
+  @Test
+  @Tag("D2")
+  void aSlowDiskKeepsItsCopiesIfAvoidingItIsEnough() {
+    Volume volume = cluster.addVolume(HALF / 4, SMALL, 0, 6);
+    slowDown(0);
+
+    cluster.run(300);
+
+    assertThat(levers()).containsExactly(Lever.AVOID);
+    assertThat(volume.share()).isOne();
+    Decision decision = cluster.state().decisions().get(0);
+    assertThat(decision.after().iops()).isGreaterThan(decision.before().iops());
+  }
+
+  @Test
+  @Tag("D2")
+  void slowDisksOfSeveralServersAreEmptiedAndNoneIsSetAside() {
+    Volume volume = cluster.addVolume(HALF, SMALL, 0, 6);
+    slowDown(0);
+    slowDown(1);
+
+    cluster.run(90);
+
+    assertThat(levers()).contains(Lever.MOVE).doesNotContain(Lever.ASIDE);
+    assertThat(volume.share()).isGreaterThan(0.9);
+  }
+
+  @Test
+  @Tag("D2")
+  void aDiskIsAsideNoLongerOnceAnotherServersDiskFails() {
+    cluster.addVolume(HALF, SMALL, 0, 6);
+    slowDown(0);
+    cluster.run(40);
+    assertThat(standings()).containsExactly(Standing.ASIDE);
+
+    cluster.disks.get(1).works = false;
+    cluster.run(2);
+
+    assertThat(standings()).containsExactly(Standing.AVOIDED);
+  }
+
+  @Test
+  @Tag("D2")
+  void aDiskIsNotSetAsideWithoutRoomForItsCopies() {
+    cluster.addVolume(HALF, SimulatedDisks.CAPACITY_BYTES * 9 / 40, 0, 6);
+    slowDown(0);
+
+    cluster.run(120);
+
+    assertThat(standings()).containsExactly(Standing.AVOIDED);
+  }
+
+  @Test
+  @Tag("D2")
+  void aDiskThatIsSlowNowAndThenStaysOutLongerEachTime() {
+    cluster.addVolume(HALF, SMALL, 0, 6);
+
+    for (int minute = 0; minute < 60; minute++) {
+      cluster.disks.get(0).speed = SimulatedDisks.SPEED / (minute % 2 == 0 ? 10 : 1);
+      cluster.run(60);
+    }
+
+    assertThat(Collections.frequency(levers(), Lever.AVOID)).isBetween(2, 7);
+  }
+
+  @Test
+  @Tag("D2")
+  void aNewMasterBringsBackADiskThatIsWellAgain() {
+    cluster.addVolume(HALF, SMALL, 0, 6);
+    Disk slow = slowDown(0);
+    cluster.run(40);
+    cluster.replaceMaster();
+    cluster.run(200);
+    assertThat(standings()).containsExactly(Standing.ASIDE);
+
+    slow.speed = SimulatedDisks.SPEED;
+    cluster.run(40);
+
+    assertThat(standings()).isEmpty();
+  }
+
+  @Test
+  @Tag("D2")
+  void advisingNamesASlowDiskAndChangesNothing() {
+    cluster.mode = Mode.ADVISE;
+    cluster.addVolume(HALF, SMALL, 0, 6);
+    slowDown(0);
+
+    cluster.run(300);
+
+    assertThat(standings()).containsExactly(Standing.NORMAL);
+    assertThat(cluster.shifts).isZero();
+    assertThat(cluster.state().decisions()).hasSizeBetween(1, 3).allMatch(Decision::advice);
+  }
+
+  @Test
+  @Tag("D2")
+  void amongAThousandServersTheSlowestHostsGetNearlyTheMedian() {
+    assertThat(amongAThousand(Mode.OFF, 4).slowest()).isLessThan(0.3);
+    assertThat(amongAThousand(Mode.FULL, 180).slowest()).isGreaterThan(0.8);
+  }
+
+  private static SlowDiskOutcome amongAThousand(Mode mode, int seconds) {
+    return SlowDiskOutcome.of(mode, 1000, 0.02, 0.5, Duration.ofSeconds(seconds), 1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(doubles = {0.1, 0.95, 20})
+  @Tag("D3")
+  void anEvenLoadMovesNothing(double utilisation) {
+    cluster.addVolume(SimulatedDisks.iopsOf(6 * utilisation), SMALL, 0, 6);
+
+    cluster.run(3600);
+
+    assertThat(levers()).isEmpty();
+  }
+
+  @Test
+  @Tag("D3")
+  void aHotVolumeSpreadsAndItsBusyDisksAreNotTakenForSlow() {
+    Volume volume = cluster.addVolume(GREEDY, SMALL, 0, 2);
+
+    cluster.run(180);
+    int shifts = cluster.shifts;
+    cluster.run(3 * 3600);
+
+    assertThat(volume.iops).isGreaterThan(0.7 * SimulatedDisks.iopsOf(6));
+    assertThat(levers()).doesNotContain(Lever.AVOID);
+    assertThat(cluster.shifts).as("once it has spread").isEqualTo(shifts);
+  }
+
+  @Test
+  @Tag("D3")
+  void anEmptyServerGetsItsShareAndNeverTwoCopiesOfAPartition() {
+    for (int i = 0; i < 5; i++) {
+      cluster.addVolume(1, SimulatedDisks.CAPACITY_BYTES / 25, 0, 6);
+    }
+    cluster.addServers(1, 2);
+
+    cluster.run(1200);
+
+    List<List<Disk>> partitions =
+        cluster.volumes.stream().flatMap(volume -> volume.partitions.stream()).toList();
+    assertThat(partitions)
+        .noneMatch(copies -> copies.get(0).part.server().equals(copies.get(1).part.server()));
+    assertThat(cluster.disks)
+        .allSatisfy(
+            disk ->
+                assertThat(partitions)
+                    .filteredOn(copies -> copies.contains(disk))
+                    .hasSizeBetween(14, 16));
+    assertThat(cluster.shifts).isLessThanOrEqualTo(32);
+  }
+
+  @Test
+  @Tag("D4")
+  void aMinimumHoldsBesideAGreedyNeighbourWhichKeepsMostOfTheRest() {
+    Volume greedy = cluster.addVolume(GREEDY, SMALL, 0, 6);
+    Volume quiet = cluster.addVolume(500, SMALL, 0, 6);
+    quiet.minIops = 500;
+    cluster.run(20);
+
+    for (int round = 0; round < 100; round++) {
+      cluster.run(2);
+      assertThat(quiet.share()).isGreaterThan(0.85);
+      assertThat(greedy.iops).isGreaterThan(HALF);
+    }
+  }
+
+  @Test
+  @Tag("D4")
+  void aLimitEndsWhenTheVolumeWithTheMinimumAsksForNothing() {
+    cluster.addVolume(GREEDY, SMALL, 0, 6);
+    Volume quiet = cluster.addVolume(500, SMALL, 0, 6);
+    quiet.minIops = 500;
+    cluster.run(20);
+
+    quiet.demand = 0;
+    cluster.run(120);
+
+    assertThat(levers()).containsExactly(Lever.LIMIT, Lever.RETURN);
+  }
+
+  private Disk slowDown(int number) {
+    Disk disk = cluster.disks.get(number);
+    disk.speed /= 10;
+    return disk;
+  }
+
+  private List<Standing> standings() {
+    return cluster.state().slow().stream().map(SlowPart::standing).toList();
+  }
+
+  /** The oldest first. */
+  private List<Lever> levers() {
+    List<Lever> levers = new ArrayList<>();
+    cluster.state().decisions().forEach(decision -> levers.add(0, decision.lever()));
+    return levers;
+  }
+}

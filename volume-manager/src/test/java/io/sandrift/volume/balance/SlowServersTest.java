@@ -1,0 +1,70 @@
+package io.sandrift.volume.balance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.balance.BalanceState.SlowPart;
+import io.sandrift.volume.balance.ServerReport.LatePeer;
+import io.sandrift.volume.balance.ServerReport.Speed;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Three servers whose links carry 100 MB/s, unless a test says otherwise of c. */
+@Tag("D2")
+class SlowServersTest {
+  private static final ServerId C = new ServerId("c");
+
+  @Test
+  void aServerThatOthersWaitForIsSlowIfItsLinkCarriesLittle() {
+    assertThat(slowAfterAMinute(Set.of("a", "b"), 10e6))
+        .extracting(SlowPart::part)
+        .containsExactly(Part.of(C));
+  }
+
+  @Test
+  void aServerWhoseLinkIsOnlyFullIsNotSlow() {
+    assertThat(slowAfterAMinute(Set.of("a", "b"), 95e6)).isEmpty();
+  }
+
+  @Test
+  void oneServersWordIsNotEnough() {
+    assertThat(slowAfterAMinute(Set.of("a"), 10e6)).isEmpty();
+  }
+
+  private static List<SlowPart> slowAfterAMinute(Set<String> witnesses, double linkOfC) {
+    DataPlanner planner = new DataPlanner();
+    BalanceState state = BalanceState.EMPTY;
+    Map<ServerId, Integer> testedAt = new HashMap<>();
+    for (int second = 0; second < 60; second += 2) {
+      List<ServerReport> reports = new ArrayList<>();
+      for (ServerId server : List.of(new ServerId("a"), new ServerId("b"), C)) {
+        Speed link =
+            testedAt.containsKey(server)
+                ? new Speed(server.equals(C) ? linkOfC : 100e6, second - testedAt.get(server))
+                : null;
+        List<LatePeer> late =
+            witnesses.contains(server.value()) ? List.of(new LatePeer(C, 200)) : List.of();
+        reports.add(new ServerReport(server, List.of(), late, link, List.of(), false));
+      }
+      DataPlanner.Outcome outcome =
+          planner.plan(
+              Mode.FULL,
+              state,
+              new Survey(reports, Map.of(), Set.of(), false),
+              Instant.EPOCH,
+              Duration.ofSeconds(second));
+      for (Part part : outcome.tests()) {
+        testedAt.put(part.server(), second);
+      }
+      state = outcome.state();
+    }
+    return state.slow();
+  }
+}

@@ -1,0 +1,47 @@
+package io.sandrift.volume.placement;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("D2")
+class SlowReplicasTest {
+  private static final ServerId A = new ServerId("a");
+  private static final ServerId B = new ServerId("b");
+  private static final PartitionEntry ENTRY = PartitionEntry.first(List.of(A, B));
+
+  @Test
+  void aSlowPrimaryHandsOver() {
+    assertThat(next(ENTRY, Set.of(A))).isEqualTo(new PlacementStep.HandOver(B));
+  }
+
+  @Test
+  void aSlowPrimaryStaysIfTheOtherCopyIsSlowToo() {
+    assertThat(next(ENTRY, Set.of(A, B))).isEqualTo(new PlacementStep.Rest());
+  }
+
+  @Test
+  void theLeadReturnsOnlyOnceThePreferredCopyIsWell() {
+    PartitionEntry handedOver = ENTRY.next(List.of(B, A));
+
+    assertThat(next(handedOver, Set.of(A))).isEqualTo(new PlacementStep.Rest());
+    assertThat(next(handedOver, Set.of())).isEqualTo(new PlacementStep.HandOver(A));
+  }
+
+  private static PlacementStep next(PartitionEntry entry, Set<ServerId> slow) {
+    Topology.Site site = new Topology.Site("", 1);
+    Topology servers = new Topology(Map.of(A, site, B, site), Set.of(), Set.of(), Set.of());
+    return ReplicaPolicy.next(
+        new Situation(0, entry, 2, Set.of(), true, List.of(), slow),
+        servers,
+        new Shares(new PartitionMap(VolumeId.random(), 0, List.of(entry)), 2, servers));
+  }
+}
