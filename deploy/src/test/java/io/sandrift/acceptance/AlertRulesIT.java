@@ -250,7 +250,7 @@ class AlertRulesIT {
   void aVolumeGrowsSteadily() throws Exception {
     awaitSilence(GROWING);
     cluster.createVolume(
-        "growing", Map.of("sizeBytes", 32 * MIB, "partitions", 1, "stripeUnitBytes", 1 << 16));
+        "growing", Map.of("sizeBytes", 52 * MIB, "partitions", 1, "stripeUnitBytes", 1 << 16));
     AtomicInteger units = new AtomicInteger();
     try (BlockDevice volume = open("growing")) {
       awaitFiring(

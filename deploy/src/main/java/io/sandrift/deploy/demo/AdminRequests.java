@@ -14,6 +14,8 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Objects;
@@ -68,13 +70,33 @@ record AdminRequests(HostPort admin) {
 
   /** Whether this server has heard of about the same capacity from each of so many servers. */
   boolean knowsEqualCapacities(int servers) throws IOException {
-    HttpURLConnection request = open("/v1/load", ANSWER_LIMIT);
+    LongSummaryStatistics bytes = new LongSummaryStatistics();
+    for (JsonNode server : get("/v1/load").path("servers")) {
+      bytes.accept(server.path("capacityBytes").asLong());
+    }
+    return bytes.getCount() >= servers && bytes.getMin() > 0.9 * bytes.getMax();
+  }
+
+  /** The planner's decisions in words, the oldest first. */
+  List<String> decisions() throws IOException {
+    List<String> lines = new ArrayList<>();
+    for (JsonNode each : get("/v1/balance").path("decisions")) {
+      lines.add(
+          0,
+          "%tT the planner %s: %s (%s)"
+              .formatted(
+                  Instant.parse(each.path("at").asText()).toEpochMilli(),
+                  each.path("advice").asBoolean() ? "advises" : "decides",
+                  each.path("action").asText(),
+                  each.path("reason").asText()));
+    }
+    return lines;
+  }
+
+  private JsonNode get(String path) throws IOException {
+    HttpURLConnection request = open(path, ANSWER_LIMIT);
     try (InputStream answer = request.getInputStream()) {
-      LongSummaryStatistics bytes = new LongSummaryStatistics();
-      for (JsonNode server : Json.MAPPER.readTree(answer).path("servers")) {
-        bytes.accept(server.path("capacityBytes").asLong());
-      }
-      return bytes.getCount() >= servers && bytes.getMin() > 0.9 * bytes.getMax();
+      return Json.MAPPER.readTree(answer);
     } finally {
       request.disconnect();
     }

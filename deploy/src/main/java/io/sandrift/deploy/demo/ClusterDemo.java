@@ -4,6 +4,7 @@ import io.sandrift.server.node.setup.LocalZooKeeper;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.settings.HostPort;
 import io.sandrift.server.settings.ServerSettings;
+import io.sandrift.server.store.file.SimulatedSlowDisk;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
@@ -18,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
@@ -41,6 +43,7 @@ final class ClusterDemo implements VolumeListener {
       HostPort admin,
       VolumeSpec volume,
       boolean isSkewed,
+      boolean hasSlowDisk,
       Duration restartAfter) {}
 
   private final Wishes wishes;
@@ -52,6 +55,7 @@ final class ClusterDemo implements VolumeListener {
   private final Set<VolumeId> told = ConcurrentHashMap.newKeySet();
 
   private volatile @Nullable SkewedLoad clients;
+  private volatile @Nullable SlowDiskShow show;
   private volatile boolean isReady;
 
   private ClusterDemo(Wishes wishes, HostPort group, DemoCluster cluster, PrintWriter out) {
@@ -71,15 +75,20 @@ final class ClusterDemo implements VolumeListener {
               + " can be reached from other machines, and a demo asks for no token; use 127.0.0.1");
     }
     HostPort group = Ports.group(wishes.portal());
+    Path marker = SlowDiskShow.marker(directory);
+    Files.deleteIfExists(marker);
     try (AdminForwarder forwarder = new AdminForwarder(Ports.listen(wishes.admin(), "--admin"))) {
       DemoCluster cluster =
           new DemoCluster(
               directory,
               LocalZooKeeper.start(directory.withZooKeeper()),
-              wishes.isSkewed() ? SkewedLoad.SERVER_FLAGS : List.of());
+              wishes.isSkewed() ? SkewedLoad.SERVER_FLAGS : List.of(),
+              wishes.hasSlowDisk()
+                  ? List.of("-D" + SimulatedSlowDisk.PROPERTY + "=" + marker)
+                  : List.of());
       ClusterDemo demo = new ClusterDemo(wishes, group, cluster, out);
       Runtime.getRuntime().addShutdownHook(new Thread(demo::stop, "stop"));
-      cluster.start(wishes.servers(), group, wishes.portal(), wishes.admin());
+      cluster.start(wishes.servers(), group, wishes.portal(), wishes.admin(), demo::tell);
       forwarder.start(cluster::admins);
       HostPort admin = wishes.admin().withPort(forwarder.port());
       demo.addDisks(directory);
@@ -87,6 +96,9 @@ final class ClusterDemo implements VolumeListener {
       demo.greet(version, directory, admin);
       demo.tellOfGain();
       cluster.revive(wishes.restartAfter(), demo::tell);
+      if (wishes.hasSlowDisk()) {
+        demo.showSlowDisk(marker, new AdminRequests(admin));
+      }
       new CountDownLatch(1).await();
     }
   }
@@ -132,6 +144,18 @@ final class ClusterDemo implements VolumeListener {
       load.start();
       admin.setPolicy("{\"policy\":\"adaptive\"}");
     }
+  }
+
+  private void showSlowDisk(Path marker, AdminRequests admin)
+      throws IOException, InterruptedException {
+    VolumeName name = SlowDiskShow.VOLUME.name();
+    for (HostPort server : cluster.admins()) {
+      new AdminRequests(server).create(SlowDiskShow.VOLUME, REPLICAS);
+    }
+    Patience.within(REPLICAS_LIMIT, () -> cluster.isRedundant(name));
+    SlowDiskShow started = new SlowDiskShow(marker, admin, this::tell);
+    show = started;
+    started.start(Banner.url(group.toString(), name));
   }
 
   private void tellOfGain() {
@@ -246,6 +270,7 @@ final class ClusterDemo implements VolumeListener {
     if (load != null) {
       load.close();
     }
+    Optional.ofNullable(show).ifPresent(SlowDiskShow::close);
     cluster.close();
     if (isReady) {
       Runtime.getRuntime().halt(ExitCode.OK);

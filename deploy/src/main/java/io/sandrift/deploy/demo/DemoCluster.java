@@ -39,13 +39,19 @@ final class DemoCluster implements AutoCloseable {
   private final ZooKeeperVolumeCatalog catalog;
   private final List<DemoServer> servers = new CopyOnWriteArrayList<>();
   private final List<String> moreFlags;
+  private final List<String> javaOptions;
   private volatile boolean isClosed;
 
   /**
    * @param zookeeper closed with this object
    * @param moreFlags for every server
    */
-  DemoCluster(DemoDirectory directory, LocalZooKeeper zookeeper, List<String> moreFlags) {
+  DemoCluster(
+      DemoDirectory directory,
+      LocalZooKeeper zookeeper,
+      List<String> moreFlags,
+      List<String> javaOptions) {
+    this.javaOptions = javaOptions;
     this.moreFlags = moreFlags;
     this.directory = directory;
     this.zookeeper = zookeeper;
@@ -57,7 +63,7 @@ final class DemoCluster implements AutoCloseable {
   /**
    * Starts the servers, at the ports after {@code portal} and {@code admin}, and waits for them.
    */
-  void start(int count, HostPort group, HostPort portal, HostPort admin)
+  void start(int count, HostPort group, HostPort portal, HostPort admin, Consumer<String> tell)
       throws IOException, InterruptedException {
     synchronized (this) {
       client.start();
@@ -65,17 +71,18 @@ final class DemoCluster implements AutoCloseable {
       for (int number = 1; number <= count && !isClosed; number++) {
         List<String> flags =
             flags(number, group, Ports.after(portal, number), Ports.after(admin, number));
-        servers.add(DemoServer.start(directory, number, flags));
+        servers.add(DemoServer.start(directory, number, javaOptions, flags));
       }
     }
     for (DemoServer server : servers) {
-      awaitRegistered(server);
+      awaitRegistered(server, tell);
     }
   }
 
   /** This process learns of a server's registration a moment after the server is ready. */
-  private void awaitRegistered(DemoServer server) throws IOException, InterruptedException {
-    server.awaitReady(READY_LIMIT);
+  private void awaitRegistered(DemoServer server, Consumer<String> tell)
+      throws IOException, InterruptedException {
+    server.awaitReady(READY_LIMIT, tell);
     Patience.within(READY_LIMIT, () -> isClosed || membership.find(server.id()).isPresent());
   }
 
@@ -111,7 +118,7 @@ final class DemoCluster implements AutoCloseable {
             server.id() + " has ended, and is started again in " + pause.toSeconds() + " s");
         TimeUnit.MILLISECONDS.sleep(pause.toMillis());
         server.startAgain();
-        awaitRegistered(server);
+        awaitRegistered(server, tell);
         tell.accept(server.id() + " is back\n" + line(server));
       } catch (IOException e) {
         if (!isClosed) {

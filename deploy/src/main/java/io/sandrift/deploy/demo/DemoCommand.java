@@ -49,6 +49,7 @@ import picocli.CommandLine.Spec;
     footer = {
       "  sandrift demo",
       "  sandrift demo --skew",
+      "  sandrift demo --slow-disk",
       "  sandrift demo --servers 1",
       "  sandrift demo --portal 127.0.0.1:0 --admin 127.0.0.1:0 --data-dir /tmp/try"
     })
@@ -99,6 +100,12 @@ public final class DemoCommand implements Runnable {
           "Also start clients that all come to the first server, and give each server a slow link."
               + " Watch on the dashboard how they are spread, and what they gain.")
   private boolean skew;
+
+  @Option(
+      names = "--slow-disk",
+      description =
+          "Also start hosts that work on a scratch volume, and then make one disk slow. Watch what they get while the planner finds the disk and replaces its copies.")
+  private boolean slowDisk;
 
   @Option(
       names = "--volume",
@@ -153,6 +160,10 @@ public final class DemoCommand implements Runnable {
       throw new ParameterException(
           spec.commandLine(), "--skew needs servers to spread clients over, two or more");
     }
+    if (slowDisk && (skew || servers == 1)) {
+      throw new ParameterException(
+          spec.commandLine(), "--slow-disk needs two or more servers, and doesn't go with --skew");
+    }
     SettingsReader settings =
         new SettingsReader()
             .flag(ServerSettings.DATA_DIR, DemoDirectory.dataOf(directory, 1).toString())
@@ -200,6 +211,6 @@ public final class DemoCommand implements Runnable {
           "--portal and --admin take one address each, with " + servers + " ports after it");
     }
     return new ClusterDemo.Wishes(
-        servers, portals.get(0), api, wanted, skew, Duration.ofSeconds(restartAfter));
+        servers, portals.get(0), api, wanted, skew, slowDisk, Duration.ofSeconds(restartAfter));
   }
 }

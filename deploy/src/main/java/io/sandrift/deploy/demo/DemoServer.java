@@ -12,6 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * One server of a demo, as a child process. The server stops when its standard input closes, which
@@ -20,6 +23,8 @@ import java.util.concurrent.TimeUnit;
 final class DemoServer {
 
   private static final int TOLD_LINES = 20;
+  private static final Pattern RECOVERY =
+      Pattern.compile("sandrift cluster recover --admin [^']+(?=')");
 
   private final ServerId id;
   private final Path log;
@@ -36,7 +41,8 @@ final class DemoServer {
   }
 
   /** Starts the server with this process's Java and Java options, and an empty log. */
-  static DemoServer start(DemoDirectory directory, int number, List<String> flags)
+  static DemoServer start(
+      DemoDirectory directory, int number, List<String> javaOptions, List<String> flags)
       throws IOException {
     String id = DemoDirectory.idOf(number);
     List<String> command = new ArrayList<>();
@@ -44,6 +50,7 @@ final class DemoServer {
     ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
         .filter(argument -> !argument.startsWith("-agentlib") && !argument.startsWith("-javaagent"))
         .forEach(command::add);
+    command.addAll(javaOptions);
     command.addAll(List.of("-cp", System.getProperty("java.class.path")));
     command.addAll(List.of("io.sandrift.deploy.Sandrift", "server", "--until-eof"));
     command.addAll(flags);
@@ -73,14 +80,24 @@ final class DemoServer {
   }
 
   /**
-   * Waits for the server's banner.
+   * Waits for the server's banner. If the catalog is lost, tells the user, and waits without a
+   * limit.
    *
    * @throws IOException with the end of the server's log, if no banner appears
    */
-  void awaitReady(Duration limit) throws IOException, InterruptedException {
+  void awaitReady(Duration limit, Consumer<String> tell) throws IOException, InterruptedException {
+    Patience.Condition isOver =
+        () -> !process().isAlive() || said().contains("'" + id + "' is ready");
     boolean isInTime =
-        Patience.within(
-            limit, () -> !process().isAlive() || said().contains("'" + id + "' is ready"));
+        Patience.within(limit, () -> isOver.holds() || RECOVERY.matcher(said()).find());
+    Matcher advice = RECOVERY.matcher(said());
+    if (advice.find() && !isOver.holds()) {
+      tell.accept(
+          id
+              + " waits, because ZooKeeper's catalog is lost or older than the data. The demo goes on once you have run this in another terminal:\n  "
+              + advice.group());
+      isInTime = Patience.within(Duration.ofNanos(Long.MAX_VALUE), isOver);
+    }
     if (!isInTime || !process().isAlive()) {
       List<String> lines = said().lines().toList();
       throw new IOException(

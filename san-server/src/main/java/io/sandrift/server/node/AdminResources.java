@@ -353,7 +353,7 @@ final class AdminResources {
             new NodeRoles(distribution, cluster.portals().group()),
             this::clusterId,
             () -> imports.warningsAfter(jobs.reporting().warningsAfter(history.warnings()))),
-        new UsersResource(volumes.access().users(), clock));
+        new UsersResource(volumes.access().users(), older, clock));
   }
 
   private List<AdminResource> monitoring() {
@@ -363,10 +363,10 @@ final class AdminResources {
         new AuditResource(jobs.audit(), status, questions, history.alerts()::goneSince),
         new TrendsResource(history.trends(), storage.self(), history::keepers, questions, clock),
         new CapacityResource(history.capacity(), history::keepers, questions),
-        new LoadResource(load, load::trend, load::nodeReports),
+        new LoadResource(load, distribution::isDraining, load::trend, load::nodeReports),
         parts.add(
             new EventsResource(
-                () -> LoadResource.view(load.get(), false),
+                () -> LoadResource.view(load.get(), distribution::isDraining, false),
                 new ChangeStamps(storage.zookeeper(), distribution.lists()::stamp)::now)),
         new DashboardResource(),
         new MetricsResource(

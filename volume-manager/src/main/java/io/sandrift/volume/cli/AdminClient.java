@@ -61,6 +61,8 @@ public final class AdminClient {
     }
   }
 
+  static final String USUAL_ADDRESS = "127.0.0.1:8480";
+
   private final URI server;
   private final @Nullable String token;
   private final @Nullable SSLSocketFactory tls;
@@ -243,8 +245,10 @@ public final class AdminClient {
               + server
               + " ("
               + reason(e)
-              + "); start one with 'sandrift demo' or 'sandrift server', or give its admin address"
-              + " with --admin or SANDRIFT_ADMIN",
+              + "); "
+              + (USUAL_ADDRESS.equals(server.getAuthority()) && LocalServer.isHidden()
+                  ? "only root can look up this machine's server, so repeat the command with sudo, or give --admin, --admin-ca and your --token-file"
+                  : "start one with 'sandrift demo' or 'sandrift server', or give its admin address with --admin or SANDRIFT_ADMIN"),
           e);
     }
   }

@@ -1,11 +1,14 @@
 package io.sandrift.volume.cli;
 
 import io.sandrift.volume.files.SecretFile;
+import io.sandrift.volume.files.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
@@ -14,6 +17,8 @@ import picocli.CommandLine.Spec;
 
 /** The options for the server's address and the user's credentials. */
 public final class AdminOption {
+
+  private static final Pattern USER_TOKEN = Pattern.compile("\\s*sdt_(?:\\s*[\\w-]){43}(?!\\S)");
 
   @Option(
       names = "--admin",
@@ -58,12 +63,16 @@ public final class AdminOption {
   private AdminClient client(@Nullable String named) {
     String token = token();
     String trusted = authority == null || authority.isEmpty() ? null : authority;
-    LocalServer local = named == null ? LocalServer.find().orElse(null) : null;
+    // Root's token is safe at another address too, if only the cluster's authority is trusted
+    // there.
+    boolean mayBeOurs =
+        named == null || (token == null && trusted == null && named.strip().startsWith("https://"));
+    LocalServer local = mayBeOurs ? LocalServer.find().orElse(null) : null;
     if (local == null) {
-      return AdminClient.at(named == null ? "127.0.0.1:8480" : named, token, trusted);
+      return AdminClient.at(named == null ? AdminClient.USUAL_ADDRESS : named, token, trusted);
     }
     return AdminClient.at(
-        local.address(),
+        named == null ? local.address() : named,
         token == null ? read(Path.of(local.tokenFile())) : token,
         trusted == null ? local.authorityFile() : trusted);
   }
@@ -81,16 +90,30 @@ public final class AdminOption {
     }
     String given = Optional.ofNullable(System.getenv("SANDRIFT_TOKEN")).orElse("").strip();
     if (!given.isEmpty()) {
-      return given;
+      return pasted(given);
     }
     Path usual = Path.of(System.getProperty("user.home", ""), ".config", "sandrift", "token");
     return Files.isReadable(usual) ? read(usual) : null;
   }
 
+  /** The first line without "Bearer", or a user's token that was wrapped over several lines. */
+  static String pasted(String text) {
+    String bare = text.replaceFirst("(?i)^\\h*Bearer\\s+", "");
+    Matcher token = USER_TOKEN.matcher(bare);
+    return token.lookingAt()
+        ? token.group().replaceAll("\\s", "")
+        : TextFile.firstLine(bare).strip();
+  }
+
   /** Reads a token from a file that only its owner can read. */
   static String read(Path file) {
     try {
-      return SecretFile.token(file);
+      SecretFile.requirePrivate(file);
+      String token = pasted(TextFile.read(file));
+      if (token.isEmpty()) {
+        throw new IOException(file + " has no secret in its first line");
+      }
+      return token;
     } catch (IOException e) {
       throw new CommandFailure(ExitCode.USAGE, "--token-file: " + e.getMessage(), e);
     }

@@ -20,9 +20,18 @@ public record LocalServer(String address, String authorityFile, String tokenFile
 
   private static final int FORMAT = 1;
 
+  private static Path directory() {
+    return Path.of(System.getenv().getOrDefault("SANDRIFT_CLUSTER_DIR", USUAL_DIRECTORY));
+  }
+
+  /** Whether this machine may have a server that only root can find. */
+  static boolean isHidden() {
+    Path file = directory().resolve(FILE);
+    return !Files.notExists(file) && !Files.isReadable(file);
+  }
+
   static Optional<LocalServer> find() {
-    Path file =
-        Path.of(System.getenv().getOrDefault("SANDRIFT_CLUSTER_DIR", USUAL_DIRECTORY), FILE);
+    Path file = directory().resolve(FILE);
     if (!Files.isReadable(file)) {
       return Optional.empty();
     }

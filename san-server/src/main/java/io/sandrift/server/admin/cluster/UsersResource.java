@@ -7,6 +7,7 @@ import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Caller;
 import io.sandrift.server.admin.http.Exchange;
+import io.sandrift.server.admin.http.OlderServers;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
@@ -14,20 +15,28 @@ import io.sandrift.server.admin.http.Scope;
 import io.sandrift.server.admin.http.Tokens;
 import io.sandrift.server.admin.http.User;
 import io.sandrift.server.admin.http.Users;
+import io.sandrift.server.net.peer.Feature;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** {@code /v1/users}: the API's users; and {@code /v1/whoami}. */
 public final class UsersResource implements AdminResource {
 
+  private static final String LIFETIME = "expiresInSeconds";
+  private static final Duration LONGEST_LIFETIME = Duration.ofDays(3650);
+
   private final Users users;
+  private final OlderServers older;
   private final InstantSource clock;
 
-  public UsersResource(Users users, InstantSource clock) {
+  public UsersResource(Users users, OlderServers older, InstantSource clock) {
+    this.older = older;
     this.users = Objects.requireNonNull(users);
     this.clock = Objects.requireNonNull(clock);
   }
@@ -62,7 +71,7 @@ public final class UsersResource implements AdminResource {
   }
 
   private void create(Exchange exchange) {
-    RequestBody body = exchange.body("name", "role", "prefix", "quotaBytes");
+    RequestBody body = exchange.body("name", "role", "prefix", "quotaBytes", LIFETIME);
     String token = Tokens.make();
     User user;
     try {
@@ -74,7 +83,8 @@ public final class UsersResource implements AdminResource {
               Tokens.hash(token),
               now,
               now,
-              scope(body));
+              scope(body),
+              lifetime(body).filter(time -> !time.isZero()).map(now::plus).orElse(null));
     } catch (IllegalArgumentException e) {
       throw new Problem(422, String.valueOf(e.getMessage()));
     }
@@ -88,6 +98,21 @@ public final class UsersResource implements AdminResource {
     }
     exchange.secret();
     exchange.created("/v1/users/" + user.name(), view(user).put("token", token));
+  }
+
+  private Optional<Duration> lifetime(RequestBody body) {
+    long seconds = body.integer(LIFETIME, 0);
+    if (seconds < 0 || seconds > LONGEST_LIFETIME.toSeconds()) {
+      throw new Problem(
+          422,
+          "a token lasts up to "
+              + LONGEST_LIFETIME.toDays()
+              + " days; give 0 for one that never expires");
+    }
+    if (seconds > 0) {
+      older.requireNone(Feature.EXPIRING_TOKENS, "tokens can't expire");
+    }
+    return body.has(LIFETIME) ? Optional.of(Duration.ofSeconds(seconds)) : Optional.empty();
   }
 
   private @Nullable Scope scope(RequestBody body) {
@@ -137,12 +162,17 @@ public final class UsersResource implements AdminResource {
   }
 
   private void rotate(Exchange exchange) {
+    Optional<Duration> lifetime =
+        exchange.hasBody() ? lifetime(exchange.body(LIFETIME)) : Optional.empty();
     User user = find(exchange);
     String token = Tokens.make();
     Instant now = clock.instant().truncatedTo(ChronoUnit.MILLIS);
     User changed =
         users
-            .update(user.name(), former -> former.withToken(Tokens.hash(token), now))
+            .update(
+                user.name(),
+                former ->
+                    former.withToken(Tokens.hash(token), now, lifetime.orElse(former.lifetime())))
             .orElseThrow(() -> missing(user.name()));
     exchange.secret();
     exchange.answer(view(changed).put("token", token));
@@ -171,14 +201,17 @@ public final class UsersResource implements AdminResource {
   }
 
   private static ObjectNode view(User user) {
-    return withScope(
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("name", user.name())
-            .put("role", user.role().toString())
-            .put("created", user.created().toString())
-            .put("rotated", user.rotated().toString()),
-        user.scope());
+    ObjectNode view =
+        withScope(
+            JsonNodeFactory.instance
+                .objectNode()
+                .put("name", user.name())
+                .put("role", user.role().toString())
+                .put("created", user.created().toString())
+                .put("rotated", user.rotated().toString()),
+            user.scope());
+    Instant expires = user.expires();
+    return expires == null ? view : view.put("expires", expires.toString());
   }
 
   private static ObjectNode withScope(ObjectNode view, @Nullable Scope scope) {

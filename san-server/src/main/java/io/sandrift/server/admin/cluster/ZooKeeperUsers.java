@@ -35,6 +35,9 @@ public final class ZooKeeperUsers implements Users, AutoCloseable {
   /** Versions that don't know scopes can't read this format, and so refuse the token. */
   private static final int FORMAT_WITH_SCOPE = 2;
 
+  /** Likewise for versions that would accept the token for ever. */
+  private static final int FORMAT_WITH_EXPIRY = 3;
+
   /** Every token that arrives is compared with that of each user. */
   private static final int MOST = 1000;
 
@@ -46,7 +49,8 @@ public final class ZooKeeperUsers implements Users, AutoCloseable {
       String tokenHash,
       String created,
       String rotated,
-      @Nullable Scope scope) {}
+      @Nullable Scope scope,
+      @Nullable String expires) {}
 
   private final ZnodeTable<User> table;
 
@@ -113,28 +117,31 @@ public final class ZooKeeperUsers implements Users, AutoCloseable {
   }
 
   private static byte[] encode(User user) {
+    Instant expires = user.expires();
     return Json.stored(
-        user.scope() == null ? FORMAT : FORMAT_WITH_SCOPE,
+        expires != null ? FORMAT_WITH_EXPIRY : user.scope() == null ? FORMAT : FORMAT_WITH_SCOPE,
         new Stored(
             user.name(),
             user.role().toString(),
             user.tokenHash(),
             user.created().toString(),
             user.rotated().toString(),
-            user.scope()));
+            user.scope(),
+            expires == null ? null : expires.toString()));
   }
 
   /** A user whose record can't be read has no access, which is the safe side. */
   static @Nullable User decode(ChildData znode) {
     try {
-      Stored stored = Json.readStored(znode.getData(), FORMAT_WITH_SCOPE, Stored.class);
+      Stored stored = Json.readStored(znode.getData(), FORMAT_WITH_EXPIRY, Stored.class);
       return new User(
           stored.name(),
           Role.valueOf(stored.role().toUpperCase(Locale.ROOT)),
           Objects.requireNonNull(stored.tokenHash()),
           Instant.parse(stored.created()),
           Instant.parse(stored.rotated()),
-          stored.scope());
+          stored.scope(),
+          stored.expires() == null ? null : Instant.parse(stored.expires()));
     } catch (IOException | RuntimeException e) {
       log.error("Ignoring {}: {}", znode.getPath(), e.toString());
       return null;

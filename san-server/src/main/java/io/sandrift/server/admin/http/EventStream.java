@@ -7,10 +7,12 @@ import jakarta.servlet.WriteListener;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -91,6 +93,10 @@ public final class EventStream {
   /** Ends it. May be called twice. */
   public void close() {
     end.complete(null);
+  }
+
+  void closeAfter(Duration time) {
+    end.completeOnTimeout(null, time.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   private synchronized void write() {

@@ -195,9 +195,13 @@ public final class Exchange {
     return parsed;
   }
 
+  public boolean hasBody() {
+    return bytes().length > 0;
+  }
+
   /** Refuses a body that has any fields. The body may be absent. */
   public void expectNoFields() {
-    if (bytes().length > 0) {
+    if (hasBody()) {
       body();
     }
   }

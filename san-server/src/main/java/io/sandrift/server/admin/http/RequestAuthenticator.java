@@ -3,6 +3,8 @@ package io.sandrift.server.admin.http;
 import io.javalin.http.Context;
 import java.net.InetAddress;
 import java.net.URI;
+import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Locale;
 import java.util.Map;
@@ -28,6 +30,8 @@ public final class RequestAuthenticator {
   /** The limit for one user: about as many pages as a person keeps open. */
   static final int MOST_STREAMS_OF_USER = 16;
 
+  private static final String INVALID_TOKEN = "Bearer realm=\"sandrift\", error=\"invalid_token\"";
+
   /**
    * The user of an open stream.
    *
@@ -38,6 +42,7 @@ public final class RequestAuthenticator {
   private final InetAddress listening;
   private final boolean asksForToken;
   private final Users users;
+  private final InstantSource clock;
   private final @Nullable String firstTokenHash;
   private final FailedLoginLimiter failures;
 
@@ -57,6 +62,7 @@ public final class RequestAuthenticator {
     this.listening = Objects.requireNonNull(listening);
     this.asksForToken = asksForToken || !listening.isLoopbackAddress();
     this.users = users;
+    this.clock = clock;
     this.firstTokenHash = firstToken == null ? null : Tokens.hash(firstToken);
     this.failures = new FailedLoginLimiter(clock);
     users.onChange(this::closeStreams);
@@ -119,11 +125,20 @@ public final class RequestAuthenticator {
             429, "too many wrong tokens came from " + address + "; repeat in " + blocked + " s");
       }
       failures.failed(address);
-      context.header("WWW-Authenticate", "Bearer realm=\"sandrift\", error=\"invalid_token\"");
+      context.header("WWW-Authenticate", INVALID_TOKEN);
       throw new Problem(
           401,
           "invalid-token",
           "the token is nobody's; it may have been rotated or its user deleted");
+    }
+    Instant expires = expiry(token.get()).orElse(Instant.MAX);
+    if (!clock.instant().isBefore(expires)) {
+      context.header("WWW-Authenticate", INVALID_TOKEN);
+      throw new Problem(
+          401,
+          "invalid-token",
+          "the token expired at %s; an admin gets a new one with 'sandrift user rotate %s'"
+              .formatted(expires, caller.name()));
     }
     if (!caller.role().covers(needed)) {
       throw new Problem(
@@ -157,8 +172,15 @@ public final class RequestAuthenticator {
   void opened(Context context, Caller caller, EventStream stream) {
     streams.put(stream, new Listener(caller.name(), token(context).orElse("")));
     stream.onEnd(() -> streams.remove(stream));
+    token(context)
+        .flatMap(this::expiry)
+        .ifPresent(end -> stream.closeAfter(Duration.between(clock.instant(), end)));
     // The token may have ended between the request and now.
     closeStreams();
+  }
+
+  private Optional<Instant> expiry(String token) {
+    return users.ofToken(token).map(User::expires);
   }
 
   private void closeStreams() {

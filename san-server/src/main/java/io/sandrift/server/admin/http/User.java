@@ -1,5 +1,6 @@
 package io.sandrift.server.admin.http;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param created when the user was made
  * @param rotated when the present token was made
  * @param scope null if the role holds for the whole cluster
+ * @param expires when the token stops working; null for never
  */
 public record User(
     String name,
@@ -21,7 +23,8 @@ public record User(
     String tokenHash,
     Instant created,
     Instant rotated,
-    @Nullable Scope scope) {
+    @Nullable Scope scope,
+    @Nullable Instant expires) {
 
   private static final Pattern NAME = Pattern.compile("[a-z0-9]([a-z0-9._@+-]{0,61}[a-z0-9])?");
 
@@ -32,15 +35,25 @@ public record User(
     }
   }
 
-  public User withToken(String hash, Instant now) {
-    return new User(name, role, hash, created, now, scope);
+  /**
+   * @param lifetime of the token; zero for no end
+   */
+  public User withToken(String hash, Instant now, Duration lifetime) {
+    return new User(
+        name, role, hash, created, now, scope, lifetime.isZero() ? null : now.plus(lifetime));
+  }
+
+  /** For how long the present token was made; zero if it has no end. */
+  public Duration lifetime() {
+    return expires == null ? Duration.ZERO : Duration.between(rotated, expires);
   }
 
   /** Leaves a user without a scope as it is. */
   public User withQuota(long bytes) {
     return scope == null
         ? this
-        : new User(name, role, tokenHash, created, rotated, new Scope(scope.prefix(), bytes));
+        : new User(
+            name, role, tokenHash, created, rotated, new Scope(scope.prefix(), bytes), expires);
   }
 
   /** The name, if a user can have it. */

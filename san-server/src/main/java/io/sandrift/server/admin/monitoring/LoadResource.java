@@ -24,6 +24,7 @@ import io.sandrift.server.monitoring.alert.LoadFindings;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** {@code /v1/load}: the load of the whole system, as the server that answers sees it. */
@@ -32,6 +33,7 @@ public final class LoadResource implements AdminResource {
   private static final int MAX_POINTS = 600;
 
   private final Supplier<SystemLoad> load;
+  private final Predicate<ServerId> isDrained;
   private final Supplier<List<TrendPoint>> trend;
   private final Supplier<List<NodeReport>> nodes;
 
@@ -41,8 +43,10 @@ public final class LoadResource implements AdminResource {
    */
   public LoadResource(
       Supplier<SystemLoad> load,
+      Predicate<ServerId> isDrained,
       Supplier<List<TrendPoint>> trend,
       Supplier<List<NodeReport>> nodes) {
+    this.isDrained = isDrained;
     this.nodes = Objects.requireNonNull(nodes);
     this.load = Objects.requireNonNull(load);
     this.trend = Objects.requireNonNull(trend);
@@ -56,7 +60,7 @@ public final class LoadResource implements AdminResource {
             "/v1/load",
             Role.VIEWER,
             exchange -> {
-              ObjectNode view = view(load.get(), exchange.flag("details"));
+              ObjectNode view = view(load.get(), isDrained, exchange.flag("details"));
               ArrayNode list = view.putArray("nodes");
               nodes.get().forEach(node -> list.add(node(node)));
               exchange.answer(view);
@@ -73,9 +77,11 @@ public final class LoadResource implements AdminResource {
   /**
    * The load as JSON.
    *
+   * @param isDrained tells a drain from a server that the planner has set aside
    * @param hasDetails with each server's heaviest resources and sessions
    */
-  public static ObjectNode view(SystemLoad load, boolean hasDetails) {
+  public static ObjectNode view(
+      SystemLoad load, Predicate<ServerId> isDrained, boolean hasDetails) {
     ObjectNode view =
         JsonNodeFactory.instance
             .objectNode()
@@ -84,17 +90,23 @@ public final class LoadResource implements AdminResource {
             .put("max", rounded(load.max()))
             .put("imbalance", rounded(load.imbalance()));
     ArrayNode servers = view.putArray("servers");
-    load.servers().values().forEach(server -> servers.add(server(server, hasDetails)));
+    load.servers()
+        .values()
+        .forEach(
+            server -> servers.add(server(server, isDrained.test(server.server()), hasDetails)));
     return view;
   }
 
-  private static ObjectNode server(ServerLoad server, boolean hasDetails) {
+  private static ObjectNode server(ServerLoad server, boolean isDrained, boolean hasDetails) {
     ObjectNode view =
         JsonNodeFactory.instance
             .objectNode()
             .put("server", server.server().value())
             .put("liveness", lowerCase(server.liveness()))
-            .put("draining", server.isDraining());
+            .put("draining", isDrained);
+    if (server.isDraining() && !isDrained) {
+      view.put("aside", true);
+    }
     server.services().stream().sorted().forEach(view.putArray("services")::add);
     view.put("heardAt", server.heardAt().toString())
         .put("pressure", rounded(server.pressure().value()))

@@ -50,6 +50,11 @@ public record Alert(
     return new Alert(name, severity, server, summary, others, sinceMillis, updatedMillis);
   }
 
+  /** The same alert with other words, and without its volumes. */
+  public Alert saying(String words) {
+    return new Alert(name, severity, server, words, List.of(), sinceMillis, updatedMillis);
+  }
+
   public boolean is(AlertType type) {
     return name.equals(type.toString());
   }

@@ -34,6 +34,9 @@ public final class Capacity {
   private static final Duration FIRST_SAMPLE_LIMIT = LoadMonitor.WINDOW.multipliedBy(2);
   private static final Duration LOOK_EVERY = Duration.ofMillis(20);
 
+  /** A disk's own alert says better why a server has no space, and gets this long to open. */
+  private static final int ROUNDS_FOR_DISK_ALERT = 5;
+
   private final ServerId self;
   private final Supplier<SystemLoad> load;
   private final ProvisionedSpace promises;
@@ -46,6 +49,7 @@ public final class Capacity {
   private Optional<Forecast> forecast = Optional.empty();
 
   private Instant forecastAt = Instant.EPOCH;
+  private int roundsWithoutSpace;
 
   /**
    * @param trend this server's own trend
@@ -90,17 +94,39 @@ public final class Capacity {
    * space.
    */
   public Optional<Finding> overcommit(long moreBytes) {
+    // A server that is away, or whose disks are, counts with neither its space nor its copies.
+    Map<ServerId, Space> present = servers();
+    present.values().removeIf(space -> space.capacityBytes() == 0);
+    long promised = promisedBytes() - promises.bytesBeside(present.keySet());
     return isKnown()
-        ? SpaceRules.overcommit(servers(), promisedBytes() + moreBytes, overcommitPercent)
+        ? SpaceRules.overcommit(present, promised + moreBytes, overcommitPercent)
         : Optional.empty();
   }
 
   /** Returns the problems with this server's space. */
-  public List<Finding> ownFindings() {
+  public synchronized List<Finding> ownFindings() {
+    Space space = own().orElse(null);
+    if (space == null) {
+      return List.of();
+    }
+    roundsWithoutSpace = space.capacityBytes() > 0 || lacksADisk() ? 0 : roundsWithoutSpace + 1;
+    if (roundsWithoutSpace > ROUNDS_FOR_DISK_ALERT) {
+      return List.of(SpaceRules.noSpace(self));
+    }
     return Stream.concat(
-            own().flatMap(space -> SpaceRules.filling(self, space)).stream(),
-            forecast().flatMap(its -> SpaceRules.fullSoon(self, its)).stream())
+            SpaceRules.filling(self, space).stream(),
+            forecast().flatMap(its -> SpaceRules.fullSoon(self, space, its)).stream())
         .toList();
+  }
+
+  private boolean lacksADisk() {
+    return alerts.get().stream()
+        .filter(alert -> alert.server().equals(self.value()))
+        .anyMatch(
+            alert ->
+                alert.is(AlertType.DISK_MISSING)
+                    || alert.is(AlertType.DISK_FAILED)
+                    || alert.is(AlertType.DISK_HUNG));
   }
 
   /** How long until this server is full; ten years if it isn't filling, or that isn't known yet. */

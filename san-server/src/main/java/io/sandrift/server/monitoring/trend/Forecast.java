@@ -8,8 +8,9 @@ import java.util.Optional;
 
 /**
  * How fast a server's free space shrinks, from any cause. The rate is the median of the slopes
- * between all pairs of readings (Theil-Sen), so that one import, deletion or larger disk isn't
- * mistaken for a trend. Pure.
+ * between all pairs of readings (Theil-Sen), so that one import or deletion isn't mistaken for a
+ * trend. Capacity counts only if it shrinks steadily, as when another program fills the disk, and
+ * not when a disk is taken away. Pure.
  *
  * @param bytesPerSecond below 0 if space is being freed
  * @param basis the period over which the rate was measured
@@ -70,23 +71,34 @@ public record Forecast(long freeBytes, double bytesPerSecond, Duration basis) {
     if (count < LEAST_READINGS) {
       return Optional.empty();
     }
-    double[] free =
-        readings.stream()
-            .mapToDouble(each -> each.get(Quantity.CAPACITY) - each.get(Quantity.USED))
-            .toArray();
+    double[] used = readings.stream().mapToDouble(each -> each.get(Quantity.USED)).toArray();
     long[] seconds = readings.stream().mapToLong(Reading::epochSecond).toArray();
     double[] slopes = new double[count * (count - 1) / 2];
     int pair = 0;
     for (int later = 1; later < count; later++) {
       for (int earlier = 0; earlier < later; earlier++) {
-        slopes[pair++] = (free[earlier] - free[later]) / (seconds[later] - seconds[earlier]);
+        slopes[pair++] = (used[later] - used[earlier]) / (seconds[later] - seconds[earlier]);
       }
     }
     Arrays.sort(slopes);
     return Optional.of(
         new Forecast(
             freeBytes,
-            slopes[(slopes.length - 1) / 2],
+            slopes[(slopes.length - 1) / 2] + steadyLoss(readings),
             Duration.ofSeconds(seconds[count - 1] - seconds[0])));
+  }
+
+  /** The capacity that is lost each second in at least three of four steps. */
+  private static double steadyLoss(List<Reading> readings) {
+    double[] losses = new double[readings.size() - 1];
+    for (int i = 0; i < losses.length; i++) {
+      Reading before = readings.get(i);
+      Reading after = readings.get(i + 1);
+      losses[i] =
+          (before.get(Quantity.CAPACITY) - after.get(Quantity.CAPACITY))
+              / (after.epochSecond() - before.epochSecond());
+    }
+    Arrays.sort(losses);
+    return Math.max(0, losses[(losses.length - 1) / 4]);
   }
 }

@@ -8,6 +8,7 @@ import io.sandrift.volume.partition.PackedMap;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +43,14 @@ public final class ProvisionedSpace implements VolumeListener {
   /** A server's share, by the partitions that it holds. */
   public synchronized long bytesAt(ServerId server) {
     return byServer.getOrDefault(server, 0L);
+  }
+
+  /** The share of all servers but these. */
+  synchronized long bytesBeside(Set<ServerId> servers) {
+    return byServer.keySet().stream()
+        .filter(server -> !servers.contains(server))
+        .mapToLong(this::bytesAt)
+        .sum();
   }
 
   @Override

@@ -2,7 +2,10 @@ package io.sandrift.server.monitoring.trend;
 
 import java.util.Collection;
 
-/** The space of one server, or of several together. */
+/**
+ * The space of one server, or of several together. Without capacity, as when disks are missing, it
+ * counts as neither full nor overcommitted.
+ */
 public record Space(long capacityBytes, long usedBytes, long promisedBytes) {
   public static Space total(Collection<Space> servers, long promisedBytes) {
     return new Space(
@@ -16,10 +19,10 @@ public record Space(long capacityBytes, long usedBytes, long promisedBytes) {
   }
 
   double usedPercent() {
-    return capacityBytes == 0 ? 100 : 100.0 * usedBytes / capacityBytes;
+    return capacityBytes == 0 ? 0 : 100.0 * usedBytes / capacityBytes;
   }
 
   double promisedPercent() {
-    return 100.0 * promisedBytes / Math.max(1, capacityBytes);
+    return capacityBytes == 0 ? 0 : 100.0 * promisedBytes / capacityBytes;
   }
 }

@@ -15,6 +15,10 @@ final class SpaceRules {
   private static final int FILLING_PERCENT = 85;
   private static final int FULL_PERCENT = 97;
   private static final Duration SOON = Duration.ofDays(7);
+
+  /** Imports and rebuilds fill an empty server fast for up to this long, and then end. */
+  private static final Duration BURST = Duration.ofHours(12);
+
   private static final String MAKE_ROOM =
       "; delete snapshots or volumes, run fstrim on the hosts, or add space. If other servers have"
           + " room, run 'sandrift repartition run --rebalance capacity'";
@@ -65,7 +69,18 @@ final class SpaceRules {
                 "server %s is %.0f %% full%s".formatted(server, percent, MAKE_ROOM)));
   }
 
-  static Optional<Finding> fullSoon(ServerId server, Forecast forecast) {
+  static Finding noSpace(ServerId server) {
+    return new Finding(
+        AlertType.STORE_FULL,
+        "server "
+            + server
+            + " has no space for volumes; check 'sandrift disk list', and whether other files fill its disks");
+  }
+
+  static Optional<Finding> fullSoon(ServerId server, Space space, Forecast forecast) {
+    if (space.usedBytes() < space.freeBytes() && forecast.basis().compareTo(BURST) < 0) {
+      return Optional.empty();
+    }
     return forecast
         .fullIn()
         .filter(time -> forecast.isReliable() && !time.isZero() && time.compareTo(SOON) < 0)

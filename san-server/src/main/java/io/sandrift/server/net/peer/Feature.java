@@ -59,6 +59,7 @@ public enum Feature {
   IMMUTABLE_BACKUPS(4),
   /** Writes that the replicas sync without a flush. */
   DURABLE_WRITES(5),
+  EXPIRING_TOKENS(5),
   /** Reporting to the planner, and following its standings, limits and classes of disks. */
   BALANCE(5);
 

@@ -108,6 +108,7 @@ public final class SystemFiles implements FileLayer {
 
     @Override
     public void read(ByteBuffer destination, long position) throws IOException {
+      SimulatedSlowDisk.access(path);
       long at = position;
       while (destination.hasRemaining()) {
         int count = channel.read(destination, at);
@@ -121,6 +122,9 @@ public final class SystemFiles implements FileLayer {
 
     @Override
     public boolean readCached(ByteBuffer destination, long position) throws IOException {
+      if (SimulatedSlowDisk.holds(path)) {
+        return false;
+      }
       if (linux == null || !linux.knowsItsCache() || !destination.isDirect() || !channel.isOpen()) {
         // A disk that must stop nobody can't be read on the chance that it is fast.
         return mayMap && ExtentFile.super.readCached(destination, position);
@@ -138,6 +142,7 @@ public final class SystemFiles implements FileLayer {
 
     @Override
     public void writeDurably(ByteBuffer source, long position) throws IOException {
+      SimulatedSlowDisk.access(path);
       // A descriptor of its own also leaves the failures of others' writes for the next sync to
       // see.
       try (FileChannel durable =
@@ -178,6 +183,7 @@ public final class SystemFiles implements FileLayer {
 
     @Override
     public void sync() throws IOException {
+      SimulatedSlowDisk.access(path);
       // Without the file's times, but with its length and the blocks that it has got: fdatasync.
       channel.force(false);
       syncName();
@@ -187,6 +193,7 @@ public final class SystemFiles implements FileLayer {
     public void sync(long position, long length) throws IOException {
       LinuxFile open = parts;
       if (open != null && channel.isOpen() && open.sync(position, length)) {
+        SimulatedSlowDisk.access(path);
         return;
       }
       if (!isReopened && linux != null && RangeSync.FILE_SYSTEMS.contains(fileSystemOf(path))) {

@@ -32,6 +32,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -58,6 +59,7 @@ class AdminSecurityTest {
   private final FakeUsers users = new FakeUsers();
   private final AtomicInteger pokes = new AtomicInteger();
   private final HttpClient http = HttpClient.newHttpClient();
+  private volatile Instant now = NOW;
   private AdminServer server;
   private AuditLog audit;
 
@@ -94,11 +96,11 @@ class AdminSecurityTest {
         new AdminServer(
             new InetSocketAddress(loopback, 0),
             null,
-            new RequestAuthenticator(loopback, true, users, FIRST, InstantSource.fixed(NOW)),
+            new RequestAuthenticator(loopback, true, users, FIRST, () -> now),
             new MutationHandler(audit::record, "alpha", InstantSource.fixed(NOW)),
             RequestLimits.USUAL,
             feature -> Set.of(),
-            List.of(new Thing(), new UsersResource(users, InstantSource.fixed(NOW))));
+            List.of(new Thing(), new UsersResource(users, feature -> Set.of(), () -> now)));
     server.start();
   }
 
@@ -150,6 +152,40 @@ class AdminSecurityTest {
             .asText();
     assertThat(send("GET", "/look", old, null).statusCode()).isEqualTo(401);
     assertThat(send("GET", "/look", fresh, null).statusCode()).isEqualTo(200);
+  }
+
+  @Test
+  void aTokenWorksUntilItExpires() throws Exception {
+    String token = expiring(60);
+    assertThat(send("GET", "/look", token, null).statusCode()).isEqualTo(200);
+    now = NOW.plusSeconds(60);
+    assertThat(detail(send("GET", "/look", token, null))).contains("expired", "user rotate ann");
+  }
+
+  @Test
+  void aNewTokenLastsAsLongAsTheOldOne() throws Exception {
+    expiring(60);
+    now = NOW.plusSeconds(100);
+    send("POST", "/v1/users/ann/token", FIRST, null);
+    assertThat(users.list().get(0).expires()).isEqualTo(NOW.plusSeconds(160));
+  }
+
+  @Test
+  void aStreamEndsWhenItsTokenExpires() throws Exception {
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port() + "/stream"))
+            .headers("Accept", "text/event-stream", "Authorization", "Bearer " + expiring(1))
+            .build();
+    assertThat(
+            http.sendAsync(request, HttpResponse.BodyHandlers.ofString())
+                .get(40, TimeUnit.SECONDS)
+                .statusCode())
+        .isEqualTo(200);
+  }
+
+  private String expiring(int seconds) throws Exception {
+    String user = "{\"name\":\"ann\",\"role\":\"viewer\",\"expiresInSeconds\":" + seconds + "}";
+    return JSON.readTree(send("POST", "/v1/users", FIRST, user).body()).path("token").asText();
   }
 
   @Test

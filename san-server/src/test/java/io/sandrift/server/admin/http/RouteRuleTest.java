@@ -56,7 +56,8 @@ class RouteRuleTest {
             Tokens.hash(TOKEN),
             Instant.EPOCH,
             Instant.EPOCH,
-            new Scope("k8s-", 0)));
+            new Scope("k8s-", 0),
+            null));
     server =
         new AdminServer(
             new InetSocketAddress(loopback, 0),

@@ -68,6 +68,28 @@ class SpaceRulesTest {
   }
 
   @Test
+  void aDiskThatIsTakenAwayIsNoGrowth() {
+    assertThat(warning(5, ago -> ago > 2 ? 9000 : 3000, ago -> 2000)).isEmpty();
+  }
+
+  @Test
+  void anotherProgramThatFillsTheDiskIsSeen() {
+    assertThat(warning(20, ago -> 3000 + 100 * ago, ago -> 2000)).contains("about 10 min");
+  }
+
+  @Test
+  void theFirstCopiesOnANewServerAreNoTrend() {
+    assertThat(warning(20, ago -> 10_000, ago -> 2000 - 100 * ago)).isEmpty();
+  }
+
+  @Test
+  void aServerWithoutItsDisksIsNeitherFullNorOvercommitted() {
+    Space none = new Space(0, 0, GIB);
+    assertThat(SpaceRules.filling(A, none)).isEmpty();
+    assertThat(SpaceRules.overcommit(Map.of(A, none), GIB, 100)).isEmpty();
+  }
+
+  @Test
   void aFewMinutesSayNothingAboutTomorrow() {
     assertThat(warning(10, ago -> DAY + ago)).isEmpty();
   }
@@ -76,17 +98,22 @@ class SpaceRulesTest {
    * @param freeMib returns the free space at a number of minutes ago
    */
   private String warning(int minutes, LongUnaryOperator freeMib) {
+    return warning(minutes, ago -> 20_000, ago -> 20_000 - freeMib.applyAsLong(ago));
+  }
+
+  private String warning(int minutes, LongUnaryOperator capacityMib, LongUnaryOperator usedMib) {
     TrendFile trend = new TrendFile(directory.resolve("trend"));
     for (long ago = minutes; ago >= 0; ago -= ago > 180 ? 60 : 1) {
-      double free = (double) (freeMib.applyAsLong(ago) << 20);
+      double capacity = (double) (capacityMib.applyAsLong(ago) << 20);
+      double used = (double) (usedMib.applyAsLong(ago) << 20);
       trend.add(
           new Reading(
               NOW.getEpochSecond() - 60 * ago,
               60,
-              quantity -> quantity == Quantity.CAPACITY ? free : 0));
+              quantity -> quantity == Quantity.CAPACITY ? capacity : used));
     }
-    return SpaceRules.fullSoon(
-            A, Forecast.of(trend, freeMib.applyAsLong(0) << 20, NOW).orElseThrow())
+    Space space = new Space(capacityMib.applyAsLong(0) << 20, usedMib.applyAsLong(0) << 20, 0);
+    return SpaceRules.fullSoon(A, space, Forecast.of(trend, space.freeBytes(), NOW).orElseThrow())
         .map(Finding::summary)
         .orElse("");
   }

@@ -1,11 +1,16 @@
 package io.sandrift.volume.cli.access;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.volume.catalog.ByteSize;
+import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.TextTable;
+import io.sandrift.volume.text.Durations;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
@@ -56,6 +61,20 @@ public final class UserCommand implements Runnable {
     return USERS + "/" + URLEncoder.encode(name, StandardCharsets.UTF_8);
   }
 
+  /** Adds the value of {@code --expires} to a request, if it was given. */
+  static ObjectNode withLifetime(ObjectNode body, @Nullable String typed) {
+    if (typed == null) {
+      return body;
+    }
+    try {
+      Duration time = typed.equalsIgnoreCase("never") ? Duration.ZERO : Durations.parse(typed);
+      // Rounded up, because 0 means never.
+      return body.put("expiresInSeconds", time.plusMillis(999).toSeconds());
+    } catch (IllegalArgumentException e) {
+      throw new CommandFailure(ExitCode.USAGE, "--expires " + e.getMessage(), e);
+    }
+  }
+
   /** Says which volumes a user may use. */
   static String scope(JsonNode user) {
     long quota = user.path("quotaBytes").asLong();
@@ -70,6 +89,7 @@ public final class UserCommand implements Runnable {
         .row("Name", user.path("name").asText())
         .row("Role", user.path("role").asText())
         .row("Volumes", scope(user))
+        .row("Expires", user.path("expires").asText("never"))
         .row("Token", user.path("token").asText());
   }
 }

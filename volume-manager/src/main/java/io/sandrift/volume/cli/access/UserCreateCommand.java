@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
       ExitCode.DENIED_LINE
     },
     footer = {
-      "  sandrift user create ann@example.com --role operator",
+      "  sandrift user create ann@example.com --role operator --expires 90d",
       "  sandrift user create k8s --role admin --prefix k8s- --quota 10TiB",
       "  sandrift user create prometheus --role viewer -o json | jq -r .token > token"
     })
@@ -71,6 +71,12 @@ final class UserCreateCommand implements Runnable {
       description = "The most that the sizes of those volumes may add up to.")
   private @Nullable ByteSize quota;
 
+  @Option(
+      names = "--expires",
+      paramLabel = "TIME",
+      description = "How long the token works, such as 90d, or never (default: never).")
+  private @Nullable String expires;
+
   @Mixin private AdminMixin shared = new AdminMixin();
 
   @Override
@@ -83,7 +89,8 @@ final class UserCreateCommand implements Runnable {
     if (quota != null) {
       body.put("quotaBytes", quota.bytes());
     }
-    JsonNode user = shared.connect().post(UserCommand.USERS, body);
+    JsonNode user =
+        shared.connect().post(UserCommand.USERS, UserCommand.withLifetime(body, expires));
     shared.print(user, () -> UserCommand.withToken(user));
   }
 }

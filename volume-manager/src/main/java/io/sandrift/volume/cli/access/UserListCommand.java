@@ -22,14 +22,16 @@ final class UserListCommand implements Runnable {
     shared.print(
         answer,
         () -> {
-          TextTable table = TextTable.headed("NAME", "ROLE", "CREATED", "TOKEN SINCE", "VOLUMES");
+          TextTable table =
+              TextTable.headed("NAME", "ROLE", "CREATED", "TOKEN SINCE", "VOLUMES", "EXPIRES");
           for (JsonNode user : answer.path("users")) {
             table.row(
                 user.path("name").asText(),
                 user.path("role").asText(),
                 user.path("created").asText(),
                 user.path("rotated").asText(),
-                UserCommand.scope(user));
+                UserCommand.scope(user),
+                user.path("expires").asText("never"));
           }
           return table;
         });

@@ -4,8 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.ExitCode;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code sandrift user rotate}. */
@@ -26,6 +28,13 @@ final class UserRotateCommand implements Runnable {
   @Parameters(index = "0", paramLabel = "NAME", description = "Name of the user.")
   private String name = "";
 
+  @Option(
+      names = "--expires",
+      paramLabel = "TIME",
+      description =
+          "How long the token works, such as 90d, or never (default: as long as the old one).")
+  private @Nullable String expires;
+
   @Mixin private AdminMixin shared = new AdminMixin();
 
   @Override
@@ -33,7 +42,9 @@ final class UserRotateCommand implements Runnable {
     JsonNode user =
         shared
             .connect()
-            .post(UserCommand.path(name) + "/token", JsonNodeFactory.instance.objectNode());
+            .post(
+                UserCommand.path(name) + "/token",
+                UserCommand.withLifetime(JsonNodeFactory.instance.objectNode(), expires));
     shared.print(user, () -> UserCommand.withToken(user));
   }
 }

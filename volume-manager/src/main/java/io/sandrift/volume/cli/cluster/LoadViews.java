@@ -103,6 +103,9 @@ final class LoadViews {
 
   private static String state(JsonNode server) {
     String liveness = server.path("liveness").asText();
+    if (server.path("aside").asBoolean()) {
+      return liveness + ", aside";
+    }
     return server.path("draining").asBoolean() ? liveness + ", draining" : liveness;
   }
 

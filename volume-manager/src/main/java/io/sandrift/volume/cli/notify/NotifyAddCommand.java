@@ -51,7 +51,8 @@ final class NotifyAddCommand implements Runnable {
   @Option(
       names = "--mail",
       paramLabel = "ADDRESS",
-      split = ",",
+      split = "[,;](?=(?:[^\"]*\"[^\"]*\")*[^\"]*$)",
+      splitSynopsisLabel = ",",
       description = "Send mail to these.")
   private List<String> recipients = new ArrayList<>();
 

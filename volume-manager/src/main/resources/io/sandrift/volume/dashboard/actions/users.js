@@ -1,7 +1,7 @@
 // Create and delete users of the admin API, and replace their tokens.
 import { get, hasToken, send, setToken } from "../data/api.js";
 import { connect, connection } from "../data/connection.js";
-import { parseSize } from "../data/parse.js";
+import { parseSeconds, parseSize } from "../data/parse.js";
 import { exactSize, size } from "../ui/format.js";
 import { asChoices } from "../ui/table.js";
 import { copyable } from "../ui/widgets.js";
@@ -38,13 +38,15 @@ export const createUser = {
       choiceField("role", "Role", asChoices(Object.keys(ROLES)), { value: "viewer" }),
       textField("prefix", "Only volumes that begin with", { isOptional: true, hint: "For example k8s-. Empty for all." }),
       quotaField({ when: ({ prefix }) => prefix !== "" }),
+      textField("expires", "Token expires after", { isOptional: true, hint: "For example 90d. Empty for never." }),
     ],
-    async plan({ name, role, prefix, quota }) {
+    async plan({ name, role, prefix, quota, expires }) {
       const quotaBytes = quota ? await parseSize(quota) : 0;
       const user = { name, role, ...(prefix && { prefix, quotaBytes }) };
+      if (expires) user.expiresInSeconds = await parseSeconds(expires);
       return {
         notes: [ROLES[role], prefix && `The role holds only for volumes whose names begin with ${prefix}.`],
-        command: ["user", "create", name, { role, prefix, quota: quotaBytes && exactSize(quotaBytes) }],
+        command: ["user", "create", name, { role, prefix, quota: quotaBytes && exactSize(quotaBytes), expires }],
         run: async () => withToken(`User ${name} is created.`, (await send("POST", "/v1/users", user)).token),
       };
     },

@@ -13,6 +13,7 @@ function stateOf(member, load) {
   if (member.health !== "ok") return member.health;
   if (!load) return "starting";
   if (load.liveness !== "alive") return load.liveness;
+  if (load.aside) return "aside";
   if (load.draining) return load.sessions ? "draining" : "drained";
   return "alive";
 }

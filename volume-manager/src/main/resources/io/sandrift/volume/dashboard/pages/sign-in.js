@@ -9,7 +9,8 @@ let refusal = "";
 
 async function onsubmit(event) {
   event.preventDefault();
-  setToken(at("token").value.trim());
+  const typed = at("token").value.trim().replace(/^bearer\s+/i, "");
+  setToken(typed.startsWith("sdt_") ? typed.replace(/\s/g, "") : typed);
   try {
     await get("/v1/whoami");
     refusal = "";

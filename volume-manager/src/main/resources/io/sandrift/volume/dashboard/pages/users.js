@@ -14,6 +14,7 @@ const COLUMNS = [
   column("Quota", (user) => (user.prefix ? quotaOf(user) : "–"), { kind: "wide" }),
   column("Created", (user) => moment(user.created), { kind: "wide" }),
   column("Token since", (user) => moment(user.rotated), { kind: "wide" }),
+  column("Expires", (user) => (user.expires ? moment(user.expires) : "never"), { kind: "wide" }),
   buttonColumn((user) => [
     user.prefix && actionButton(setQuota, user, "quiet"),
     [rotateToken, deleteUser].map((action) => actionButton(action, user.name, "quiet")),

@@ -16,6 +16,7 @@ const STATES_BY_TONE = {
     "silent",
     "draining",
     "drained",
+    "aside",
     "rebuilding",
     "degraded",
     "failing-over",

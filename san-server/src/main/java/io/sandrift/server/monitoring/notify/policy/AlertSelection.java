@@ -24,6 +24,9 @@ final class AlertSelection {
   /** Copies may be missing for this long after a server's return, as part of the same event. */
   static final Duration RESYNC_WAIT = Duration.ofMinutes(15);
 
+  /** A critical alert is sent again this often. */
+  private static final Duration REMINDER = Duration.ofDays(1);
+
   /** Each volume in these alerts has its own cause, so they are sent again when one joins. */
   private static final List<AlertType> TOLD_BY_VOLUME =
       List.of(
@@ -63,19 +66,21 @@ final class AlertSelection {
     return new Changes(
         open.values().stream()
             .filter(channel::wants)
-            .filter(alert -> isNews(alert, told.get(alert.key()), silences))
+            .filter(alert -> isNews(alert, outbox.told().get(alert.key()), silences))
             .filter(alert -> alert.is(AlertType.SERVER_DOWN) || !isUnknown(alert, isAbsent))
             .filter(alert -> !(explainsCopies && alert.is(AlertType.COPIES_MISSING)))
             .toList(),
         ended(told.values(), isAbsent));
   }
 
-  private boolean isNews(Alert alert, @Nullable Alert told, List<Silence> silences) {
+  private boolean isNews(Alert alert, Outbox.@Nullable Told told, List<Silence> silences) {
     Instant at = Instant.ofEpochMilli(now);
-    if (told == null) {
+    if (told == null
+        || !told.open()
+        || (alert.severity().equals("critical") && now - told.atMillis() >= REMINDER.toMillis())) {
       return !Silence.cover(silences, alert, at);
     }
-    Alert joined = alert.without(told.volumes());
+    Alert joined = alert.without(told.alert().volumes());
     return TOLD_BY_VOLUME.stream().anyMatch(alert::is)
         && !joined.volumes().isEmpty()
         && !Silence.cover(silences, joined, at);

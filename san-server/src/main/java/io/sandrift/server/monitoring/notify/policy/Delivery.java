@@ -7,4 +7,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param message null for a heartbeat
  */
-public record Delivery(Channel channel, @Nullable Message message) {}
+public record Delivery(Channel channel, @Nullable Message message) {
+
+  /** Begins the error of a receiver that works, but won't take this message. */
+  public static final String REFUSED = "the message was refused: ";
+}

@@ -4,6 +4,7 @@ import io.sandrift.server.monitoring.alert.Alert;
 import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * The alerts that opened and ended at about the same time.
@@ -14,6 +15,8 @@ import java.util.UUID;
 public record Message(
     String id, long atMillis, List<Alert> opened, List<Alert> ended, boolean delivered) {
 
+  private static final String BRIEF = ".brief";
+
   /** What {@code notify test} sends. It is the only message without alerts. */
   public static Message test(Instant now) {
     return new Message(
@@ -22,5 +25,40 @@ public record Message(
 
   Message asDelivered() {
     return new Message(id, atMillis, List.of(), List.of(), true);
+  }
+
+  List<Alert> alerts() {
+    return Stream.concat(opened.stream(), ended.stream()).toList();
+  }
+
+  /** Whether it has only one alert's name, so that nothing more can be left out. */
+  boolean isBrief() {
+    return id.endsWith(BRIEF);
+  }
+
+  /** What replaces a message that was refused: its halves, or its only alert without the text. */
+  List<Message> smaller() {
+    List<Alert> all = alerts();
+    int half = all.size() / 2;
+    return half == 0
+        ? List.of(new Message(id + BRIEF, atMillis, brief(opened), brief(ended), false))
+        : List.of(part(".1", all.subList(0, half)), part(".2", all.subList(half, all.size())));
+  }
+
+  private Message part(String suffix, List<Alert> some) {
+    return new Message(
+        id + suffix,
+        atMillis,
+        opened.stream().filter(some::contains).toList(),
+        ended.stream().filter(some::contains).toList(),
+        false);
+  }
+
+  private static List<Alert> brief(List<Alert> alerts) {
+    return alerts.stream()
+        .map(
+            alert ->
+                alert.saying("this channel refused the details; see 'sandrift cluster alerts'"))
+        .toList();
   }
 }

@@ -118,9 +118,7 @@ public final class Notifier {
       List<Delivery> deliveries =
           channels.stream()
               .filter(channel -> isDue(channel) && turn(channel, senders).equals(self))
-              .map(
-                  each ->
-                      new Delivery(each, outbox(each).waiting().stream().findFirst().orElse(null)))
+              .map(each -> new Delivery(each, outbox(each).next()))
               .toList();
       if (!deliveries.isEmpty()) {
         deliver(deliveries);

@@ -4,6 +4,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.monitoring.alert.Alert;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -77,19 +78,55 @@ public record Outbox(Map<String, Told> told, List<Message> messages, Attempt att
                             .thenComparingLong(Message::atMillis))))
             .values()
             .stream()
-            .filter(message -> now - message.atMillis() <= MESSAGES_KEPT.toMillis())
             .sorted(Comparator.comparingLong(Message::atMillis).thenComparing(Message::id))
             .toList();
+    List<Message> kept =
+        all.stream()
+            .skip(Math.max(0, all.size() - MOST_MESSAGES))
+            .filter(message -> now - message.atMillis() <= MESSAGES_KEPT.toMillis())
+            .toList();
+    all.subList(0, all.size() - kept.size()).forEach(dropped -> untell(dropped, alerts));
     return new Outbox(
         alerts,
-        all.subList(Math.max(0, all.size() - MOST_MESSAGES), all.size()),
+        kept,
         Collections.max(
             List.of(attempt, other.attempt),
             Comparator.comparingLong(Attempt::atMillis).thenComparing(Attempt::toString)));
   }
 
+  /** The open alerts of a message that never arrived are news again. */
+  private static void untell(Message dropped, Map<String, Told> alerts) {
+    for (Alert alert : dropped.opened()) {
+      Told last = alerts.get(alert.key());
+      if (last != null && last.open && last.atMillis <= dropped.atMillis()) {
+        alerts.put(alert.key(), new Told(last.alert, false, last.atMillis + 1));
+      }
+    }
+  }
+
   public List<Message> waiting() {
-    return messages.stream().filter(message -> !message.delivered()).toList();
+    return messages.stream()
+        .filter(message -> !message.delivered() && !isOvertaken(message))
+        .toList();
+  }
+
+  /** Others pass a brief message, and it must not arrive after later news of its alert. */
+  private boolean isOvertaken(Message message) {
+    return message.isBrief()
+        && message.alerts().stream()
+            .flatMap(alert -> Stream.ofNullable(told.get(alert.key())))
+            .anyMatch(last -> last.atMillis > message.atMillis());
+  }
+
+  /** The oldest message. Brief ones may be refused for good, so they come last, and take turns. */
+  @Nullable Message next() {
+    List<Message> waiting = waiting();
+    return waiting.isEmpty()
+        ? null
+        : waiting.stream()
+            .filter(message -> !message.isBrief())
+            .findFirst()
+            .orElse(waiting.get(attempt.failures % waiting.size()));
   }
 
   /** Queues one message. Two servers that queue the same changes give it the same id. */
@@ -120,10 +157,17 @@ public record Outbox(Map<String, Told> told, List<Message> messages, Attempt att
   Outbox withAttempt(@Nullable Message message, ServerId server, String error, long now) {
     long at = Math.max(now, attempt.atMillis + 1);
     boolean isDelivered = error.isEmpty();
+    List<Message> changed = new ArrayList<>();
+    if (message != null && isDelivered) {
+      changed.add(message.asDelivered());
+    } else if (message != null && error.startsWith(Delivery.REFUSED) && !message.isBrief()) {
+      changed.add(message.asDelivered());
+      changed.addAll(message.smaller());
+    }
     return merged(
         new Outbox(
             Map.of(),
-            isDelivered && message != null ? List.of(message.asDelivered()) : List.of(),
+            changed,
             isDelivered
                 ? new Attempt(at, server.value(), "", 0, now)
                 : new Attempt(
@@ -136,9 +180,13 @@ public record Outbox(Map<String, Told> told, List<Message> messages, Attempt att
     // The attempt may be from a server whose clock is ahead.
     long age = Math.abs(now - attempt.atMillis);
     boolean mayRetry = attempt.failures > 0 && age >= retryMillis();
+    Message next = next();
     return channel.kind() == Channel.Kind.HEARTBEAT
         ? mayRetry || age >= channel.everySeconds() * 1000
-        : !waiting().isEmpty() && (attempt.failures == 0 || mayRetry);
+        : next != null
+            && (attempt.failures == 0
+                || mayRetry
+                || (attempt.error.startsWith(Delivery.REFUSED) && !next.isBrief()));
   }
 
   private long retryMillis() {

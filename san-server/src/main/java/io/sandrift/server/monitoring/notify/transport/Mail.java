@@ -2,6 +2,7 @@ package io.sandrift.server.monitoring.notify.transport;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.monitoring.notify.policy.Channel;
+import io.sandrift.server.monitoring.notify.policy.Delivery;
 import io.sandrift.server.monitoring.notify.policy.Message;
 import io.sandrift.volume.text.Visible;
 import io.sandrift.volume.text.Words;
@@ -14,7 +15,10 @@ import jakarta.mail.internet.AddressException;
 import jakarta.mail.internet.InternetAddress;
 import jakarta.mail.internet.MimeMessage;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.io.UnsupportedEncodingException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -34,19 +38,36 @@ public final class Mail {
   private static final Pattern ADDRESS =
       Pattern.compile("[\\w.!#$%&'*+/=?^{|}~-]{1,64}@[A-Za-z0-9.-]{1,253}");
 
+  /** A name in quotes may hold a separator. */
+  private static final Pattern RECIPIENT = Pattern.compile("(?:\"[^\"]*+\"|[^,;])++");
+
   private Mail() {}
 
   /**
    * Checks a mail server's settings.
    *
-   * @param server {@code HOST} or {@code HOST:PORT}
-   * @param tls null to go by the port
+   * @param server {@code HOST} or {@code HOST:PORT}, also after {@code smtp://} or {@code smtps://}
+   * @param wanted null to go by the scheme and the port
+   * @param recipients each may hold several, separated by commas or semicolons
    * @throws IllegalArgumentException naming what is wrong
    */
   public static Channel.Smtp smtp(
-      String server, Channel.@Nullable Tls tls, String user, String from, List<String> to) {
+      String server,
+      Channel.@Nullable Tls wanted,
+      String user,
+      String from,
+      List<String> recipients) {
+    Channel.Tls tls =
+        wanted == null && server.strip().matches("(?i)smtps://.*") ? Channel.Tls.IMPLICIT : wanted;
+    List<String> to =
+        recipients.stream()
+            .flatMap(text -> RECIPIENT.matcher(text).results())
+            .map(found -> found.group().strip())
+            .filter(text -> !text.isEmpty())
+            .toList();
     Matcher address =
-        Pattern.compile("([\\w.-]+|\\[[0-9A-Fa-f:.]+])(?::([1-9][0-9]{0,4}))?").matcher(server);
+        Pattern.compile("(?i:smtps?://)?([\\w.-]+|\\[[0-9A-Fa-f:.]+])(?::([1-9][0-9]{0,4}))?/?")
+            .matcher(server.strip());
     if (!address.matches()
         || (address.group(2) != null && Integer.parseInt(address.group(2)) > 0xffff)) {
       throw new IllegalArgumentException(
@@ -101,13 +122,17 @@ public final class Mail {
     try (Transport transport = session.getTransport("smtp")) {
       MimeMessage mail =
           compose(session, smtp, message, MessageText.of(message, channel.label(), sender));
+      session.getProperties().put("mail.smtp.localhost", greeting(smtp));
       boolean logsIn = !smtp.user().isEmpty();
       transport.connect(
           smtp.host(), smtp.port(), logsIn ? smtp.user() : null, logsIn ? password : null);
       transport.sendMessage(mail, mail.getAllRecipients());
       isSent = true;
+    } catch (IOException | UncheckedIOException e) {
+      throw DeliveryException.ofConnection(place, e);
     } catch (AuthenticationFailedException e) {
-      throw new DeliveryException(place + " refuses user '" + smtp.user() + "' or its password");
+      throw new DeliveryException(
+          place + " refuses user '" + smtp.user() + "': " + reason(e, password));
     } catch (SendFailedException e) {
       // A repetition would send it again to the recipients that have it.
       if (e.getValidSentAddresses() == null
@@ -127,10 +152,34 @@ public final class Mail {
 
   private static DeliveryException refusal(
       String place, MessagingException failure, String password) {
+    // The server has accepted the sender and some recipients, and then refused for good.
+    boolean isOfText =
+        failure instanceof SendFailedException sent
+            && sent.getCause() == null
+            && sent.getValidUnsentAddresses() != null
+            && sent.getValidUnsentAddresses().length > 0
+            && String.valueOf(sent.getMessage()).startsWith("5");
+    return new DeliveryException(
+        (isOfText ? Delivery.REFUSED : "") + place + " refuses: " + reason(failure, password));
+  }
+
+  private static String reason(MessagingException failure, String password) {
     Throwable cause = failure.getCause() == null ? failure : failure.getCause();
     String words = String.valueOf(cause.getMessage()).strip();
-    return new DeliveryException(
-        place + " refuses: " + (password.isEmpty() ? words : words.replace(password, "(hidden)")));
+    return password.isEmpty() ? words : words.replace(password, "(hidden)");
+  }
+
+  /** This machine's full name, or else its address in brackets (RFC 5321, 4.1.4). */
+  private static String greeting(Channel.Smtp smtp) throws IOException {
+    try (DatagramSocket route = new DatagramSocket()) {
+      route.connect(InetAddress.getByName(smtp.host()), smtp.port()); // sends nothing
+      InetAddress own = route.getLocalAddress();
+      String name = own.getCanonicalHostName();
+      String address = own.getHostAddress().replaceFirst("%.*", "");
+      return name.matches("(?i)(?!localhost)[a-z0-9.-]+\\.[a-z][a-z0-9-]*")
+          ? name
+          : "[" + (address.contains(":") ? "IPv6:" : "") + address + "]";
+    }
   }
 
   private static Properties properties(Channel.Smtp smtp, String authority, Duration timeout) {

@@ -3,6 +3,7 @@ package io.sandrift.server.monitoring.notify.transport;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.monitoring.notify.policy.Channel;
+import io.sandrift.server.monitoring.notify.policy.Delivery;
 import io.sandrift.server.monitoring.notify.policy.Message;
 import io.sandrift.volume.proxy.Proxies;
 import java.io.IOException;
@@ -18,12 +19,16 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Map;
+import java.util.Set;
 import javax.net.ssl.HttpsURLConnection;
 import org.jspecify.annotations.Nullable;
 
 /** Calls the URL of a webhook or a heartbeat. Everything in it but the host is a secret. */
 public final class Webhook {
   private static final int MOST_CHARACTERS = 2000;
+
+  /** The answers that a message may get for its length or its words. */
+  private static final Set<Integer> REFUSALS = Set.of(400, 403, 406, 413, 422);
 
   private final URI url;
 
@@ -78,9 +83,9 @@ public final class Webhook {
       if (message != null) {
         post(connection, message.id(), Json.bytes(WebhookBody.of(channel, message, sender)));
       }
-      requireAccepted(connection.getResponseCode());
+      requireAccepted(connection.getResponseCode(), message);
     } catch (HttpRetryException e) {
-      requireAccepted(e.responseCode());
+      requireAccepted(e.responseCode(), message);
     } catch (IOException e) {
       throw DeliveryException.ofConnection(origin(), e);
     } finally {
@@ -134,7 +139,7 @@ public final class Webhook {
   }
 
   /** The answer's body is not shown, because error pages repeat the path. */
-  private void requireAccepted(int status) throws DeliveryException {
+  private void requireAccepted(int status, @Nullable Message message) throws DeliveryException {
     if (status / 100 == 2) {
       return;
     }
@@ -145,6 +150,7 @@ public final class Webhook {
           case 401, 403, 404, 405, 410 -> "check that the URL is whole, and still valid";
           default -> "check that service";
         };
-    throw new DeliveryException(origin() + " answered HTTP " + status + "; " + advice);
+    String refused = message != null && REFUSALS.contains(status) ? Delivery.REFUSED : "";
+    throw new DeliveryException(refused + origin() + " answered HTTP " + status + "; " + advice);
   }
 }

@@ -175,6 +175,63 @@ class NotifierTest {
   }
 
   @Test
+  void anAlertThatIsRefusedForGoodHoldsNoOtherBack() {
+    cluster.isRefused = alert -> alert.is(STORE_FILLING);
+    cluster.open(STORE_FILLING, "a");
+    cluster.open(STORE_FULL, "b");
+    cluster.run(600);
+    cluster.open(DISK_FAILED, "c");
+    cluster.run(40);
+    assertThat(cluster.messages()).containsExactly("+StoreFull/b", "+DiskFailed/c");
+  }
+
+  @Test
+  void anAlertWhoseTextIsRefusedArrivesWithoutIt() {
+    cluster.isRefused = alert -> alert.summary().equals("trouble");
+    cluster.open(STORE_FULL, "b");
+    cluster.run(60);
+    assertThat(cluster.messages()).containsExactly("+StoreFull/b");
+  }
+
+  @Test
+  void aRefusedOpeningDoesNotArriveAfterItsEnd() {
+    cluster.isRefused = alert -> true;
+    cluster.open(STORE_FULL, "b");
+    cluster.run(600);
+    cluster.end(STORE_FULL);
+    cluster.run(60);
+    cluster.isRefused = alert -> false;
+    cluster.run(600);
+    assertThat(cluster.messages()).containsExactly("-StoreFull/b");
+  }
+
+  @Test
+  void anAlertOutlastsALongOutageOfTheChannel() {
+    cluster.servers.forEach(server -> server.reachesChannel = false);
+    cluster.open(STORE_FILLING, "b");
+    runDays(3);
+    cluster.servers.forEach(server -> server.reachesChannel = true);
+    cluster.run(600);
+    assertThat(cluster.messages()).containsExactly("+StoreFilling/b");
+  }
+
+  @Test
+  void onlyCriticalAlertsAreRepeatedDaily() {
+    cluster.open(STORE_FILLING, "b");
+    cluster.open(STORE_FULL, "c");
+    runDays(2);
+    assertThat(cluster.messages())
+        .containsExactly("+StoreFilling/b +StoreFull/c", "+StoreFull/c", "+StoreFull/c");
+  }
+
+  private void runDays(int days) {
+    for (int hour = 0; hour <= 24 * days; hour++) {
+      cluster.run(60);
+      cluster.now = cluster.now.plusSeconds(3600);
+    }
+  }
+
+  @Test
   void aRestartOfAllServersRepeatsNothing() throws Exception {
     cluster.open(STORE_FULL, "b");
     cluster.run(60);

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -42,6 +43,7 @@ final class SimulatedCluster {
   final Set<String> inMaintenance = new HashSet<>();
   final Map<String, Outbox> stored = new HashMap<>();
   Instant now = Instant.parse("2026-11-02T03:00:00Z");
+  Predicate<Alert> isRefused = alert -> false;
   int heartbeats;
   int shares;
   private final Random random;
@@ -198,6 +200,8 @@ final class SimulatedCluster {
       for (Delivery delivery : deliveries) {
         if (delivery.message() == null) {
           heartbeats++;
+        } else if (delivery.message().alerts().stream().anyMatch(isRefused)) {
+          return List.of(Delivery.REFUSED + "400");
         } else {
           received.add(new Received(id, delivery.message()));
         }

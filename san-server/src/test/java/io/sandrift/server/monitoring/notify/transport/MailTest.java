@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -137,7 +138,8 @@ class MailTest {
   void aWrongPasswordIsNamedButNotShown() throws Exception {
     assertThatThrownBy(
             () -> sendWithTls("127.0.0.1", Channel.Tls.IMPLICIT, identity.pem(), "battery staple"))
-        .hasMessageEndingWith("refuses user 'san' or its password");
+        .hasMessageContaining("refuses user 'san': 535")
+        .hasMessageNotContaining("battery");
   }
 
   @Test
@@ -158,7 +160,7 @@ class MailTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"ops", "a@b.c, d@e.f", "a@b.c\r\nBcc: d@e.f"})
+  @ValueSource(strings = {"ops", "a@b.c d@e.f", "a@b.c\r\nBcc: d@e.f"})
   void whatIsNoPlainAddressIsRefused(String address) {
     assertThatThrownBy(() -> Mail.smtp("mail", null, "", "san@example.com", List.of(address)))
         .hasMessageContaining("is no mail address");
@@ -171,6 +173,31 @@ class MailTest {
 
     assertThat(smtp.from()).isEqualTo("SAN <san@example.com>");
     assertThat(smtp.to()).containsExactly("ops@example.com");
+  }
+
+  @Test
+  void recipientsMayBePastedAsAList() {
+    List<String> pasted = List.of("\"Doe, Ann\" <a@b.c>; d@e.f, g@h.i; ");
+    assertThat(Mail.smtp("mail", null, "", "san@b.c", pasted).to())
+        .containsExactly("a@b.c", "d@e.f", "g@h.i");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "smtp://mail, 587, STARTTLS",
+    "SMTPS://mail/, 465, IMPLICIT",
+    "smtps://mail:2465, 2465, IMPLICIT"
+  })
+  void aServerMayBeAUrl(String url, int port, Channel.Tls tls) {
+    assertThat(Mail.smtp(url, null, "", "a@b.c", List.of("d@e.f")))
+        .isEqualTo(new Channel.Smtp("mail", port, tls, "", "a@b.c", List.of("d@e.f")));
+  }
+
+  @Test
+  void aMachineWithoutAFullNameGreetsWithItsAddress() throws Exception {
+    send("127.0.0.1:" + server.getSmtp().getPort(), Channel.Tls.NONE, "", "", diskFailed());
+    assertThat(server.getReceivedMessages()[0].getHeader("Received", ""))
+        .containsPattern("HELO (\\[127.0.0.1]|[\\w-]+\\.[a-z])");
   }
 
   @Test

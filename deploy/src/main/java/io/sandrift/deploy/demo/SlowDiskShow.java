@@ -1,0 +1,126 @@
+package io.sandrift.deploy.demo;
+
+import io.sandrift.client.BlockDevice;
+import io.sandrift.client.DeviceUrl;
+import io.sandrift.client.Initiator;
+import io.sandrift.client.InitiatorOptions;
+import io.sandrift.load.task.Worker;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.catalog.VolumeSpec;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+
+/**
+ * Hosts work on a volume of their own, and then one disk turns slow. Prints what the hosts get, and
+ * what the planner does about it.
+ */
+final class SlowDiskShow implements AutoCloseable {
+  static final VolumeSpec VOLUME = VolumeSpec.of(new VolumeName("slow-disk-scratch"), 24 << 20);
+
+  private static final int HOSTS = 6;
+  private static final int BLOCK_BYTES = 4096;
+  private static final Duration PAUSE = Duration.ofMillis(50);
+  private static final Duration ROUND = Duration.ofSeconds(4);
+  private static final int HEALTHY_ROUNDS = 2;
+
+  /** The figures stop this many rounds after the last news. */
+  private static final int TOLD_ROUNDS = 10;
+
+  private final Path marker;
+  private final AdminRequests admin;
+  private final Consumer<String> out;
+  private final Initiator initiator = new Initiator(InitiatorOptions.DEFAULT);
+  private final Worker threads = new Worker("demo-host", HOSTS + 1);
+  private final LongAdder commands = new LongAdder();
+  private volatile boolean isClosed;
+
+  // Only the report uses these.
+  private final Set<String> told = new HashSet<>();
+  private long reportedNanos;
+  private int rounds;
+  private int quietRounds;
+
+  SlowDiskShow(Path marker, AdminRequests admin, Consumer<String> out) {
+    this.marker = marker;
+    this.admin = admin;
+    this.out = out;
+  }
+
+  /** The file that makes disk server-2:d1 slow. */
+  static Path marker(DemoDirectory directory) throws IOException {
+    return DemoDirectory.disksOf(directory.path().toRealPath(), 2).resolve("d1/slow");
+  }
+
+  void start(String url) throws IOException {
+    told.addAll(admin.decisions());
+    for (int host = 0; host < HOSTS; host++) {
+      BlockDevice device = initiator.open(DeviceUrl.parse(url));
+      threads.execute(() -> work(device));
+    }
+    out.accept("\n" + HOSTS + " hosts write to volume " + VOLUME.name() + ", and read from it.");
+    reportedNanos = System.nanoTime();
+    threads.every(ROUND, ROUND, this::report);
+  }
+
+  private void work(BlockDevice device) {
+    byte[] block = new byte[BLOCK_BYTES];
+    ThreadLocalRandom random = ThreadLocalRandom.current();
+    try (device) {
+      while (!isClosed) {
+        long position = BLOCK_BYTES * random.nextLong(device.sizeBytes() / BLOCK_BYTES);
+        random.nextBytes(block);
+        device.write(position, ByteBuffer.wrap(block));
+        device.flush();
+        device.read(position, ByteBuffer.wrap(block));
+        commands.add(2);
+        LockSupport.parkNanos(PAUSE.toNanos());
+      }
+    } catch (IOException e) {
+      if (!isClosed) {
+        out.accept("A host has stopped: " + e.getMessage());
+      }
+    }
+  }
+
+  private void report() {
+    long now = System.nanoTime();
+    long rate = Math.round(1e9 * commands.sumThenReset() / (now - reportedNanos));
+    reportedNanos = now;
+    if (quietRounds++ < TOLD_ROUNDS) {
+      out.accept("  hosts get %4d reads and writes a second".formatted(rate));
+    }
+    try {
+      if (++rounds == HEALTHY_ROUNDS) {
+        Files.writeString(marker, "");
+        out.accept(
+            "Disk server-2:d1 is slow now. Watch the dashboard's Load page, or run:\n  sandrift balance status --admin %s\nTo mend the disk:\n  rm %s"
+                .formatted(admin.admin(), ShellCommand.of(List.of(marker.toString()))));
+      }
+      for (String decision : admin.decisions()) {
+        if (told.add(decision)) {
+          out.accept(decision);
+          quietRounds = 0;
+        }
+      }
+    } catch (IOException e) {
+      out.accept("The demo can't follow the slow disk just now: " + e.getMessage());
+    }
+  }
+
+  @Override
+  public void close() {
+    isClosed = true;
+    threads.close();
+    initiator.close();
+  }
+}

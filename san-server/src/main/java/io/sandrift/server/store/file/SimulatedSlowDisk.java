@@ -1,0 +1,41 @@
+package io.sandrift.server.store.file;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes one disk slow, for the demo. A system property names a marker file. While it exists, the
+ * files beneath its directory share twenty reads or syncs a second. Without the property, this
+ * costs nothing.
+ */
+public final class SimulatedSlowDisk {
+  public static final String PROPERTY = "sandrift.slow-disk-marker";
+
+  private static final @Nullable Path MARKER =
+      Optional.ofNullable(System.getProperty(PROPERTY)).map(Path::of).orElse(null);
+  private static final long ACCESS_NANOS = Duration.ofMillis(50).toNanos();
+  private static final Semaphore TURN = new Semaphore(1, true);
+
+  private SimulatedSlowDisk() {}
+
+  static boolean holds(Path file) {
+    return MARKER != null && file.startsWith(MARKER.resolveSibling("")) && Files.exists(MARKER);
+  }
+
+  /** Waits as long as one access to the file takes. */
+  static void access(Path file) {
+    if (holds(file)) {
+      TURN.acquireUninterruptibly();
+      long end = System.nanoTime() + ACCESS_NANOS;
+      while (end - System.nanoTime() > 0) {
+        LockSupport.parkNanos(end - System.nanoTime());
+      }
+      TURN.release();
+    }
+  }
+}
