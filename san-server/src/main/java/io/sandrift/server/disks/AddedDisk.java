@@ -70,6 +70,7 @@ final class AddedDisk {
           new AddedDisk(
               mount, new Disk(number, store, ledger), labelKey, BlockDevice.mountedAt(mount));
       opened.disk.measure();
+      opened.disk.setFoundClass(Mount.classAt(mount));
       opened.prober.every(PROBE_PAUSE, opened::probe);
       return opened;
     } catch (IOException | StoreException | RuntimeException e) {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /** Decides which partitions leave a disk, and where they go. Pure. */
@@ -79,6 +80,18 @@ final class DiskBalance {
         .min(Map.Entry.comparingByValue())
         .map(partition -> List.of(partition.getKey()))
         .orElse(List.of());
+  }
+
+  /** As below, but uses other disks only if nothing fits on the preferred ones. */
+  static Map<Integer, Integer> toDrain(
+      Map<Integer, Long> sizes,
+      Map<Integer, StoreUsage> disks,
+      Predicate<Integer> isPreferred,
+      RandomGenerator random) {
+    Map<Integer, StoreUsage> preferred = new HashMap<>(disks);
+    preferred.keySet().removeIf(isPreferred.negate());
+    Map<Integer, Integer> chosen = toDrain(sizes, preferred, random);
+    return chosen.isEmpty() ? toDrain(sizes, disks, random) : chosen;
   }
 
   /** Returns disks for the next partitions of a drain; none for those that fit nowhere. */

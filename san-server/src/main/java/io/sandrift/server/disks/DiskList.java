@@ -1,5 +1,6 @@
 package io.sandrift.server.disks;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sandrift.server.replication.disks.Disk;
 import java.nio.file.Path;
 import java.util.List;
@@ -8,6 +9,7 @@ import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The disks of one server, as ZooKeeper has them. The data directory is among them.
@@ -20,7 +22,7 @@ public record DiskList(List<Entry> disks, int nextNumber) {
 
   static final DiskList ONLY_DATA_DIRECTORY =
       new DiskList(
-          List.of(new Entry(Disk.FIRST, new UUID(0, 0), DATA_DIRECTORY, "", Use.ACTIVE)), 1);
+          List.of(new Entry(Disk.FIRST, new UUID(0, 0), DATA_DIRECTORY, "", Use.ACTIVE, null)), 1);
 
   /** What the administrator wants of a disk. */
   public enum Use {
@@ -40,8 +42,11 @@ public record DiskList(List<Entry> disks, int nextNumber) {
 
   /**
    * @param path where it was added, or is being erased; it may be mounted elsewhere since
+   * @param diskClass null unless an administrator has named it
    */
-  public record Entry(int number, UUID id, String name, String path, Use use) {}
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  public record Entry(
+      int number, UUID id, String name, String path, Use use, @Nullable String diskClass) {}
 
   public DiskList {
     disks = List.copyOf(disks);
@@ -56,7 +61,7 @@ public record DiskList(List<Entry> disks, int nextNumber) {
   }
 
   DiskList with(UUID id, String name, Path path) {
-    Entry added = new Entry(nextNumber, id, name, path.toString(), Use.ACTIVE);
+    Entry added = new Entry(nextNumber, id, name, path.toString(), Use.ACTIVE, null);
     return new DiskList(Stream.concat(disks.stream(), Stream.of(added)).toList(), nextNumber + 1);
   }
 
@@ -67,12 +72,19 @@ public record DiskList(List<Entry> disks, int nextNumber) {
   }
 
   DiskList with(int number, Use use) {
-    return changed(number, old -> new Entry(number, old.id, old.name, old.path, use));
+    return changed(
+        number, old -> new Entry(number, old.id, old.name, old.path, use, old.diskClass));
+  }
+
+  DiskList withClass(int number, @Nullable String diskClass) {
+    return changed(
+        number, old -> new Entry(number, old.id, old.name, old.path, old.use, diskClass));
   }
 
   DiskList erasing(int number, Path mount) {
     return changed(
-        number, old -> new Entry(number, old.id, old.name, mount.toString(), Use.ERASING));
+        number,
+        old -> new Entry(number, old.id, old.name, mount.toString(), Use.ERASING, old.diskClass));
   }
 
   private DiskList changed(int number, UnaryOperator<Entry> change) {

@@ -141,7 +141,9 @@ public final class DiskRegistry implements HomeRecords, AutoCloseable {
 
   /** The lists of the servers that have added disks, by their ids. */
   public Map<String, DiskList> ofAllServers() {
-    return lists.cached();
+    return lists.cached().entrySet().stream()
+        .filter(each -> each.getValue().hasAdded())
+        .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
   }
 
   DiskList list() {
@@ -192,6 +194,11 @@ public final class DiskRegistry implements HomeRecords, AutoCloseable {
   @Override
   public boolean isGivenUp(int disk) {
     return list.find(each -> each.number() == disk && each.use().isGivenUp()).isPresent();
+  }
+
+  @Override
+  public Optional<String> classOf(int disk) {
+    return list.find(each -> each.number() == disk).map(DiskList.Entry::diskClass);
   }
 
   @Override

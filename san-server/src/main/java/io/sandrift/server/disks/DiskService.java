@@ -11,6 +11,8 @@ import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.replication.disks.Homes;
 import io.sandrift.server.store.StoreUsage;
 import io.sandrift.server.store.file.StoreException;
+import io.sandrift.volume.balance.BalanceState;
+import io.sandrift.volume.balance.ServerReport.Activity;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
@@ -34,6 +36,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -78,6 +82,8 @@ public final class DiskService implements AutoCloseable {
   private volatile @Nullable Function<VolumeId, List<PartitionCopies>> survey;
 
   private volatile BooleanSupplier isInMaintenance = () -> false;
+  private volatile IntFunction<Activity> activity = disk -> Activity.NONE;
+  private volatile Supplier<BalanceState> balance = () -> BalanceState.EMPTY;
 
   /**
    * @param beforeFirstDisk shuts out the versions that would take the data directory for all there
@@ -168,9 +174,10 @@ public final class DiskService implements AutoCloseable {
    * Adds all of the paths, or refuses them all. Those that are disks already are skipped.
    *
    * @param mayShare whether plain directories are accepted
+   * @param diskClass of the new ones; null to go by what Linux says
    * @throws DiskRefusal if one can't become a disk
    */
-  public synchronized void add(List<Path> paths, boolean mayShare)
+  public synchronized void add(List<Path> paths, boolean mayShare, @Nullable String diskClass)
       throws IOException, StoreException {
     List<Path> mounts = paths.stream().map(Path::normalize).distinct().toList();
     List<Path> others = new ArrayList<>(mounts);
@@ -192,7 +199,8 @@ public final class DiskService implements AutoCloseable {
       registry.change(
           list ->
               (sparesSystemDisk ? list.with(Disk.FIRST, DiskList.Use.DRAINING) : list)
-                  .with(label.id(), NewDisks.nameOf(mount), mount));
+                  .with(label.id(), NewDisks.nameOf(mount), mount)
+                  .withClass(list.nextNumber(), diskClass));
       LOG.info("{} is added as a disk", mount);
     }
     watcher.lookNow(OPEN_LIMIT);
@@ -201,6 +209,11 @@ public final class DiskService implements AutoCloseable {
 
   public boolean has(String name) {
     return registry.list().find(entry -> entry.name().equals(name)).isPresent();
+  }
+
+  public synchronized void setClass(String name, String diskClass) {
+    int number = entry(name).number();
+    registry.change(list -> list.withClass(number, diskClass));
   }
 
   /** Moves a disk's copies to the server's other disks. */
@@ -427,8 +440,15 @@ public final class DiskService implements AutoCloseable {
     return isInMaintenance.getAsBoolean();
   }
 
+  /** Never empty. Doesn't block. */
   public String classOf(int disk) {
-    return "ssd";
+    return disks.classOf(disk);
+  }
+
+  /** Adds what the planner knows to the disks' statuses. Neither may block. */
+  public void reportWith(IntFunction<Activity> activity, Supplier<BalanceState> balance) {
+    this.activity = activity;
+    this.balance = balance;
   }
 
   /** The disks that are or may again be in use. */
@@ -506,6 +526,14 @@ public final class DiskService implements AutoCloseable {
         advice,
         usage.capacity(),
         usage.allocated(),
-        lineages);
+        lineages,
+        disk == null ? entry.diskClass() : classOf(number),
+        Math.round(10 * activity.apply(number).waitMillis()) / 10.0,
+        balance.get().slow().stream()
+            .filter(
+                slow -> slow.part().server().equals(setup.server()) && slow.part().disk() == number)
+            .map(BalanceState.SlowPart::inWords)
+            .findAny()
+            .orElse(null));
   }
 }

@@ -1,14 +1,20 @@
 package io.sandrift.server.disks;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One disk, as users see it.
  *
  * @param advice what is wrong and what to do; empty if all is well
  * @param volumes how many lineages have a home on it
+ * @param diskClass null if it isn't known
+ * @param waitMillis how long a request that needed it has lately taken
+ * @param slow why it counts as slow, and what to do; null if it doesn't
  */
+@JsonInclude(JsonInclude.Include.NON_NULL)
 public record DiskStatus(
     String server,
     String name,
@@ -17,7 +23,10 @@ public record DiskStatus(
     String advice,
     long capacityBytes,
     long usedBytes,
-    int volumes) {
+    int volumes,
+    @Nullable String diskClass,
+    double waitMillis,
+    @Nullable String slow) {
   public enum State {
     OK,
     DRAINING,

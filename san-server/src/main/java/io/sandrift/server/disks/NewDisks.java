@@ -103,17 +103,20 @@ final class NewDisks {
   }
 
   private void requireOwnFileSystem(Path mount, Collection<Path> others) throws IOException {
-    Object device = device(mount);
-    if (device.equals(device(setup.root()))) {
+    if (device(mount).equals(device(setup.root()))) {
       throw refusal(
           mount, "is not a mount point; mount a disk there, or pass --directory for a trial");
     }
     for (Path other :
         Stream.concat(Stream.of(Path.of("/"), setup.dataDirectory()), others.stream()).toList()) {
-      if (!other.equals(mount) && Files.exists(other) && device.equals(device(other))) {
+      if (!other.equals(mount) && Files.exists(other) && pool(mount).equals(pool(other))) {
         throw refusal(mount, "shares its file system with " + other + "; each disk needs its own");
       }
     }
+  }
+
+  private static String pool(Path path) throws IOException {
+    return Mount.of(path).map(Mount::pool).orElse(device(path).toString());
   }
 
   private static void requireEmpty(Path mount) throws IOException {

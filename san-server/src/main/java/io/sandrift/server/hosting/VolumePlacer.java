@@ -7,8 +7,7 @@ import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionMaps;
-import io.sandrift.volume.placement.FirstPlacement;
-import io.sandrift.volume.placement.Topology;
+import io.sandrift.volume.placement.Candidates;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -25,16 +24,9 @@ import org.apache.curator.framework.CuratorFramework;
  */
 public final class VolumePlacer {
 
-  /**
-   * The servers that partitions may be placed at; at least one.
-   *
-   * @param areFreeBytes false if the weights are the servers' settings
-   */
-  public record Weights(Map<ServerId, Double> byServer, boolean areFreeBytes) {}
-
   private final PartitionMaps maps;
   private final Supplier<List<Member>> members;
-  private final Supplier<Weights> weights;
+  private final Supplier<Candidates> candidates;
   private final Predicate<List<Member>> areAllUpgraded;
   private final CatalogChecks checks;
 
@@ -45,12 +37,12 @@ public final class VolumePlacer {
   public VolumePlacer(
       CuratorFramework zookeeper,
       Supplier<List<Member>> members,
-      Supplier<Weights> weights,
+      Supplier<Candidates> candidates,
       Predicate<List<Member>> areAllUpgraded,
       CatalogChecks checks) {
     this.maps = new PartitionMaps(zookeeper);
     this.members = members;
-    this.weights = weights;
+    this.candidates = candidates;
     this.areAllUpgraded = areAllUpgraded;
     this.checks = checks;
   }
@@ -102,15 +94,7 @@ public final class VolumePlacer {
     List<Member> present = members.get();
     Map<ServerId, String> zones = new HashMap<>();
     present.forEach(member -> zones.put(member.id(), member.zone()));
-    Map<ServerId, Topology.Site> sites = new HashMap<>();
-    Weights now = weights.get();
-    now.byServer()
-        .forEach(
-            (server, weight) ->
-                sites.put(server, new Topology.Site(zones.getOrDefault(server, ""), weight)));
     int copies = volume.replicas() > 1 && areAllUpgraded.test(present) ? volume.replicas() : 1;
-    return now.areFreeBytes()
-        ? FirstPlacement.byFreeSpace(volume, copies, sites)
-        : FirstPlacement.of(volume, copies, sites);
+    return candidates.get().place(volume, copies, zones);
   }
 }

@@ -4,10 +4,12 @@ import io.sandrift.server.balance.BalanceAgent;
 import io.sandrift.server.balance.BalanceTable;
 import io.sandrift.server.balance.DataBalancer;
 import io.sandrift.server.balance.LinkGauge;
+import io.sandrift.server.monitoring.metrics.ServerMetrics;
 import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.net.peer.PeerTraffic;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.replication.repartition.Repartitioner;
+import io.sandrift.volume.balance.Part;
 import io.sandrift.volume.balance.Standing;
 import io.sandrift.volume.catalog.CatalogException;
 import java.time.Clock;
@@ -49,6 +51,13 @@ record NodeBalance(BalanceAgent agent, DataBalancer balancer) {
             cluster::servers);
     parts.add(agent).start(peers.calls());
     data.replication().follow(agent);
+    data.disks().service().reportWith(agent::activity, table::state);
+    Part self = Part.of(storage.self());
+    data.load()
+        .measurements()
+        .tell(
+            ServerMetrics.SERVER_SLOW,
+            () -> table.state().slow().stream().anyMatch(slow -> slow.part().equals(self)) ? 1 : 0);
     DataBalancer.Cluster known =
         new DataBalancer.Cluster(
             cluster.membership(),

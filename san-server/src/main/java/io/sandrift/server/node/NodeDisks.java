@@ -2,6 +2,7 @@ package io.sandrift.server.node;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.disks.DiskArrivals;
+import io.sandrift.server.disks.DiskClasses;
 import io.sandrift.server.disks.DiskCounters;
 import io.sandrift.server.disks.DiskRegistry;
 import io.sandrift.server.disks.DiskService;
@@ -9,17 +10,20 @@ import io.sandrift.server.disks.DiskSetup;
 import io.sandrift.server.disks.DiskStatus;
 import io.sandrift.server.hosting.Hosting;
 import io.sandrift.server.hosting.OnlineVolumes;
-import io.sandrift.server.hosting.VolumePlacer;
 import io.sandrift.server.monitoring.metrics.Measurements;
 import io.sandrift.server.monitoring.metrics.ServerMetrics;
+import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.placement.Candidates;
+import io.sandrift.volume.placement.ClassSpace;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.OptionalDouble;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
@@ -33,10 +37,16 @@ final class NodeDisks {
   private final DiskRegistry registry;
   private final DiskCounters counters;
   private final Disks open;
+  private final DiskClasses classes;
   private final CompletableFuture<DiskService> service = new CompletableFuture<>();
 
   /** Called before replication starts, so that the disks are closed after it. */
-  NodeDisks(NodeSettings settings, StorageStage storage, Runnable saveCatalog, OpenParts parts)
+  NodeDisks(
+      NodeSettings settings,
+      StorageStage storage,
+      PeerCalls peers,
+      Runnable saveCatalog,
+      OpenParts parts)
       throws SetupException {
     this.storage = storage;
     this.setup =
@@ -58,6 +68,7 @@ final class NodeDisks {
         new DiskCounters(
             storage.zookeeper(), storage.self(), CatalogStart.files(storage.directory()));
     this.open = new Disks(storage.self(), storage.store(), storage.ledger(), registry);
+    this.classes = parts.add(new DiskClasses(setup, open, peers));
     parts.<AutoCloseable>add(
         () -> {
           if (service.isDone()) {
@@ -73,6 +84,7 @@ final class NodeDisks {
    */
   void start(Hosting hosting, OnlineVolumes online, OpenParts parts) throws SetupException {
     registry.start();
+    classes.start();
     storage.reportLoss(registry::mayBeOnFirstDisk);
     DiskArrivals arrivals =
         new DiskArrivals(
@@ -95,6 +107,10 @@ final class NodeDisks {
     return open;
   }
 
+  DiskClasses classes() {
+    return classes;
+  }
+
   DiskCounters counters() {
     return counters;
   }
@@ -108,14 +124,15 @@ final class NodeDisks {
    * Once a server has added disks, servers differ much in size, and so they are weighed by their
    * free space. Weights that an administrator has set are kept.
    */
-  VolumePlacer.Weights bySpace(Map<ServerId, Double> weights, NodeLoad load) {
+  Candidates candidates(Map<ServerId, Double> weights, Set<ServerId> slow, NodeLoad load) {
+    ClassSpace space = classes.spaceOf(weights.keySet());
     boolean areUnset = weights.values().stream().allMatch(weight -> weight == 1);
     OptionalDouble mean =
         weights.keySet().stream()
             .flatMapToLong(server -> load.freeBytes(server).stream())
             .average();
     if (registry.ofAllServers().isEmpty() || !areUnset || mean.isEmpty()) {
-      return new VolumePlacer.Weights(weights, false);
+      return new Candidates(weights, false, slow, space);
     }
     Map<ServerId, Double> free =
         weights.keySet().stream()
@@ -126,7 +143,7 @@ final class NodeDisks {
                         Math.max(
                             1.0,
                             (double) load.freeBytes(server).orElse((long) mean.getAsDouble()))));
-    return new VolumePlacer.Weights(free, true);
+    return new Candidates(free, true, slow, space);
   }
 
   /** Adds the gauges of each disk. */
@@ -135,6 +152,8 @@ final class NodeDisks {
       page.tell(ServerMetrics.DISK_WORKING, disk.name(), () -> disk.lacksCopies() ? 0 : 1);
       page.tell(ServerMetrics.DISK_USED, disk.name(), disk::usedBytes);
       page.tell(ServerMetrics.DISK_CAPACITY, disk.name(), disk::capacityBytes);
+      page.tell(ServerMetrics.DISK_WAIT, disk.name(), () -> disk.waitMillis() / 1000);
+      page.tell(ServerMetrics.DISK_SLOW, disk.name(), () -> disk.slow() == null ? 0 : 1);
     }
     return page;
   }

@@ -54,6 +54,7 @@ record NodeQueries(
             () -> MissingDisk.without(mirror.holders()),
             distribution::isDraining,
             balancing.view()::absentAndOlder,
+            () -> volumes.data().disks().classes().at(cluster.servers()),
             settings.get(ServerSettings.VOLUME_REPLICAS));
     RedundancyQuery redundancies =
         new RedundancyQuery(

@@ -129,7 +129,10 @@ record VolumeStage(
         cluster.membership()::members,
         () ->
             data.disks()
-                .bySpace(weights(settings, storage.self(), cluster, load, unresponsive), load),
+                .candidates(
+                    weights(settings, storage.self(), cluster, load, unresponsive),
+                    data.balance().slowServers(),
+                    load),
         members -> data.versions().isEverywhere(Feature.MAPS_OF_FORMAT_3, members),
         data.guard());
   }

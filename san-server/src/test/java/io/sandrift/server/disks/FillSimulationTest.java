@@ -161,7 +161,9 @@ class FillSimulationTest {
           (server, its) -> sites.put(server, new Topology.Site("", Math.max(1, its.free()))));
       List<PartitionEntry> entries =
           FirstPlacement.byFreeSpace(
-              new LineageSpec(id, name, name, false, bytes, 1 << 20, PARTITIONS, 2, 1), 2, sites);
+              new LineageSpec(id, name, name, false, bytes, 1 << 20, PARTITIONS, 2, 1, ""),
+              2,
+              sites);
       List<List<Copy>> partitions = new ArrayList<>();
       entries.forEach(entry -> partitions.add(new ArrayList<>()));
       servers.forEach(

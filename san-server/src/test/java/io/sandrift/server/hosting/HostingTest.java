@@ -47,6 +47,8 @@ import io.sandrift.volume.partition.EntryChanges;
 import io.sandrift.volume.partition.MapMigration;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMaps;
+import io.sandrift.volume.placement.Candidates;
+import io.sandrift.volume.placement.ClassSpace;
 import java.lang.management.ManagementFactory;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -687,7 +689,7 @@ class HostingTest {
             new VolumePlacer(
                 zookeeper,
                 List::of,
-                () -> new VolumePlacer.Weights(Map.of(SELF, 1.0), false),
+                () -> new Candidates(Map.of(SELF, 1.0), false, Set.of(), ClassSpace.UNKNOWN),
                 members -> true,
                 new TrustedCatalog()),
             lineage -> {}),

@@ -28,12 +28,15 @@ import io.sandrift.server.store.StoreOptions;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.partition.EntryChanges;
+import io.sandrift.volume.placement.Candidates;
+import io.sandrift.volume.placement.ClassSpace;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -115,7 +118,7 @@ public final class StorageServer implements AutoCloseable {
             new VolumePlacer(
                 zookeeper,
                 List::of,
-                () -> new VolumePlacer.Weights(Map.of(first, 1.0), false),
+                () -> new Candidates(Map.of(first, 1.0), false, Set.of(), ClassSpace.UNKNOWN),
                 members -> true,
                 new TrustedCatalog()),
             lineage -> {});

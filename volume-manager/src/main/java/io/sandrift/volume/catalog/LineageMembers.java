@@ -134,15 +134,16 @@ public final class LineageMembers {
   }
 
   /**
-   * Copies a volume's replicas and min-in-sync to the lineage's other volumes, since all share
-   * their partitions.
+   * Copies a volume's replicas, min-in-sync and disk class to the lineage's other volumes, since
+   * all share their partitions.
    */
   List<CuratorOp> replicatingLike(Volume volume) throws Exception {
     JsonNode shared =
         Json.MAPPER
             .createObjectNode()
             .put("replicas", volume.live().replicas())
-            .put("minInSync", volume.live().minInSync());
+            .put("minInSync", volume.live().minInSync())
+            .put("diskClass", volume.live().diskClass());
     List<CuratorOp> operations = new ArrayList<>();
     operations.add(
         zookeeper.transactionOp().check().withVersion(version()).forPath(znode.getPath()));

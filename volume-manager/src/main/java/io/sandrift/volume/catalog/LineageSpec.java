@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
  * @param key the oldest volume's, beneath whose znode a new map is placed
  * @param isInTrash whether all volumes are, and nothing of them is in use
  * @param sizeBytes the largest among the volumes, like {@code replicas} and {@code minInSync}
+ * @param diskClass that its copies are to be on; empty for any
  */
 public record LineageSpec(
     VolumeId id,
@@ -24,7 +25,8 @@ public record LineageSpec(
     int stripeUnitBytes,
     int partitions,
     int replicas,
-    int minInSync) {
+    int minInSync,
+    String diskClass) {
 
   private static final Comparator<Volume> OLDEST_FIRST =
       Comparator.comparing(Volume::isDeleted)
@@ -59,7 +61,8 @@ public record LineageSpec(
         oldest.fixed().stripeUnitBytes(),
         oldest.fixed().partitions(),
         replicas,
-        minInSync);
+        minInSync,
+        oldest.live().diskClass().equals(DiskClass.ANY) ? "" : oldest.live().diskClass());
   }
 
   /** Returns one spec for each lineage among the volumes, by name. */
@@ -73,10 +76,5 @@ public record LineageSpec(
   /** Returns the volume that gives a lineage its name. Deleted volumes come last. */
   public static Volume oldest(List<Volume> members) {
     return Collections.min(members, OLDEST_FIRST);
-  }
-
-  /** The class of disk that its copies are to be on; empty for any. */
-  public String diskClass() {
-    return "";
   }
 }

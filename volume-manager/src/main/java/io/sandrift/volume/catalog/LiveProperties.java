@@ -1,5 +1,7 @@
 package io.sandrift.volume.catalog;
 
+import java.util.Locale;
+
 /**
  * What may change while a volume is in use. {@link VolumeProperties} says how one is added.
  *
@@ -57,7 +59,8 @@ public record LiveProperties(
         String burst,
     @Described(
             title = "Min IOPS",
-            words = "Reads and writes a second to keep room for when clients are placed, or none",
+            words =
+                "Reads and writes a second that are kept for it by limiting busy neighbours, or none",
             byDefault = Limits.UNSET,
             min = 0,
             max = Limits.MOST_IOPS)
@@ -70,16 +73,24 @@ public record LiveProperties(
                     + " disk on its hosts, or they won't flush",
             byDefault = "auto",
             form = "auto|write-through|write-back")
-        String cacheMode) {
+        String cacheMode,
+    @Described(
+            title = "Disk class",
+            words =
+                "The class of disk that its data are kept on, such as ssd or hdd, or any; its clones share it",
+            byDefault = DiskClass.ANY,
+            form = DiskClass.FORM)
+        String diskClass) {
 
   public LiveProperties {
     // Checks the limits, and keeps the burst in one spelling.
     burst = new Limits(maxIops, maxBytesPerSecond, Burst.parse(burst), minIops).burst().toString();
+    diskClass = diskClass.toLowerCase(Locale.ROOT);
   }
 
   /** Without limits. */
   public LiveProperties(long sizeBytes, boolean multipath, int replicas, int minInSync) {
-    this(sizeBytes, multipath, replicas, minInSync, 0, 0, Limits.UNSET, 0, "auto");
+    this(sizeBytes, multipath, replicas, minInSync, 0, 0, Limits.UNSET, 0, "auto", DiskClass.ANY);
   }
 
   /** The volume's own; its service class may add to them. */

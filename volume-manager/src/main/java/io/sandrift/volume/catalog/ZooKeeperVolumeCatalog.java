@@ -230,7 +230,8 @@ public final class ZooKeeperVolumeCatalog implements VolumeCatalog, AutoCloseabl
 
   private List<CuratorOp> changesOfRelatives(Volume before, Volume after) throws Exception {
     if (before.live().replicas() == after.live().replicas()
-        && before.live().minInSync() == after.live().minInSync()) {
+        && before.live().minInSync() == after.live().minInSync()
+        && before.live().diskClass().equals(after.live().diskClass())) {
       return List.of();
     }
     Optional<LineageMembers> members = LineageMembers.of(zookeeper, after);

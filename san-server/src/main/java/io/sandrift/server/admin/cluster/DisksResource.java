@@ -10,6 +10,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Exchange;
+import io.sandrift.server.admin.http.OlderServers;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
@@ -25,6 +26,7 @@ import io.sandrift.server.disks.DiskStatus;
 import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.DiskClass;
 import io.sandrift.volume.text.Words;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -81,6 +83,7 @@ public final class DisksResource implements AdminResource {
         .post(PATH, Role.ADMIN, this::add)
         .post(ONE + "/drain", Role.OPERATOR, exchange -> change(exchange, order("drain")))
         .post(ONE + "/undrain", Role.OPERATOR, exchange -> change(exchange, order("undrain")))
+        .post(ONE + "/class", Role.ADMIN, this::setClass)
         .post(ONE + "/remove", Role.ADMIN, this::remove);
   }
 
@@ -132,7 +135,27 @@ public final class DisksResource implements AdminResource {
           }
         });
     byServer.values().forEach(its -> its.forEach(all::add));
+    answer.putArray("classes").addAll(byClass(all));
     return answer.set("missing", Gathered.from(replies).missing());
+  }
+
+  /** A disk that takes no copies offers only the space that is used. */
+  private static Collection<ObjectNode> byClass(JsonNode disks) {
+    Map<String, ObjectNode> sums = new TreeMap<>(DiskClass.FASTEST_FIRST);
+    for (JsonNode disk : disks) {
+      long used = disk.path("usedBytes").asLong();
+      long capacity =
+          disk.path("state").asText().equals("ok") ? disk.path("capacityBytes").asLong() : used;
+      if (disk.has("diskClass") && capacity > 0) {
+        ObjectNode sum =
+            sums.computeIfAbsent(
+                disk.path("diskClass").asText(),
+                name -> JsonNodeFactory.instance.objectNode().put("diskClass", name));
+        sum.put("capacityBytes", sum.path("capacityBytes").asLong() + capacity)
+            .put("usedBytes", sum.path("usedBytes").asLong() + used);
+      }
+    }
+    return sums.values();
   }
 
   private static JsonNode unknown(String server, DiskList list) {
@@ -148,12 +171,15 @@ public final class DisksResource implements AdminResource {
                         "its server doesn't answer",
                         0,
                         0,
-                        0))
+                        0,
+                        disk.diskClass(),
+                        0,
+                        null))
             .toList());
   }
 
   private void add(Exchange exchange) {
-    RequestBody body = exchange.body("server", "paths", "directory");
+    RequestBody body = exchange.body("server", "paths", "directory", "diskClass");
     List<String> paths = body.texts("paths");
     if (paths.isEmpty()
         || !paths.stream().allMatch(path -> path.startsWith("/") && path.indexOf(0) < 0)) {
@@ -171,9 +197,26 @@ public final class DisksResource implements AdminResource {
         order("add")
             .put("directory", body.bool("directory", false))
             .set("paths", Views.names(paths));
+    if (body.has("diskClass")) {
+      order.put("diskClass", diskClass(body));
+    }
     exchange.answer(
         peers.ask(
             running(body.text("server", status.self().id().value())), TOPIC, order, CHANGE_LIMIT));
+  }
+
+  private void setClass(Exchange exchange) {
+    change(exchange, order("class").put("diskClass", diskClass(exchange.body("diskClass"))));
+  }
+
+  private String diskClass(RequestBody body) {
+    OlderServers running = feature -> new TreeSet<>(feature.lackingAmong(status.members()));
+    running.requireNone(Feature.BALANCE, "disks can't be given a class");
+    try {
+      return DiskClass.parse(body.text("diskClass"));
+    } catch (IllegalArgumentException e) {
+      throw new Problem(422, String.valueOf(e.getMessage()));
+    }
   }
 
   private void remove(Exchange exchange) {
@@ -223,8 +266,10 @@ public final class DisksResource implements AdminResource {
         case "add" -> {
           List<Path> paths = new ArrayList<>();
           order.path("paths").forEach(path -> paths.add(Path.of(path.asText())));
-          disks.add(paths, order.path("directory").asBoolean());
+          disks.add(
+              paths, order.path("directory").asBoolean(), order.path("diskClass").textValue());
         }
+        case "class" -> disks.setClass(name, order.path("diskClass").asText());
         case "drain" -> disks.drain(name);
         case "undrain" -> disks.undrain(name);
         case "remove" ->

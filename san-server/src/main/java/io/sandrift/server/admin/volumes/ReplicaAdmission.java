@@ -7,6 +7,7 @@ import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.query.ServerStatus;
 import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.net.peer.Feature;
+import io.sandrift.volume.catalog.DiskClass;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.catalog.VolumeSpec;
@@ -20,6 +21,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Decides how many replicas a new volume gets, and refuses what the cluster can't give. */
 public final class ReplicaAdmission {
@@ -28,6 +30,7 @@ public final class ReplicaAdmission {
   private final Supplier<Set<ServerId>> holders;
   private final Predicate<ServerId> isDraining;
   private final Supplier<List<ServerId>> absentAndOlder;
+  private final Supplier<List<String>> diskClasses;
   private final String setting;
 
   /**
@@ -47,6 +50,7 @@ public final class ReplicaAdmission {
                 .collect(Collectors.toSet()),
         isDraining,
         absentAndOlder,
+        List::of,
         setting);
   }
 
@@ -58,7 +62,9 @@ public final class ReplicaAdmission {
       Supplier<Set<ServerId>> holders,
       Predicate<ServerId> isDraining,
       Supplier<List<ServerId>> absentAndOlder,
+      Supplier<List<String>> diskClasses,
       String setting) {
+    this.diskClasses = diskClasses;
     this.absentAndOlder = absentAndOlder;
     this.status = status;
     this.holders = holders;
@@ -95,6 +101,22 @@ public final class ReplicaAdmission {
   void admitChange(Volume before, Volume after) {
     if (after.live().replicas() > before.live().replicas()) {
       require(limits(), after.live().replicas(), "");
+    }
+  }
+
+  /**
+   * @throws Problem 422 if no disk of this class takes copies
+   */
+  void requireDisksOf(String diskClass) {
+    List<String> known = diskClasses.get();
+    if (!known.contains(diskClass)) {
+      throw new Problem(
+          422,
+          "no disk of class '%s' takes copies; choose one of %s, or see 'sandrift disk set --help'"
+              .formatted(
+                  diskClass,
+                  Stream.concat(known.stream(), Stream.of(DiskClass.ANY))
+                      .collect(Collectors.joining(", "))));
     }
   }
 

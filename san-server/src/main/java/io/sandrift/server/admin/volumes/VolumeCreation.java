@@ -12,6 +12,7 @@ import io.sandrift.server.admin.query.Views;
 import io.sandrift.server.net.peer.Feature;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.catalog.CacheMode;
+import io.sandrift.volume.catalog.DiskClass;
 import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
@@ -102,6 +103,17 @@ public final class VolumeCreation {
     }
   }
 
+  /**
+   * @throws Problem 409 or 422
+   */
+  VolumeSpec admitDiskClass(VolumeSpec spec) {
+    if (!spec.live().diskClass().equals(DiskClass.ANY)) {
+      older.requireNone(Feature.BALANCE, "volumes can't have a class of disk");
+      admission.requireDisksOf(spec.live().diskClass());
+    }
+    return spec;
+  }
+
   private VolumeCatalog.Creation empty(RequestBody body, Caller caller) {
     VolumeSpec spec = spec(body, JsonNodeFactory.instance.objectNode());
     boolean isOpen = body.bool("open", false);
@@ -112,7 +124,9 @@ public final class VolumeCreation {
                     ifAllowed(
                         caller,
                         spec,
-                        () -> catalog.create(admission.admit(spec, body.has("replicas")))));
+                        () ->
+                            catalog.create(
+                                admission.admit(admitDiskClass(spec), body.has("replicas")))));
     requireSame(spec.name(), VolumeProperties.difference(creation.volume().spec(), body.object()));
     if (creation.created() && body.has("open")) {
       access.open(creation.volume().id(), isOpen);
@@ -157,7 +171,7 @@ public final class VolumeCreation {
           "a clone of '%s' needs %s or more, in blocks of %d bytes"
               .formatted(from.volume().name(), new ByteSize(from.sizeBytes()), blockBytes));
     }
-    return admission.admit(spec, true);
+    return admission.admit(admitDiskClass(spec), true);
   }
 
   private Source source(String from) {

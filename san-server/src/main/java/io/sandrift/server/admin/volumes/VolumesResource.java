@@ -20,6 +20,7 @@ import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.catalog.VolumeProperty;
 import io.sandrift.volume.lineage.ReplicaChange;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -181,12 +182,15 @@ public final class VolumesResource implements AdminResource {
   }
 
   private void admitChange(Caller caller, Volume before, Volume after) {
+    BooleanSupplier mayChangeRelatives =
+        () -> lineageLookup.of(before).relativesOf(before).stream().allMatch(caller::sees);
+    boolean changesDisks = !after.live().diskClass().equals(before.live().diskClass());
     ReplicaChange.Verdict verdict =
         ReplicaChange.of(before.live(), after.live())
             .judge(
-                () -> lineageLookup.of(before).relativesOf(before).stream().allMatch(caller::sees),
-                () -> lineageLookup.of(before).oldest().equals(before.name()));
-    if (verdict == ReplicaChange.Verdict.REACHES_OTHERS) {
+                mayChangeRelatives, () -> lineageLookup.of(before).oldest().equals(before.name()));
+    if (verdict == ReplicaChange.Verdict.REACHES_OTHERS
+        || (changesDisks && !mayChangeRelatives.getAsBoolean())) {
       // An administrator can clone across a prefix.
       throw new Problem(
           403,
@@ -195,6 +199,9 @@ public final class VolumesResource implements AdminResource {
               .formatted(before.name(), caller.name()));
     }
     admission.admitChange(before, after);
+    if (changesDisks) {
+      creations.admitDiskClass(after.spec());
+    }
     if (!after.live().cacheMode().equals(before.live().cacheMode())) {
       creations.admitCacheMode(after.spec());
     }

@@ -102,6 +102,20 @@ public final class ServerMetrics {
           "",
           "disk",
           "1 if the disk works; 0 if it is missing, hangs or has failed.");
+  public static final Metric DISK_WAIT =
+      gauge(
+          "sandrift_disk_wait_seconds",
+          "seconds",
+          "disk",
+          "How long a request that needed the disk has lately taken.");
+  public static final Metric DISK_SLOW =
+      gauge(
+          "sandrift_disk_slow",
+          "",
+          "disk",
+          "1 if the disk is much slower than the others of its class.");
+  public static final Metric SERVER_SLOW =
+      gauge("sandrift_server_slow", "", null, "1 if the other servers find this one slow.");
   public static final Metric DISK_USED =
       gauge("sandrift_disk_used_bytes", "bytes", "disk", "What volumes take of the disk.");
   public static final Metric DISK_CAPACITY =

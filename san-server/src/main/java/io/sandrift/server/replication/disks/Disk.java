@@ -12,6 +12,7 @@ import io.sandrift.server.store.LineageStore;
 import io.sandrift.server.store.StoreUsage;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.balance.Standing;
+import io.sandrift.volume.catalog.DiskClass;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
@@ -54,6 +55,7 @@ public final class Disk {
   private final Worker thread;
   private final Set<OwnRead> reads = ConcurrentHashMap.newKeySet();
   private volatile State state = State.WORKING;
+  private volatile String foundClass = DiskClass.SSD;
   private volatile Standing standing = Standing.NORMAL;
   private volatile StoreUsage usage = new StoreUsage(0, 0, 0);
 
@@ -82,6 +84,15 @@ public final class Disk {
 
   public State state() {
     return state;
+  }
+
+  String foundClass() {
+    return foundClass;
+  }
+
+  /** Sets the class that holds unless an administrator names one. */
+  public void setFoundClass(String found) {
+    foundClass = found;
   }
 
   public Standing standing() {

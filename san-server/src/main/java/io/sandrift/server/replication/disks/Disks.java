@@ -13,6 +13,7 @@ import io.sandrift.server.store.LineageStore;
 import io.sandrift.server.store.StoreActivity;
 import io.sandrift.server.store.StoreUsage;
 import io.sandrift.server.store.file.StoreException;
+import io.sandrift.volume.catalog.DiskClass;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionEntry;
@@ -54,6 +55,11 @@ import org.slf4j.LoggerFactory;
 public final class Disks {
   private static final Logger LOG = LoggerFactory.getLogger(Disks.class);
 
+  /** Says which of some disks suit a lineage's new copies; at least one. May block. */
+  public interface Suitable {
+    List<Disk> among(LineageSpec spec, PartitionMap map, List<Disk> candidates);
+  }
+
   private final ServerId self;
   private final Disk first;
   private final HomeRecords records;
@@ -63,6 +69,7 @@ public final class Disks {
   private final RandomGenerator random = new SplittableRandom();
   private volatile Map<VolumeId, Map<Integer, Integer>> planned = Map.of();
   private volatile Consumer<VolumeId> onHomeless = id -> {};
+  private volatile Suitable suitable = (spec, map, all) -> all;
 
   public Disks(ServerId self, ExtentStore store, Ledger ledger, HomeRecords records) {
     this.self = self;
@@ -121,6 +128,14 @@ public final class Disks {
     List<Disk> all = takingCopies();
     List<Disk> fast = all.stream().filter(disk -> !disk.isSlow()).toList();
     return fast.isEmpty() ? all : fast;
+  }
+
+  public String classOf(int disk) {
+    return records.classOf(disk).or(() -> find(disk).map(Disk::foundClass)).orElse(DiskClass.SSD);
+  }
+
+  public void chooseAmong(Suitable rule) {
+    suitable = rule;
   }
 
   /** Sets the disks that the planner wants for partitions, by lineage. Replaces the last call's. */
@@ -555,7 +570,7 @@ public final class Disks {
     Map<Integer, Integer> chosen =
         DiskChoice.choose(
             homeless,
-            candidates.stream()
+            suitable.among(spec, map, candidates).stream()
                 .collect(Collectors.toMap(Disk::number, disk -> disk.usage().free())),
             random);
     for (Disk disk : candidates) {

@@ -60,6 +60,11 @@ public interface HomeRecords {
   /** Whether a disk is still listed, but will never be used again. */
   boolean isGivenUp(int disk);
 
+  /** The class that an administrator has given a disk. */
+  default Optional<String> classOf(int disk) {
+    return Optional.empty();
+  }
+
   Optional<Homes> find(VolumeId lineage);
 
   /** The lineages that have a record. */

@@ -46,7 +46,7 @@ class DisksTest {
   private static final VolumeId ID = new VolumeId(new UUID(1, 1));
   private static final LineageSpec SPEC =
       new LineageSpec(
-          ID, new VolumeName("db"), new VolumeName("db"), false, 4L * UNIT, UNIT, 2, 1, 1);
+          ID, new VolumeName("db"), new VolumeName("db"), false, 4L * UNIT, UNIT, 2, 1, 1, "");
   private static final PartitionMap MAP =
       new PartitionMap(ID, 0, Collections.nCopies(2, PartitionEntry.first(List.of(SELF))));
 

@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
     footerHeading = "%nExamples:%n",
     footer = {
       "  sandrift disk add /srv/sandrift/*",
-      "  sandrift disk add /srv/sandrift/d3 --server c"
+      "  sandrift disk add /srv/sandrift/d3 --server c --class hdd"
     })
 final class DiskAddCommand implements Runnable {
   @Parameters(arity = "1..*", paramLabel = "PATH", description = "Mount points on the server.")
@@ -53,6 +53,13 @@ final class DiskAddCommand implements Runnable {
       description = "Accept directories that are no mount points; only for trials.")
   private boolean isDirectory;
 
+  @Option(
+      names = "--class",
+      paramLabel = "CLASS",
+      description =
+          "ssd, hdd, or a name of your own (default: as Linux says; ssd for virtual disks).")
+  private @Nullable String diskClass;
+
   @Mixin private AdminMixin admin = new AdminMixin();
 
   @Override
@@ -60,6 +67,9 @@ final class DiskAddCommand implements Runnable {
     ObjectNode request = JsonNodeFactory.instance.objectNode().put("directory", isDirectory);
     ArrayNode absolute = request.putArray("paths");
     paths.forEach(path -> absolute.add(path.toAbsolutePath().normalize().toString()));
+    if (diskClass != null) {
+      request.put("diskClass", diskClass);
+    }
     if (server != null) {
       request.put("server", server);
     }

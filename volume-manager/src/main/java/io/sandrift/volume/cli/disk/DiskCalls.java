@@ -99,6 +99,7 @@ final class DiskCalls {
 
   void print(JsonNode answer) {
     admin.print(answer, () -> table(answer));
+    answer.findValuesAsText("slow").forEach(why -> admin.err().println(Visible.line(why)));
     answer
         .path("missing")
         .forEach(server -> admin.err().println(Visible.line(server.path("reason").asText())));
@@ -106,19 +107,40 @@ final class DiskCalls {
   }
 
   private static TextTable table(JsonNode answer) {
-    TextTable table = TextTable.headed("SERVER", "DISK", "SIZE", "USED", "STATE");
+    TextTable table =
+        TextTable.headed("SERVER", "DISK", "SIZE", "USED", "CLASS", "DELAY", "PATH", "STATE");
     for (JsonNode disk : answer.path("disks")) {
-      long capacity = disk.path("capacityBytes").asLong();
       String advice = disk.path("advice").asText();
       table.row(
           disk.path("server").asText(),
           disk.path("name").asText(),
-          capacity == 0 ? "-" : new ByteSize(capacity).toString(),
-          capacity == 0
-              ? "-"
-              : Math.round(100.0 * disk.path("usedBytes").asLong() / capacity) + "%",
-          disk.path("state").asText() + (advice.isEmpty() ? "" : ": " + advice));
+          size(disk),
+          used(disk),
+          disk.path("diskClass").asText("-"),
+          disk.path("waitMillis").asDouble() > 0 ? disk.path("waitMillis").asText() + "ms" : "-",
+          disk.path("path").asText().isEmpty() ? "-" : disk.path("path").asText(),
+          disk.path("state").asText()
+              + (disk.has("slow") ? ", slow" : "")
+              + (advice.isEmpty() ? "" : ": " + advice));
+    }
+    if (answer.path("classes").size() > 1) {
+      for (JsonNode sum : answer.path("classes")) {
+        table.row(
+            "(all)", "-", size(sum), used(sum), sum.path("diskClass").asText(), "-", "-", "-");
+      }
     }
     return table;
+  }
+
+  private static String size(JsonNode space) {
+    long capacity = space.path("capacityBytes").asLong();
+    return capacity == 0 ? "-" : new ByteSize(capacity).toString();
+  }
+
+  private static String used(JsonNode space) {
+    long capacity = space.path("capacityBytes").asLong();
+    return capacity == 0
+        ? "-"
+        : Math.round(100.0 * space.path("usedBytes").asLong() / capacity) + "%";
   }
 }

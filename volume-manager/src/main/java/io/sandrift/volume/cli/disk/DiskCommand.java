@@ -15,6 +15,7 @@ import picocli.CommandLine.Spec;
     subcommands = {
       DiskAddCommand.class,
       DiskListCommand.class,
+      DiskSetCommand.class,
       DiskDrainCommand.class,
       DiskUndrainCommand.class,
       DiskRemoveCommand.class
@@ -35,6 +36,6 @@ public final class DiskCommand implements Runnable {
   @Override
   public void run() {
     throw new ParameterException(
-        spec.commandLine(), "say what to do: add, list, drain, undrain or remove");
+        spec.commandLine(), "say what to do: add, list, set, drain, undrain or remove");
   }
 }

@@ -8,7 +8,10 @@ import picocli.CommandLine.Mixin;
 /** {@code sandrift disk list}. */
 @Command(
     name = "list",
-    description = {"List the disks of all servers, with their space and state."},
+    description = {
+      "List the disks of all servers, with their class, space and state.",
+      "DELAY is how long a request that needed the disk has lately taken."
+    },
     mixinStandardHelpOptions = true,
     sortOptions = false,
     exitCodeListHeading = "%nExit codes:%n",

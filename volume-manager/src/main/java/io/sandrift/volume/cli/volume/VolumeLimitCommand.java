@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "limit",
     description = {
-      "Show or change the limits and the expected IOPS of a volume or a service class.",
+      "Show or change the limits and the minimum IOPS of a volume or a service class.",
       "Changes hold at once, over all servers together; what is left out stays."
           + " Without NAME or --class, lists the classes that have limits."
     },

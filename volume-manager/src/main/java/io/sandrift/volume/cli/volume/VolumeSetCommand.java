@@ -39,6 +39,7 @@ import picocli.CommandLine.Spec;
       "  sandrift volume set db --multipath",
       "  sandrift volume set db --no-multipath",
       "  sandrift volume set db --cache-mode write-through",
+      "  sandrift volume set db --disk-class hdd",
       "  sandrift volume set db --service-class gold"
     })
 final class VolumeSetCommand implements Runnable {

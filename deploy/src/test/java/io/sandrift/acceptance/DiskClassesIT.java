@@ -1,0 +1,37 @@
+package io.sandrift.acceptance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.sandrift.volume.cli.ExitCode;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("D3")
+class DiskClassesIT {
+  @Test
+  void dataMoveToTheClassThatTheirVolumeIsGivenLater(@TempDir Path directory) throws Exception {
+    try (RestartableNode a = new RestartableNode(directory.resolve("a"), "a", "")) {
+      a.start();
+      TestDisks.add(a, "a", "fast");
+      a.run("disk set a:fast --class nvme");
+      a.run("disk add --directory --class HDD " + Files.createDirectory(a.disks().resolve("big")));
+      a.run("volume create db --size 4MiB --partitions 2");
+      assertThat(a.qemu("db", "write -P 7 0 4M")).isTrue();
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> TestDisks.usedBytes(a, "a", "fast") >= 4 << 20);
+      assertThat(a.run(ExitCode.USAGE, "volume set db --disk-class tape"))
+          .contains("nvme, hdd, any");
+
+      a.run("volume set db --disk-class hdd");
+
+      await().atMost(Duration.ofMinutes(2)).until(() -> TestDisks.usedBytes(a, "a", "fast") == 0);
+      assertThat(a.qemu("db", "read -P 7 0 4M")).isTrue();
+    }
+  }
+}

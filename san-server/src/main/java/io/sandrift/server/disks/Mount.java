@@ -1,0 +1,91 @@
+package io.sandrift.server.disks;
+
+import io.sandrift.volume.catalog.DiskClass;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A mounted file system, as a line of proc_pid_mountinfo(5) describes it.
+ *
+ * @param device MAJOR:MINOR; unlike that of stat(2), the same for all subvolumes of a btrfs
+ */
+record Mount(String point, String device, String type, String source) {
+  private static final Path TABLE = Path.of("/proc/self/mountinfo");
+  private static final Pattern LINE =
+      Pattern.compile("\\S+ \\S+ (\\S+) \\S+ (\\S+) .*? - (\\S+) (\\S*) .*");
+
+  /** Such devices claim to rotate, whatever is beneath them. */
+  private static final Pattern VIRTUAL =
+      Pattern.compile("(?i)virtual|virtio|/vbd-|/rbd|qemu|vmware|vbox|google");
+
+  /** The mount that a path is on; empty if the system doesn't tell. Blocks on the disk. */
+  static Optional<Mount> of(Path path) throws IOException {
+    return among(text(TABLE), path.toRealPath());
+  }
+
+  static Optional<Mount> among(String table, Path path) {
+    return table
+        .lines()
+        .map(LINE::matcher)
+        .filter(Matcher::matches)
+        .map(
+            line ->
+                new Mount(
+                    line.group(2).replace("\\040", " "),
+                    line.group(1),
+                    line.group(3),
+                    line.group(4)))
+        .filter(mount -> mount.point.equals("/") || (path + "/").startsWith(mount.point + "/"))
+        .reduce(
+            (earlier, later) -> later.point.length() >= earlier.point.length() ? later : earlier);
+  }
+
+  /** Equal for mounts that draw on the same free space, as the datasets of a ZFS pool do. */
+  String pool() {
+    return type.equals("zfs") ? source.replaceFirst("/.*", "") : device;
+  }
+
+  /** A path is on an SSD unless Linux knows that its disk rotates. Blocks on the disk. */
+  static String classAt(Path path) {
+    try {
+      Optional<Mount> mount = of(path);
+      return mount.isPresent() && rotates(mount.get().inSysfs()) ? DiskClass.HDD : DiskClass.SSD;
+    } catch (IOException noBlockDevice) {
+      return DiskClass.SSD;
+    }
+  }
+
+  private Path inSysfs() throws IOException {
+    return Path.of(
+        "/sys/dev/block",
+        type.equals("btrfs")
+            ? BlockDevice.name((Long) Files.getAttribute(Path.of(source), "unix:rdev"))
+            : device);
+  }
+
+  /** Looks through partitions, LVM, LUKS and software RAID. */
+  static boolean rotates(Path inSysfs) throws IOException {
+    Path disk =
+        (Files.exists(inSysfs.resolve("partition")) ? inSysfs.resolve("..") : inSysfs).toRealPath();
+    if (!text(disk.resolve("queue/rotational")).strip().equals("1")) {
+      return false;
+    }
+    for (Path beneath : DiskLabel.mountsBelow(disk.resolve("slaves"))) {
+      if (rotates(beneath)) {
+        return true;
+      }
+    }
+    return !VIRTUAL
+        .matcher(disk + text(disk.resolve("device/vendor")) + text(disk.resolve("device/model")))
+        .find();
+  }
+
+  private static String text(Path file) throws IOException {
+    return Files.exists(file) ? new String(Files.readAllBytes(file), StandardCharsets.UTF_8) : "";
+  }
+}

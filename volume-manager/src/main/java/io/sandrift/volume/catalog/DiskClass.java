@@ -1,0 +1,41 @@
+package io.sandrift.volume.catalog;
+
+import java.util.Comparator;
+import java.util.Locale;
+
+/** The names of classes of disks: {@code ssd}, {@code hdd}, or one that an administrator gives. */
+public final class DiskClass {
+  public static final String SSD = "ssd";
+  public static final String HDD = "hdd";
+
+  /** What a volume has that isn't pinned to a class. */
+  public static final String ANY = "any";
+
+  static final String FORM = "[A-Za-z][A-Za-z0-9-]{0,31}";
+
+  public static final Comparator<String> FASTEST_FIRST =
+      Comparator.comparingInt(DiskClass::rank).thenComparing(Comparator.naturalOrder());
+
+  private DiskClass() {}
+
+  /**
+   * @throws IllegalArgumentException if no disk can have this class
+   */
+  public static String parse(String text) {
+    String name = text.strip().toLowerCase(Locale.ROOT);
+    if (!name.matches(FORM) || name.equals(ANY)) {
+      throw new IllegalArgumentException(
+          "a disk's class is ssd, hdd, or another word of up to 32 letters, digits and hyphens, but not 'any'");
+    }
+    return name;
+  }
+
+  private static int rank(String name) {
+    return switch (name) {
+      case "nvme" -> 0;
+      case SSD -> 1;
+      case HDD -> 3;
+      default -> 2;
+    };
+  }
+}

@@ -1,0 +1,52 @@
+package io.sandrift.volume.cli.disk;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.ExitCode;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code sandrift disk set}. */
+@Command(
+    name = "set",
+    description = {"Correct a disk's class."},
+    mixinStandardHelpOptions = true,
+    sortOptions = false,
+    exitCodeListHeading = "%nExit codes:%n",
+    exitCodeList = {
+      ExitCode.OK_LINE,
+      ExitCode.FAILURE_LINE,
+      ExitCode.USAGE_LINE,
+      "3:there is no such server or disk",
+      "4:it was refused, and nothing was changed; the message says why",
+      ExitCode.UNREACHABLE_LINE,
+      ExitCode.DENIED_LINE
+    },
+    footerHeading = "%nExamples:%n",
+    footer = {"  sandrift disk set c:d2 --class hdd", "  sandrift disk set c:data-dir --class ssd"})
+final class DiskSetCommand implements Runnable {
+  @Parameters(
+      index = "0",
+      paramLabel = "SERVER:DISK",
+      description = "The disk, as 'sandrift disk list' names it.")
+  private String disk = "";
+
+  @Option(
+      names = "--class",
+      required = true,
+      paramLabel = "CLASS",
+      description = "ssd, hdd, or a name of your own.")
+  private String diskClass = "";
+
+  @Mixin private AdminMixin admin = new AdminMixin();
+
+  @Override
+  public void run() {
+    DiskCalls calls = new DiskCalls(admin);
+    calls.print(
+        calls.change(
+            disk, "class", JsonNodeFactory.instance.objectNode().put("diskClass", diskClass)));
+  }
+}

@@ -1,0 +1,63 @@
+package io.sandrift.volume.placement;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.catalog.LineageSpec;
+import io.sandrift.volume.partition.PartitionEntry;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * The servers that a new volume may be placed at; at least one. Pure.
+ *
+ * @param areFreeBytes false if the weights are the servers' settings
+ */
+public record Candidates(
+    Map<ServerId, Double> weights, boolean areFreeBytes, Set<ServerId> slow, ClassSpace space) {
+
+  /**
+   * Leaves out slow servers, and those without the volume's class of disk, unless that would cost a
+   * copy or a zone.
+   */
+  public List<PartitionEntry> place(LineageSpec volume, int copies, Map<ServerId, String> zones) {
+    Predicate<Set<ServerId>> areEnough =
+        some ->
+            some.size() >= Math.min(copies, weights.size())
+                && domains(some, zones) >= Math.min(copies, domains(weights.keySet(), zones));
+    Map<ServerId, Double> chosen = new HashMap<>(weights);
+    space
+        .choose(volume, areEnough)
+        .map(space::freeIn)
+        .ifPresent(
+            free -> {
+              chosen.keySet().retainAll(free.keySet());
+              if (areFreeBytes) {
+                free.forEach((server, bytes) -> chosen.replace(server, (double) bytes));
+              }
+            });
+    Set<ServerId> fast = new HashSet<>(chosen.keySet());
+    if (fast.removeAll(slow) && areEnough.test(fast)) {
+      chosen.keySet().retainAll(fast);
+    }
+    Map<ServerId, Topology.Site> sites = new HashMap<>();
+    chosen.forEach(
+        (server, weight) ->
+            sites.put(server, new Topology.Site(zones.getOrDefault(server, ""), weight)));
+    return areFreeBytes
+        ? FirstPlacement.byFreeSpace(volume, copies, sites)
+        : FirstPlacement.of(volume, copies, sites);
+  }
+
+  /** A server without a zone is a failure domain of its own. */
+  private static long domains(Set<ServerId> servers, Map<ServerId, String> zones) {
+    List<String> named =
+        servers.stream()
+            .map(server -> zones.getOrDefault(server, ""))
+            .filter(zone -> !zone.isEmpty())
+            .toList();
+    return named.stream().distinct().count() + servers.size() - named.size();
+  }
+}
