@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Partitions move between servers while the volume is written and read, and servers are killed. */
+@Tag("D1")
 @Tag("S12")
 @Tag("S3")
 @Tag("long")

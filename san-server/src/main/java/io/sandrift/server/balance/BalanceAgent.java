@@ -17,7 +17,6 @@ import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.replication.protocol.PartitionId;
 import io.sandrift.server.store.StoreUsage;
 import io.sandrift.volume.balance.BalanceState;
-import io.sandrift.volume.balance.Mode;
 import io.sandrift.volume.balance.Part;
 import io.sandrift.volume.balance.ServerReport;
 import io.sandrift.volume.balance.ServerReport.Activity;
@@ -109,10 +108,21 @@ public final class BalanceAgent implements SlowCopies, AutoCloseable {
   }
 
   @Override
-  public boolean isAside(PartitionId partition, ServerId server) {
+  public boolean isAside(PartitionId partition, ServerId server, int others) {
     return table.of(partition.volume(), partition.number(), server) == Standing.ASIDE
         && table.of(partition.volume(), partition.number(), local.self) == Standing.NORMAL
-        && !hasDamage;
+        && !hasDamage
+        && (hasSpareServer(partition.volume())
+            || (others >= 2 && table.slowServers().contains(server)));
+  }
+
+  /** Without one, a copy on a slow disk stays in its set until it has moved to another disk. */
+  private boolean hasSpareServer(VolumeId id) {
+    return local
+        .volumes
+        .hosted(id)
+        .filter(volume -> volume.spec().replicas() < servers.get().size())
+        .isPresent();
   }
 
   @Override
@@ -150,13 +160,13 @@ public final class BalanceAgent implements SlowCopies, AutoCloseable {
       }
     }
     orders.tests().forEach(this::test);
-    hold(orders, table.mode() == Mode.FULL);
+    hold(orders);
     lapse.cancel(false);
-    lapse = thread.after(LAPSE, () -> hold(Orders.NONE, false));
-    return new Orders.Answer(report, awaited);
+    lapse = thread.after(LAPSE, () -> hold(Orders.NONE));
+    return new Orders.Answer(report, awaited, local.service.isFollowingPlan());
   }
 
-  private void hold(Orders orders, boolean isEvenedByPlanner) {
+  private void hold(Orders orders) {
     Map<VolumeId, Map<Integer, Integer>> homes = new HashMap<>();
     orders.shifts().stream()
         .filter(shift -> shift.goal() != Shift.Goal.LEAD)
@@ -166,7 +176,7 @@ public final class BalanceAgent implements SlowCopies, AutoCloseable {
                     .computeIfAbsent(shift.copy().lineage(), first -> new HashMap<>())
                     .put(shift.copy().partition(), shift.to().disk()));
     local.disks.setPlanned(homes);
-    local.service.followPlanner(isEvenedByPlanner, servers.get().size());
+    local.service.followPlanner(orders.evensSpace());
     local.qos.lower(orders.limits());
   }
 
@@ -212,7 +222,8 @@ public final class BalanceAgent implements SlowCopies, AutoCloseable {
     boolean works = disk.isWorking() && disk.store().health().isWorking();
     gauge.measure(
         works ? local.volumes.allHosted() : List.of(), partition -> copies.isOn(number, partition));
-    StoreUsage usage = disk.usage();
+    // The data directory would be asked for its space, and may hang.
+    StoreUsage usage = works || !disk.isFirst() ? disk.usage() : new StoreUsage(0, 0, 0);
     return new DiskLoad(
         part,
         diskClass,
@@ -251,11 +262,15 @@ public final class BalanceAgent implements SlowCopies, AutoCloseable {
     totalsAt = now;
     return loads.stream()
         .sorted(
-            Comparator.comparing(
-                    (VolumeLoad each) -> each.iops() >= each.minIops() || each.waiting() < 0.1)
+            Comparator.comparing((VolumeLoad each) -> !concernsAMinimum(each))
                 .thenComparingDouble(each -> -each.iops()))
         .limit(MOST_VOLUMES)
         .toList();
+  }
+
+  private boolean concernsAMinimum(VolumeLoad volume) {
+    return (volume.iops() < volume.minIops() && volume.waiting() > 0.1)
+        || local.qos.loweredFor(volume.name()).isPresent();
   }
 
   private boolean lacksCopies(HostedLineage volume) {

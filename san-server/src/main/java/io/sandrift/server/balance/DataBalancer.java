@@ -219,20 +219,26 @@ public final class DataBalancer implements AutoCloseable {
                       decision.action(),
                       decision.reason()));
     }
+    String obstacle = obstacle(survey, now.shifts);
     now.orders =
-        new Orders(outcome.tests(), now.shifts.all(), outcome.limits(), outcome.wantsCopies());
+        new Orders(
+            outcome.tests(),
+            now.shifts.all(),
+            outcome.limits(),
+            outcome.wantsCopies(),
+            mode == Mode.FULL && obstacle.isEmpty());
     isIdle =
         !now.shifts.isAnythingMoving()
             && outcome.state().slow().isEmpty()
             && survey.reports().stream().allMatch(report -> report.volumes().isEmpty());
-    seen = new Seen(obstacle(survey), survey.disks(), now.orders);
+    seen = new Seen(obstacle, survey.disks(), now.orders);
   }
 
   private static List<Part> parts(BalanceState state) {
     return state.slow().stream().map(SlowPart::part).toList();
   }
 
-  private String obstacle(Survey survey) {
+  private String obstacle(Survey survey, RunningShifts shifts) {
     if (!survey.absent().isEmpty()) {
       return "nothing moves while " + Words.listed(survey.absent()) + " is away or in maintenance";
     }
@@ -243,7 +249,10 @@ public final class DataBalancer implements AutoCloseable {
         .filter(record -> !Repartitioner.isThePlanners(record) || !record.state().isMoving())
         .map(record -> "nothing else moves until plan " + record.id() + " has ended")
         .findAny()
-        .orElse("");
+        .orElse(
+            shifts.isResting()
+                ? "nothing moves for five minutes after a plan was run by hand, cancelled or has failed"
+                : "");
   }
 
   private Survey survey(Term now) {
@@ -259,6 +268,9 @@ public final class DataBalancer implements AutoCloseable {
                         member.zone(), member.weight(), cluster.view.isDraining(member.id()))));
     boolean wasMoving = now.shifts.isAnythingMoving();
     Map<ServerId, Orders.Answer> answers = ask(sites.keySet(), now.orders);
+    if (now.shifts.goesTo(cluster.view::isDraining)) {
+      now.shifts.stop();
+    }
     now.shifts.follow(answers);
     long nanos = System.nanoTime();
     answers.forEach((server, answer) -> now.heard.put(server, new Heard(answer.report(), nanos)));
@@ -276,7 +288,7 @@ public final class DataBalancer implements AutoCloseable {
         now.heard.values().stream().map(Heard::report).toList(),
         sites,
         absent,
-        wasMoving || now.shifts.isAnythingMoving());
+        wasMoving || now.shifts.isResting() || now.shifts.isAnythingMoving());
   }
 
   private Map<ServerId, Orders.Answer> ask(Set<ServerId> servers, Orders all) {
@@ -292,7 +304,8 @@ public final class DataBalancer implements AutoCloseable {
               tests.getOrDefault(server, Set.of()),
               shifts.getOrDefault(server, List.of()),
               all.limits(),
-              all.wantsCopies());
+              all.wantsCopies(),
+              all.evensSpace());
       asked.add(
           calls
               .askAll(List.of(server), Orders.TOPIC, its, ANSWER_LIMIT)

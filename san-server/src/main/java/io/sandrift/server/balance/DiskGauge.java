@@ -121,12 +121,12 @@ final class DiskGauge {
   }
 
   void test() {
-    if (disk.isWorking() && disk.store().hasRoom()) {
+    if (disk.isWorking()) {
       test.begin(disk.store().exercise()::run, this::counters, () -> {});
     }
   }
 
   @Nullable Speed speed() {
-    return test.speed(false);
+    return test.ofDisk();
   }
 }

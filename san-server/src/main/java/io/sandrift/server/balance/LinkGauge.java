@@ -104,6 +104,6 @@ public final class LinkGauge {
   }
 
   @Nullable Speed speed() {
-    return test.speed(true);
+    return test.ofServer();
   }
 }

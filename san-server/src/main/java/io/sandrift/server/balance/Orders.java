@@ -14,17 +14,23 @@ import java.util.Set;
  * lapse unless they are repeated, so a master that dies leaves nothing behind.
  *
  * @param shifts those under way that concern this server
+ * @param evensSpace whether the planner is free to move data off filling disks
  */
 record Orders(
-    Set<Part> tests, List<Shift> shifts, List<NeighbourLimit> limits, boolean wantsCopies) {
+    Set<Part> tests,
+    List<Shift> shifts,
+    List<NeighbourLimit> limits,
+    boolean wantsCopies,
+    boolean evensSpace) {
 
-  static final Orders NONE = new Orders(Set.of(), List.of(), List.of(), false);
+  static final Orders NONE = new Orders(Set.of(), List.of(), List.of(), false, false);
 
   static final Topic<Orders, Answer> TOPIC =
       Topic.json("balance.orders", Orders.class, Answer.class).since(Feature.BALANCE);
 
   /**
    * @param awaited the shifts whose copy isn't on its disk of this server yet
+   * @param copying whether a copy is moving between the server's disks
    */
-  record Answer(ServerReport report, List<Shift> awaited) {}
+  record Answer(ServerReport report, List<Shift> awaited, boolean copying) {}
 }

@@ -5,13 +5,12 @@ import io.sandrift.server.replication.repartition.Repartitioner;
 import io.sandrift.volume.balance.Shift;
 import io.sandrift.volume.repartition.Move;
 import io.sandrift.volume.repartition.Plan;
-import io.sandrift.volume.repartition.PlanRecord;
+import io.sandrift.volume.repartition.PlanState;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
 
 /**
  * The planner's shifts that are under way. Those between servers are an ordinary plan, which needs
@@ -19,15 +18,18 @@ import java.util.stream.Stream;
  */
 final class RunningShifts {
 
-  /** A move within a server gets this long, and more for its bytes. Then it is planned anew. */
-  private static final long LEAST_NANOS = Duration.ofSeconds(30).toNanos();
+  /** Moves within servers are planned anew if no server has worked on one for this long. */
+  private static final long STALL_NANOS = Duration.ofSeconds(20).toNanos();
 
-  private static final long NANOS_PER_BYTE = 500;
+  /** The rest after an administrator's plan, and after one that was cancelled or has failed. */
+  private static final long REST_NANOS = Duration.ofMinutes(5).toNanos();
 
   private final Repartitioner plans;
   private List<Shift> shifts = List.of();
   private long deadline;
   private boolean isPlanDue;
+  private OptionalLong plan = OptionalLong.empty();
+  private long restUntil = System.nanoTime();
 
   RunningShifts(Repartitioner plans) {
     this.plans = plans;
@@ -46,26 +48,36 @@ final class RunningShifts {
     return !shifts.isEmpty() || !plans.unfinished().isEmpty();
   }
 
+  boolean isResting() {
+    return restUntil - System.nanoTime() > 0;
+  }
+
   void begin(List<Shift> planned) {
     if (!planned.isEmpty()) {
-      long most =
-          Collections.max(
-              planned.stream()
-                  .collect(
-                      Collectors.groupingBy(
-                          RunningShifts::actor,
-                          Collectors.summingLong(shift -> shift.copy().bytes())))
-                  .values());
+
       shifts = planned;
-      deadline = System.nanoTime() + LEAST_NANOS + NANOS_PER_BYTE * most;
+      deadline = System.nanoTime() + STALL_NANOS;
       isPlanDue = true;
     }
   }
 
   /** Takes the answers to orders that had these shifts. The servers now know the disks. Blocks. */
   void follow(Map<ServerId, Orders.Answer> answers) {
-    boolean hasPlan = isPlanDue ? beginPlan() : ownPlans().findAny().isPresent();
-    boolean isOverdue = System.nanoTime() - deadline > 0;
+    if (isPlanDue) {
+      plan = beginPlan();
+    }
+    long now = System.nanoTime();
+    PlanState state = plan.isEmpty() ? PlanState.DONE : plans.stateOf(plan.getAsLong());
+    boolean hasPlan = !state.isOver();
+    if ((!hasPlan && state != PlanState.DONE)
+        || !plans.unfinished().stream().allMatch(Repartitioner::isThePlanners)) {
+      restUntil = now + REST_NANOS;
+    }
+    plan = hasPlan ? plan : OptionalLong.empty();
+    if (answers.values().stream().anyMatch(Orders.Answer::copying)) {
+      deadline = now + STALL_NANOS;
+    }
+    boolean isOverdue = now - deadline > 0;
     shifts =
         shifts.stream()
             .filter(shift -> shift.changesServer() ? hasPlan : !isOverdue)
@@ -77,7 +89,7 @@ final class RunningShifts {
             .toList();
   }
 
-  private boolean beginPlan() {
+  private OptionalLong beginPlan() {
     isPlanDue = false;
     List<Move> moves =
         shifts.stream()
@@ -92,18 +104,26 @@ final class RunningShifts {
                         shift.to().server(),
                         shift.copy().bytes()))
             .toList();
-    return !moves.isEmpty()
-        && plans.runForPlanner(
+    return moves.isEmpty()
+        ? OptionalLong.empty()
+        : plans.runForPlanner(
             new Plan("balance", moves, moves.stream().mapToLong(Move::bytes).sum(), List.of()));
+  }
+
+  /** Whether a copy is on its way to such a server, also by the plan of an earlier master. */
+  boolean goesTo(Predicate<ServerId> servers) {
+    return shifts.stream().map(RunningShifts::actor).anyMatch(servers)
+        || plans.unfinished().stream()
+            .filter(Repartitioner::isThePlanners)
+            .flatMap(record -> record.plan().moves().stream())
+            .map(Move::to)
+            .anyMatch(servers);
   }
 
   /** Ends all moves where they are, also those of an earlier master. Blocks. */
   void stop() {
     shifts = List.of();
-    ownPlans().forEach(record -> plans.cancel(record.id(), true));
-  }
-
-  private Stream<PlanRecord> ownPlans() {
-    return plans.unfinished().stream().filter(Repartitioner::isThePlanners);
+    plan = OptionalLong.empty();
+    plans.stopPlanner();
   }
 }

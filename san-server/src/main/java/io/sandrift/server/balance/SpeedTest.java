@@ -1,11 +1,13 @@
 package io.sandrift.server.balance;
 
 import io.sandrift.load.task.Worker;
+import io.sandrift.server.store.DiskExercise;
 import io.sandrift.volume.balance.ServerReport.Speed;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -36,11 +38,16 @@ final class SpeedTest {
   /**
    * @param hasStalled whether the process stood still for over a tenth of the test
    */
-  private record Result(double rate, boolean hasStalled, long atNanos) {}
+  private record Result(double rate, double stepRate, boolean hasStalled, long atNanos) {
+    double age() {
+      return (System.nanoTime() - atNanos) / 1e9;
+    }
+  }
 
   /** A part that hangs keeps the threads of one test, and gets no more. */
   private final AtomicInteger threads = new AtomicInteger();
 
+  private final LongAdder steps = new LongAdder();
   private volatile boolean hasFailed;
   private volatile @Nullable Result result;
 
@@ -56,6 +63,7 @@ final class SpeedTest {
       return;
     }
     hasFailed = false;
+    steps.reset();
     long end = System.nanoTime() + LENGTH_NANOS;
     Worker worker = new Worker("speed-test", LANES + 1);
     worker
@@ -71,7 +79,12 @@ final class SpeedTest {
 
   private void run(Exercise exercise, int lane, long end) {
     try {
-      exercise.run(lane, () -> end - System.nanoTime() > 0);
+      exercise.run(
+          lane,
+          () -> {
+            steps.increment();
+            return end - System.nanoTime() > 0;
+          });
     } catch (IOException | RuntimeException e) {
       hasFailed = true;
       LOG.debug("A speed test has failed: {}", e.toString());
@@ -95,6 +108,7 @@ final class SpeedTest {
       result =
           new Result(
               growth(before, counters.get()) * 1e9 / (now - began),
+              steps.sum() * 1e9 / (now - began),
               10 * stalled > now - began,
               now);
     }
@@ -107,15 +121,20 @@ final class SpeedTest {
         .reduce(0, Math::max);
   }
 
-  /**
-   * Null before the first test. A stall is the server's fault, and says nothing of a disk.
-   *
-   * @param isOfServer whether a stall gives a speed of 0, instead of none
-   */
-  @Nullable Speed speed(boolean isOfServer) {
+  /** Null before the first test, and after a stall: that is the server's fault, not the disk's. */
+  @Nullable Speed ofDisk() {
     Result last = result;
-    return last == null || (last.hasStalled && !isOfServer)
+    return last == null || last.hasStalled
         ? null
-        : new Speed(last.hasStalled ? 0 : last.rate, (System.nanoTime() - last.atNanos) / 1e9);
+        : new Speed(
+            last.rate,
+            Math.min(last.rate, DiskExercise.ACCESSES_OF_A_STEP * last.stepRate),
+            last.age());
+  }
+
+  /** Null before the first test; 0 after a stall. */
+  @Nullable Speed ofServer() {
+    Result last = result;
+    return last == null ? null : new Speed(last.hasStalled ? 0 : last.rate, last.age());
   }
 }

@@ -13,7 +13,6 @@ import io.sandrift.server.replication.disks.Homes;
 import io.sandrift.server.replication.protocol.HomeChoice;
 import io.sandrift.server.store.StoreUsage;
 import io.sandrift.server.store.file.StoreException;
-import io.sandrift.volume.balance.Standing;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.MissingDisk;
@@ -88,7 +87,7 @@ final class DiskMover {
   private final Set<Disk> swept = new HashSet<>();
 
   private volatile boolean isEvenedByPlanner;
-  private volatile int servers = Integer.MAX_VALUE;
+  private volatile boolean isFollowingPlan;
 
   /**
    * @param saveSpares saves the catalog on the added disks
@@ -111,9 +110,13 @@ final class DiskMover {
   }
 
   /** See {@link DiskService#followPlanner}. On any thread. */
-  void followPlanner(boolean evensSpace, int runningServers) {
+  void followPlanner(boolean evensSpace) {
     isEvenedByPlanner = evensSpace;
-    servers = runningServers;
+  }
+
+  /** Whether a move of the planner is under way. On any thread. */
+  boolean isFollowingPlan() {
+    return isFollowingPlan;
   }
 
   /** Why copies can't leave a disk. */
@@ -165,8 +168,12 @@ final class DiskMover {
         rest(number);
       } else if (disk != null && entry.use() != DiskList.Use.ACTIVE) {
         advance(number, id -> drain(id, disk));
-      } else if (disk != null && disk.isSlow() && hasFastDisk()) {
-        advance(number, id -> leaveSlow(id, disk, survey));
+      } else if (disk != null && disk.isSlow()) {
+        // A copy that returns to this server must not find its old home on the slow disk.
+        advance(
+            number,
+            id ->
+                disks.opened(id).isEmpty() ? Outcome.DONE : release(id, number, this::isElsewhere));
       } else {
         passes.remove(number);
         if (disk != null) {
@@ -197,7 +204,9 @@ final class DiskMover {
                       || !registry.takesCopies(to.getValue()));
       long now = System.nanoTime();
       if (!targets.isEmpty() && now - restUntil.getOrDefault(from.number(), now) >= 0) {
+        isFollowingPlan = true;
         attempt(from.number(), id, same -> followPlan(id, from, targets));
+        isFollowingPlan = false;
       }
     }
   }
@@ -215,25 +224,6 @@ final class DiskMover {
       move(id, from, targets, () -> disks.planned().containsKey(id));
     }
     return Outcome.DONE;
-  }
-
-  private boolean hasFastDisk() {
-    return disks.takingCopies().stream().anyMatch(disk -> !disk.isSlow());
-  }
-
-  /** Copies that are aside are rebuilt on other servers; on this one only if all have a copy. */
-  private Outcome leaveSlow(
-      VolumeId id, Disk disk, Function<VolumeId, List<PartitionCopies>> survey)
-      throws StoreException {
-    if (disks.opened(id).isEmpty()) {
-      return Outcome.DONE;
-    }
-    release(id, disk.number(), this::isElsewhere);
-    boolean isEverywhere =
-        volumes.known().find(id).filter(known -> known.spec().replicas() >= servers).isPresent();
-    return disk.standing() == Standing.ASIDE && isEverywhere
-        ? giveUp(id, disk.number(), survey)
-        : Outcome.DONE;
   }
 
   private boolean isOutOfSet(PartitionEntry entry) {

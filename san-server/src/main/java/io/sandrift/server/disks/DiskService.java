@@ -461,9 +461,14 @@ public final class DiskService implements AutoCloseable {
     return watcher.deviceOf(disk).map(BlockDevice::accesses).orElse(List.of());
   }
 
-  /** Says whether the planner evens the disks out, and how many servers can hold a copy. */
-  public void followPlanner(boolean evensSpace, int servers) {
-    mover.followPlanner(evensSpace, servers);
+  /** Says whether the planner evens the disks out now. Otherwise this server does so itself. */
+  public void followPlanner(boolean evensSpace) {
+    mover.followPlanner(evensSpace);
+  }
+
+  /** Whether a partition is moving to the disk that the planner wants. */
+  public boolean isFollowingPlan() {
+    return mover.isFollowingPlan();
   }
 
   /** Doesn't wait for added disks. */

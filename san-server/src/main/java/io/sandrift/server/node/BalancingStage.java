@@ -73,7 +73,7 @@ record BalancingStage(
                     cluster.membership()::members,
                     view::absentAndOlder,
                     load,
-                    load::isDraining,
+                    distribution::takesNoSessions,
                     load::slowdown),
                 volumes.mirror(),
                 clock));

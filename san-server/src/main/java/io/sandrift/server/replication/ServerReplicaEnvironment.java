@@ -62,7 +62,7 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
   @Override
   public boolean isAside(PartitionId partition, ServerId server, int others) {
     LineageReplicas volume =
-        slowCopies.isAside(partition, server) ? volumes.get(partition.volume()) : null;
+        slowCopies.isAside(partition, server, others) ? volumes.get(partition.volume()) : null;
     return volume != null && others >= volume.minInSync();
   }
 

@@ -6,10 +6,14 @@ import io.sandrift.server.replication.protocol.PartitionId;
 /** What replicas and the planner tell each other. Called in the replicas' turns; must not block. */
 public interface SlowCopies {
 
-  SlowCopies NONE = (partition, server) -> false;
+  SlowCopies NONE = (partition, server, others) -> false;
 
-  /** Whether another server's copy is aside, and this server's is fit to go on without it. */
-  boolean isAside(PartitionId partition, ServerId server);
+  /**
+   * Whether another server's copy is aside, and this server's is fit to go on without it.
+   *
+   * @param others how many copies are in sync without it
+   */
+  boolean isAside(PartitionId partition, ServerId server, int others);
 
   /** A server that shares replicas with this one has answered, as it does four times a second. */
   default void answeredAfter(ServerId server, long nanos) {}

@@ -11,6 +11,9 @@ import java.util.function.BooleanSupplier;
 /** Keeps a disk busy with synced writes and uncached reads of a scratch file, for a speed test. */
 public final class DiskExercise {
 
+  /** A write, a sync and a read. */
+  public static final int ACCESSES_OF_A_STEP = 3;
+
   private final FileLayer layer;
   private final Path directory;
   private final DiskMeter meter;

@@ -91,7 +91,11 @@ final class Layout {
   final List<Shift> shifts = new ArrayList<>();
   private final Map<ServerId, Survey.Site> sites;
   private final Map<Partition, List<Disk>> holders = new HashMap<>();
-  private final Set<Partition> shifted = new HashSet<>();
+  private final Set<Place> shifted = new HashSet<>();
+
+  // One copy of a partition moves at a time.
+  private final Set<Partition> withinServers = new HashSet<>();
+  private final Set<Partition> betweenServers = new HashSet<>();
 
   Layout(Survey survey, Set<Part> slow) {
     this.sites = survey.sites();
@@ -154,11 +158,11 @@ final class Layout {
     return diskClass.equals("hdd") ? HDD_SPEED : OTHER_SPEED;
   }
 
-  /** One copy of a partition shifts at a time, and only while all are in sync. */
+  /** A copy shifts only while all are in sync. */
   boolean mayLeave(Copy copy, Disk from) {
     return copy.load().settled()
         && from.leaving < BATCH_BYTES
-        && !shifted.contains(Partition.of(copy.load()));
+        && !shifted.contains(new Place(Partition.of(copy.load()), from.server()));
   }
 
   /**
@@ -168,6 +172,7 @@ final class Layout {
     String wanted = copy.load().diskClass();
     return to.takesCopies
         && !to.equals(from)
+        && isFree(copy, from, to)
         && to.arriving < BATCH_BYTES
         && to.fill(to.leaving + copy.bytes()) <= fullest
         && (wanted.isEmpty() || wanted.equals(to.report.diskClass()))
@@ -175,6 +180,28 @@ final class Layout {
             || (!copy.load().replicas().contains(to.server())
                 && (!sharesZone(copy, from, to.server())
                     || sharesZone(copy, from, from.server()))));
+  }
+
+  boolean isFree(Copy copy, Disk from, Disk to) {
+    return !moving(from, to).contains(Partition.of(copy.load()));
+  }
+
+  private Set<Partition> moving(Disk from, Disk to) {
+    return from.server().equals(to.server()) ? withinServers : betweenServers;
+  }
+
+  /**
+   * The shifts to begin now. A replica that moves within its server leaves its set for a moment,
+   * whereas one for another server is built first. So the former wait until no others are left.
+   */
+  List<Shift> batch() {
+    return shifts.stream()
+        .filter(
+            shift ->
+                betweenServers.isEmpty()
+                    || shift.copy().replicas().size() == 1
+                    || !shift.from().server().equals(shift.to().server()))
+        .toList();
   }
 
   private boolean sharesZone(Copy copy, Disk from, ServerId at) {
@@ -202,7 +229,8 @@ final class Layout {
 
   void shift(Copy copy, Disk from, Disk to, Shift.Goal goal) {
     shifts.add(new Shift(copy.load(), from.report.part(), to.report.part(), goal));
-    shifted.add(Partition.of(copy.load()));
+    shifted.add(new Place(Partition.of(copy.load()), from.server()));
+    moving(from, to).add(Partition.of(copy.load()));
     from.led -= copy.led();
     to.led += copy.led();
     if (goal != Shift.Goal.LEAD) {

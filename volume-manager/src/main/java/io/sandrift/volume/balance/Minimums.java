@@ -4,6 +4,7 @@ import io.sandrift.volume.balance.Decision.Lever;
 import io.sandrift.volume.balance.ServerReport.DiskLoad;
 import io.sandrift.volume.balance.ServerReport.VolumeLoad;
 import io.sandrift.volume.catalog.VolumeId;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -23,6 +24,8 @@ final class Minimums {
   private static final double RAISE = 1.05;
   private static final double SECONDS_BETWEEN_STEPS = 3;
   private static final double SECONDS_BETWEEN_ADVICE = 600;
+  private static final int USELESS_CUTS = 6;
+  private static final double SECONDS_GIVEN_UP = 1800;
   private static final int LEAST_IOPS = 10;
 
   /** Rates are noisy, so this share of a minimum counts as all of it. */
@@ -37,6 +40,11 @@ final class Minimums {
   private static final double LEAST_SHARE = 0.1;
 
   private final Map<String, NeighbourLimit> limits = new TreeMap<>();
+
+  /** The rates of each starving volume at the cuts that were made for it in a row. */
+  private final Map<String, List<Double>> ratesAtCuts = new HashMap<>();
+
+  private final Map<String, Double> givenUpUntil = new HashMap<>();
   private Set<String> starved = Set.of();
   private double stepAt;
   private double adviceAt;
@@ -48,8 +56,10 @@ final class Minimums {
 
   List<NeighbourLimit> next(Round round) {
     Collection<VolumeLoad> volumes = round.survey.volumes();
+    givenUpUntil.values().removeIf(until -> until <= round.now);
     List<VolumeLoad> starving =
         volumes.stream()
+            .filter(each -> !givenUpUntil.containsKey(each.name()))
             .filter(each -> each.iops() < NEARLY * each.minIops() && each.waiting() >= WANTS_MORE)
             .toList();
     limits.keySet().retainAll(round.allows(Lever.LIMIT) ? names(volumes) : Set.<String>of());
@@ -71,9 +81,27 @@ final class Minimums {
           raise(volume, round);
         }
       }
+      Set<VolumeLoad> helped = round.allows(Lever.LIMIT) ? Set.copyOf(victims.values()) : Set.of();
+      ratesAtCuts.keySet().retainAll(names(helped));
+      helped.forEach(victim -> giveUpIfUseless(victim, round));
     }
     starved = names(starving);
     return List.copyOf(limits.values());
+  }
+
+  /** A host with one command at a time may miss its minimum on idle disks, too. */
+  private void giveUpIfUseless(VolumeLoad victim, Round round) {
+    List<Double> rates = ratesAtCuts.computeIfAbsent(victim.name(), first -> new ArrayList<>());
+    rates.add(victim.iops());
+    if (rates.size() > USELESS_CUTS && CUT * victim.iops() <= rates.remove(0)) {
+      givenUpUntil.put(victim.name(), round.now + SECONDS_GIVEN_UP);
+      limits.values().removeIf(limit -> limit.protects().equals(victim.name()));
+      round.decide(
+          Lever.RETURN,
+          "end the limits for the sake of " + victim.name(),
+          "they gain it nothing",
+          victim.name());
+    }
   }
 
   private static Set<String> names(Collection<VolumeLoad> volumes) {

@@ -140,7 +140,7 @@ final class MoveRounds {
     boolean advises = round.now >= adviceAt;
     List<Shift> allowed = new ArrayList<>();
     for (Goal goal : Goal.values()) {
-      List<Shift> shifts = layout.shifts.stream().filter(shift -> shift.goal() == goal).toList();
+      List<Shift> shifts = layout.batch().stream().filter(shift -> shift.goal() == goal).toList();
       Lever lever = goal == Goal.LEAD ? Lever.LEAD : Lever.MOVE;
       if (shifts.isEmpty() || !(round.allows(lever) || advises)) {
         continue;

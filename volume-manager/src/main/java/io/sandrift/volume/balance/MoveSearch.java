@@ -65,7 +65,7 @@ final class MoveSearch {
         disk -> disk.load(0),
         (copy, from, to) ->
             copy.heat() > 0 && layout.suits(copy, from, to, FULL)
-                ? copy.heat() / to.load(copy.heat()) * (to.server().equals(from.server()) ? 0.8 : 1)
+                ? copy.heat() / to.load(copy.heat()) * (to.server().equals(from.server()) ? 0.1 : 1)
                 : 0);
   }
 
@@ -77,7 +77,7 @@ final class MoveSearch {
         disk -> disk.fill(0),
         (copy, from, to) ->
             isMisplaced(copy, from) && layout.suits(copy, from, to, FULL)
-                ? (1 - to.fill(0)) / (1 + to.arrivals)
+                ? preference(copy, from, to) * (1 - to.fill(0)) / (1 + to.arrivals)
                 : 0);
   }
 
@@ -132,7 +132,9 @@ final class MoveSearch {
       return 0;
     }
     double evened =
-        (from.fill(0) - to.fill(copy.bytes())) * (from.fill(0) - from.fill(-copy.bytes()));
+        (from.fill(0) - to.fill(copy.bytes()))
+            * (from.fill(0) - from.fill(-copy.bytes()))
+            * preference(copy, from, to);
     return (isSameClass ? 4 : 0)
         + (evensHeat
             ? 2 + heatGain(copy, from, to) / (1 + heatGain(copy, from, to))
@@ -172,6 +174,7 @@ final class MoveSearch {
             && to.led <= to.heat;
     return copy.heat()
         * (from.load(0) - to.load(copy.heat()))
+        * preference(copy, from, to)
         * (needsLeads == copy.led() > 0 ? 2 : 1);
   }
 
@@ -184,12 +187,18 @@ final class MoveSearch {
               .filter(
                   to ->
                       to.takesCopies
+                          && layout.isFree(copy, from, to)
                           && (to.led + MARGIN * copy.led()) / to.speed < from.led / from.speed)
               .min(Comparator.comparingDouble(to -> to.led / to.speed))
               .ifPresent(to -> layout.shift(copy, from, to, Goal.LEAD));
         }
       }
     }
+  }
+
+  /** Decides between nearly equal disks; see {@link Layout#batch}. */
+  private static double preference(Copy copy, Disk from, Disk to) {
+    return to.server().equals(from.server()) == (copy.load().replicas().size() == 1) ? 1 : 0.8;
   }
 
   private boolean isResting(Copy copy, Disk disk) {

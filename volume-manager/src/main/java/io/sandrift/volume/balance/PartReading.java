@@ -66,6 +66,10 @@ record PartReading(
     return speed == null ? 0 : speed.rate();
   }
 
+  double provenRate() {
+    return speed == null ? 0 : speed.provenRate();
+  }
+
   /** The seconds since its last test. */
   double age() {
     return speed == null ? Double.POSITIVE_INFINITY : speed.ageSeconds();

@@ -23,8 +23,17 @@ public record ServerReport(
     List<VolumeLoad> volumes,
     boolean lacksCopies) {
 
-  /** What a part did in all, hosts' work included, while a test kept it busy. */
-  public record Speed(double rate, double ageSeconds) {}
+  /**
+   * What a part did while a test kept it busy.
+   *
+   * @param rate in all, with the hosts' work, which may be of an easier kind
+   * @param provenRate as far as the test's own work bears that out
+   */
+  public record Speed(double rate, double provenRate, double ageSeconds) {
+    public Speed(double rate, double ageSeconds) {
+      this(rate, rate, ageSeconds);
+    }
+  }
 
   public record LatePeer(ServerId server, double millis) {}
 

@@ -189,11 +189,11 @@ final class SlowParts {
       round.decide(
           Lever.RETURN,
           "write to " + part.inWords() + " again",
-          "another part is away or slow, so its copies are needed");
+          "another part is away, drained, full or slow, so its copies are needed");
     } else if (next == Standing.AVOIDED
         && isPressing
         && mayStayAside(part, round)
-        && canReplace(part, round.survey)) {
+        && round.survey.isWhole()) {
       next = Standing.ASIDE;
       round.decide(
           Lever.ASIDE,
@@ -211,26 +211,30 @@ final class SlowParts {
   private boolean mayStayAside(Part part, Round round) {
     return round.allows(Lever.ASIDE)
         && slow.keySet().stream().allMatch(other -> other.server().equals(part.server()))
-        && !round.survey.hasFailureBesides(part.server());
+        && !round.survey.hasFailureBesides(part.server())
+        && canReplace(part.server(), round.survey);
   }
 
-  /** Whether no other copies are missing, and new ones have a place. */
-  private boolean canReplace(Part part, Survey survey) {
+  /** Whether the other servers can hold two copies, in two zones, of all that is on slow parts. */
+  private boolean canReplace(ServerId server, Survey survey) {
+    Map<ServerId, Survey.Site> others = new HashMap<>(survey.sites());
+    others.remove(server);
     double room = 0;
-    long servers = survey.sites().values().stream().filter(site -> !site.isDraining()).count();
     for (DiskLoad disk : survey.disks()) {
-      ServerId server = disk.part().server();
-      Survey.Site site = survey.sites().get(server);
-      if (slow.containsKey(disk.part()) || slow.containsKey(Part.of(server))) {
-        room -= disk.usedBytes();
-      } else if (disk.takesCopies()
-          && site != null
-          && !site.isDraining()
-          && server.equals(part.server()) == (servers <= 2)) {
+      if (slow.containsKey(disk.part()) || slow.containsKey(Part.of(disk.part().server()))) {
+        room -= (double) disk.usedBytes();
+      } else if (disk.takesCopies() && others.containsKey(disk.part().server())) {
         room += Math.max(0, FULLEST * disk.capacityBytes() - disk.usedBytes());
       }
     }
-    return room > 0 && survey.isWhole();
+    return room > 0
+        && others.size() >= 2
+        && others.values().stream().noneMatch(Survey.Site::isDraining)
+        && zones(others) >= Math.min(2, zones(survey.sites()));
+  }
+
+  private static long zones(Map<ServerId, Survey.Site> sites) {
+    return sites.values().stream().map(Survey.Site::zone).distinct().count();
   }
 
   /** The same few for all suspects, so that a large cluster isn't tested as a whole. */
@@ -252,7 +256,7 @@ final class SlowParts {
   private static double usualRate(List<PartReading> others, double seconds) {
     return others.isEmpty()
         ? 0
-        : upperMedian(others, other -> other.age() <= seconds ? other.rate() : 0);
+        : upperMedian(others, other -> other.age() <= seconds ? other.provenRate() : 0);
   }
 
   private static double upperMedian(List<PartReading> parts, ToDoubleFunction<PartReading> figure) {

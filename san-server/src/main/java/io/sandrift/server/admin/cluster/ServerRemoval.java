@@ -110,6 +110,7 @@ public final class ServerRemoval implements OperationSource {
 
   /** Starts moving the server's partitions. Returns false if there is nothing to move. */
   private boolean moveAway(ServerId server, long bytesPerSecond, String by) {
+    repartitioner.stopPlanner(); // it may be moving copies to this server
     PlanRequest request = PlanRequest.removing(server);
     Planning planning =
         planDespiteTrash(

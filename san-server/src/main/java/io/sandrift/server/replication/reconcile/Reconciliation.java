@@ -262,7 +262,8 @@ final class Reconciliation {
         led.isChanging()
             ? new PlacementStep.Wait()
             : ReplicaPolicy.next(situation, servers, shares);
-    if (mayDropACopy(step, entry) && cluster.isRepairing()) {
+    if (mayDropACopy(step, slow.isEmpty() ? entry.inSync() : entry.replicas())
+        && cluster.isRepairing()) {
       // A join may just have copied the damage, and that copy be the only good one.
       step = new PlacementStep.Wait();
     }
@@ -362,10 +363,10 @@ final class Reconciliation {
     return led.setback().isPresent();
   }
 
-  private static boolean mayDropACopy(PlacementStep step, PartitionEntry entry) {
+  private static boolean mayDropACopy(PlacementStep step, List<ServerId> copies) {
     return step instanceof PlacementStep.HandOver
         || (step instanceof PlacementStep.Arrange arrange
-            && !arrange.replicas().containsAll(entry.inSync()));
+            && !arrange.replicas().containsAll(copies));
   }
 
   private static void asked(LedPartition led, Round round) {

@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -236,10 +237,7 @@ public final class Repartitioner implements AutoCloseable {
     if (plan.moves().isEmpty()) {
       return new Answer.Refused("the plan has no moves: all is as it should be");
     }
-    records
-        .inTheWayOf(plan)
-        .filter(Repartitioner::isThePlanners)
-        .ifPresent(its -> cancel(its.id(), true));
+    stopPlanner();
     Optional<String> obstacle =
         upgrade
             .get()
@@ -256,8 +254,21 @@ public final class Repartitioner implements AutoCloseable {
   }
 
   /** Runs the planner's moves, which it has checked itself. They give way to any other plan. */
-  public boolean runForPlanner(Plan plan) {
-    return records.begin(plan, 0, PLANNER) instanceof PlanRecords.Beginning.Begun;
+  public OptionalLong runForPlanner(Plan plan) {
+    return records.begin(plan, 0, PLANNER) instanceof PlanRecords.Beginning.Begun begun
+        ? OptionalLong.of(begun.record().id())
+        : OptionalLong.empty();
+  }
+
+  /** Cancels the planner's plans, and keeps what they have moved. */
+  public void stopPlanner() {
+    unfinished().stream()
+        .filter(Repartitioner::isThePlanners)
+        .forEach(its -> cancel(its.id(), true));
+  }
+
+  public PlanState stateOf(long id) {
+    return records.find(id).map(PlanRecord::state).orElse(PlanState.DONE);
   }
 
   public static boolean isThePlanners(PlanRecord record) {

@@ -45,6 +45,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What an operator who moves partitions, and a client who uses them meanwhile, experience. */
+@Tag("D1")
 @Tag("S12")
 @Timeout(60)
 class RepartitionerTest {
