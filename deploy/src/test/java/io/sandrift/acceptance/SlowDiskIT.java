@@ -90,7 +90,7 @@ class SlowDiskIT {
         JSON.readTree(Sandrift.runHere(demo.admin(), 0, "disk list -o json")).path("disks")) {
       if (disk.path("server").asText().equals("server-2")
           && disk.path("name").asText().equals("d1")) {
-        return disk.required("copies").asInt();
+        return disk.required("volumes").asInt();
       }
     }
     throw new AssertionError("server-2:d1 isn't listed");

@@ -10,15 +10,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes one disk slow, for the demo. A system property names a marker file. While it exists, the
- * files beneath its directory share twenty reads or syncs a second. Without the property, this
- * costs nothing.
+ * files beneath its directory share ten reads or syncs a second. Without the property, this costs
+ * nothing.
  */
 public final class SimulatedSlowDisk {
   public static final String PROPERTY = "sandrift.slow-disk-marker";
 
   private static final @Nullable Path MARKER =
       Optional.ofNullable(System.getProperty(PROPERTY)).map(Path::of).orElse(null);
-  private static final long ACCESS_NANOS = Duration.ofMillis(50).toNanos();
+  private static final long ACCESS_NANOS = Duration.ofMillis(100).toNanos();
   private static final Semaphore TURN = new Semaphore(1, true);
 
   private SimulatedSlowDisk() {}
