@@ -144,6 +144,23 @@
             </configuration>
           </execution>
           <execution>
+            <!-- The commit that the program names with its version. It stays empty without git or a repository. -->
+            <id>commit</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <exec executable="git" dir="${project.basedir}/.." outputproperty="commit" errorproperty="commit.errors" resultproperty="commit.result" failifexecutionfails="false">
+                  <arg line="--git-dir=.git describe --always --dirty --abbrev=8 --exclude=*"/>
+                </exec>
+                <property name="commit" value=""/>
+                <echo file="${project.build.outputDirectory}/io/sandrift/deploy/commit.txt" message="${commit}"/>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
             <id>native-libraries</id>
             <phase>package</phase>
             <goals>
@@ -440,6 +457,35 @@
       </build>
     </profile>
     <profile>
+      <!-- mvn package -Pbom: the Java libraries of the distribution, with their licences and hashes, as CycloneDX. -->
+      <id>bom</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <version>2.9.1</version>
+            <executions>
+              <execution>
+                <phase>package</phase>
+                <goals>
+                  <goal>makeBom</goal>
+                </goals>
+                <configuration>
+                  <projectType>application</projectType>
+                  <includeProvidedScope>false</includeProvidedScope>
+                  <outputFormat>json</outputFormat>
+                  <outputName>sandrift-${project.version}.cdx</outputName>
+                  <skipAttach>true</skipAttach>
+                  <skipNotDeployed>false</skipNotDeployed>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- mvn package -Pimage: a container image as a tar for docker load, made without a Docker engine, on Linux. -->
       <id>image</id>
       <build>
@@ -518,7 +564,7 @@
                         <mode>777</mode>
                       </permission>
                       <permission>
-                        <file>/opt/java/bin/*</file>
+                        <file>/{opt/java,usr}/bin/*</file>
                         <mode>755</mode>
                       </permission>
                       <permission>
@@ -551,7 +597,7 @@
                     <creationTime>${project.build.outputTimestamp}</creationTime>
                     <filesModificationTime>${project.build.outputTimestamp}</filesModificationTime>
                     <environment>
-                      <PATH>/opt/java/bin</PATH>
+                      <PATH>/opt/java/bin:/usr/bin</PATH>
                       <LANG>C.UTF-8</LANG>
                       <SANDRIFT_DATA_DIR>/data</SANDRIFT_DATA_DIR>
                     </environment>

@@ -45,6 +45,29 @@
       <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>
+      <!-- These patterns leave out the secrets that make-secrets puts beside the files. -->
+      <directory>.</directory>
+      <outputDirectory>.</outputDirectory>
+      <includes>
+        <include>compose/*.yaml</include>
+        <include>compose/README.md</include>
+        <include>kubernetes/*.yaml</include>
+        <include>kubernetes/csi/**</include>
+        <include>*/zoo.cfg</include>
+      </includes>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
+      <directory>.</directory>
+      <outputDirectory>.</outputDirectory>
+      <includes>
+        <include>*/make-secrets</include>
+      </includes>
+      <fileMode>0755</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
       <directory>..</directory>
       <outputDirectory>.</outputDirectory>
       <includes>

@@ -8,8 +8,16 @@ prefix: k8s-
 clusterId: ""
 # Takes pods with the label csi.sandrift.io/failover=true off lost nodes.
 failover: true
+# Publishes each class's free space as a CSIStorageCapacity.
+capacity: true
 
-image: sandrift-csi:0.2.0
+# The release's image, in a registry that the nodes can pull from.
+image: sandrift:0.2.0
+# For a registry that needs a login, such as [{name: my-registry}].
+imagePullSecrets: []
+nodeSelector: {kubernetes.io/os: linux}
+# The controller's pod must read its Secret. Set this to null where the platform assigns a user and an fsGroup.
+controllerSecurityContext: {runAsUser: 0}
 kubeletDirectory: /var/lib/kubelet
 
 # The storage class that is made. Parameters are volume properties; see docs/kubernetes-csi.md.
@@ -24,7 +32,7 @@ groupSnapshots: false
 # Tells backup programs which blocks of a snapshot have changed. Needs the custom resource of external-snapshot-metadata.
 changedBlocks: false
 
-# The sidecars, from the registry that Kubernetes publishes them in, or from your mirror.
+# Required: where the sidecars' images are. That is the path sig-storage in the Kubernetes project's registry, or your mirror of it.
 sidecars:
   registry: ""
   provisioner: csi-provisioner:v6.3.0

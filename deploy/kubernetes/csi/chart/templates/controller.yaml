@@ -19,6 +19,15 @@ spec:
     spec:
       serviceAccountName: sandrift-csi-controller
       priorityClassName: system-cluster-critical
+      {{- with .Values.imagePullSecrets }}
+      imagePullSecrets: {{ toJson . }}
+      {{- end }}
+      {{- with .Values.nodeSelector }}
+      nodeSelector: {{ toJson . }}
+      {{- end }}
+      {{- with .Values.controllerSecurityContext }}
+      securityContext: {{ toJson . }}
+      {{- end }}
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
@@ -54,7 +63,7 @@ spec:
             - {name: secret, mountPath: /secret, readOnly: true}
         {{- range $name, $args := $sidecars }}
         - name: {{ $name }}
-          image: {{ required "set sidecars.registry to where the CSI sidecars' images are" $.Values.sidecars.registry }}/{{ get $.Values.sidecars $name }}
+          image: {{ required "set sidecars.registry to the path sig-storage in the Kubernetes project's registry, or to your mirror of it" $.Values.sidecars.registry }}/{{ get $.Values.sidecars $name }}
           args:
             - --csi-address=/csi/csi.sock
             - --leader-election
@@ -62,6 +71,15 @@ spec:
             {{- range $args }}
             - {{ . }}
             {{- end }}
+          {{- if and $.Values.capacity (eq $name "provisioner") }}
+            - --enable-capacity
+            - --capacity-for-immediate-binding
+            # The Deployment owns the published objects.
+            - --capacity-ownerref-level=2
+          env:
+            - {name: NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
+            - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+          {{- end }}
           volumeMounts:
             - {name: socket, mountPath: /csi}
         {{- end }}

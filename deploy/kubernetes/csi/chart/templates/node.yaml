@@ -15,6 +15,12 @@ spec:
       hostNetwork: true
       automountServiceAccountToken: false
       priorityClassName: system-node-critical
+      {{- with .Values.imagePullSecrets }}
+      imagePullSecrets: {{ toJson . }}
+      {{- end }}
+      {{- with .Values.nodeSelector }}
+      nodeSelector: {{ toJson . }}
+      {{- end }}
       tolerations:
         - operator: Exists
       containers:
@@ -35,6 +41,7 @@ spec:
             requests: {cpu: 20m, memory: 128Mi}
           securityContext:
             privileged: true
+            runAsUser: 0
           volumeMounts:
             - {name: kubelet, mountPath: {{ .Values.kubeletDirectory }}, mountPropagation: Bidirectional}
             - {name: devices, mountPath: /dev}

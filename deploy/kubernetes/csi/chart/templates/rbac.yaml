@@ -46,7 +46,7 @@ roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: sandrift
 subjects:
   - {kind: ServiceAccount, name: sandrift-csi-controller, namespace: {{ .Release.Namespace }}}
 ---
-# The sidecars elect their leaders.
+# The sidecars elect their leaders, and publish the capacity.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -54,6 +54,10 @@ metadata:
   namespace: {{ .Release.Namespace }}
 rules:
   - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [get, list, watch, create, update, delete]}
+  {{- if .Values.capacity }}
+  - {apiGroups: [storage.k8s.io], resources: [csistoragecapacities], verbs: [get, list, watch, create, patch, update, delete]}
+  - {apiGroups: [apps], resources: [replicasets], verbs: [get]}
+  {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -1,5 +1,8 @@
 package io.sandrift.deploy;
 
+import java.nio.charset.StandardCharsets;
+import java.io.InputStream;
+import java.io.IOException;
 import io.sandrift.deploy.client.ClientCommand;
 import io.sandrift.deploy.client.VolumeExportCommand;
 import io.sandrift.deploy.client.VolumeImportCommand;
@@ -151,11 +154,14 @@ public final class Sandrift implements Runnable {
         .orElse("development");
   }
 
-  /** Tells picocli the version. */
+  /** Tells picocli the version, and the commit if the build knew it. */
   static final class Version implements CommandLine.IVersionProvider {
     @Override
-    public String[] getVersion() {
-      return new String[] {"sandrift " + version()};
+    public String[] getVersion() throws IOException {
+      try (InputStream file = Sandrift.class.getResourceAsStream("commit.txt")) {
+        String commit = file == null ? "" : new String(file.readAllBytes(), StandardCharsets.UTF_8).strip();
+        return new String[] {"sandrift " + version() + (commit.isEmpty() ? "" : " (commit " + commit + ")")};
+      }
     }
   }
 }

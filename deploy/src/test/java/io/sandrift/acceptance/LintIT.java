@@ -42,7 +42,7 @@ class LintIT {
             LIMIT,
             "shellcheck",
             "../.ci/run",
-            "bin/sandrift",
+            "bin/sandrift", "bin/release",
             "bench/group-portal",
             "src/dist/bin/sandrift",
             "src/dist/bin/archive-classes",

@@ -1,5 +1,6 @@
 package io.sandrift.deploy;
 
+import java.util.regex.Pattern;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.BufferedReader;
@@ -158,12 +159,16 @@ class DistributionIT {
     }
   }
 
+  private static String versionLine() {
+    return Pattern.quote("sandrift " + VERSION) + "( \\(commit \\p{XDigit}{8,}(-dirty)?\\))?\n";
+  }
+
   @Test
   void theLauncherSaysItsVersionAlsoThroughASymbolicLink() throws Exception {
     Path link =
         Files.createSymbolicLink(directory.resolve("sandrift"), home.resolve("bin/sandrift"));
     assertThat(succeed(unprivileged(link.toString(), "--version")))
-        .isEqualTo("sandrift " + VERSION + "\n");
+        .matches(versionLine());
   }
 
   @Test
@@ -221,7 +226,7 @@ class DistributionIT {
     assertThat(succeed("env", "SANDRIFT_JAVA_OPTS=-Xlog:class+load", launcher, "--version"))
         .contains("io.sandrift.deploy.Sandrift source: shared objects file");
     succeed("touch", copy.resolve("lib/deploy-" + VERSION + ".jar").toString());
-    assertThat(succeed(launcher, "--version")).isEqualTo("sandrift " + VERSION + "\n");
+    assertThat(succeed(launcher, "--version")).matches(versionLine());
   }
 
   @Test
@@ -256,7 +261,7 @@ class DistributionIT {
       assertThat(unpacked.resolve(conffile.substring(1))).exists();
     }
     assertThat(succeed(unpacked.resolve("usr/bin/sandrift").toString(), "--version"))
-        .isEqualTo("sandrift " + VERSION + "\n");
+        .matches(versionLine());
   }
 
   private static void awaitReady(Process server) throws IOException {
