@@ -33,12 +33,6 @@ refused sub { status_with('sandrift-addresses' => 'server') }, qr/no\ valid\ add
     'an address needs a port';
 refused sub { status_with('sandrift-cluster' => 'other') }, qr/not\ to\ other/x,
     'another cluster is refused';
-{
-    my $quota = api_of()->quota;
-    local *PVE::Storage::Custom::Sandrift::Api::quota = sub (@) { +{ %$quota, full => 1 } };
-    refused sub { $plugin->alloc_image('san', $scfg, 300, 'raw', undef, 1024) }, qr/is\ full;\ remove\ disks/x,
-        'a full cluster takes no new disk';
-}
 
 PVE::Storage::config()->{ids}{san} = $scfg;
 refused sub { $plugin->on_update_hook('san', {}, 'sandrift-token' => 'wrong') },

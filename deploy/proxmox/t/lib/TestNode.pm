@@ -99,6 +99,9 @@ sub _iscsiadm ($self, @words) {
 }
 
 sub _log_in ($self, $entry, $iface, $target, $portal) {
+
+    # This node's iscsid.conf turns scanning off, so no disk appears unless the record overrides that.
+    return (0, q{}) if ($entry->{'node.session.scan'} // 'manual') ne 'auto';
     my $number = ++$self->{count};
     my $login = {
         number => $number,

@@ -80,6 +80,10 @@ sub properties (@) {
             maximum => 3,
             description => "The number of copies of new disks. The default is the cluster's.",
         },
+        'sandrift-disk-class' => {
+            type => 'string',
+            description => "The class of the servers' disks that hold new disks, such as ssd. The default is any.",
+        },
         'sandrift-multipath' => {
             type => 'boolean',
             description => 'Whether nodes reach new disks by several paths.',
@@ -206,6 +210,7 @@ sub alloc_image ($class, $storeid, $scfg, $vmid, $format, $name, $kib, @) {
     $class->_catalog($storeid, $scfg)->create(
         $class->_new_name($name, $vmid), $kib * 1024,
         $scfg->{'sandrift-replicas'} ? (replicas => 0 + $scfg->{'sandrift-replicas'}) : (),
+        $scfg->{'sandrift-disk-class'} ? (diskClass => $scfg->{'sandrift-disk-class'}) : (),
         multipath => $scfg->{'sandrift-multipath'} ? JSON::true : JSON::false,
     );
     return $name;

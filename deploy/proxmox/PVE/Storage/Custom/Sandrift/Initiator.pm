@@ -201,6 +201,12 @@ sub _settings ($login) {
         'node.session.auth.authmethod' => 'CHAP',
         'node.session.auth.username' => $login->{user},
         'node.session.auth.password' => $login->{secret},
+
+        # A new record inherits these from the node's iscsid.conf, which may be set for other storage.
+        'node.session.scan' => 'auto',
+        'node.session.nr_sessions' => 1,
+        'node.session.auth.username_in' => q{},
+        'node.session.auth.password_in' => q{},
     );
 }
 

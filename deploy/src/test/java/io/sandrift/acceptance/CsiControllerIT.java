@@ -149,6 +149,59 @@ class CsiControllerIT {
   }
 
   @Test
+  void aSnapshotKeepsItsIdWhenAnotherVolumeTakesItsVolumesName() throws Exception {
+    String id = csi.create(claim("replaced", 4 * MIB, block(WRITER)));
+    write(id, MIB);
+    String snapshot = csi.snapshot(id, "of-replaced");
+    csi.delete(id);
+    csi.create(claim("replaced", 4 * MIB, block(WRITER)));
+
+    String restored =
+        csi.create(
+            claim("earlier", MIB, block(WRITER)).setVolumeContentSource(fromSnapshot(snapshot)));
+    assertThat(allocated(csi.snapshot(restored, "of-earlier"))).containsExactly(MIB);
+    assertThat(allocated(snapshot)).containsExactly(MIB);
+    csi.twice(
+        Calls.DELETE_SNAPSHOT, Csi.SnapshotRequest.newBuilder().setSnapshotId(snapshot).build());
+
+    assertThat(cluster.get("/v1/snapshots").toString()).doesNotContain("of-replaced");
+  }
+
+  @Test
+  void aDeletedClaimCountsUntilItsLastOwnSnapshotIsDeleted() throws Exception {
+    String id = csi.create(claim("large", 60L << 30, block(WRITER)));
+    takeScheduledSnapshot(id);
+    String snapshot = csi.snapshot(id, "of-large");
+    csi.delete(id);
+    Csi.CreateVolumeRequest.Builder next = claim("next-large", 60L << 30, block(WRITER));
+    csi.refuses(Calls.CREATE_VOLUME, next.build(), Code.RESOURCE_EXHAUSTED, "quota");
+
+    csi.twice(
+        Calls.DELETE_SNAPSHOT, Csi.SnapshotRequest.newBuilder().setSnapshotId(snapshot).build());
+
+    csi.delete(csi.create(next));
+  }
+
+  @Test
+  void scheduledSnapshotsGoToTheTrashWithTheirClaim() throws Exception {
+    String id = csi.create(claim("scheduled", MIB, block(WRITER)));
+    takeScheduledSnapshot(id);
+
+    csi.delete(id);
+
+    assertThat(cluster.get("/v1/snapshots").toString()).doesNotContain(id);
+    assertThat(cluster.get("/v1/trash?volume=" + id).at("/volumes/0/snapshots").asInt())
+        .isPositive();
+  }
+
+  private static void takeScheduledSnapshot(String id) throws Exception {
+    cluster.servers.sandrift("snapshot", "schedule", id, "--every", "1w", "--keep", "2");
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> !cluster.get("/v1/snapshots?volume=" + id).path("snapshots").isEmpty());
+  }
+
+  @Test
   void aVolumeIsClonedWithItsData() throws Exception {
     String id = csi.create(claim("parent", 4 * MIB, block(WRITER)));
     write(id, 2 * MIB);

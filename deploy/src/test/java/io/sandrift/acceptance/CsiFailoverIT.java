@@ -119,12 +119,18 @@ class CsiFailoverIT {
         hasPod = false;
       }
       byte[] body =
-          object(exchange.getRequestURI().getPath())
-              .replace('\'', '"')
-              .getBytes(StandardCharsets.UTF_8);
+          page(exchange.getRequestURI()).replace('\'', '"').getBytes(StandardCharsets.UTF_8);
       exchange.sendResponseHeaders(isDeletion && refusesDeletions ? 500 : 200, body.length);
       exchange.getResponseBody().write(body);
     }
+  }
+
+  /** Every list has its items on a second page. */
+  private String page(URI uri) {
+    String object = object(uri.getPath());
+    return object.startsWith("{'items'") && !uri.toString().matches(".*limit=\\d+&continue=a%2Bb")
+        ? "{'metadata':{'continue':'a+b'},'items':[]}"
+        : object;
   }
 
   private String object(String path) {

@@ -82,6 +82,12 @@ class CsiFailuresIT {
 
     controller.refuses(
         Calls.CREATE_VOLUME, next.build(), Code.RESOURCE_EXHAUSTED, "is full; delete claims");
+    assertThat(
+            controller
+                .call(Calls.CAPACITY, Csi.GetCapacityRequest.getDefaultInstance())
+                .getAvailableCapacity())
+        .isZero();
+    cluster.write(filled, 0, MIB);
 
     controller.delete(filled);
     awaitFull(false);

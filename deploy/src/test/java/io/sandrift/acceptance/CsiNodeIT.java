@@ -137,6 +137,54 @@ class CsiNodeIT {
   }
 
   @Test
+  void aReadOnlyPublicationKeepsTheFlagsOfItsClass() {
+    Csi.VolumeCapability plain = mount("ext4", WRITER);
+    Csi.VolumeCapability use =
+        plain.toBuilder()
+            .setMount(plain.getMount().toBuilder().addMountFlags("noexec,nosuid,nodev"))
+            .build();
+    String id = controller.create(claim("flags", 16 * MIB, use));
+    node.call(Calls.STAGE, staging(id, use));
+
+    node.twice(Calls.PUBLISH, publishing(id, use).toBuilder().setReadonly(true).build());
+
+    assertThat(HOST.run("findmnt", "-no", "VFS-OPTIONS", pod(id).toString()))
+        .startsWith("ro,nosuid,nodev,noexec");
+    remove(id);
+  }
+
+  @Test
+  void anExt4WithErrorsIsRepairedBeforeItIsMounted() {
+    String id = damagedExt4("repaired", "ssv free_blocks_count 1");
+
+    publish(id, mount("ext4", WRITER));
+
+    assertThat(HOST.run("dumpe2fs", "-h", disks.find(Disks.keyOf(id)).orElseThrow().path()))
+        .doesNotContain("with errors");
+    remove(id);
+  }
+
+  @Test
+  void anExt4WhoseRepairMayLoseFilesIsLeftToAPerson() {
+    String id = damagedExt4("broken", "clri <2>");
+
+    node.refuses(
+        Calls.STAGE, staging(id, mount("ext4", WRITER)), Code.FAILED_PRECONDITION, "run 'e2fsck");
+    remove(id);
+  }
+
+  /** Makes a file system, runs a command of debugfs on it, and marks it as having errors. */
+  private static String damagedExt4(String name, String damage) {
+    String id = controller.create(claim(name, 16 * MIB, block(WRITER)));
+    String device = publish(id, block(WRITER)).toString();
+    HOST.run("mkfs.ext4", "-q", device);
+    HOST.run("debugfs", "-w", "-R", damage, device);
+    HOST.run("debugfs", "-w", "-R", "ssv state 3", device);
+    remove(id);
+    return id;
+  }
+
+  @Test
   void anotherFileSystemIsNeverReplaced() {
     String id = controller.create(claim("other", 320 * MIB, mount("ext4", WRITER)));
     publish(id, mount("ext4", WRITER));

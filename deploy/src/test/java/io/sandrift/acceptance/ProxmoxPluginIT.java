@@ -22,11 +22,20 @@ class ProxmoxPluginIT {
 
   @Test
   void thePluginPassesItsTestsAgainstARealServer() throws Exception {
+    prove("proxmox/t");
+  }
+
+  @Test
+  void aFullClusterIsReadableAndRecoversWhenADiskIsRemoved() throws Exception {
+    prove("proxmox/t/small", "--store-capacity", "20MiB");
+  }
+
+  private void prove(String tests, String... settings) throws Exception {
     Tool.require("prove", "perl");
     Tool.require("lwp-request", "libwww-perl libjson-perl");
     Tool.require("qemu-img", "qemu-utils qemu-block-extra");
     Tool.require("iscsi-inq", "libiscsi-bin");
-    try (RunningCluster cluster = RunningCluster.start(1, directory)) {
+    try (RunningCluster cluster = RunningCluster.start(1, directory, settings)) {
       // The plugin waits 3 s for this answer, and a busy machine may need longer for the first.
       cluster.get(cluster.server(1), "/v1/quota");
 
@@ -40,7 +49,7 @@ class ProxmoxPluginIT {
               "-j3",
               "-Iproxmox",
               "-Iproxmox/t/lib",
-              "proxmox/t")
+              tests)
           .expectSuccess();
     }
   }

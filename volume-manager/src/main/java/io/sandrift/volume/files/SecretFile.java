@@ -78,9 +78,17 @@ public final class SecretFile {
       throw new IOException(FileFailure.told(e), e);
     }
     if (permissions.contains(PosixFilePermission.OTHERS_READ)
-        || permissions.contains(PosixFilePermission.GROUP_READ)) {
+        || (permissions.contains(PosixFilePermission.GROUP_READ) && !isMountedByKubernetes(file))) {
       throw new IOException(
           "others can read the secret in " + file + "; 'chmod 600 " + file + "' prevents it");
     }
+  }
+
+  /**
+   * Kubernetes lets a pod's fsGroup read the pod's secrets, whatever mode was asked for. It shows
+   * each as a link into the directory {@code ..data}.
+   */
+  private static boolean isMountedByKubernetes(Path file) throws IOException {
+    return Files.isSymbolicLink(file) && Files.readSymbolicLink(file).startsWith("..data");
   }
 }

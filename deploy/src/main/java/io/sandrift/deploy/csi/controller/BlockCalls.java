@@ -14,9 +14,11 @@ final class BlockCalls {
   private static final int MOST_RANGES = 4096;
 
   private final Cluster cluster;
+  private final SnapshotCalls snapshots;
 
-  BlockCalls(Cluster cluster) {
+  BlockCalls(Cluster cluster, SnapshotCalls snapshots) {
     this.cluster = cluster;
+    this.snapshots = snapshots;
   }
 
   void allocated(Csi.AllocatedRequest request, Consumer<Csi.BlocksResponse> out) {
@@ -24,10 +26,9 @@ final class BlockCalls {
   }
 
   void changed(Csi.DeltaRequest request, Consumer<Csi.BlocksResponse> out) {
-    Cluster.snapshot(request.getBaseSnapshotId());
     send(
         request.getTargetSnapshotId(),
-        request.getBaseSnapshotId(),
+        snapshots.find(request.getBaseSnapshotId()).path("name").asText(),
         request.getStartingOffset(),
         request.getMaxResults(),
         out);
@@ -36,8 +37,9 @@ final class BlockCalls {
   /** Ranges that have become zeros count as changed, but not as allocated. */
   private void send(
       String snapshot, String base, long start, int maxResults, Consumer<Csi.BlocksResponse> out) {
-    String path = Cluster.snapshot(snapshot);
-    long size = cluster.get(path + "?sizes=false").path("sizeBytes").asLong();
+    JsonNode view = snapshots.find(snapshot);
+    String path = SnapshotCalls.pathOf(view);
+    long size = view.path("sizeBytes").asLong();
     if (start < 0 || start > size) {
       throw Refusal.outOfRange("the starting offset is outside the snapshot's " + size + " bytes");
     }

@@ -68,7 +68,9 @@ public final class Cluster {
 
   static String snapshot(String id) {
     String[] parts = Refusal.require(id, "snapshot id").split(":", -1);
-    if (parts.length != 2 || !Names.isValid(parts[0]) || !Names.isValid(parts[1])) {
+    if (parts.length != 2
+        || !Names.isValid(Names.beforeDeletion(parts[0]))
+        || !Names.isValid(parts[1])) {
       throw Refusal.notFound("there is no snapshot '" + id + "'");
     }
     return "/v1/snapshots/" + id;

@@ -31,9 +31,9 @@ public final class ControllerService {
    */
   public static void serve(
       Endpoint endpoint, Cluster cluster, AttachmentCalls attachments, String prefix) {
-    VolumeCalls volumes = new VolumeCalls(cluster, attachments, prefix);
     SnapshotCalls snapshots = new SnapshotCalls(cluster);
-    BlockCalls blocks = new BlockCalls(cluster);
+    VolumeCalls volumes = new VolumeCalls(cluster, snapshots, attachments, prefix);
+    BlockCalls blocks = new BlockCalls(cluster, snapshots);
     endpoint
         .read(
             Calls.CONTROLLER_CAPABILITIES,

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Takes, lists and deletes snapshots, singly and in groups. An id is {@code VOLUME:NAME}. */
 final class SnapshotCalls {
@@ -53,16 +54,20 @@ final class SnapshotCalls {
           .filter(found -> volume.isEmpty() || volume.equals(found.getSourceVolumeId()))
           .ifPresent(found -> list.addEntries(entry(found)));
     } else if (volume.isEmpty() || Names.isValid(volume)) {
-      Cluster.ifFound(
-              () ->
-                  Pages.read(
-                      cluster,
-                      ALL + AdminClient.parameter("volume", volume),
-                      "snapshots",
-                      request.getMaxEntries(),
-                      request.getStartingToken(),
-                      each -> list.addEntries(entry(snapshot(each)))))
-          .ifPresent(list::setNextToken);
+      // The API's filter would leave out the snapshots of an earlier volume of that name.
+      list.setNextToken(
+          Pages.read(
+              cluster,
+              ALL,
+              "snapshots",
+              request.getMaxEntries(),
+              request.getStartingToken(),
+              each -> {
+                Csi.Snapshot found = snapshot(each);
+                if (volume.isEmpty() || volume.equals(found.getSourceVolumeId())) {
+                  list.addEntries(entry(found));
+                }
+              }));
     }
     return list.build();
   }
@@ -125,20 +130,57 @@ final class SnapshotCalls {
     return taken;
   }
 
+  /**
+   * Returns the API's view of a snapshot. Its name there differs from its id once another volume
+   * has taken the name of its own, as after a restore from a backup.
+   */
+  JsonNode find(String id) {
+    String path = Cluster.snapshot(id);
+    String name = id.substring(id.indexOf(':') + 1);
+    return Cluster.ifFound(() -> cluster.get(path + "?sizes=false"))
+        .or(
+            () ->
+                Stream.of(NAME, GROUP)
+                    .flatMap(label -> views(label, name))
+                    .filter(view -> idOf(view).equals(id))
+                    .findFirst())
+        .orElseThrow(() -> Refusal.notFound("there is no snapshot '" + id + "'"));
+  }
+
+  /** Whether a volume has snapshots, and schedules took them all. */
+  boolean areAllScheduled(String volume) {
+    JsonNode all = cluster.list(ALL + AdminClient.parameter("volume", volume), "snapshots");
+    return !all.isEmpty() && all.valueStream().allMatch(view -> view.has("schedule"));
+  }
+
+  static String pathOf(JsonNode view) {
+    return "/v1/snapshots/" + view.path("name").asText();
+  }
+
   private List<Csi.Snapshot> labelled(String label, String value) {
+    return views(label, value).map(SnapshotCalls::snapshot).toList();
+  }
+
+  private Stream<JsonNode> views(String label, String value) {
     return cluster
         .list(ALL + AdminClient.parameter("label", label + "=" + value), "snapshots")
-        .valueStream()
-        .map(SnapshotCalls::snapshot)
-        .toList();
+        .valueStream();
   }
 
   private Csi.Snapshot read(String id) {
-    return snapshot(cluster.get(Cluster.snapshot(id) + "?sizes=false"));
+    return snapshot(find(id));
   }
 
   private void delete(String id) {
-    Cluster.ifFound(() -> cluster.delete(Cluster.snapshot(id)));
+    Cluster.ifFound(() -> cluster.delete(pathOf(find(id))));
+  }
+
+  /** Only the names that the driver gave are unique among all volumes that have had one name. */
+  private static String idOf(JsonNode view) {
+    String name = view.path("name").asText();
+    return view.path("labels").has(NAME) || view.path("labels").has(GROUP)
+        ? Names.beforeDeletion(name)
+        : name;
   }
 
   private static Set<String> ids(List<Csi.Snapshot> snapshots) {
@@ -150,8 +192,8 @@ final class SnapshotCalls {
   private static Csi.Snapshot snapshot(JsonNode view) {
     Instant taken = Instant.parse(view.path("taken").asText());
     return Csi.Snapshot.newBuilder()
-        .setSnapshotId(view.path("name").asText())
-        .setSourceVolumeId(view.path("volume").asText())
+        .setSnapshotId(idOf(view))
+        .setSourceVolumeId(Names.beforeDeletion(view.path("volume").asText()))
         .setSizeBytes(view.path("sizeBytes").asLong())
         .setCreationTime(
             Csi.Timestamp.newBuilder().setSeconds(taken.getEpochSecond()).setNanos(taken.getNano()))

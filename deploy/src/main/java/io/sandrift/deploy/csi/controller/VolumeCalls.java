@@ -17,11 +17,14 @@ import java.util.List;
 final class VolumeCalls {
 
   private final Cluster cluster;
+  private final SnapshotCalls snapshots;
   private final AttachmentCalls attachments;
   private final String prefix;
 
-  VolumeCalls(Cluster cluster, AttachmentCalls attachments, String prefix) {
+  VolumeCalls(
+      Cluster cluster, SnapshotCalls snapshots, AttachmentCalls attachments, String prefix) {
     this.cluster = cluster;
+    this.snapshots = snapshots;
     this.attachments = attachments;
     this.prefix = prefix;
   }
@@ -46,22 +49,26 @@ final class VolumeCalls {
         source.hasSnapshot()
             ? source.getSnapshot().getSnapshotId()
             : source.getVolume().getVolumeId();
-    if (!from.isEmpty()) {
-      body.put("from", from);
-    }
     JsonNode existing = Cluster.ifFound(() -> cluster.get(Cluster.volume(id))).orElse(null);
     if (existing == null) {
-      if (!request.hasVolumeContentSource()) {
+      long least = isXfs ? Sizes.LEAST_FOR_XFS : 0;
+      if (request.hasVolumeContentSource()) {
+        JsonNode origin =
+            source.hasSnapshot() ? snapshots.find(from) : cluster.get(Cluster.volume(from));
+        body.set("from", origin.path("name"));
+        least = size(origin);
+      } else {
         requireRoom();
       }
-
-      long least =
-          request.hasVolumeContentSource() ? sizeOf(source) : isXfs ? Sizes.LEAST_FOR_XFS : 0;
       body.put("sizeBytes", Sizes.choose(request.getCapacityRange(), least));
     } else if (Sizes.fits(request.getCapacityRange(), size(existing))
-        && existing.path("from").asText().equals(from)) {
+        && Names.beforeDeletion(existing.path("from").asText())
+            .equals(Names.beforeDeletion(from))) {
       // The server compares the other properties.
       body.put("sizeBytes", size(existing));
+      if (!from.isEmpty()) {
+        body.set("from", existing.path("from"));
+      }
     } else {
       throw Refusal.exists("volume '" + id + "' exists with another size or source");
     }
@@ -71,10 +78,18 @@ final class VolumeCalls {
         .build();
   }
 
-  /** The server refuses a volume that is attached or in use. */
+  /**
+   * The server refuses a volume that is attached or in use. Kubernetes would never delete the
+   * snapshots of schedules, so these alone don't outlive the trash.
+   */
   Csi.Empty delete(Csi.VolumeRequest request) {
     Cluster.ifFound(
-        () -> cluster.delete(Cluster.volume(request.getVolumeId()) + "?keepSnapshots=true"));
+        () ->
+            cluster.delete(
+                Cluster.volume(request.getVolumeId())
+                    + (snapshots.areAllScheduled(request.getVolumeId())
+                        ? "?withSnapshots=true"
+                        : "?keepSnapshots=true")));
     return Identity.EMPTY;
   }
 
@@ -195,14 +210,6 @@ final class VolumeCalls {
                         .map(Identity::nodeId)
                         .toList()))
         .build();
-  }
-
-  private long sizeOf(Csi.VolumeContentSource source) {
-    return size(
-        cluster.get(
-            source.hasSnapshot()
-                ? Cluster.snapshot(source.getSnapshot().getSnapshotId()) + "?sizes=false"
-                : Cluster.volume(source.getVolume().getVolumeId())));
   }
 
   private static List<VolumeUse> uses(List<Csi.VolumeCapability> capabilities) {

@@ -8,6 +8,7 @@ import io.sandrift.deploy.csi.wire.Identity;
 import io.sandrift.deploy.csi.wire.Refusal;
 import io.sandrift.load.json.Json;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -57,10 +58,9 @@ public final class Failover {
     Map<String, String> renewals = new HashMap<>();
     if (!attempt(
         () ->
-            kubernetes
-                .list("/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases")
-                .forEach(
-                    lease -> renewals.put(name(lease), lease.at("/spec/renewTime").asText())))) {
+            kubernetes.forEach(
+                "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases",
+                lease -> renewals.put(name(lease), lease.at("/spec/renewTime").asText())))) {
       leases.forget();
       return;
     }
@@ -73,9 +73,13 @@ public final class Failover {
     if (++rounds % ROUNDS_BETWEEN_CLEANUPS == 0) {
       attempt(
           () ->
-              kubernetes.list(NODES).stream()
-                  .filter(node -> isTainted(node) && !overdue.contains(name(node)))
-                  .forEach(node -> attempt(() -> cleanUp(node))));
+              kubernetes.forEach(
+                  NODES,
+                  node -> {
+                    if (isTainted(node) && !overdue.contains(name(node))) {
+                      attempt(() -> cleanUp(node));
+                    }
+                  }));
     }
   }
 
@@ -94,7 +98,9 @@ public final class Failover {
   }
 
   private List<JsonNode> podsOn(String node) {
-    return kubernetes.list("/api/v1/pods?fieldSelector=spec.nodeName%3D" + node);
+    List<JsonNode> pods = new ArrayList<>();
+    kubernetes.forEach("/api/v1/pods?fieldSelector=spec.nodeName%3D" + node, pods::add);
+    return pods;
   }
 
   private void moveLostPods(String node) {

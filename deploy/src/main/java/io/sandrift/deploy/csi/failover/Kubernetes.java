@@ -7,14 +7,16 @@ import io.sandrift.load.json.Json;
 import io.sandrift.volume.text.Words;
 import java.io.IOException;
 import java.net.URI;
+import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
 
 /**
@@ -24,6 +26,7 @@ import javax.net.ssl.SSLContext;
 public final class Kubernetes {
 
   private static final Duration LIMIT = Duration.ofSeconds(10);
+  private static final int PAGE_ITEMS = 200;
 
   private final URI server;
   private final Path tokenFile;
@@ -59,8 +62,19 @@ public final class Kubernetes {
     return send("GET", path, "application/json", "");
   }
 
-  List<JsonNode> list(String path) {
-    return get(path).path("items").valueStream().toList();
+  /** Reads a list in pages, because that of a large cluster's nodes doesn't fit into memory. */
+  void forEach(String path, Consumer<JsonNode> each) {
+    String first = path + (path.contains("?") ? "&" : "?") + "limit=" + PAGE_ITEMS;
+    String next = "";
+    do {
+      JsonNode page =
+          get(
+              next.isEmpty()
+                  ? first
+                  : first + "&continue=" + URLEncoder.encode(next, StandardCharsets.UTF_8));
+      page.path("items").forEach(each);
+      next = page.at("/metadata/continue").asText("");
+    } while (!next.isEmpty());
   }
 
   /** Changes an object, unless it has changed since it was read. */

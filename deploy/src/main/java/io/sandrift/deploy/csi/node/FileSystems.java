@@ -4,6 +4,7 @@ import io.sandrift.deploy.csi.wire.Login;
 import io.sandrift.deploy.csi.wire.Names;
 import io.sandrift.deploy.csi.wire.Refusal;
 import io.sandrift.deploy.csi.wire.VolumeUse;
+import io.sandrift.volume.text.Words;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,6 +14,7 @@ final class FileSystems {
 
   private static final Duration LONG = Duration.ofMinutes(10);
   private static final int NOTHING_FOUND = 2;
+  private static final int ERRORS_LEFT = 4;
 
   /**
    * Fixed, so that a new image makes nothing that an old kernel can't mount. Linux 5.10 has these.
@@ -57,6 +59,8 @@ final class FileSystems {
           "the volume holds '"
               + type
               + "', and is never formatted anew; use a class with that fstype, or volumeMode Block");
+    } else if (type.equals("ext4") && !isReadOnly) {
+      check(disk);
     }
     List<String> options = new ArrayList<>(use.mountFlags());
     // On a read-only disk, the kernel refuses a file system whose journal has changes.
@@ -74,6 +78,20 @@ final class FileSystems {
             "mount " + disk.target(),
             "check the class's mountOptions and the node's kernel log; "
                 + (isReadOnly ? IF_COPIED_WHILE_MOUNTED : IF_FULL));
+  }
+
+  /**
+   * Makes the repairs that are safe without a person; a clean file system isn't scanned. If e2fsck
+   * can't work, as with features that are newer than it, the kernel decides.
+   */
+  private void check(Disks.Disk disk) {
+    Host.Result checked = host.run(LONG, List.of("e2fsck", "-p", disk.path()));
+    if (checked.exitCode() == ERRORS_LEFT) {
+      throw Refusal.precondition(
+          "the file system of %s has errors that need a person; take a snapshot, and run 'e2fsck %s' on this node: %s"
+              .formatted(
+                  disk.target(), disk.path(), Words.shortened(checked.output().strip(), 300)));
+    }
   }
 
   /** Grows a mounted file system to its disk's size. */

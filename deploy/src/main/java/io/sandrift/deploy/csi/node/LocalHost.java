@@ -9,6 +9,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -19,6 +20,9 @@ public final class LocalHost implements Host {
 
   private static final List<String> PROGRAM_DIRECTORIES =
       List.of("/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin");
+
+  /** The index of that field in /proc/PID/stat, which begins with id, name and state. */
+  private static final int START_TIME = 21;
 
   /** The output goes to files, so that a program which hangs in the kernel holds no thread. */
   @Override
@@ -60,14 +64,7 @@ public final class LocalHost implements Host {
    */
   @Override
   public Result runBeside(String daemon, Duration limit, List<String> command) {
-    String pid =
-        list("/proc").stream()
-            .filter(
-                name ->
-                    Character.isDigit(name.charAt(0))
-                        && read("/proc/" + name + "/comm").filter(daemon::equals).isPresent())
-            .findFirst()
-            .orElse("1");
+    String pid = oldest(daemon).orElse("1");
     Optional<String> program =
         PROGRAM_DIRECTORIES.stream()
             .map(directory -> directory + "/" + command.get(0))
@@ -84,11 +81,27 @@ public final class LocalHost implements Host {
               + command.get(0)
               + "; install it there, and give the driver's pod hostPID");
     }
+    // dmsetup waits for udev on a semaphore, which is in the IPC namespace of the node.
     List<String> entering =
         new ArrayList<>(
-            List.of("nsenter", "--target", pid, "--mount", "--net", "--", program.get()));
+            List.of("nsenter", "--target", pid, "--mount", "--net", "--ipc", "--", program.get()));
     entering.addAll(command.subList(1, command.size()));
     return run(limit, entering);
+  }
+
+  /** The id of the oldest process of a name. The clients of multipathd have their daemon's name. */
+  private Optional<String> oldest(String name) {
+    return list("/proc").stream()
+        .filter(pid -> Character.isDigit(pid.charAt(0)))
+        .flatMap(pid -> read("/proc/" + pid + "/stat").stream())
+        .map(line -> List.of(line.split(" ")))
+        .filter(
+            stat ->
+                stat.size() > START_TIME
+                    && stat.get(1).equals("(" + name + ")")
+                    && !stat.get(2).equals("Z"))
+        .min(Comparator.comparingLong(stat -> Long.parseLong(stat.get(START_TIME))))
+        .map(stat -> stat.get(0));
   }
 
   /** Files of sysfs and procfs also fail while their device or process goes away. */

@@ -3,6 +3,7 @@ package io.sandrift.deploy.csi.node;
 import io.sandrift.deploy.csi.wire.Refusal;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -22,7 +23,11 @@ final class Mounts {
    * @param number the file system's device, as major:minor
    * @param root what is mounted, within that file system
    */
-  record Mount(String number, String root, String point, boolean isReadOnly, String type) {}
+  record Mount(String number, String root, String point, List<String> flags, String type) {
+    boolean isReadOnly() {
+      return flags.contains("ro");
+    }
+  }
 
   private final Host host;
 
@@ -61,8 +66,17 @@ final class Mounts {
     return all().filter(mount -> shows(mount, disk)).map(Mount::point).distinct().count();
   }
 
+  /** Making a bind mount read-only clears the flags that aren't repeated, such as noexec. */
   void bind(String source, String target, boolean isReadOnly) {
-    host.run("mount", "-o", isReadOnly ? "bind,ro" : "bind", "--", source, target);
+    List<String> options = new ArrayList<>(List.of("bind"));
+    if (isReadOnly) {
+      options.add("ro");
+      at(source).stream()
+          .flatMap(mount -> mount.flags().stream())
+          .filter(flag -> flag.startsWith("no"))
+          .forEach(options::add);
+    }
+    host.run("mount", "-o", String.join(",", options), "--", source, target);
   }
 
   /**
@@ -96,7 +110,7 @@ final class Mounts {
         fields.get(2),
         unescaped(fields.get(3)),
         unescaped(fields.get(4)).replaceAll("//deleted$", ""),
-        fields.get(5).matches("ro(,.*)?"),
+        List.of(fields.get(5).split(",")),
         fields.get(fields.indexOf("-") + 1));
   }
 

@@ -262,6 +262,11 @@ public final class OpenIscsi implements Disks {
     BiConsumer<String, String> set =
         (name, value) -> settings.addAll(List.of("-n", name, "-v", value));
     set.accept("node.startup", "manual");
+    // A new record inherits these from the node's iscsid.conf, which may be set for other storage.
+    set.accept("node.session.scan", "auto");
+    set.accept("node.session.nr_sessions", "1");
+    set.accept("node.session.auth.username_in", "");
+    set.accept("node.session.auth.password_in", "");
     set.accept("node.session.initial_login_retry_max", "2");
     set.accept(
         "node.session.timeo.replacement_timeout",

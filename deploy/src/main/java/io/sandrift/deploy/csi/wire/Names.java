@@ -36,6 +36,11 @@ public final class Names {
             + hash;
   }
 
+  /** Takes the mark of a deleted volume out of a name: {@code db~1a2b3c4d:s} was {@code db:s}. */
+  public static String beforeDeletion(String name) {
+    return name.replaceFirst("~[0-9a-f]{8}", "");
+  }
+
   public static String hash(String name) {
     try {
       return HexFormat.of()

@@ -39,11 +39,10 @@ public final class QuotaResource implements AdminResource {
 
   private void show(Exchange exchange) {
     coordination.require();
+    long free = capacity.freeBytes();
+    boolean isFull = capacity.isFull();
     ObjectNode answer =
-        Json.MAPPER
-            .createObjectNode()
-            .put("freeBytes", capacity.freeBytes())
-            .put("full", capacity.isFull());
+        Json.MAPPER.createObjectNode().put("freeBytes", isFull ? 0 : free).put("full", isFull);
     clusterId.get().ifPresent(id -> answer.put("clusterId", id.toString()));
     Scope scope = exchange.caller().scope();
     if (scope != null) {

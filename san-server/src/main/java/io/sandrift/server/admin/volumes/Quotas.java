@@ -9,7 +9,9 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.Znodes;
+import io.sandrift.volume.lineage.Lineages;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -25,10 +27,12 @@ public final class Quotas {
 
   private final CuratorFramework zookeeper;
   private final VolumeCatalog catalog;
+  private final Lineages lineages;
 
   public Quotas(CuratorFramework zookeeper, VolumeCatalog catalog) {
     this.zookeeper = zookeeper;
     this.catalog = catalog;
+    this.lineages = new Lineages(zookeeper, InstantSource.system());
   }
 
   /** The sizes of the scope's volumes, added up. */
@@ -91,6 +95,13 @@ public final class Quotas {
   private Stream<Volume> counted(Scope scope) {
     return catalog.list().stream()
         .filter(volume -> !volume.isUnusable())
-        .filter(volume -> scope.contains(volume.name().value()));
+        .filter(volume -> scope.contains(volume.name().value()))
+        .filter(volume -> !volume.isDeleted() || hasRequestedSnapshots(volume));
+  }
+
+  /** A platform doesn't know the snapshots of schedules and backups, so it couldn't free them. */
+  private boolean hasRequestedSnapshots(Volume volume) {
+    return lineages.read(volume.lineage()).snapshotsOf(volume.id()).stream()
+        .anyMatch(point -> point.schedule().isEmpty());
   }
 }
