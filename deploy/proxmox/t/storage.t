@@ -33,6 +33,8 @@ refused sub { status_with('sandrift-addresses' => 'server') }, qr/no\ valid\ add
     'an address needs a port';
 refused sub { status_with('sandrift-cluster' => 'other') }, qr/not\ to\ other/x,
     'another cluster is refused';
+refused sub { $plugin->alloc_image('san', { %$scfg, 'sandrift-disk-class' => 'tape' }, 300, 'raw', undef, 1024) },
+    qr/class.*tape/x, 'a new disk needs its class of disks';
 
 PVE::Storage::config()->{ids}{san} = $scfg;
 refused sub { $plugin->on_update_hook('san', {}, 'sandrift-token' => 'wrong') },

@@ -202,6 +202,27 @@ class CsiControllerIT {
   }
 
   @Test
+  void aClaimChoosesItsDiskClassButNotThatOfItsClones() throws Exception {
+    String present = cluster.get("/v1/disks").findPath("diskClass").asText();
+    String id =
+        csi.create(claim("classed", MIB, block(WRITER)).putParameters("diskClass", present));
+    assertThat(cluster.get("/v1/volumes/" + id).path("diskClass").asText()).isEqualTo(present);
+    csi.create(
+        claim("classed-clone", MIB, block(WRITER))
+            .putParameters("diskClass", present)
+            .setVolumeContentSource(fromSnapshot(csi.snapshot(id, "of-classed"))));
+
+    csi.refuses(
+        Calls.MODIFY_VOLUME,
+        Csi.ModifyVolumeRequest.newBuilder()
+            .setVolumeId(id)
+            .putAttributes("diskClass", "any")
+            .build(),
+        Code.INVALID_ARGUMENT,
+        "shares its copies");
+  }
+
+  @Test
   void aVolumeIsClonedWithItsData() throws Exception {
     String id = csi.create(claim("parent", 4 * MIB, block(WRITER)));
     write(id, 2 * MIB);

@@ -125,9 +125,16 @@ final class VolumeCalls {
             volume.path("minInSync").asInt(),
             after.path("replicas").asInt(),
             after.path("minInSync").asInt());
+    boolean movesRelatives =
+        !volume.path("relatives").isEmpty()
+            && !after
+                .path("diskClass")
+                .asText()
+                .equalsIgnoreCase(volume.path("diskClass").asText());
     // A claim speaks for its own volume alone. The server knows which volume is the oldest.
-    if (change.judge(volume.path("relatives")::isEmpty, () -> true)
-        != ReplicaChange.Verdict.ALLOWED) {
+    if (movesRelatives
+        || change.judge(volume.path("relatives")::isEmpty, () -> true)
+            != ReplicaChange.Verdict.ALLOWED) {
       throw Refusal.invalid(
           "volume '"
               + request.getVolumeId()
