@@ -31,6 +31,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -72,6 +73,7 @@ public final class BalanceAgent implements SlowCopies, AutoCloseable {
 
   // Owned by the thread.
   private Map<String, Traffic> totals = Map.of();
+  private final Set<Shift> leaving = new HashSet<>();
   private long totalsAt = System.nanoTime();
   private Future<?> lapse = CompletableFuture.completedFuture(null);
 
@@ -138,6 +140,11 @@ public final class BalanceAgent implements SlowCopies, AutoCloseable {
   private Orders.Answer answer(Orders orders) {
     hasDamage = local.hasDamage.getAsBoolean();
     CopyLists copies = new CopyLists(local.self, local.disks, local.volumes);
+    leaving.removeIf(shift -> !copies.isLeftover(shift));
+    copies.discount(leaving);
+    orders.shifts().stream()
+        .filter(shift -> shift.from().server().equals(local.self))
+        .forEach(leaving::add);
     gauges.keySet().retainAll(local.disks.all());
     ServerReport report =
         new ServerReport(
@@ -154,7 +161,8 @@ public final class BalanceAgent implements SlowCopies, AutoCloseable {
       PartitionId partition = new PartitionId(shift.copy().lineage(), shift.copy().partition());
       if (shift.goal() == Shift.Goal.LEAD) {
         copies.entry(partition).ifPresent(entry -> prefer(shift.to().server(), partition, entry));
-      } else if (copies.entry(partition).isPresent()
+      } else if (arrives(shift)
+          && copies.entry(partition).isPresent()
           && !copies.isOn(shift.to().disk(), partition)) {
         awaited.add(shift);
       }
@@ -166,10 +174,14 @@ public final class BalanceAgent implements SlowCopies, AutoCloseable {
     return new Orders.Answer(report, awaited, local.service.isFollowingPlan());
   }
 
+  private boolean arrives(Shift shift) {
+    return shift.goal() != Shift.Goal.LEAD && shift.to().server().equals(local.self);
+  }
+
   private void hold(Orders orders) {
     Map<VolumeId, Map<Integer, Integer>> homes = new HashMap<>();
     orders.shifts().stream()
-        .filter(shift -> shift.goal() != Shift.Goal.LEAD)
+        .filter(this::arrives)
         .forEach(
             shift ->
                 homes
@@ -230,7 +242,7 @@ public final class BalanceAgent implements SlowCopies, AutoCloseable {
         works,
         entry.use() == DiskList.Use.ACTIVE,
         usage.capacity(),
-        usage.allocated(),
+        usage.less(copies.leftoverBytes(number, any -> true)).allocated(),
         gauge.activity(),
         gauge.speed(),
         wantsCopies && works ? copies.of(disk, diskClass, gauge.heats()) : List.of());

@@ -7,11 +7,13 @@ import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.replication.protocol.PartitionId;
 import io.sandrift.volume.balance.ServerReport.CopyLoad;
+import io.sandrift.volume.balance.Shift;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -38,6 +40,8 @@ final class CopyLists {
   private final HostedLineages volumes;
   private final Map<VolumeId, Optional<PartitionMap>> maps = new HashMap<>();
 
+  private List<Shift> leftovers = List.of();
+
   CopyLists(ServerId self, Disks disks, HostedLineages volumes) {
     this.self = self;
     this.disks = disks;
@@ -54,6 +58,36 @@ final class CopyLists {
   boolean isOn(int disk, PartitionId partition) {
     return disks.homesOf(partition.volume()).diskOf(partition.number()) == disk
         && entry(partition).filter(entry -> entry.inSync().contains(self)).isPresent();
+  }
+
+  /** Whether a copy has left its disk, which hasn't freed its space yet. */
+  boolean isLeftover(Shift shift) {
+    CopyLoad copy = shift.copy();
+    Disk disk = disks.find(shift.from().disk()).filter(Disk::isWorking).orElse(null);
+    return disk != null
+        && !isOn(disk.number(), new PartitionId(copy.lineage(), copy.partition()))
+        && volumes
+            .hosted(copy.lineage())
+            .flatMap(
+                open ->
+                    disk.store()
+                        .find(copy.lineage())
+                        .map(
+                            its ->
+                                its.unitsOf(open.layout(), copy.partition()).findAny().isPresent()))
+            .orElse(false);
+  }
+
+  /** Counts these leftovers as free, so that the planner doesn't move more in their place. */
+  void discount(Collection<Shift> shifts) {
+    leftovers = List.copyOf(shifts);
+  }
+
+  long leftoverBytes(int disk, Predicate<VolumeId> lineages) {
+    return leftovers.stream()
+        .filter(shift -> shift.from().disk() == disk && lineages.test(shift.copy().lineage()))
+        .mapToLong(shift -> shift.copy().bytes())
+        .sum();
   }
 
   /** The hottest; then some that are on the wrong class of disk, some large ones, and any. */
@@ -101,7 +135,9 @@ final class CopyLists {
    * Striping makes a volume's partitions about equal, and exact sizes would need its whole index.
    */
   private long meanBytes(Disk disk, LineageSpec spec) {
-    return disk.store().allocatedBytes(spec.id()) / Math.max(1, partitionsOn(disk, spec).count());
+    long bytes =
+        disk.store().allocatedBytes(spec.id()) - leftoverBytes(disk.number(), spec.id()::equals);
+    return Math.max(0, bytes) / Math.max(1, partitionsOn(disk, spec).count());
   }
 
   private List<LineageSpec> byInterest(Disk disk, String diskClass) {

@@ -35,6 +35,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -294,8 +295,12 @@ public final class DataBalancer implements AutoCloseable {
   private Map<ServerId, Orders.Answer> ask(Set<ServerId> servers, Orders all) {
     Map<ServerId, Set<Part>> tests =
         all.tests().stream().collect(Collectors.groupingBy(Part::server, Collectors.toSet()));
-    Map<ServerId, List<Shift>> shifts =
-        all.shifts().stream().collect(Collectors.groupingBy(RunningShifts::actor));
+    Map<ServerId, List<Shift>> shifts = new HashMap<>();
+    for (Shift shift : all.shifts()) {
+      Stream.of(shift.from().server(), shift.to().server())
+          .distinct()
+          .forEach(server -> shifts.computeIfAbsent(server, first -> new ArrayList<>()).add(shift));
+    }
     Map<ServerId, Orders.Answer> answers = new ConcurrentHashMap<>();
     List<CompletableFuture<?>> asked = new ArrayList<>();
     for (ServerId server : servers) {

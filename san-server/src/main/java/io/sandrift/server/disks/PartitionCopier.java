@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
-import java.util.PrimitiveIterator;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -28,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 final class PartitionCopier implements AutoCloseable {
   private static final int PIECE_BYTES = PartitionLedger.PIECE_BYTES;
   private static final long LIMIT_SECONDS = 60;
+
+  /** One read at a time would get next to nothing of a disk with a long queue. */
+  private static final int UNITS_AHEAD = 8;
 
   private final StripeLayout layout;
   private final Home source;
@@ -63,14 +65,17 @@ final class PartitionCopier implements AutoCloseable {
    * @param beforeUnit throws to stop the copy
    */
   void copyAll(Step beforeUnit) throws StoreException {
-    for (int partition : targets.keySet()) {
-      PrimitiveIterator.OfLong units = source.extents().unitsOf(layout, partition).iterator();
-      while (units.hasNext()) {
-        beforeUnit.run();
-        long first = units.nextLong() * piecesInUnit;
-        for (long piece = first; piece < first + piecesInUnit; piece++) {
-          copy(piece);
-        }
+    long[] units =
+        targets.keySet().stream()
+            .flatMapToLong(partition -> source.extents().unitsOf(layout, partition))
+            .toArray();
+    for (int next = 0, fetched = 0; next < units.length; next++) {
+      beforeUnit.run();
+      for (; fetched < Math.min(units.length, next + UNITS_AHEAD); fetched++) {
+        source.extents().prefetch(units[fetched]);
+      }
+      for (int piece = 0; piece < piecesInUnit; piece++) {
+        copy(units[next] * piecesInUnit + piece);
       }
     }
   }

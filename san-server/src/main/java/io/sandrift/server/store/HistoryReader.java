@@ -41,11 +41,7 @@ final class HistoryReader {
             throw new IoStatusException(
                 IoStatus.UNAVAILABLE); // layers may have merged since the last part
           }
-          int offset = piece * BlockMasks.PIECE_BYTES;
-          if (first.isBase() && offset % SlotPool.PREFETCH_BYTES == 0 && records.hasHome(unit)) {
-            // The next pieces are likely to follow, and would each take a turn at a busy disk.
-            records.slots().homes().prefetch(records.home(unit), offset);
-          }
+
           try {
             PieceHistory part = readPart(first);
             if (part.next() != null) {
@@ -63,6 +59,11 @@ final class HistoryReader {
 
   /** With the unit's lock held. Pins nothing; the caller releases the bytes. */
   PieceHistory readPart(LayerKey first) throws IOException, RocksDBException {
+    int offset = piece * BlockMasks.PIECE_BYTES;
+    if (first.isBase() && offset % (SlotPool.PREFETCH_BYTES / 2) == 0) {
+      // The next pieces are likely to follow, and would each take a turn at a busy disk.
+      records.prefetch(unit, offset);
+    }
     SortedMap<LayerKey, Patch> patches = records.layers(unit).patches(piece).tailMap(first);
     int length = PieceHistory.HEADER_BYTES;
     LayerKey next = null;

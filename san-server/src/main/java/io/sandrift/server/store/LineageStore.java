@@ -328,6 +328,14 @@ public final class LineageStore implements Stage, ExtentUsage {
         store.times().followCopy(status -> then.accept(part[0])));
   }
 
+  /** Has the disk fetch the beginning of a unit that is soon to be copied. Doesn't block. */
+  public void prefetch(long unit) {
+    later(
+        store.layers().copyThreads(),
+        () -> io.shared(unit, () -> records.prefetch(unit, 0)),
+        status -> {});
+  }
+
   /**
    * Digests the history of a piece, without blocking.
    *

@@ -21,7 +21,9 @@ final class StoreLayers implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(StoreLayers.class);
 
-  private static final int COPY_THREADS = 4;
+  /** As many as joins keep under way. With fewer, a move gets no share of a busy disk. */
+  private static final int COPY_THREADS = 16;
+
   private static final int MAX_WAITING_COPIES = 16 * 1024;
 
   private final Path superblock;

@@ -263,4 +263,11 @@ final class UnitRecords {
     Retired owned = Objects.requireNonNull(retired);
     slots.freeAll(owned.homes, owned.pieces);
   }
+
+  /** See {@link SlotPool#prefetch}. Layers aren't fetched. */
+  void prefetch(long unit, int offset) throws IOException {
+    if (hasHome(unit)) {
+      slots().homes().prefetch(home(unit), offset);
+    }
+  }
 }

@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
@@ -44,6 +45,8 @@ final class MoveSearch {
     double of(Copy copy, Disk from, Disk to);
   }
 
+  private record Choice(Copy copy, Disk to) {}
+
   private final Layout layout;
   private final Predicate<Layout.Place> hasMovedLately;
   private final int most;
@@ -54,10 +57,7 @@ final class MoveSearch {
     this.most = most;
   }
 
-  /**
-   * Takes the copies that hosts use off these slow disks. Another server is better, since it gets
-   * the data from the healthy copy.
-   */
+  /** Takes the copies that hosts use off these slow disks. */
   void leaveSlowDisks(Predicate<Disk> isLeft) {
     search(
         Goal.SLOW,
@@ -65,7 +65,7 @@ final class MoveSearch {
         disk -> disk.load(0),
         (copy, from, to) ->
             copy.heat() > 0 && layout.suits(copy, from, to, FULL)
-                ? copy.heat() / to.load(copy.heat()) * (to.server().equals(from.server()) ? 0.1 : 1)
+                ? copy.heat() / to.load(copy.heat())
                 : 0);
   }
 
@@ -77,7 +77,7 @@ final class MoveSearch {
         disk -> disk.fill(0),
         (copy, from, to) ->
             isMisplaced(copy, from) && layout.suits(copy, from, to, FULL)
-                ? preference(copy, from, to) * (1 - to.fill(0)) / (1 + to.arrivals)
+                ? (1 - to.fill(0)) / (1 + to.arrivals)
                 : 0);
   }
 
@@ -132,9 +132,7 @@ final class MoveSearch {
       return 0;
     }
     double evened =
-        (from.fill(0) - to.fill(copy.bytes()))
-            * (from.fill(0) - from.fill(-copy.bytes()))
-            * preference(copy, from, to);
+        (from.fill(0) - to.fill(copy.bytes())) * (from.fill(0) - from.fill(-copy.bytes()));
     return (isSameClass ? 4 : 0)
         + (evensHeat
             ? 2 + heatGain(copy, from, to) / (1 + heatGain(copy, from, to))
@@ -174,7 +172,6 @@ final class MoveSearch {
             && to.led <= to.heat;
     return copy.heat()
         * (from.load(0) - to.load(copy.heat()))
-        * preference(copy, from, to)
         * (needsLeads == copy.led() > 0 ? 2 : 1);
   }
 
@@ -196,11 +193,6 @@ final class MoveSearch {
     }
   }
 
-  /** Decides between nearly equal disks; see {@link Layout#batch}. */
-  private static double preference(Copy copy, Disk from, Disk to) {
-    return to.server().equals(from.server()) == (copy.load().replicas().size() == 1) ? 1 : 0.8;
-  }
-
   private boolean isResting(Copy copy, Disk disk) {
     return hasMovedLately.test(new Layout.Place(Layout.Partition.of(copy.load()), disk.server()));
   }
@@ -214,9 +206,9 @@ final class MoveSearch {
     while (!sources.isEmpty() && layout.shifts.size() < most) {
       Disk from = Collections.max(sources, order);
       takers.sort(order);
-      if (!shiftBest(from, destinations(from, takers), goal, gain)) {
-        sources.remove(from);
-      }
+      choose(from, destinations(from, takers), badness, gain)
+          .ifPresentOrElse(
+              best -> layout.shift(best.copy, from, best.to, goal), () -> sources.remove(from));
     }
   }
 
@@ -233,21 +225,41 @@ final class MoveSearch {
     return chosen;
   }
 
-  private boolean shiftBest(Disk from, List<Disk> destinations, Goal goal, Gain gain) {
-    Runnable best = null;
+  /**
+   * A replica goes to another server if a disk there is nearly as good; see {@link Layout#batch}.
+   */
+  private Optional<Choice> choose(
+      Disk from, List<Disk> destinations, ToDoubleFunction<Disk> badness, Gain gain) {
+    Optional<Choice> best = best(from, destinations, gain);
+    if (best.isEmpty()
+        || !best.get().to.server().equals(from.server())
+        || best.get().copy.load().replicas().size() == 1) {
+      return best;
+    }
+    double nearly =
+        0.75 * badness.applyAsDouble(best.get().to) + 0.25 * badness.applyAsDouble(from);
+    List<Disk> elsewhere =
+        destinations.stream()
+            .filter(
+                to ->
+                    !to.server().equals(from.server())
+                        && (from.isSlow || badness.applyAsDouble(to) <= nearly))
+            .toList();
+    return best(from, elsewhere, gain).or(() -> best);
+  }
+
+  private Optional<Choice> best(Disk from, List<Disk> destinations, Gain gain) {
+    Choice best = null;
     double highest = 0;
     for (Copy copy : from.copies) {
       for (Disk to : layout.mayLeave(copy, from) ? destinations : List.<Disk>of()) {
         double gained = gain.of(copy, from, to);
         if (gained > highest) {
           highest = gained;
-          best = () -> layout.shift(copy, from, to, goal);
+          best = new Choice(copy, to);
         }
       }
     }
-    if (best != null) {
-      best.run();
-    }
-    return best != null;
+    return Optional.ofNullable(best);
   }
 }

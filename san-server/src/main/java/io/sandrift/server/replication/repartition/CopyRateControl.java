@@ -33,8 +33,8 @@ public final class CopyRateControl {
   /** The minimum rate while a replica is missing. */
   static final double LEAST_RATE_OF_REPAIRS = 32e6;
 
-  /** Repairs skip rests for this long. A returning server usually catches up in that time. */
-  private static final long REPAIRS_WITHOUT_REST_NANOS = TimeUnit.SECONDS.toNanos(30);
+  /** Copying skips rests for this long, which is enough for a returning server or a short plan. */
+  private static final long WITHOUT_REST_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   /** Where the rate begins when there is no limit. */
   private static final double FIRST_RATE = 200e6;
@@ -146,9 +146,9 @@ public final class CopyRateControl {
    */
   long due(int bytes) {
     long now = nanoTime.getAsLong();
-    if (isOfRepairs && now - lastNanos >= IDLE_NANOS) {
+    if (now - lastNanos >= IDLE_NANOS) {
       beganNanos = now;
-      allowed = Math.max(allowed, FIRST_RATE);
+      allowed = isOfRepairs ? Math.max(allowed, FIRST_RATE) : allowed;
     }
     if (isResting || now - lastNanos >= IDLE_NANOS) {
       lookAtRest(now);
@@ -161,7 +161,7 @@ public final class CopyRateControl {
     lastNanos = now;
     credit -= bytes;
     counted += bytes;
-    boolean mayRest = !isOfRepairs || now - beganNanos >= REPAIRS_WITHOUT_REST_NANOS;
+    boolean mayRest = now - beganNanos >= WITHOUT_REST_NANOS;
     long rest = mayRest && (isHeldDown || resting > SLOW) ? beginRest() : 0;
     if (rest > 0) {
       restEndsNanos = now + TimeUnit.MILLISECONDS.toNanos(rest);
