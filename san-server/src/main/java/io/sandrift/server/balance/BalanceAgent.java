@@ -14,6 +14,7 @@ import io.sandrift.server.replication.ReplicaControl;
 import io.sandrift.server.replication.SlowCopies;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
+import io.sandrift.server.replication.disks.Homes;
 import io.sandrift.server.replication.protocol.PartitionId;
 import io.sandrift.server.store.StoreUsage;
 import io.sandrift.volume.balance.BalanceState;
@@ -171,7 +172,19 @@ public final class BalanceAgent implements SlowCopies, AutoCloseable {
     hold(orders);
     lapse.cancel(false);
     lapse = thread.after(LAPSE, () -> hold(Orders.NONE));
-    return new Orders.Answer(report, awaited, local.service.isFollowingPlan());
+    return new Orders.Answer(
+        report,
+        awaited,
+        awaited.stream().noneMatch(this::hasOldHome),
+        local.service.isFollowingPlan());
+  }
+
+  /**
+   * A partition that was here before would return to its old disk, until the mover forgets that.
+   */
+  private boolean hasOldHome(Shift shift) {
+    int home = local.disks.homesOf(shift.copy().lineage()).diskOf(shift.copy().partition());
+    return shift.changesServer() && home != Homes.NONE && home != shift.to().disk();
   }
 
   private boolean arrives(Shift shift) {

@@ -99,7 +99,7 @@ public final class DataBalancer implements AutoCloseable {
 
   // Owned by the thread.
   private @Nullable Term term;
-  private boolean isIdle;
+  private Duration pause = DataPlanner.INTERVAL;
 
   public DataBalancer(
       ServerId self,
@@ -119,7 +119,7 @@ public final class DataBalancer implements AutoCloseable {
   public void start() {
     calls.serve(
         STATUS, (from, nothing) -> CompletableFuture.completedFuture(ownStatus(self, seen)));
-    thread.whileNeeded(() -> isIdle ? IDLE_INTERVAL : DataPlanner.INTERVAL, this::round).wake();
+    thread.whileNeeded(() -> pause, this::round).wake();
   }
 
   @Override
@@ -175,6 +175,7 @@ public final class DataBalancer implements AutoCloseable {
   }
 
   private boolean round() {
+    pause = DataPlanner.INTERVAL;
     try {
       if (!master().equals(Optional.of(self))) {
         term = null;
@@ -228,10 +229,11 @@ public final class DataBalancer implements AutoCloseable {
             outcome.limits(),
             outcome.wantsCopies(),
             mode == Mode.FULL && obstacle.isEmpty());
-    isIdle =
+    boolean isIdle =
         !now.shifts.isAnythingMoving()
             && outcome.state().slow().isEmpty()
             && survey.reports().stream().allMatch(report -> report.volumes().isEmpty());
+    pause = isIdle ? IDLE_INTERVAL : DataPlanner.INTERVAL.dividedBy(now.shifts.isPlanDue() ? 3 : 1);
     seen = new Seen(obstacle, survey.disks(), now.orders);
   }
 

@@ -30,7 +30,8 @@ record Orders(
 
   /**
    * @param awaited the shifts whose copy isn't on its disk of this server yet
+   * @param ready whether copies that arrive now would go to their planned disks
    * @param copying whether a copy is moving between the server's disks
    */
-  record Answer(ServerReport report, List<Shift> awaited, boolean copying) {}
+  record Answer(ServerReport report, List<Shift> awaited, boolean ready, boolean copying) {}
 }

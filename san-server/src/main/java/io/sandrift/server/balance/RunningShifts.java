@@ -48,6 +48,11 @@ final class RunningShifts {
     return !shifts.isEmpty() || !plans.unfinished().isEmpty();
   }
 
+  /** Whether shifts wait only for the servers to learn of them. */
+  boolean isPlanDue() {
+    return isPlanDue;
+  }
+
   boolean isResting() {
     return restUntil - System.nanoTime() > 0;
   }
@@ -61,12 +66,15 @@ final class RunningShifts {
     }
   }
 
-  /** Takes the answers to orders that had these shifts. The servers now know the disks. Blocks. */
+  /** Takes the answers to orders that had these shifts. Blocks. */
   void follow(Map<ServerId, Orders.Answer> answers) {
+    long now = System.nanoTime();
     if (isPlanDue) {
+      if (deadline - now > 0 && !answers.values().stream().allMatch(Orders.Answer::ready)) {
+        return;
+      }
       plan = beginPlan();
     }
-    long now = System.nanoTime();
     PlanState state = plan.isEmpty() ? PlanState.DONE : plans.stateOf(plan.getAsLong());
     boolean hasPlan = !state.isOver();
     if ((!hasPlan && state != PlanState.DONE)

@@ -124,7 +124,7 @@ final class MoveSearch {
             || (isSameClass
                 && !layout.areWeighted(from, to)
                 && !isResting(copy, from)
-                && (isCalm || evensHeat || copy.heat() == 0));
+                && (isCalm || to.load(0) < from.load(0) || copy.heat() == 0));
     if (!mayMove
         || copy.bytes() == 0
         || to.fill(copy.bytes()) > from.fill(-copy.bytes() / 4)
