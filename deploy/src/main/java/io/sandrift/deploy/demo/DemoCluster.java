@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.apache.curator.framework.CuratorFramework;
 
@@ -74,8 +75,16 @@ final class DemoCluster implements AutoCloseable {
         servers.add(DemoServer.start(directory, number, javaOptions, flags));
       }
     }
+    // One recovery serves all servers.
+    AtomicBoolean isTold = new AtomicBoolean();
     for (DemoServer server : servers) {
-      awaitRegistered(server, tell);
+      awaitRegistered(
+          server,
+          advice -> {
+            if (!isTold.getAndSet(true)) {
+              tell.accept(advice);
+            }
+          });
     }
   }
 
