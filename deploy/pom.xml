@@ -152,8 +152,9 @@
             </goals>
             <configuration>
               <target>
-                <exec executable="git" dir="${project.basedir}/.." outputproperty="commit" errorproperty="commit.errors" resultproperty="commit.result" failifexecutionfails="false">
-                  <arg line="--git-dir=.git describe --always --dirty --abbrev=8 --exclude=*"/>
+                <exec executable="sh" dir="${project.basedir}/.." outputproperty="commit" failifexecutionfails="false">
+                  <arg value="-c"/>
+                  <arg value="git --git-dir=.git describe --always --dirty --abbrev=8 --exclude='*' 2>/dev/null || true"/>
                 </exec>
                 <property name="commit" value=""/>
                 <echo file="${project.build.outputDirectory}/io/sandrift/deploy/commit.txt" message="${commit}"/>
