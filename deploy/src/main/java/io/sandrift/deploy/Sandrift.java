@@ -1,8 +1,5 @@
 package io.sandrift.deploy;
 
-import java.nio.charset.StandardCharsets;
-import java.io.InputStream;
-import java.io.IOException;
 import io.sandrift.deploy.client.ClientCommand;
 import io.sandrift.deploy.client.VolumeExportCommand;
 import io.sandrift.deploy.client.VolumeImportCommand;
@@ -17,6 +14,7 @@ import io.sandrift.volume.cli.access.AccessCommand;
 import io.sandrift.volume.cli.access.AttachmentCommand;
 import io.sandrift.volume.cli.access.UserCommand;
 import io.sandrift.volume.cli.backup.BackupCommand;
+import io.sandrift.volume.cli.balance.BalanceCommand;
 import io.sandrift.volume.cli.cluster.AuditCommand;
 import io.sandrift.volume.cli.cluster.LoadCommand;
 import io.sandrift.volume.cli.cluster.OperationCommand;
@@ -36,6 +34,9 @@ import io.sandrift.volume.cli.session.SessionCommand;
 import io.sandrift.volume.cli.snapshot.SnapshotCommand;
 import io.sandrift.volume.cli.volume.TrashCommand;
 import io.sandrift.volume.cli.volume.VolumeCommand;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine;
@@ -100,6 +101,7 @@ public final class Sandrift implements Runnable {
     line.addSubcommand(MachineCommands.cluster(environment));
 
     line.addSubcommand(new DiskCommand());
+    line.addSubcommand(new BalanceCommand());
     line.addSubcommand(new StoreCommand());
     line.addSubcommand(new SessionCommand());
     line.addSubcommand(new PolicyCommand());
@@ -159,8 +161,11 @@ public final class Sandrift implements Runnable {
     @Override
     public String[] getVersion() throws IOException {
       try (InputStream file = Sandrift.class.getResourceAsStream("commit.txt")) {
-        String commit = file == null ? "" : new String(file.readAllBytes(), StandardCharsets.UTF_8).strip();
-        return new String[] {"sandrift " + version() + (commit.isEmpty() ? "" : " (commit " + commit + ")")};
+        String commit =
+            file == null ? "" : new String(file.readAllBytes(), StandardCharsets.UTF_8).strip();
+        return new String[] {
+          "sandrift " + version() + (commit.isEmpty() ? "" : " (commit " + commit + ")")
+        };
       }
     }
   }

@@ -129,6 +129,17 @@ class DashboardIT {
   }
 
   @Test
+  void theLoadPageSetsTheModeOfThePlanner() throws Exception {
+    dashboard.open("/load");
+    dashboard.act("balance-mode", "mode=roles");
+
+    assertThat(Sandrift.runHere(cluster.server(2).admin(), 0, "balance status"))
+        .containsPattern("Mode.* roles");
+    assertThat(Sandrift.runHere(cluster.server(2).admin(), 0, "balance set FULL"))
+        .containsPattern("Mode.* full");
+  }
+
+  @Test
   void everyChartIsATableAndASentence() throws Exception {
     dashboard.open("/load");
     dashboard.awaitCount(".plot[aria-label^=Since] canvas", 4);
@@ -150,6 +161,7 @@ class DashboardIT {
     assertThat(doBoth("grow", "wanted=+512M").outcome()).contains("Size 512 MiB 1 GiB");
     doBoth("class", "serviceClass=silver");
     doBoth("cache-mode", "cacheMode=write-through");
+    doBoth("disk-class", "diskClass=" + get("/v1/disks").at("/classes/0/diskClass").asText());
 
     dashboard.open("/volumes/clicked/access");
     doBoth("close");
@@ -221,7 +233,7 @@ class DashboardIT {
   private static List<String> stateOf(String volume) throws Exception {
     return List.of(
         get("/v1/volumes/" + volume)
-            .retain("sizeBytes", "replicas", "serviceClass", "cacheMode", "limits")
+            .retain("sizeBytes", "replicas", "serviceClass", "cacheMode", "diskClass", "limits")
             .toString(),
         get("/v1/volumes/" + volume + "/access").retain("open", "rules").toString(),
         get("/v1/snapshots?sizes=false&volume=" + volume).findValues("published").toString());

@@ -32,6 +32,7 @@ class DiskClassesIT {
 
       await().atMost(Duration.ofMinutes(2)).until(() -> TestDisks.usedBytes(a, "a", "fast") == 0);
       assertThat(a.qemu("db", "read -P 7 0 4M")).isTrue();
+      assertThat(a.run("balance status")).contains("another class of disk");
     }
   }
 }

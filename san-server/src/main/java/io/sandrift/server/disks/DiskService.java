@@ -115,6 +115,7 @@ public final class DiskService implements AutoCloseable {
 
   /** Opens the disks that are there. Called before any volume is opened. */
   public void openDisks() {
+    disks.first().setFoundClass(Mount.classAt(setup.dataDirectory()));
     disks.onHomeless(this::placeSoon);
     if (disks.hasAdded()) {
       beforeFirstDisk.run();

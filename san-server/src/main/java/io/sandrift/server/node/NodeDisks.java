@@ -2,7 +2,6 @@ package io.sandrift.server.node;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.disks.DiskArrivals;
-import io.sandrift.server.disks.DiskClasses;
 import io.sandrift.server.disks.DiskCounters;
 import io.sandrift.server.disks.DiskRegistry;
 import io.sandrift.server.disks.DiskService;
@@ -14,6 +13,7 @@ import io.sandrift.server.monitoring.metrics.Measurements;
 import io.sandrift.server.monitoring.metrics.ServerMetrics;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.node.setup.SetupException;
+import io.sandrift.server.replication.disks.DiskClasses;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
@@ -68,7 +68,7 @@ final class NodeDisks {
         new DiskCounters(
             storage.zookeeper(), storage.self(), CatalogStart.files(storage.directory()));
     this.open = new Disks(storage.self(), storage.store(), storage.ledger(), registry);
-    this.classes = parts.add(new DiskClasses(setup, open, peers));
+    this.classes = parts.add(new DiskClasses(open, peers));
     parts.<AutoCloseable>add(
         () -> {
           if (service.isDone()) {

@@ -6,6 +6,7 @@ import io.sandrift.load.view.ServerLoad;
 import io.sandrift.server.iscsi.qos.Qos;
 import io.sandrift.server.iscsi.session.Session;
 import io.sandrift.server.iscsi.session.SessionIdentity;
+import io.sandrift.server.monitoring.diagnosis.PlannerFacts;
 import io.sandrift.server.monitoring.diagnosis.WatchedServer;
 import io.sandrift.server.store.DiskTimes;
 import io.sandrift.volume.catalog.Volume;
@@ -13,6 +14,7 @@ import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.lineage.Branch;
 import io.sandrift.volume.lineage.Lineage;
+import io.sandrift.volume.partition.PackedMap;
 import io.sandrift.volume.partition.PartitionEntry;
 import java.util.List;
 import java.util.Map;
@@ -86,5 +88,16 @@ record WatchedNode(StorageStage storage, ClusterStage cluster, VolumeStage volum
   @Override
   public String volumeOf(Session session) {
     return volumes.access().qos().nameOf(Qos.volumeOf(session));
+  }
+
+  @Override
+  public PlannerFacts plannerFacts(Volume volume) {
+    List<ServerId> holders =
+        volumes.mirror().map(volume.lineage()).map(PackedMap::servers).orElse(List.of());
+    return new PlannerFacts(
+        volumes.data().balance().state().slow().stream()
+            .filter(slow -> holders.contains(slow.part().server()))
+            .toList(),
+        volumes.access().qos().loweredFor(volume.name().value()));
   }
 }

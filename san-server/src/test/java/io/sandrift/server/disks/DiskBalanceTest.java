@@ -5,9 +5,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sandrift.server.store.StoreUsage;
 import java.util.Map;
 import java.util.Random;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 class DiskBalanceTest {
+  @Test
+  void aDrainLeavesThePreferredDisksOnlyWhenTheyAreFull() {
+    Map<Integer, StoreUsage> disks = Map.of(1, used(0, 100), 2, used(0, 100_000));
+
+    assertThat(
+            DiskBalance.toDrain(Map.of(0, 50L), disks, disk -> disk == 1, new SplittableRandom(1)))
+        .containsEntry(0, 1);
+    assertThat(
+            DiskBalance.toDrain(Map.of(0, 500L), disks, disk -> disk == 1, new SplittableRandom(1)))
+        .containsEntry(0, 2);
+  }
+
   private static StoreUsage used(long bytes, long capacity) {
     return new StoreUsage(capacity, bytes, 0);
   }

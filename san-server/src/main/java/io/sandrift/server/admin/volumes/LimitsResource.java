@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
+import io.sandrift.server.admin.http.Caller;
 import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.Role;
@@ -13,6 +14,7 @@ import io.sandrift.server.iscsi.qos.ClassLimits;
 import io.sandrift.volume.catalog.Limits;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
+import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.catalog.VolumeProperty;
 import java.util.function.Supplier;
@@ -41,7 +43,10 @@ public final class LimitsResource implements AdminResource {
   public void routes(AdminRoutes routes) {
     routes
         .link("limits", CLASSES)
-        .get(OF_VOLUME, Role.VIEWER.orPrefix(), exchange -> exchange.answer(view(volume(exchange))))
+        .get(
+            OF_VOLUME,
+            Role.VIEWER.orPrefix(),
+            exchange -> exchange.answer(view(volume(exchange), exchange.caller())))
         .put(
             OF_VOLUME,
             Role.OPERATOR.orPrefix(),
@@ -62,7 +67,7 @@ public final class LimitsResource implements AdminResource {
         checked(() -> catalog.change(before.name(), changes))
             .orElseThrow(() -> new Problem(404, "volume '" + before.name() + "' was deleted"));
     exchange.changed(before.live().limits().json(), after.live().limits().json());
-    exchange.answer(view(after));
+    exchange.answer(view(after, exchange.caller()));
   }
 
   private void changeClass(Exchange exchange, ObjectNode changes) {
@@ -80,7 +85,7 @@ public final class LimitsResource implements AdminResource {
     exchange.answer(view);
   }
 
-  private ObjectNode view(Volume volume) {
+  private ObjectNode view(Volume volume, Caller caller) {
     String serviceClass = volume.fixed().serviceClass();
     ObjectNode view =
         JsonNodeFactory.instance
@@ -89,6 +94,14 @@ public final class LimitsResource implements AdminResource {
             .put("serviceClass", serviceClass);
     view.set("own", volume.live().limits().json());
     view.set("ofClass", classes.of(serviceClass).json());
+    use.temporaryLimitOf(volume)
+        .ifPresent(
+            limit -> {
+              ObjectNode temporary = view.putObject("temporary").put("maxIops", limit.maxIops());
+              if (caller.sees(new VolumeName(limit.protects()))) {
+                temporary.put("protects", limit.protects());
+              }
+            });
     return view.setAll(use.of(volume));
   }
 

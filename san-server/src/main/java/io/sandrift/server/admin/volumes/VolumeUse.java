@@ -9,9 +9,11 @@ import io.sandrift.server.admin.query.Gathered;
 import io.sandrift.server.admin.query.PeerQuestions;
 import io.sandrift.server.iscsi.qos.Qos;
 import io.sandrift.server.iscsi.qos.Traffic;
+import io.sandrift.volume.balance.NeighbourLimit;
 import io.sandrift.volume.catalog.Volume;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -46,6 +48,10 @@ public final class VolumeUse {
   ObjectNode of(Volume volume) {
     Gathered answers = ask(List.of(volume));
     return fields(volume, answers).set("missing", answers.missing());
+  }
+
+  Optional<NeighbourLimit> temporaryLimitOf(Volume volume) {
+    return qos.loweredFor(volume.name().value());
   }
 
   private Gathered ask(List<Volume> volumes) {

@@ -10,11 +10,11 @@ import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
-import io.sandrift.server.admin.query.Views;
 import io.sandrift.server.iscsi.qos.ClassLimits;
 import io.sandrift.server.iscsi.qos.Traffic;
 import io.sandrift.server.monitoring.diagnosis.CauseShare;
 import io.sandrift.server.monitoring.diagnosis.Diagnosis;
+import io.sandrift.server.monitoring.diagnosis.PlannerFacts;
 import io.sandrift.server.monitoring.diagnosis.VolumeWatches;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
@@ -91,7 +91,9 @@ public final class WhyResource implements AdminResource {
                   Words.listed(seen.missing().keySet()),
                   seen.missing().values().iterator().next()));
     }
-    List<CauseShare> findings = Diagnosis.of(name, classes.inForce(volume), seen.observations());
+    PlannerFacts planner = watches.plannerFacts(volume);
+    List<CauseShare> findings =
+        Diagnosis.of(name, classes.inForce(volume), planner, seen.observations());
     ObjectNode view =
         JsonNodeFactory.instance
             .objectNode()
@@ -109,7 +111,9 @@ public final class WhyResource implements AdminResource {
           .put("summary", finding.summary())
           .put("advice", finding.advice());
     }
-    view.set("warnings", Views.names(diskTroubles.apply(volume)));
+    ArrayNode warnings = view.putArray("warnings");
+    diskTroubles.apply(volume).forEach(warnings::add);
+    planner.slow().forEach(slow -> warnings.add(slow.inWords()));
     ArrayNode missing = view.putArray("missing");
     seen.missing()
         .forEach(

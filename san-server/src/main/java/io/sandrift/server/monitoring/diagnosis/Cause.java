@@ -4,7 +4,7 @@ import java.util.Locale;
 
 /** The causes among which a volume's time is divided. */
 public enum Cause {
-  /** The volume's own limit. */
+  /** The volume's own limit, or a temporary one. */
   LIMIT,
   /** The host keeps too few commands in flight. */
   HOST,

@@ -2,6 +2,8 @@ package io.sandrift.server.monitoring.diagnosis;
 
 import io.sandrift.server.iscsi.qos.Traffic;
 import io.sandrift.server.monitoring.diagnosis.Observation.Link;
+import io.sandrift.volume.balance.BalanceState.SlowPart;
+import io.sandrift.volume.balance.NeighbourLimit;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.catalog.Limits;
 import java.util.Locale;
@@ -9,9 +11,28 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The summary and advice for each cause. Each returned {@link CauseShare} has the share 1. */
-record CauseTexts(String volume, Limits limits, Traffic traffic) {
+record CauseTexts(String volume, Limits limits, PlannerFacts planner, Traffic traffic) {
 
   CauseShare limit() {
+    return planner
+        .limit()
+        .filter(lowered -> limits.maxIops() == 0 || lowered.maxIops() < limits.maxIops())
+        .map(CauseTexts::temporaryLimit)
+        .orElseGet(this::ownLimit);
+  }
+
+  private static CauseShare temporaryLimit(NeighbourLimit limit) {
+    return new CauseShare(
+        Cause.LIMIT,
+        1,
+        limit.protects(),
+        "Commands wait for a temporary limit of %d IOPS, so that %s gets its minimum."
+            .formatted(limit.maxIops(), limit.protects()),
+        "It ends when the disks have time for both. Add disks, or lower that minimum: 'sandrift volume limit %s --min-iops N'."
+            .formatted(limit.protects()));
+  }
+
+  private CauseShare ownLimit() {
     boolean isIops =
         limits.maxBytesPerSecond() == 0
             || (limits.maxIops() > 0
@@ -79,7 +100,23 @@ record CauseTexts(String volume, Limits limits, Traffic traffic) {
             + " A move can wait: 'sandrift repartition pause'.");
   }
 
+  static CauseShare slow(SlowPart slow) {
+    return new CauseShare(
+        slow.part().namesADisk() ? Cause.DISK : Cause.NETWORK,
+        1,
+        slow.part().server().value(),
+        "Commands wait for %s, which is slow: %s.".formatted(slow.part().inWords(), slow.reason()),
+        "Check it. 'sandrift balance status' shows what is being done.");
+  }
+
   CauseShare disk(Observation server) {
+    return planner
+        .slowDiskOf(server.server())
+        .map(CauseTexts::slow)
+        .orElseGet(() -> busyDisk(server));
+  }
+
+  private static CauseShare busyDisk(Observation server) {
     return new CauseShare(
         Cause.DISK,
         1,

@@ -23,6 +23,7 @@ import java.util.Optional;
  *   <li>Of the rest, the servers get the time in which the busiest thread on the I/O path ran or
  *       waited for a processor. Latency doesn't show that time, because a busy thread's commands
  *       queue in the socket.
+ *   <li>Commands that were still under way queued behind a slow disk or server, if there is one.
  *   <li>In the remaining time, the servers waited for the host.
  * </ol>
  *
@@ -41,6 +42,9 @@ public final class Diagnosis {
   /** Below this depth, more commands in flight would overlap the servers' work. */
   static final double SHALLOW = 3;
 
+  /** A disk that is waited for this much of the time has commands queued behind it. */
+  private static final double QUEUEING = 0.2;
+
   private static final double LEAST_SHARE = 0.05;
 
   private final List<Observation> servers;
@@ -48,15 +52,16 @@ public final class Diagnosis {
   private final CauseTexts words;
   private final List<CauseShare> found = new ArrayList<>();
 
-  private Diagnosis(String volume, Limits limits, List<Observation> servers) {
+  private Diagnosis(String volume, Limits limits, PlannerFacts planner, List<Observation> servers) {
     this.servers = servers;
     this.traffic = traffic(servers);
-    this.words = new CauseTexts(volume, limits, traffic);
+    this.words = new CauseTexts(volume, limits, planner, traffic);
   }
 
   /** The causes, the largest first; at least one. */
-  public static List<CauseShare> of(String volume, Limits limits, List<Observation> servers) {
-    return new Diagnosis(volume, limits, servers).find();
+  public static List<CauseShare> of(
+      String volume, Limits limits, PlannerFacts planner, List<Observation> servers) {
+    return new Diagnosis(volume, limits, planner, servers).find();
   }
 
   /** Sums the traffic of the volume's sessions at all servers. */
@@ -80,7 +85,9 @@ public final class Diagnosis {
     double waits = addWaits(whole);
     addHostLinks(onLinks / whole);
     double left = 1 - (traffic.heldSeconds() + waits + onLinks) / whole;
-    left -= addProcessing(left, (traffic.busySeconds() - waits) / whole);
+    double unexplained = (traffic.busySeconds() - waits) / whole;
+    double processing = addProcessing(left, unexplained);
+    left -= processing + addQueueing(Math.max(0, unexplained - processing));
     add(words.host(), left);
     return ranked();
   }
@@ -198,6 +205,24 @@ public final class Diagnosis {
         words.processor(server));
     add(words.processor(server), waiting * (1 - thread.serverShare()));
     return share;
+  }
+
+  /**
+   * Returns the share, if a slow part explains it. The store sees only some of that time: many
+   * writes may wait for one sync.
+   */
+  private double addQueueing(double share) {
+    if (traffic.busySeconds() <= traffic.commands() * LONGEST_TURN_SECONDS) {
+      return 0;
+    }
+    Observation worst = Collections.max(servers, Comparator.comparingDouble(Diagnosis::diskDelay));
+    if (diskDelay(worst) >= QUEUEING) {
+      divide(share, worst.disk().waits(), "the disk of ", worst, words.disk(worst));
+      return share;
+    }
+    Optional<CauseShare> known = words.planner().slow().stream().findFirst().map(CauseTexts::slow);
+    known.ifPresent(finding -> add(finding, share));
+    return known.isPresent() ? share : 0;
   }
 
   /** How much of the volume's time a server's busiest thread can account for. */

@@ -64,6 +64,10 @@ public final class VolumeWatches implements AutoCloseable {
     thread.close();
   }
 
+  public PlannerFacts plannerFacts(Volume volume) {
+    return server.plannerFacts(volume);
+  }
+
   /** Blocks for the given number of seconds, and a few more if a server doesn't answer. */
   public Result watch(Collection<ServerId> servers, VolumeName volume, int seconds) {
     Order order = new Order(volume.value(), seconds);

@@ -40,4 +40,6 @@ public interface WatchedServer {
 
   /** The present name of the volume or snapshot that a session has mounted. */
   String volumeOf(Session session);
+
+  PlannerFacts plannerFacts(Volume volume);
 }

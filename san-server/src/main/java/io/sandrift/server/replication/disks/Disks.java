@@ -56,7 +56,7 @@ public final class Disks {
   private static final Logger LOG = LoggerFactory.getLogger(Disks.class);
 
   /** Says which of some disks suit a lineage's new copies; at least one. May block. */
-  public interface Suitable {
+  interface Suitable {
     List<Disk> among(LineageSpec spec, PartitionMap map, List<Disk> candidates);
   }
 
@@ -134,7 +134,7 @@ public final class Disks {
     return records.classOf(disk).or(() -> find(disk).map(Disk::foundClass)).orElse(DiskClass.SSD);
   }
 
-  public void chooseAmong(Suitable rule) {
+  void chooseAmong(Suitable rule) {
     suitable = rule;
   }
 

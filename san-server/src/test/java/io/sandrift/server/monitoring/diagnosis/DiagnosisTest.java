@@ -3,15 +3,22 @@ package io.sandrift.server.monitoring.diagnosis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.iscsi.qos.Traffic;
 import io.sandrift.server.monitoring.diagnosis.Observation.Disk;
 import io.sandrift.server.monitoring.diagnosis.Observation.Link;
 import io.sandrift.server.monitoring.diagnosis.Observation.Processor;
 import io.sandrift.server.monitoring.diagnosis.Observation.Usage;
+import io.sandrift.volume.balance.BalanceState;
+import io.sandrift.volume.balance.NeighbourLimit;
+import io.sandrift.volume.balance.Part;
+import io.sandrift.volume.balance.Standing;
 import io.sandrift.volume.catalog.Burst;
 import io.sandrift.volume.catalog.Limits;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -37,6 +44,37 @@ class DiagnosisTest {
   private Usage serverWork = ALONE;
   private Link link = new Link("b", 500, 0.0002, true, 0);
   private Observation.HostLink hostLink;
+  private PlannerFacts planner = new PlannerFacts(List.of(), Optional.empty());
+
+  @Test
+  void writesThatQueueBehindOneSyncAreTheDisksFault() {
+    commands = 40;
+    busy = 16;
+    disk = ALONE;
+
+    assertMain(Cause.DISK, "a", 0.95);
+  }
+
+  @Test
+  void aSlowDiskIsNamedThoughTheStoreSawNoWait() {
+    commands = 40;
+    busy = 16;
+    Part part = new Part(new ServerId("b"), 1, "d1");
+    planner =
+        new PlannerFacts(
+            List.of(new BalanceState.SlowPart(part, Standing.NORMAL, "", Instant.EPOCH, 1, 60)),
+            Optional.empty());
+
+    assertThat(main(Limits.NONE).summary()).contains("disk b:d1");
+  }
+
+  @Test
+  void aTemporaryLimitNamesWhomItProtects() {
+    held = 3.95;
+    planner = new PlannerFacts(List.of(), Optional.of(new NeighbourLimit("db", 1000, "shop")));
+
+    assertThat(main(Limits.NONE).summary()).contains("temporary limit of 1000 IOPS", "shop");
+  }
 
   @Test
   void aLinkOnWhichCommandsWaitIsBlamedAndNotTheHost() {
@@ -216,6 +254,6 @@ class DiagnosisTest {
             new Processor(running, waiting, threadWork, 0.1),
             serverWork,
             hostLink);
-    return Diagnosis.of("db", limits, List.of(seen)).get(0);
+    return Diagnosis.of("db", limits, planner, List.of(seen)).get(0);
   }
 }

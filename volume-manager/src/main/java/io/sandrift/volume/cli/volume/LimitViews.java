@@ -40,6 +40,14 @@ final class LimitViews {
           shown(property, limits)
               + (isInherited ? " (from class " + volume.path("serviceClass").asText() + ")" : ""));
     }
+    if (volume.has("temporary")) {
+      pairs.row(
+          "Temporary limit",
+          "%d IOPS, so that %s gets its minimum"
+              .formatted(
+                  volume.at("/temporary/maxIops").asInt(),
+                  volume.at("/temporary/protects").asText("another volume")));
+    }
     JsonNode waiting = volume.at("/use/limitedShare");
     return pairs.row(
         "I/O now",

@@ -27,12 +27,13 @@ export const addDisk = {
     fields: [
       choiceField("server", "Server", asChoices(serverIds())),
       textField("path", "Mount point", { placeholder: "/srv/sandrift/d1" }),
+      textField("diskClass", "Class", { isOptional: true, suggestions: ["ssd", "hdd"], hint: "If empty, as Linux says." }),
     ],
-    plan: ({ server, path }) => ({
+    plan: ({ server, path, diskClass }) => ({
       notes: ["The file system must be mounted and empty. It is labelled, and takes copies at once."],
-      command: ["disk", "add", path, { server }],
+      command: ["disk", "add", path, { server, class: diskClass || false }],
       async run() {
-        await send("POST", "/v1/disks", { server, paths: [path] });
+        await send("POST", "/v1/disks", { server, paths: [path], ...(diskClass && { diskClass }) });
         return { text: `${path} is a disk of ${server}.` };
       },
     }),

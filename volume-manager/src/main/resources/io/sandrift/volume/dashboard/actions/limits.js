@@ -38,8 +38,8 @@ const LIMITS = [
   {
     name: "minIops",
     flag: "min-iops",
-    label: "Expected IOPS",
-    example: "500. Its hosts are sent to quiet servers; nothing is reserved",
+    label: "Minimum IOPS",
+    example: "500. Busy neighbours are limited while it gets less",
     unset: 0,
     parse: parseCount,
     write: String,

@@ -46,6 +46,14 @@ const cacheField = (value) =>
     hint: "Write-through makes each write durable, and slower. Auto does so for ESXi only.",
   });
 
+async function diskClassField(value) {
+  const names = (await get("/v1/disks")).classes.map(({ diskClass }) => diskClass);
+  return choiceField("diskClass", "Disk class", asChoices(["any", ...names, value]), {
+    value,
+    hint: "With any, its data may move between fast and slow disks.",
+  });
+}
+
 async function create(spec) {
   // The API answers a repeated creation with the volume that exists, which is not what a person means here.
   if (await getVolume(encodeURIComponent(spec.name)).catch(() => null))
@@ -76,10 +84,11 @@ export const createVolume = {
       }),
       await classField("default"),
       cacheField("auto"),
+      await diskClassField("any"),
       checkField("open", "Open it to every host"),
       checkField("multipath", "Its hosts run multipathing"),
     ],
-    async plan({ name, wanted, replicas, serviceClass, cacheMode, open, multipath }) {
+    async plan({ name, wanted, replicas, serviceClass, cacheMode, diskClass, open, multipath }) {
       const cache = cacheMode !== "auto" && { cacheMode };
       const sizeBytes = volumeSize(await parseSize(wanted), 512);
       const { promised, warnings } = await promising(sizeBytes * replicas);
@@ -88,6 +97,7 @@ export const createVolume = {
         replicas,
         "service-class": serviceClass !== "default" && serviceClass,
         "cache-mode": cache && cacheMode,
+        "disk-class": diskClass !== "any" && diskClass,
         open,
         multipath,
       };
@@ -97,7 +107,7 @@ export const createVolume = {
         notes: [replicas === "1" && "With one replica, the volume is unavailable while any of its servers is down."],
         command: ["volume", "create", name, flags],
         run: () =>
-          create({ name, sizeBytes, replicas: Number(replicas), serviceClass, multipath, ...cache, ...(open && { open }) }),
+          create({ name, sizeBytes, replicas: Number(replicas), serviceClass, multipath, diskClass, ...cache, ...(open && { open }) }),
       };
     },
   }),
@@ -209,6 +219,30 @@ export const setClass = {
         async run() {
           const { warnings } = await send("PATCH", `/v1/volumes/${name}`, { serviceClass });
           return { text: `${name} has the class ${serviceClass}.`, numbers: classes(serviceClass), warnings };
+        },
+      }),
+    };
+  },
+};
+
+export const setDiskClass = {
+  id: "disk-class",
+  label: "Change disk class",
+  role: "operator",
+  async open(name) {
+    const volume = await getVolume(name);
+    const { mode } = await get("/v1/balance");
+    return {
+      title: `Disk class of ${name}`,
+      fields: [await diskClassField(volume.diskClass)],
+      plan: ({ diskClass }) => ({
+        numbers: [["Disk class", volume.diskClass, diskClass]],
+        notes: [volume.relatives && "The volumes that share its data change too."],
+        warnings: [mode !== "full" && "Its data move only once the mode on the Load page is full."],
+        command: ["volume", "set", name, { "disk-class": diskClass }],
+        async run() {
+          await send("PATCH", `/v1/volumes/${name}`, { diskClass });
+          return { text: `${name} has the disk class ${diskClass}.` };
         },
       }),
     };

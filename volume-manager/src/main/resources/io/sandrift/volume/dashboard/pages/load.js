@@ -1,8 +1,9 @@
-// The last minutes: how the load is spread, and sessions as they move between servers.
+// The last minutes: how the load is spread, and sessions and data as they move.
 import { readAssignments, readServers } from "../data/cluster.js";
 import { loadPoints } from "../data/load.js";
 import { read } from "../data/queries.js";
 import { chosen } from "../data/route.js";
+import { balancePanels } from "../parts/balance.js";
 import { decisionList } from "../parts/decisions.js";
 import { imbalanceChart, ioChart, partsChart, pressureChart } from "../parts/live-charts.js";
 import { noSessions } from "../parts/sessions.js";
@@ -75,6 +76,7 @@ export function loadPage() {
       link("#/history/decisions", "All decisions"),
       decisionList(moves, "No session has been moved lately."),
     ),
+    balancePanels(),
     box(
       "columns",
       ioChart(points),

@@ -5,7 +5,7 @@ import { read } from "../data/queries.js";
 import { box } from "../ui/dom.js";
 import { percent, size } from "../ui/format.js";
 import { buttonColumn, column, table } from "../ui/table.js";
-import { badge, meter, notice, panel, row, serverLink } from "../ui/widgets.js";
+import { badge, meter, notice, panel, row, serverLink, small } from "../ui/widgets.js";
 
 const tone = (disk) => (isDead(disk) ? "bad" : ({ ok: "good", unknown: "warn" }[disk.state] ?? "info"));
 
@@ -24,19 +24,24 @@ function buttons(disk, all) {
 }
 
 export function disksPanel(server) {
-  const disks = read("/v1/disks", ["servers", "alerts", "maps"])?.disks.filter((each) => !server || each.server === server);
+  const all = read("/v1/disks", ["servers", "alerts", "maps"]);
+  const disks = all?.disks.filter((each) => !server || each.server === server);
   const columns = [
     column("Disk", ({ name }) => name),
     !server && column("Server", (disk) => serverLink(disk.server)),
+    column("Class", ({ diskClass }) => diskClass ?? "–", { kind: "wide" }),
     column("Size", ({ capacityBytes }) => (capacityBytes ? size(capacityBytes) : "–"), { kind: "wide" }),
     column("Used", used, { kind: "text wide" }),
-    column("State", (disk) => badge(disk.state, tone(disk))),
+    column("State", (disk) => row(badge(disk.state, tone(disk)), disk.slow && badge("slow", "warn"))),
     buttonColumn((disk) => buttons(disk, disks)),
   ];
   return panel(
     "Disks",
     actionButton(addDisk),
     table(columns, disks, { key: nameOf }),
+    !server &&
+      all?.classes?.length > 1 &&
+      small(all.classes.map((sum) => `${sum.diskClass}: ${size(sum.usedBytes)} of ${size(sum.capacityBytes)} used`).join("; ")),
     disks
       ?.filter(({ advice, state }) => advice && state !== "unknown")
       .map((disk) => notice(isDead(disk) ? "bad" : "warn", `${nameOf(disk)} is ${disk.state}: ${disk.advice}`)),

@@ -2,7 +2,7 @@
 import { actionButton } from "../../actions/dialog.js";
 import { labelVolume } from "../../actions/life.js";
 import { describeLimits, limitVolume } from "../../actions/limits.js";
-import { setCacheMode, setClass } from "../../actions/volumes.js";
+import { setCacheMode, setClass, setDiskClass } from "../../actions/volumes.js";
 import { usedBytesOf } from "../../data/cluster.js";
 import { labelLinks, limitMeter } from "../../parts/volumes.js";
 import { box } from "../../ui/dom.js";
@@ -57,7 +57,7 @@ function propertiesPanel(volume) {
   const { origin, relatives } = volume;
   return panel(
     "Properties",
-    [labelVolume, setClass, setCacheMode].map((action) => actionButton(action, volume.name)),
+    [labelVolume, setClass, setCacheMode, setDiskClass].map((action) => actionButton(action, volume.name)),
     facts({
       Size: `${size(volume.sizeBytes)}, in blocks of ${size(volume.blockBytes)}`,
       Replicas: volume.redundancy?.summary ?? volume.replicas,
@@ -75,6 +75,7 @@ function propertiesPanel(volume) {
       Stripes: `${size(volume.stripeUnitBytes)} over ${many(volume.partitions, "partition")}`,
       Multipath: volume.multipath ? "on" : "off",
       "Cache mode": volume.cacheMode,
+      "Disk class": volume.diskClass,
       "Served without a hop": volume.sessions > 0 && volume.localShare != null && percent(volume.localShare),
       Created: moment(volume.created),
     }),

@@ -1,4 +1,4 @@
-package io.sandrift.server.disks;
+package io.sandrift.server.replication.disks;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Worker;
@@ -6,9 +6,6 @@ import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.peer.Topic;
-import io.sandrift.server.replication.disks.Disk;
-import io.sandrift.server.replication.disks.Disks;
-import io.sandrift.server.replication.disks.Homes;
 import io.sandrift.server.store.StoreUsage;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.partition.PartitionMap;
@@ -43,20 +40,17 @@ public final class DiskClasses implements AutoCloseable {
 
   private record Heard(Optional<Free> answer, long until) {}
 
-  private final DiskSetup setup;
   private final Disks disks;
   private final PeerCalls peers;
   private final Worker thread = new Worker("disk-classes");
   private final Map<ServerId, Heard> heard = new HashMap<>();
 
-  public DiskClasses(DiskSetup setup, Disks disks, PeerCalls peers) {
-    this.setup = setup;
+  public DiskClasses(Disks disks, PeerCalls peers) {
     this.disks = disks;
     this.peers = peers;
   }
 
   public void start() {
-    disks.first().setFoundClass(Mount.classAt(setup.dataDirectory()));
     disks.chooseAmong(this::suitable);
     new PeerRpc(peers, thread)
         .serve(FREE, (from, any) -> CompletableFuture.completedFuture(free()));
