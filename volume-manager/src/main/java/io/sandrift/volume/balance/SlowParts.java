@@ -176,8 +176,11 @@ final class SlowParts {
   private Standing standing(SlowPart known, Round round) {
     Part part = known.part();
     History history = history(part);
+    // With slow parts on several servers, some partitions have no other copy that could lead.
     boolean isPressing =
-        history.trouble.hasLasted() && round.now - history.changedAt >= Round.PATIENCE_SECONDS;
+        history.trouble.hasLasted()
+            && round.now - history.changedAt
+                >= (isOnlySlowServer(part) ? Round.PATIENCE_SECONDS : SECONDS_UNTIL_TEST);
     Standing next = known.standing();
     if (!round.allows(Lever.AVOID)) {
       next = Standing.NORMAL;
@@ -208,9 +211,13 @@ final class SlowParts {
     return next;
   }
 
+  private boolean isOnlySlowServer(Part part) {
+    return slow.keySet().stream().allMatch(other -> other.server().equals(part.server()));
+  }
+
   private boolean mayStayAside(Part part, Round round) {
     return round.allows(Lever.ASIDE)
-        && slow.keySet().stream().allMatch(other -> other.server().equals(part.server()))
+        && isOnlySlowServer(part)
         && !round.survey.hasFailureBesides(part.server())
         && canReplace(part.server(), round.survey);
   }
