@@ -42,6 +42,7 @@
     <prometheus-metrics.version>1.4.3</prometheus-metrics.version>
     <aws-lightweight-client.version>0.1.24</aws-lightweight-client.version>
     <aircompressor.version>2.0.3</aircompressor.version>
+    <bouncycastle.version>1.84</bouncycastle.version>
     <picocli.version>4.7.7</picocli.version>
     <jackson.version>2.22.4</jackson.version>
     <javalin.version>7.2.3</javalin.version>
@@ -222,6 +223,11 @@
         <groupId>com.github.davidmoten</groupId>
         <artifactId>aws-lightweight-client-java</artifactId>
         <version>${aws-lightweight-client.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bcpkix-jdk18on</artifactId>
+        <version>${bouncycastle.version}</version>
       </dependency>
       <dependency>
         <groupId>io.airlift</groupId>

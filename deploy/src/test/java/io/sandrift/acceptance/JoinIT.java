@@ -70,6 +70,26 @@ class JoinIT {
     assertThat(a.admin("cluster members")).containsPattern("b .* witness +observer +up");
     assertThat(a.admin("cluster status")).contains("the cluster can't fail over. Only a votes");
     assertThat(a.logs() + b.logs()).doesNotContain(JoinToken.parse(token).secret());
+    assertThat(a.cluster(ExitCode.CONFLICT, "reset --yes")).contains("server remove a");
+  }
+
+  @Test
+  void aMachineKeepsItsDataAtNewAddressesUntilItIsReset() throws Exception {
+    a.init();
+    a.admin("volume create db --size 8MiB --partitions 2");
+    write(a);
+
+    a.cluster(0, "address --address " + b.address + " --group-admin " + c.address);
+
+    eventually(() -> assertIntact(b));
+    String shared = a.adminOptions().replace(a.address, c.address);
+    eventually(() -> assertThat(a.run(0, "cluster members" + shared)).contains(b.address));
+
+    a.cluster(0, "reset --yes");
+
+    assertThat(new ClusterDirectory(a.cluster).foreignFile()).isEmpty();
+    assertThat(a.data.resolve("server.json")).doesNotExist();
+    assertThat(a.data).isDirectoryRecursivelyContaining("glob:**/before-reset-*/server.json");
   }
 
   @Test

@@ -32,7 +32,8 @@ final class LoopbackMachine {
     config =
         Files.writeString(
             home.resolve("sandrift.yaml"),
-            "cluster.dir: %s%ndata-dir: %s%naccess.open: true%n".formatted(cluster, data));
+            "cluster.dir: %s%ndata-dir: %s%naccess.open: true%nstore.disks: %s%n"
+                .formatted(cluster, data, home.resolve("disks")));
   }
 
   /** Runs a subcommand of {@code cluster} that works on this machine's files. */

@@ -43,7 +43,7 @@ final class Founding {
     ClusterDirectory directory = local.directory;
     Machine self = state.machine();
     local.tell("Making keys.");
-    MachineKeys.Authority authority = local.keys.newAuthority();
+    MachineKeys.Authority authority = local.keys.newAuthority(state.names());
     String secret = secretFile.isEmpty() ? "" : Files.readString(Path.of(secretFile));
     local.stop();
     try (Closeable noServer = embedded.lock()) {

@@ -3,8 +3,8 @@ package io.sandrift.deploy.machine;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.load.ensemble.roster.EnsembleState;
 import io.sandrift.load.ensemble.roster.Machine;
+import io.sandrift.server.node.member.LocalNames;
 import io.sandrift.server.node.member.Secrets;
-import io.sandrift.server.node.setup.MachineSettings;
 import io.sandrift.server.node.setup.MachineState;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.settings.HostPort;
@@ -20,11 +20,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -50,7 +50,10 @@ import picocli.CommandLine.Spec;
       "6:this user may not do it"
     },
     footerHeading = "%nExamples:%n",
-    footer = "  sandrift cluster init --address 192.0.2.11 --group-portal 192.0.2.100")
+    footer = {
+      "  sandrift cluster init --address 192.0.2.11 --group-portal 192.0.2.100",
+      "  sandrift cluster init --address 10.2.0.0/24 --host-address 10.1.0.0/24 --admin-address 192.0.2.0/24"
+    })
 final class InitCommand implements Runnable {
 
   private static final Duration SHORTEST_LIFETIME = Duration.ofMinutes(1);
@@ -59,15 +62,12 @@ final class InitCommand implements Runnable {
   @Option(
       names = "--address",
       required = true,
-      paramLabel = "IP",
-      description = "This machine's address, for hosts and other machines. It must not change.")
+      paramLabel = "IP|SUBNET",
+      description = "This machine's address for the other machines, and by default for everyone.")
   private String address = "";
 
-  @Option(
-      names = "--group-portal",
-      paramLabel = "IP[:PORT]",
-      description = "An unused address in the same network, at which hosts always find a server.")
-  private @Nullable String groupPortal;
+  @Mixin private NetworkOptions networks = new NetworkOptions();
+  @Mixin private GroupOptions group = new GroupOptions();
 
   @Mixin private PlaceOptions place = new PlaceOptions();
 
@@ -99,7 +99,7 @@ final class InitCommand implements Runnable {
   private void init(LocalMachine local)
       throws IOException, GeneralSecurityException, SetupException, SettingsException {
     Optional<MachineState> before = local.directory.state();
-    MachineState state = before.isPresent() ? resumed(before.get(), local) : fresh();
+    MachineState state = before.isPresent() ? resumed(before.get()) : fresh();
     String secretFile = options.settings(state).get(ServerSettings.CLUSTER_SECRET_FILE);
     try (Closeable alone = local.lock(Path.of(state.dataDir()))) {
       if (!local.directory.state().equals(before)) {
@@ -133,24 +133,21 @@ final class InitCommand implements Runnable {
     PlaceOptions.requireFitting(settings, machine);
     PlaceOptions.requireFreePorts(machine);
     String portal =
-        groupPortal != null
-            ? portal(groupPortal)
-            : settings.get(ServerSettings.PORTALS_GROUP).stream()
-                .map(HostPort::toString)
-                .collect(Collectors.joining(","));
-    if (portal.startsWith(Machine.at(machine.address(), 0).replaceFirst("0$", ""))) {
-      throw new CommandFailure(
-          ExitCode.USAGE,
-          "--group-portal must be an unused address, because it moves between the machines");
-    }
-    return new MachineState(
-        MachineState.Stage.PREPARING,
-        machine,
-        ServerData.directory(settings).toString(),
-        new MachineState.Cluster(UUID.randomUUID().toString(), portal, lifetime.toMillis()));
+        settings.get(ServerSettings.PORTALS_GROUP).stream()
+            .map(HostPort::toString)
+            .collect(Collectors.joining(","));
+    MachineState state =
+        new MachineState(
+            MachineState.Stage.PREPARING,
+            machine,
+            ServerData.directory(settings).toString(),
+            new MachineState.Cluster(UUID.randomUUID().toString(), portal, lifetime.toMillis()));
+    state = LocalNames.addTo(group.applyTo(networks.applyTo(state)));
+    GroupOptions.requireUnused(state, List.of());
+    return state;
   }
 
-  private MachineState resumed(MachineState state, LocalMachine local) {
+  private MachineState resumed(MachineState state) {
     Machine machine = state.machine();
     if (state.stage() == MachineState.Stage.JOINING) {
       throw new CommandFailure(ExitCode.CONFLICT, state.obstacle().orElseThrow());
@@ -158,30 +155,14 @@ final class InitCommand implements Runnable {
     if (state.stage() == MachineState.Stage.REMOVED) {
       throw new CommandFailure(
           ExitCode.CONFLICT,
-          "this machine was removed from a cluster; to begin anew, delete %s and empty %s"
-              .formatted(local.directory.path(), state.dataDir()));
+          "this machine was removed from a cluster; to begin anew, run 'sandrift cluster reset' first");
     }
     if (machine.witness()
         || !machine.address().equals(PlaceOptions.own(address))
-        || (groupPortal != null && !portal(groupPortal).equals(state.cluster().groupPortal()))) {
-      throw new CommandFailure(
-          ExitCode.CONFLICT,
-          "this machine is in a cluster already, as %s%s at %s, with %s; the setting portals.group changes that portal"
-              .formatted(
-                  machine.witness() ? "witness " : "",
-                  machine.name(),
-                  machine.address(),
-                  state.cluster().groupPortal().isEmpty()
-                      ? "no group portal"
-                      : "the group portal " + state.cluster().groupPortal()));
+        || place.namesAnother(machine)
+        || !group.applyTo(networks.applyTo(state)).equals(state)) {
+      throw PlaceOptions.setUpOtherwise(state);
     }
     return state;
-  }
-
-  private static String portal(String typed) {
-    boolean hasPort = typed.matches("[^:]*:\\d+|\\[.*]:\\d+");
-    return hasPort
-        ? typed
-        : Machine.at(typed.replaceAll("[\\[\\]]", ""), MachineSettings.PORTAL_PORT);
   }
 }

@@ -8,6 +8,7 @@ import io.sandrift.load.ensemble.roster.Machine;
 import io.sandrift.server.node.member.JoinClient;
 import io.sandrift.server.node.member.JoinMessages;
 import io.sandrift.server.node.member.JoinToken;
+import io.sandrift.server.node.member.LocalNames;
 import io.sandrift.server.node.member.Secrets;
 import io.sandrift.server.node.setup.ClusterDirectory;
 import io.sandrift.server.node.setup.MachineState;
@@ -25,6 +26,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -65,11 +68,11 @@ final class JoinCommand implements Runnable {
   private static final int MOST_TOKEN_BYTES = 4096;
 
   @Parameters(
-      index = "0",
+      arity = "1..*",
       paramLabel = "TOKEN",
       description =
           "From 'sandrift cluster token'; - reads it from standard input, where other users can't see it.")
-  private String typed = "";
+  private List<String> typed = new ArrayList<>();
 
   @Option(
       names = "--witness",
@@ -78,10 +81,12 @@ final class JoinCommand implements Runnable {
 
   @Option(
       names = "--address",
-      paramLabel = "IP",
-      description = "This machine's address (default: that of its route to the cluster).")
+      paramLabel = "IP|SUBNET",
+      description =
+          "This machine's address for the other machines (default: that of its route to the cluster).")
   private @Nullable String address;
 
+  @Mixin private NetworkOptions networks = new NetworkOptions();
   @Mixin private PlaceOptions place = new PlaceOptions();
   @Mixin private MachineOptions options;
   @Mixin private OutputOption output = new OutputOption();
@@ -104,7 +109,7 @@ final class JoinCommand implements Runnable {
     if (embedded.exists()) {
       throw new CommandFailure(
           ExitCode.CONFLICT,
-          "%s holds a single server's data, which can't be merged with a cluster; to keep them, run 'sandrift cluster init' here, or else move them away"
+          "%s holds a single server's data, which can't be merged with a cluster; to keep them, run 'sandrift cluster init' here, or else 'sandrift cluster reset'"
               .formatted(embedded.dataDir()));
     }
     boolean isUntouched = Files.notExists(local.directory.path());
@@ -114,10 +119,14 @@ final class JoinCommand implements Runnable {
           before.filter(state -> state.obstacle().isEmpty()).isPresent()
               && local.keys.fingerprint().equals(token.fingerprint());
       MachineState state = hasJoined ? before.orElseThrow() : enter(local, token, settings, before);
+      if (hasJoined && differsFrom(state)) {
+        throw PlaceOptions.setUpOtherwise(state);
+      }
       Files.deleteIfExists(attemptFile(local));
       EnsembleState ensemble = local.startMember(state);
       JsonNode status =
           state.machine().witness() ? MissingNode.getInstance() : local.startServer(state);
+      local.tellOfAuthority();
       local.report(
           "Joined as " + state.machine().name() + ".",
           state,
@@ -133,12 +142,20 @@ final class JoinCommand implements Runnable {
     }
   }
 
+  private boolean differsFrom(MachineState state) {
+    String known = state.machine().address();
+    return !PlaceOptions.isOwn(known)
+        || (address != null && !PlaceOptions.own(address).equals(known))
+        || place.namesAnother(state.machine())
+        || !networks.applyTo(state).equals(state);
+  }
+
   private JoinToken token() throws IOException {
     try {
       return JoinToken.parse(
-          typed.equals("-")
-              ? new String(System.in.readNBytes(MOST_TOKEN_BYTES), StandardCharsets.US_ASCII)
-              : typed);
+          typed.equals(List.of("-"))
+              ? new String(System.in.readNBytes(MOST_TOKEN_BYTES), StandardCharsets.UTF_8)
+              : String.join("", typed));
     } catch (IllegalArgumentException e) {
       throw new CommandFailure(ExitCode.USAGE, String.valueOf(e.getMessage()), e);
     }
@@ -159,7 +176,8 @@ final class JoinCommand implements Runnable {
     if (current.isPresent()) {
       // The ensemble or the keys were replaced while this machine was away.
       Machine old = current.get().machine();
-      wanted = new Machine(0, old.name(), old.address(), old.zone(), old.witness(), attempt, false);
+      String own = PlaceOptions.own(address != null ? address : old.address());
+      wanted = new Machine(0, old.name(), own, old.zone(), old.witness(), attempt, false);
     } else {
       String own =
           address != null ? PlaceOptions.own(address) : PlaceOptions.towards(token.addresses());
@@ -170,14 +188,21 @@ final class JoinCommand implements Runnable {
     if (wanted.witness() && data.isPresent()) {
       throw new CommandFailure(
           ExitCode.CONFLICT,
-          "this machine holds the data of server %s; join without --witness, or move them away"
+          "this machine holds the data of server %s; join without --witness, or run 'sandrift cluster reset' first"
               .formatted(data.get().name()));
     }
     String dataDir = ServerData.directory(settings).toString();
     // A wrong --zone must be found before the token is used up.
-    options.settings(
-        new MachineState(
-            MachineState.Stage.JOINING, wanted, dataDir, new MachineState.Cluster("", "", 0)));
+    MachineState planned =
+        LocalNames.addTo(
+            networks.applyTo(
+                new MachineState(
+                    MachineState.Stage.JOINING,
+                    wanted,
+                    dataDir,
+                    new MachineState.Cluster("", "", 0),
+                    current.map(MachineState::networks).orElse(MachineState.Networks.NONE))));
+    options.settings(planned);
     Optional<JoinClient.ClockDifference> clocks =
         JoinClient.compareClocks(token.addresses(), token.fingerprint(), wanted);
     if (clocks.filter(JoinClient.ClockDifference::breaksTls).isPresent()) {
@@ -194,8 +219,7 @@ final class JoinCommand implements Runnable {
                 current.map(state -> state.cluster().id()).orElse(""),
                 data.map(ServerData::dataId).orElse(""),
                 settings.get(ServerSettings.STORE_REPLACES)));
-    MachineState state =
-        new MachineState(MachineState.Stage.JOINING, welcome.machine(), dataDir, welcome.cluster());
+    MachineState state = planned.with(welcome.machine()).with(welcome.cluster());
     install(local, state, welcome);
     return state.at(MachineState.Stage.MEMBER);
   }

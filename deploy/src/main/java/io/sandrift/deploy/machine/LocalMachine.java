@@ -12,11 +12,10 @@ import io.sandrift.load.json.Json;
 import io.sandrift.server.disks.DiskLabel;
 import io.sandrift.server.node.member.MachineKeys;
 import io.sandrift.server.node.setup.ClusterDirectory;
+import io.sandrift.server.node.setup.MachineSettings;
 import io.sandrift.server.node.setup.MachineState;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.node.setup.ZooKeeperAccess;
-import io.sandrift.server.settings.HostPort;
-import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.server.settings.SettingsException;
 import io.sandrift.volume.catalog.CatalogException;
@@ -44,8 +43,10 @@ import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
@@ -250,24 +251,19 @@ final class LocalMachine {
   JsonNode startServer(MachineState state) throws IOException, SettingsException {
     tell("Starting the server.");
     LocalServer server = server(state);
-    directory.write(directory.path().resolve(LocalServer.FILE), server.encode());
+
     services.start(Service.SERVER);
     AdminClient client = server.connect();
     return await(Service.SERVER, () -> Optional.of(client.get("/v1/cluster")));
   }
 
   LocalServer server(MachineState state) throws IOException, SettingsException {
-    NodeSettings settings = options.settings(state);
-    HostPort admin = settings.get(ServerSettings.ADMIN_ADDRESS);
-    if (admin.resolve().getAddress().isAnyLocalAddress()) {
-      admin = new HostPort(state.machine().address(), admin.port());
-    }
-    Path certificate = Path.of(settings.get(ServerSettings.ADMIN_TLS_CERTIFICATE)).toAbsolutePath();
-    return new LocalServer(
-        "https://" + admin,
-        (certificate.equals(directory.certificate()) ? directory.trusted() : certificate)
-            .toString(),
-        Path.of(settings.get(ServerSettings.ADMIN_TOKEN_FILE)).toAbsolutePath().toString());
+    return MachineSettings.noteServer(options.settings(state), state);
+  }
+
+  void tellOfAuthority() {
+    tell(
+        "Browsers need a new copy of " + directory.trusted() + " for the new names and addresses.");
   }
 
   private <T> T await(Service service, Supplier<Optional<T>> result) throws IOException {
@@ -331,6 +327,17 @@ final class LocalMachine {
               .put("witness", self.witness())
               .put("voters", ensemble.voters().size())
               .put("spareVoters", ensemble.spareVoters()));
+    }
+  }
+
+  /** Prints a command's result: the words for a person, or else the fields. */
+  static void print(CommandSpec command, OutputFormat format, String words, Map<String, ?> fields) {
+    PrintWriter out = command.commandLine().getOut();
+    if (format == OutputFormat.table) {
+      out.println(words);
+      out.flush();
+    } else {
+      format.stream(out, Json.MAPPER.<JsonNode>valueToTree(new TreeMap<>(fields)));
     }
   }
 

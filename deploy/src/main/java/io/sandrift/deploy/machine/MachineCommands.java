@@ -15,6 +15,9 @@ public final class MachineCommands {
         .addSubcommand(new InitCommand(environment))
         .addSubcommand(new TokenCommand(environment))
         .addSubcommand(new JoinCommand(environment))
+        .addSubcommand(new AddressCommand(environment))
+        .addSubcommand(new CertificateCommand(environment))
+        .addSubcommand(new ResetCommand(environment))
         .addSubcommand(new RotateKeysCommand(environment))
         .addSubcommand(new RecoverCommand(environment));
   }

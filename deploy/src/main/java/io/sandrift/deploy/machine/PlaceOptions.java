@@ -1,7 +1,11 @@
 package io.sandrift.deploy.machine;
 
+import io.netty.util.NetUtil;
 import io.sandrift.load.ensemble.roster.Machine;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.iscsi.access.Network;
+import io.sandrift.server.node.member.LocalNames;
+import io.sandrift.server.node.setup.MachineState;
 import io.sandrift.server.settings.HostPort;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
@@ -13,9 +17,12 @@ import java.io.UncheckedIOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.InterfaceAddress;
+import java.net.NetworkInterface;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -50,7 +57,7 @@ final class PlaceOptions {
     if (!wanted.isEmpty() && !wanted.equals(kept)) {
       throw new CommandFailure(
           ExitCode.CONFLICT,
-          "this machine holds the data of server %s, which can't be renamed to %s"
+          "this machine holds the data of server %s, which can't be renamed to %s; if it is a clone, or is to start over, run 'sandrift cluster reset' first"
               .formatted(kept, wanted));
     }
     String chosen = kept.isEmpty() ? hostName() : kept;
@@ -75,10 +82,14 @@ final class PlaceOptions {
     }
   }
 
-  /** Returns the address as the cluster writes it, if it is one of this machine's. */
+  /**
+   * Returns the address as the cluster writes it, if it is one of this machine's. A subnet stands
+   * for the machine's address in it.
+   */
   static String own(String typed) {
     try (ServerSocket probe = new ServerSocket()) {
-      InetAddress address = InetAddress.getByName(typed);
+      InetAddress address =
+          typed.contains("/") ? inSubnet(typed.strip()) : InetAddress.getByName(typed.strip());
       if (address.isAnyLocalAddress()
           || address.isMulticastAddress()
           || address.getHostAddress().contains("%")) {
@@ -93,6 +104,67 @@ final class PlaceOptions {
               .formatted(typed, e.getMessage()),
           e);
     }
+  }
+
+  private static InetAddress inSubnet(String typed) throws IOException {
+    try {
+      List<InetAddress> found =
+          new ArrayList<>(
+              LocalNames.addresses().stream().filter(Network.parse(typed)::contains).toList());
+      // A shared address that this machine holds just now has no subnet of its own.
+      List<InetAddress> single =
+          NetworkInterface.networkInterfaces()
+              .flatMap(link -> link.getInterfaceAddresses().stream())
+              .filter(
+                  each ->
+                      each.getNetworkPrefixLength()
+                          == each.getAddress().getAddress().length * Byte.SIZE)
+              .map(InterfaceAddress::getAddress)
+              .toList();
+      if (!single.containsAll(found)) {
+        found.removeAll(single);
+      }
+      if (found.size() != 1) {
+        throw new IOException("it has " + found.size() + " in that subnet, and one is needed");
+      }
+      return found.get(0);
+    } catch (IllegalArgumentException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  /** Returns any machine's IP address as the cluster writes it. */
+  static String ip(String typed) {
+    InetAddress address = NetUtil.createInetAddressFromIpAddressString(typed.strip());
+    if (address == null || address.isAnyLocalAddress() || address.isMulticastAddress()) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "'" + typed + "' is no IP address, such as 192.0.2.11");
+    }
+    return address.getHostAddress();
+  }
+
+  /** Whether this machine has the address. */
+  static boolean isOwn(String address) {
+    try {
+      return own(address).equals(address);
+    } catch (CommandFailure e) {
+      return false;
+    }
+  }
+
+  /** The refusal of an {@code init} or {@code join} that differs from the one that was done. */
+  static CommandFailure setUpOtherwise(MachineState state) {
+    return new CommandFailure(
+        ExitCode.CONFLICT,
+        "this machine is in a cluster already, as %s%s at %s. 'sandrift cluster address' changes addresses and keeps the data; 'sandrift cluster reset' lets a clone, or a machine that was set up wrongly, start over"
+            .formatted(
+                state.machine().witness() ? "witness " : "",
+                state.machine().name(),
+                state.machine().address()));
+  }
+
+  boolean namesAnother(Machine machine) {
+    return name != null && !name.equals(machine.name());
   }
 
   /** Returns this machine's address on the route to the first reachable one. Sends nothing. */

@@ -8,6 +8,7 @@ import io.sandrift.load.ensemble.roster.Roster;
 import io.sandrift.load.ensemble.roster.RosterZnodes;
 import io.sandrift.server.iscsi.access.PassSalt;
 import io.sandrift.server.node.member.KeyRotation;
+import io.sandrift.server.node.member.Site;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.curator.framework.CuratorFramework;
 import picocli.CommandLine.Command;
@@ -33,7 +35,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Replace the cluster's authority and all certificates, without a restart. Join tokens become invalid, and so do the passes of running exports and imports.",
       "",
-      "Use it after a machine was stolen. First cut that one off the network, and remove it. All other machines must run. Needs root. Can be repeated after it was cut off."
+      "Use it after a machine was stolen. First cut that one off the network, and remove it. All other machines must run. Browsers and other clients of the admin API then need the new authority.pem. Needs root. Can be repeated after it was cut off."
     },
     mixinStandardHelpOptions = true,
     sortOptions = false,
@@ -72,7 +74,13 @@ final class RotateKeysCommand implements Runnable {
       if (table.read(KeyRotation.KEY).isEmpty()) {
         requireAllRunning(LocalMachine.require(znodes));
         String old = Files.readString(local.directory.trusted());
-        KeyRotation first = new KeyRotation(KeyRotation.Step.TRUST, old, local.keys.newAuthority());
+        Site site =
+            Site.table(client)
+                .read(Site.KEY)
+                .orElse(Site.of(local.directory, local.requireMember()));
+        Set<String> names = site.allNames(LocalMachine.require(znodes).roster());
+        KeyRotation first =
+            new KeyRotation(KeyRotation.Step.TRUST, old, local.keys.newAuthority(names));
         znodes.update(Roster::withoutInvitations);
         table.create(KeyRotation.KEY, first);
       }

@@ -35,6 +35,9 @@ interface Services {
   /** Returns when it has stopped. Does nothing if it doesn't run. */
   void stop(Service service) throws IOException;
 
+  /** Keeps it from starting at boot. */
+  default void disable(Service service) throws IOException {}
+
   /** Gives a directory and all in it to the user that the units run as, if there are units. */
   default void handOver(Path tree) throws IOException {}
 

@@ -23,6 +23,11 @@ final class SystemdServices implements Services {
   }
 
   @Override
+  public void disable(Service service) throws IOException {
+    systemctl("disable", unit(service));
+  }
+
+  @Override
   public void handOver(Path tree) throws IOException {
     run(List.of("chown", "-R", USER + ":", tree.toString()));
   }

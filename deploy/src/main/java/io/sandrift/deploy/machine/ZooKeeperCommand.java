@@ -1,5 +1,6 @@
 package io.sandrift.deploy.machine;
 
+import io.sandrift.server.node.member.LocalNames;
 import io.sandrift.server.node.member.MemberProcess;
 import io.sandrift.server.node.setup.MachineState;
 import io.sandrift.server.settings.ServerSettings;
@@ -54,6 +55,11 @@ final class ZooKeeperCommand implements Runnable {
             local.directory.erase();
           }
           MachineState state = local.requireMember();
+          if (state.networks().names().isEmpty()) {
+            // An older version has set this machine up.
+            state = LocalNames.addTo(state);
+            local.directory.save(state);
+          }
           // A wrong setting of the server must not cost the cluster a vote.
           SettingsReader settings = options.reader();
           System.setProperty("sandrift.log.format", settings.peek(ServerSettings.LOG_FORMAT));

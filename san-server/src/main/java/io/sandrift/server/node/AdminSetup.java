@@ -6,6 +6,8 @@ import io.sandrift.server.admin.http.AuditLog;
 import io.sandrift.server.admin.http.OlderServers;
 import io.sandrift.server.admin.http.RequestAuthenticator;
 import io.sandrift.server.admin.http.Users;
+import io.sandrift.server.node.setup.ClusterDirectory;
+import io.sandrift.server.node.setup.MachineSettings;
 import io.sandrift.server.node.setup.PemFiles;
 import io.sandrift.server.node.setup.PrivateFile;
 import io.sandrift.server.node.setup.SetupException;
@@ -15,6 +17,7 @@ import io.sandrift.server.settings.ServerSettings;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
@@ -42,6 +45,13 @@ final class AdminSetup {
           "admin.address " + address + ": there is no host '" + address.host() + "'", e);
     }
     if (resolved.getAddress().isLoopbackAddress()) {
+      for (HostPort shared : settings.get(ServerSettings.ADMIN_GROUP)) {
+        if (!shared.host().matches("127[.\\d]+|localhost|::1")) {
+          throw new SetupException(
+              "admin.group %s can be reached from other machines, and admin.address can't; set that first"
+                  .formatted(shared));
+        }
+      }
       return resolved;
     }
     if (!settings.get(ServerSettings.ADMIN_ALLOW_REMOTE)) {
@@ -125,7 +135,24 @@ final class AdminSetup {
       throw new SetupException(
           "admin.tls.certificate and admin.tls.key belong together; set both, or neither");
     }
-    return PemFiles.serverContext(Path.of(certificate), Path.of(key), "admin.tls.key");
+    return PemFiles.serverContext(
+        Path.of(certificate),
+        Path.of(key),
+        "admin.tls.key",
+        MachineSettings.of(settings).isPresent()
+            ? ClusterDirectory.of(settings).dashboardCertificate()
+            : null);
+  }
+
+  /** What the API speaks at {@code admin.group}; null for plain HTTP. */
+  static @Nullable SSLContext groupTls(NodeSettings settings) throws SetupException {
+    ClusterDirectory directory = ClusterDirectory.of(settings);
+    Path file = directory.groupCertificate();
+    return Path.of(settings.get(ServerSettings.ADMIN_TLS_CERTIFICATE))
+                .equals(directory.certificate())
+            && Files.exists(file)
+        ? PemFiles.serverContext(file, file, "cluster.dir", directory.dashboardCertificate())
+        : tls(settings);
   }
 
   private static String token(String file) throws SetupException {

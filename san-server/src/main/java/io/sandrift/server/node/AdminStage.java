@@ -3,21 +3,30 @@ package io.sandrift.server.node;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminServer;
 import io.sandrift.server.admin.http.OlderServers;
+import io.sandrift.server.node.setup.MachineSettings;
+import io.sandrift.server.node.setup.MachineState;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.settings.HostPort;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The last stage of startup: the admin API listens. Until this server is a member, the API reports
  * that it is starting.
  *
  * @param address the listening address, with the actual port
+ * @param groupTls what the API speaks at a shared address
  */
-record AdminStage(HostPort address) {
+record AdminStage(HostPort address, AdminServer server, @Nullable SSLContext groupTls) {
+  private static final Logger LOG = LoggerFactory.getLogger(AdminStage.class);
 
   static AdminStage open(
       NodeSettings settings,
@@ -54,6 +63,19 @@ record AdminStage(HostPort address) {
         address.getAddress().isAnyLocalAddress()
             ? cluster.peers().advertised()
             : settings.get(ServerSettings.ADMIN_ADDRESS);
-    return new AdminStage(listed.withPort(server.port()));
+    MachineSettings.of(settings).ifPresent(machine -> noteForRoot(settings, machine));
+    return new AdminStage(listed.withPort(server.port()), server, AdminSetup.groupTls(settings));
+  }
+
+  private static void noteForRoot(NodeSettings settings, MachineState machine) {
+    try {
+      MachineSettings.noteServer(settings, machine);
+    } catch (IOException e) {
+      LOG.warn("Root's commands need --admin, since the address can't be noted: {}", e.toString());
+    }
+  }
+
+  Closeable listenAlso(HostPort shared) throws IOException {
+    return server.listenAlso(shared.resolve(), groupTls);
   }
 }

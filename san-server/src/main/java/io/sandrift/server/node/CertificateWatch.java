@@ -25,6 +25,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /** Tells when this server's certificates expire, whoever issued them. Safe for all threads. */
 final class CertificateWatch {
 
+  private static final String DASHBOARD = "dashboard";
   private static final Duration WARNING = Duration.ofDays(30);
 
   private final ServerId self;
@@ -50,6 +51,9 @@ final class CertificateWatch {
                 files.put(link, Path.of(settings.get(setting)));
               }
             });
+    if (machine.isPresent()) {
+      files.put(DASHBOARD, ClusterDirectory.of(settings).dashboardCertificate());
+    }
     read();
   }
 
@@ -84,7 +88,9 @@ final class CertificateWatch {
                             ends.get(link),
                             isRenewed(link)
                                 ? "the log of sandrift-zookeeper says why it isn't renewed"
-                                : "replace the file")));
+                                : link.equals(DASHBOARD)
+                                    ? "give a new one to 'sandrift cluster certificate'"
+                                    : "replace the file")));
   }
 
   /**
@@ -108,7 +114,10 @@ final class CertificateWatch {
           try {
             ends.put(link, PemFiles.certificates(file).get(0).getNotAfter().toInstant());
           } catch (IOException | CertificateException e) {
-            // The certificate that was read last stays in use.
+            // The certificate that was read last stays in use, unless it was taken back.
+            if (link.equals(DASHBOARD)) {
+              ends.remove(link);
+            }
           }
         });
   }

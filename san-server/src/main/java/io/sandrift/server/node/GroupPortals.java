@@ -22,16 +22,24 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** The configured group portals. Started by the node's thread, queried on any. */
+/**
+ * The configured group portals and shared admin addresses. Started by the node's thread, queried on
+ * any.
+ */
 final class GroupPortals {
 
+  private static final Logger LOG = LoggerFactory.getLogger(GroupPortals.class);
   private static final Duration HOOK_LIMIT = Duration.ofSeconds(30);
 
   /**
@@ -42,6 +50,13 @@ final class GroupPortals {
   private record Wanted(HostPort portal, FloatingAddress address, @Nullable HostPort forwardedTo) {}
 
   private final List<Wanted> wanted = new ArrayList<>();
+
+  /** The admin addresses that move by themselves. */
+  private final List<Wanted> adminAlone = new ArrayList<>();
+
+  /** Those that have the IP address of a group portal, and move with it; by that portal. */
+  private final Map<HostPort, HostPort> adminBeside = new HashMap<>();
+
   private final List<GroupPortal> elected = new CopyOnWriteArrayList<>();
 
   /**
@@ -64,20 +79,49 @@ final class GroupPortals {
         wanted.add(
             new Wanted(
                 portal,
-                address(settings, portal, !forwarded.isEmpty()),
+                address(
+                    settings,
+                    portal,
+                    !forwarded.isEmpty(),
+                    settings.get(ServerSettings.PORTALS_GROUP_INTERFACE)),
                 forwarded.isEmpty() ? null : forwarded.get(i)));
       } catch (IOException e) {
         throw refusal(portal, e);
       }
     }
+    for (HostPort admin : settings.get(ServerSettings.ADMIN_GROUP)) {
+      try {
+        addAdmin(settings, admin);
+      } catch (IOException e) {
+        throw new SetupException("admin.group " + admin + ": " + e.getMessage(), e);
+      }
+    }
+  }
+
+  private void addAdmin(NodeSettings settings, HostPort admin) throws IOException {
+    for (Wanted one : wanted) {
+      if (one.portal().resolve().getAddress().equals(admin.resolve().getAddress())) {
+        if (one.forwardedTo() != null) {
+          throw new IOException("that address is forwarded; forward this port to admin.address");
+        }
+        adminBeside.put(one.portal(), admin);
+        return;
+      }
+    }
+    adminAlone.add(new Wanted(admin, address(settings, admin, false, ""), null));
   }
 
   /** Joins the elections for the portals. This server must be able to redirect logins by now. */
-  void start(StorageStage storage, ClusterStage cluster, BooleanSupplier isCutOff, OpenParts parts)
+  void start(
+      StorageStage storage,
+      ClusterStage cluster,
+      AdminStage admin,
+      BooleanSupplier isCutOff,
+      OpenParts parts)
       throws SetupException {
-    for (Wanted one : wanted) {
+    for (Wanted one : Stream.concat(wanted.stream(), adminAlone.stream()).toList()) {
       try {
-        start(one, storage, cluster, isCutOff, parts);
+        start(one, storage, cluster, admin, isCutOff, parts);
       } catch (IOException e) {
         throw refusal(one.portal(), e);
       }
@@ -96,6 +140,7 @@ final class GroupPortals {
       Wanted one,
       StorageStage storage,
       ClusterStage cluster,
+      AdminStage admin,
       BooleanSupplier isCutOff,
       OpenParts parts)
       throws IOException {
@@ -120,18 +165,45 @@ final class GroupPortals {
         new GroupPortal(
             NetUtil.toSocketAddressString(at),
             one.address(),
-            () -> forwardedTo == null ? server.listenForGroup(at, null) : staysOpen,
+            () -> forwardedTo == null ? listen(one, server, admin) : staysOpen,
             storage.self(),
             storage.zookeeper(),
             cluster.peers().calls(),
             cluster::servers,
             isCutOff);
-    elected.add(parts.add(portal));
+    parts.add(portal);
+    if (wanted.contains(one)) {
+      elected.add(portal);
+    }
     portal.start();
   }
 
+  private Closeable listen(Wanted one, TargetServer server, AdminStage admin) throws IOException {
+    if (adminAlone.contains(one)) {
+      return admin.listenAlso(one.portal());
+    }
+    Closeable logins = server.listenForGroup(one.portal().resolve(), null);
+    HostPort beside = adminBeside.get(one.portal());
+    if (beside == null) {
+      return logins;
+    }
+    try {
+      Closeable api = admin.listenAlso(beside);
+      return () -> {
+        try (api) {
+          logins.close();
+        }
+      };
+    } catch (IOException | RuntimeException e) {
+      // Hosts must find their portal all the same.
+      LOG.warn("The admin API can't listen at {}: {}", beside, e.toString());
+      return logins;
+    }
+  }
+
   private static FloatingAddress address(
-      NodeSettings settings, HostPort portal, boolean isForwarded) throws IOException {
+      NodeSettings settings, HostPort portal, boolean isForwarded, String interfaceName)
+      throws IOException {
     List<HostPort> own = settings.get(ServerSettings.PORTALS);
     if (own.contains(portal) || settings.get(ServerSettings.PORTALS_ADVERTISED).contains(portal)) {
       throw new IOException(
@@ -154,7 +226,7 @@ final class GroupPortals {
               + " portals.group-mode to none");
     }
     if (mode.equals("interface")) {
-      return LeasedAddress.on(settings.get(ServerSettings.PORTALS_GROUP_INTERFACE), address);
+      return LeasedAddress.on(interfaceName, address);
     }
     Path hook = Path.of(settings.get(ServerSettings.PORTALS_GROUP_HOOK));
     if (!Files.isRegularFile(hook) || !Files.isExecutable(hook)) {

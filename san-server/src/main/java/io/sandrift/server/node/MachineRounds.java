@@ -57,6 +57,7 @@ final class MachineRounds implements AutoCloseable {
   private final ClusterDirectory directory;
   private final Optional<MachineState> machine;
   private final CertificateWatch certificates;
+  private final RestartWatch restarts = RestartWatch.PROCESS;
   private final RosterZnodes znodes;
   private final Clock clock;
   private final Worker thread = new Worker("machine");
@@ -93,6 +94,22 @@ final class MachineRounds implements AutoCloseable {
   /** Blocks. */
   Optional<Finding> ownFinding() {
     return certificates.finding();
+  }
+
+  /** Blocks. */
+  Optional<Finding> restartFinding() {
+    return restarts.finding(storage.self(), machine.isPresent() && haveSharedAddressesChanged());
+  }
+
+  private boolean haveSharedAddressesChanged() {
+    try {
+      return !directory
+          .state()
+          .map(MachineState::cluster)
+          .equals(machine.map(MachineState::cluster));
+    } catch (SetupException e) {
+      return false;
+    }
   }
 
   /** Blocks on ZooKeeper. */

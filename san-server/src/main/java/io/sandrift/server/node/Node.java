@@ -86,6 +86,15 @@ public final class Node implements AutoCloseable {
     }
   }
 
+  /**
+   * Checks that a server with these settings could hold the shared addresses. Changes nothing.
+   *
+   * @throws SetupException saying what is missing
+   */
+  public static void checkSharedAddresses(NodeSettings settings) throws SetupException {
+    var unused = new GroupPortals(settings);
+  }
+
   /** Stops everything, in the reverse order. May be called twice. */
   @Override
   public void close() {
@@ -125,6 +134,10 @@ public final class Node implements AutoCloseable {
         AdminStage.open(settings, address, storage, cluster, volumes, jobs, resources, parts);
     Member self = self(storage, cluster, admin);
     join(self, storage, cluster, volumes, balancing, jobs.queries(), parts);
+    cluster
+        .portals()
+        .group()
+        .start(storage, cluster, admin, balancing.isolation()::standsAside, parts);
     jobs.queries().status().registered(self, cluster.membership());
     jobs.rounds().start();
     return new Running(
@@ -199,7 +212,6 @@ public final class Node implements AutoCloseable {
     parts.add(sessions);
     AutoCloseable leaving = distribution::leave;
     parts.add(leaving);
-    cluster.portals().group().start(storage, cluster, balancing.isolation()::standsAside, parts);
   }
 
   private static void register(Membership membership, Member self) throws SetupException {

@@ -91,6 +91,7 @@ final class NodeFindings {
     findings.addAll(ofCatalog());
     findings.addAll(volumes.data().balance().findings(self));
     machine.ownFinding().ifPresent(findings::add);
+    machine.restartFinding().ifPresent(findings::add);
     volumes
         .upkeep()
         .clock()

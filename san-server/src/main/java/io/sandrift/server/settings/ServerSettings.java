@@ -199,6 +199,13 @@ public final class ServerSettings {
       declare(
           "admin.address", ADDRESS, new HostPort("127.0.0.1", 8480), "Address of the admin API.");
 
+  public static final Setting<List<HostPort>> ADMIN_GROUP =
+      declare(
+          "admin.group",
+          SettingType.listOrNone(SettingType.addressWithPort(), 2),
+          List.of(),
+          "Addresses at which some live server always has the admin API; the same at all servers. They move like portals.group.");
+
   public static final Setting<Boolean> ADMIN_ALLOW_REMOTE =
       declare(
           "admin.allow-remote",

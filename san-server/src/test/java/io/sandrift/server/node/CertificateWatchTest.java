@@ -44,7 +44,7 @@ class CertificateWatchTest {
   static void makeCertificate() throws Exception {
     ClusterDirectory directory = new ClusterDirectory(path);
     MachineKeys keys = new MachineKeys(directory, () -> START);
-    keys.install(new MachineKeys.Shared(keys.newAuthority(), "password", ""));
+    keys.install(new MachineKeys.Shared(keys.newAuthority(STATE.names()), "password", ""));
     keys.renewIfDue(STATE);
     SettingsReader reader = new SettingsReader().flag(ServerSettings.CLUSTER_DIR, path.toString());
     MachineSettings.addTo(reader, directory, STATE);

@@ -29,6 +29,10 @@ public record Machine(
     return new Machine(newNumber, name, address, zone, witness, attempt, leaving);
   }
 
+  public Machine withAddress(String newAddress) {
+    return new Machine(number, name, newAddress, zone, witness, attempt, leaving);
+  }
+
   Machine withLeaving(boolean isLeaving) {
     return new Machine(number, name, address, zone, witness, attempt, isLeaving);
   }

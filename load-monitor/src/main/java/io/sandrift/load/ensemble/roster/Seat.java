@@ -1,5 +1,7 @@
 package io.sandrift.load.ensemble.roster;
 
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -9,6 +11,17 @@ public record Seat(int number, String address, boolean voter) {
 
   private static final Pattern LINE =
       Pattern.compile("(?m)^server\\.(\\d+)=\\[?([^\\]\\s]+?)]?:\\d+:\\d+:(participant|observer)");
+
+  /** Spells an IPv6 address in one way, so that seats can be compared. */
+  public Seat {
+    if (address.contains(":")) {
+      try {
+        address = InetAddress.getByName("[" + address + "]").getHostAddress();
+      } catch (UnknownHostException e) {
+        throw new IllegalArgumentException("'" + address + "' is no IP address", e);
+      }
+    }
+  }
 
   /** Returns the seats of a configuration, by number. */
   public static List<Seat> parse(String configuration) {

@@ -42,16 +42,11 @@ public final class VoterPlan {
             .map(each -> new Seat(each.number(), each.address(), wanted.contains(each.number())))
             .sorted(Comparator.comparingInt(Seat::number))
             .toList();
-    // ZooKeeper spells IPv6 addresses in its own way, and a number's address never changes.
-    return roles(seats).equals(roles(state.seats())) ? Optional.empty() : Optional.of(seats);
+    return seats.equals(state.seats()) ? Optional.empty() : Optional.of(seats);
   }
 
   static int votersAmong(int machines) {
     return machines < 3 ? 1 : machines < 5 ? 3 : 5;
-  }
-
-  private static List<Seat> roles(List<Seat> seats) {
-    return seats.stream().map(seat -> new Seat(seat.number(), "", seat.voter())).toList();
   }
 
   /** Empty if no choice has a running majority. */

@@ -8,6 +8,7 @@ import io.javalin.http.HandlerType;
 import io.sandrift.server.admin.http.connection.ClosingConnector;
 import io.sandrift.server.admin.http.connection.RequestLimiter;
 import io.sandrift.server.admin.http.connection.RequestLimits;
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -26,6 +27,7 @@ import org.eclipse.jetty.server.SecureRequestCustomizer;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.server.SslConnectionFactory;
+import org.eclipse.jetty.util.component.LifeCycle;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +54,7 @@ public final class AdminServer implements AutoCloseable {
 
   private final RequestLimiter arrivals;
   private final Javalin http;
+  private volatile HttpConfiguration protocol = new HttpConfiguration();
 
   /**
    * A server without authentication or an audit log.
@@ -141,6 +144,22 @@ public final class AdminServer implements AutoCloseable {
     }
   }
 
+  /**
+   * Listens at one more address, until the result is closed. Any thread, after {@link #start}.
+   *
+   * @param keys null to speak plain HTTP
+   */
+  public Closeable listenAlso(InetSocketAddress at, @Nullable SSLContext keys) throws IOException {
+    if (address.getAddress().isAnyLocalAddress() && at.getPort() == port()) {
+      return () -> {};
+    }
+    ServerConnector connector = connector(http.jettyServer().server(), at, keys);
+    arrivals.watchAdded(connector);
+    connector.open();
+    LifeCycle.start(connector);
+    return () -> LifeCycle.stop(connector);
+  }
+
   /** Sets the addresses that many callers share. The limit per address doesn't apply to them. */
   public void expectProxies(Predicate<InetAddress> isProxy) {
     arrivals.expectProxies(isProxy);
@@ -167,10 +186,8 @@ public final class AdminServer implements AutoCloseable {
     config.jetty.addConnector(
         (server, httpConfiguration) -> {
           httpConfiguration.setSendServerVersion(false);
-          ServerConnector connector = connector(server, httpConfiguration);
-          connector.setHost(address.getHostString());
-          connector.setPort(address.getPort());
-          connector.setIdleTimeout(IDLE_LIMIT.toMillis());
+          protocol = httpConfiguration;
+          ServerConnector connector = connector(server, address, tls);
           arrivals.watch(connector);
           return connector;
         });
@@ -230,7 +247,17 @@ public final class AdminServer implements AutoCloseable {
     };
   }
 
-  private ServerConnector connector(Server server, HttpConfiguration configuration) {
+  private ServerConnector connector(
+      Server server, InetSocketAddress at, @Nullable SSLContext keys) {
+    ServerConnector connector = speaking(server, new HttpConfiguration(protocol), keys);
+    connector.setHost(at.getHostString());
+    connector.setPort(at.getPort());
+    connector.setIdleTimeout(IDLE_LIMIT.toMillis());
+    return connector;
+  }
+
+  private static ServerConnector speaking(
+      Server server, HttpConfiguration configuration, @Nullable SSLContext tls) {
     configuration.getCustomizers().removeIf(SecureRequestCustomizer.class::isInstance);
     HttpConnectionFactory plain = new HttpConnectionFactory(configuration);
     if (tls == null) {

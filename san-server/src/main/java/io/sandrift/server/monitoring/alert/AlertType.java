@@ -33,6 +33,7 @@ public enum AlertType {
   CATALOG_OUTDATED("CatalogOutdated", "critical", Duration.ZERO),
   CERTIFICATE_EXPIRING("CertificateExpiring", "warning", Duration.ZERO),
   ZOOKEEPER_MEMBER_DOWN("ZooKeeperMemberDown", "warning", Duration.ofSeconds(30)),
+  RESTART_NEEDED("RestartNeeded", "warning", Duration.ofSeconds(30)),
   CLOCK_WRONG("ClockWrong", "warning", Duration.ZERO),
   BACKUP_OVERDUE("BackupOverdue", "warning", Duration.ofMinutes(1)),
   BACKUP_FAILED("BackupFailed", "warning", Duration.ZERO),

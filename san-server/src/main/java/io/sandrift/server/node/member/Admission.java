@@ -79,7 +79,8 @@ final class Admission {
     EnsembleState state = znodes.read().orElseThrow();
     state.roster().requireInvited(hash, joiner, now);
     if (!request.clusterId().isEmpty() && !request.clusterId().equals(cluster.id())) {
-      throw conflict("this machine belongs to another cluster; remove it there first");
+      throw conflict(
+          "this machine belongs to another cluster; remove it there, then run 'sandrift cluster reset' here");
     }
     if (KeyRotation.table(zookeeper).read(KeyRotation.KEY).isPresent()) {
       throw conflict("the keys are being replaced; finish 'sandrift cluster rotate-keys' first");
@@ -111,7 +112,7 @@ final class Admission {
     boolean hasCatalog = !ClusterIdentity.read(zookeeper).equals(ClusterIdentity.NONE);
     if (hasCatalog && !request.dataId().isEmpty()) {
       throw conflict(
-          "this machine holds the data of server %s of another cluster; to keep them, run 'sandrift cluster init' here, or else move them away"
+          "this machine holds the data of server %s of another cluster; to keep them, run 'sandrift cluster init' here, or else 'sandrift cluster reset'"
               .formatted(name));
     }
     if (known.isPresent()) {

@@ -34,7 +34,8 @@ public record JoinToken(List<String> addresses, String fingerprint, String secre
    * @throws IllegalArgumentException if it is no token; the message doesn't quote it
    */
   public static JoinToken parse(String typed) {
-    String text = typed.strip();
+    // Terminals and mail programs wrap long lines, and editors add a byte-order mark.
+    String text = typed.replaceAll("[\\h\\v\\x{feff}]", "");
     if (!text.startsWith(PREFIX)) {
       throw new IllegalArgumentException(
           "this is no join token: one begins with "

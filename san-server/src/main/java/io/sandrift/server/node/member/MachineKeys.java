@@ -5,20 +5,31 @@ import io.sandrift.server.node.setup.MachineState;
 import io.sandrift.server.node.setup.PemFiles;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
-import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Base64;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * The authority and the certificate in a machine's {@code cluster.dir}. Every machine holds the
  * authority's key, so it renews its own certificate, even after a long time switched off.
+ *
+ * <p>The authority has two certificates with one key. That in {@code authority.key} never changes,
+ * and join tokens name it. That in {@code authority.pem} is for users: it is limited to the
+ * cluster's names, and made anew when they change. Java ignores the limits of a trusted
+ * certificate, so the machines accept each other while their files differ.
  */
 public final class MachineKeys {
+
+  private static final String NAME_CONSTRAINTS = "2.5.29.30";
 
   private final ClusterDirectory directory;
   private final InstantSource clock;
@@ -53,9 +64,30 @@ public final class MachineKeys {
   }
 
   /** Makes an authority, and saves nothing. */
-  public Authority newAuthority() throws IOException, GeneralSecurityException {
-    KeyStore.PrivateKeyEntry made = new Keytool(directory).newAuthority(clock.instant());
-    return new Authority(pem("CERTIFICATE", made.getCertificate().getEncoded()), pem(made));
+  public Authority newAuthority(Collection<String> names)
+      throws IOException, GeneralSecurityException {
+    KeyStore.PrivateKeyEntry made = Certificates.newAuthority(clock.instant());
+    return new Authority(
+        PemFiles.text(Certificates.limited(made, withLoopback(names))), PemFiles.text(made));
+  }
+
+  /** Limits {@code authority.pem} to these names. No rotation may be running. */
+  void vouchOnlyFor(Collection<String> names) throws IOException, GeneralSecurityException {
+    X509Certificate wanted =
+        Certificates.limited(
+            PemFiles.pair(directory.authority(), directory.authority()), withLoopback(names));
+    X509Certificate present = PemFiles.certificates(directory.trusted()).get(0);
+    if (!Arrays.equals(
+        wanted.getExtensionValue(NAME_CONSTRAINTS), present.getExtensionValue(NAME_CONSTRAINTS))) {
+      directory.write(directory.trusted(), PemFiles.text(wanted));
+    }
+  }
+
+  /** Loopback is for tunnels to the dashboard. */
+  private static Set<String> withLoopback(Collection<String> names) {
+    Set<String> all = new TreeSet<>(names);
+    all.addAll(List.of("localhost", "127.0.0.1"));
+    return all;
   }
 
   public Shared shared() throws IOException {
@@ -91,48 +123,39 @@ public final class MachineKeys {
 
   /**
    * Makes a new certificate and key if two thirds of the lifetime have passed, or the present ones
-   * are unusable or from another authority.
+   * are unusable, for other names, or from another authority.
    *
    * @return whether it did
    */
   public synchronized boolean renewIfDue(MachineState state)
       throws IOException, GeneralSecurityException {
+    Duration lifetime = state.cluster().certificateLifetime();
+    List<String> groupNames = state.cluster().names();
+    if (!groupNames.isEmpty()) {
+      renew(directory.groupCertificate(), "Sandrift cluster", Set.copyOf(groupNames), lifetime);
+    }
+    return renew(
+        directory.certificate(), state.machine().name(), withLoopback(state.names()), lifetime);
+  }
+
+  private boolean renew(Path file, String holder, Set<String> names, Duration lifetime)
+      throws IOException, GeneralSecurityException {
     KeyStore.PrivateKeyEntry authority =
         PemFiles.pair(directory.authority(), directory.authority());
-    Duration lifetime = state.cluster().certificateLifetime();
     Instant now = clock.instant();
-    if (isValid(authority, now, now.plus(lifetime.dividedBy(3)))) {
-      return false;
+    try {
+      X509Certificate own = (X509Certificate) PemFiles.pair(file, file).getCertificate();
+      own.verify(authority.getCertificate().getPublicKey());
+      if (PemFiles.names(own).equals(names)
+          && own.getNotBefore().toInstant().isBefore(now)
+          && own.getNotAfter().toInstant().isAfter(now.plus(lifetime.dividedBy(3)))) {
+        return false;
+      }
+    } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
+      // An unusable file is replaced.
     }
     directory.write(
-        directory.certificate(),
-        pem(new Keytool(directory).newCertificate(authority, state.machine(), now, lifetime)));
+        file, PemFiles.text(Certificates.issue(authority, holder, names, now, lifetime)));
     return true;
-  }
-
-  private boolean isValid(KeyStore.PrivateKeyEntry authority, Instant from, Instant until) {
-    try {
-      X509Certificate own =
-          (X509Certificate)
-              PemFiles.pair(directory.certificate(), directory.certificate()).getCertificate();
-      own.verify(authority.getCertificate().getPublicKey());
-      return own.getNotBefore().toInstant().isBefore(from)
-          && own.getNotAfter().toInstant().isAfter(until);
-    } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
-      return false;
-    }
-  }
-
-  private static String pem(KeyStore.PrivateKeyEntry entry) throws GeneralSecurityException {
-    StringBuilder text = new StringBuilder();
-    for (Certificate certificate : entry.getCertificateChain()) {
-      text.append(pem("CERTIFICATE", certificate.getEncoded()));
-    }
-    return text + pem("PRIVATE KEY", entry.getPrivateKey().getEncoded());
-  }
-
-  private static String pem(String label, byte[] encoded) {
-    String body = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(encoded);
-    return "-----BEGIN " + label + "-----\n" + body + "\n-----END " + label + "-----\n";
   }
 }

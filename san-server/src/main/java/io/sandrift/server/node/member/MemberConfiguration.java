@@ -17,6 +17,7 @@ import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Writes what ZooKeeper reads at the member's start. docs/decisions/0015 explains the timing. */
 final class MemberConfiguration {
@@ -105,6 +106,14 @@ final class MemberConfiguration {
     return new Configuration(
         name.matches() ? Long.parseLong(name.group(1), 16) : 0,
         Files.exists(kept) ? Seat.parse(Files.readString(kept)) : List.of());
+  }
+
+  /** The files in which ZooKeeper has its present list of members, and any proposed one. */
+  static List<Path> lists(ClusterDirectory directory) throws IOException {
+    return Stream.of(
+            keptSeats(file(directory)), directory.zookeeper().resolve(FIRST_SEATS + ".next"))
+        .filter(Files::exists)
+        .toList();
   }
 
   private static Path file(ClusterDirectory directory) {

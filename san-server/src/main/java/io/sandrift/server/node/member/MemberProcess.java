@@ -10,6 +10,7 @@ import io.sandrift.server.node.setup.PemFiles;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.node.setup.ZooKeeperAccess;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.SocketException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -78,7 +79,7 @@ public final class MemberProcess {
       if (lock.tryLock() == null) {
         throw new SetupException("the ZooKeeper member of " + directory.path() + " runs already");
       }
-      // A killed renewal may have left the authority's key in such a file.
+      // An older version's killed renewal may have left the authority's key in such a file.
       directory.deleteMatching("keytool-\\d+\\.p12(\\.new)?");
       keys.renewIfDue(state);
       serve();
@@ -91,6 +92,11 @@ public final class MemberProcess {
       directory.save(state.at(MachineState.Stage.REMOVED));
       directory.erase();
       LOG.info("Machine {} was removed from the cluster; its keys are erased", self.name());
+    } catch (BindException e) {
+      throw new SetupException(
+          "the ZooKeeper member can't listen at %s (%s). If this machine's address has changed, run 'sandrift cluster address'; if it is a clone, 'sandrift cluster reset'"
+              .formatted(self.address(), e.getMessage()),
+          e);
     } catch (IOException | GeneralSecurityException e) {
       throw new SetupException(
           "the ZooKeeper member at %s, in %s, can't run: %s"
@@ -118,13 +124,14 @@ public final class MemberProcess {
         AbsentMembers absent = new AbsentMembers(tls);
         Worker renewals = new Worker("certificate");
         Worker thread = new Worker("member")) {
-      MemberRounds rounds = new MemberRounds(directory, state, keys, client, absent, replaceAfter);
+      SiteFollower site = new SiteFollower(directory, state, keys, client);
+      MemberRounds rounds = new MemberRounds(directory, site, keys, client, absent, replaceAfter);
       joins.start();
       guard.listen(joins::hasConnections);
       guard.dropOutdatedData();
       Path configuration = MemberConfiguration.write(directory, state);
       client.start();
-      renewals.every(renewalPause, this::renew);
+      renewals.every(renewalPause, () -> renew(site.state()));
       thread.every(PAUSE, () -> round(client, rounds));
       runZooKeeper(configuration);
     }
@@ -169,9 +176,9 @@ public final class MemberProcess {
     }
   }
 
-  private void renew() {
+  private void renew(MachineState now) {
     try {
-      if (keys.renewIfDue(state)) {
+      if (keys.renewIfDue(now)) {
         LOG.info("The certificate is renewed, until {}", keys.certificateEnd());
       }
     } catch (IOException | GeneralSecurityException e) {

@@ -37,7 +37,7 @@ final class MemberRounds {
   private static final Duration TOUCH_PAUSE = Duration.ofSeconds(5);
 
   private final ClusterDirectory directory;
-  private final MachineState state;
+  private final SiteFollower site;
   private final MachineKeys keys;
   private final RosterZnodes znodes;
   private final ZnodeTable<KeyRotation> rotations;
@@ -56,13 +56,13 @@ final class MemberRounds {
    */
   MemberRounds(
       ClusterDirectory directory,
-      MachineState state,
+      SiteFollower site,
       MachineKeys keys,
       CuratorFramework zookeeper,
       AbsentMembers absent,
       Duration replaceAfter) {
     this.directory = directory;
-    this.state = state;
+    this.site = site;
     this.keys = keys;
     this.znodes = new RosterZnodes(zookeeper);
     this.rotations = KeyRotation.table(zookeeper);
@@ -72,7 +72,9 @@ final class MemberRounds {
 
   /** Returns false if the machine has been removed. */
   boolean run(boolean isLeader) throws IOException, GeneralSecurityException {
+    MachineState state = site.state();
     Machine self = state.machine();
+    AddressMoves.deliver(directory, znodes);
     Optional<EnsembleState> found = znodes.read();
     if (found.isEmpty()
         && state.stage() == MachineState.Stage.FOUNDING
@@ -90,6 +92,9 @@ final class MemberRounds {
       reconfigure(ensemble);
     }
     followRotation();
+    if (keyStep.isEmpty()) {
+      site.follow(ensemble.roster());
+    }
     znodes.announce(
         self.number(), new Presence(isLeader, keys.certificateEnd().toEpochMilli(), keyStep));
     save(ensemble.seats());
@@ -119,7 +124,8 @@ final class MemberRounds {
     Optional<KeyRotation> rotation = rotations.read(KeyRotation.KEY);
     String wanted = rotation.map(KeyRotation::mark).orElse("");
     if (rotation.isPresent() && !wanted.equals(keyStep)) {
-      rotation.get().apply(directory, keys, state);
+      rotation.get().apply(directory, keys, site.state());
+      site.forgetAuthority();
       // ZooKeeper checks clients once more here, with the authorities that it read at its start.
       ProviderRegistry.addOrUpdateProvider(ProviderRegistry.AUTHPROVIDER_PROPERTY_PREFIX + "x509");
       LOG.info("Step {} of the key rotation is done here", rotation.get().step());

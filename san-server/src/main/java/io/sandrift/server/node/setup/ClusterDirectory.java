@@ -29,11 +29,11 @@ public record ClusterDirectory(Path path) {
   private static final int FORMAT = 1;
 
   private static final String SECRETS =
-      "(authority\\.(key|pem)|machine\\.pem|zookeeper(-password|\\.old)?|cluster-secret|admin-token|(admin|members)\\.json|keytool-\\d+\\.p12)(\\.new)?";
+      "(authority\\.(key|pem)|(machine|group|dashboard)\\.pem|zookeeper(-password|\\.old)?|cluster-secret|admin-token|(admin|members|moves)\\.json|keytool-\\d+\\.p12)(\\.new)?";
 
   /** What an interrupted command, a unit's start or a new file system may have left. */
   private static final String BEFORE_STATE =
-      "lost\\+found|.*\\.(lock|log|pid|new)|join-id|keytool-\\d+\\.p12";
+      "lost\\+found|.*\\.(lock|log|pid|new)|join-id|before-reset-.*|keytool-\\d+\\.p12";
 
   private record Seats(List<Seat> seats) {}
 
@@ -58,6 +58,19 @@ public record ClusterDirectory(Path path) {
   /** This machine's certificate, its authority's, and its key. */
   public Path certificate() {
     return path.resolve("machine.pem");
+  }
+
+  /**
+   * The same for the shared admin address. It names no machine, so a browser's copy of the
+   * authority also accepts it from one that has joined since.
+   */
+  public Path groupCertificate() {
+    return path.resolve("group.pem");
+  }
+
+  /** The administrator's own certificate and key, if there are any. */
+  public Path dashboardCertificate() {
+    return path.resolve("dashboard.pem");
   }
 
   public Path zookeeperPassword() {

@@ -1,15 +1,20 @@
 package io.sandrift.server.node.setup;
 
 import io.sandrift.load.ensemble.roster.Machine;
+import io.sandrift.server.settings.HostPort;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.server.settings.Setting;
 import io.sandrift.server.settings.SettingsReader;
+import io.sandrift.volume.cli.LocalServer;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * The settings that follow from {@code cluster init} or {@code cluster join}. The settings file,
@@ -52,13 +57,20 @@ public final class MachineSettings {
     values.put(ServerSettings.SERVER_ID, machine.name());
     values.put(ServerSettings.SERVER_ZONE, machine.zone());
     values.put(ServerSettings.DATA_DIR, state.dataDir());
-    values.put(ServerSettings.PORTALS, Machine.at(machine.address(), PORTAL_PORT));
+    values.put(
+        ServerSettings.PORTALS,
+        state.hostAddresses().stream()
+            .map(address -> Machine.at(address, PORTAL_PORT))
+            .collect(Collectors.joining(",")));
     values.put(ServerSettings.PORTALS_GROUP, state.cluster().groupPortal());
     values.put(ServerSettings.PEER_ADDRESS, Machine.at(machine.address(), PEER_PORT));
     values.put(ServerSettings.PEER_TLS_CERTIFICATE, directory.certificate());
     values.put(ServerSettings.PEER_TLS_KEY, directory.certificate());
     values.put(ServerSettings.PEER_TLS_AUTHORITY, directory.trusted());
-    values.put(ServerSettings.ADMIN_ADDRESS, Machine.at(machine.address(), ADMIN_PORT));
+    values.put(ServerSettings.ADMIN_ADDRESS, Machine.at(state.adminAddress(), ADMIN_PORT));
+    if (!state.cluster().groupAdmin().isEmpty()) {
+      values.put(ServerSettings.ADMIN_GROUP, Machine.at(state.cluster().groupAdmin(), ADMIN_PORT));
+    }
     values.put(ServerSettings.ADMIN_ALLOW_REMOTE, true);
     values.put(ServerSettings.ADMIN_REQUIRE_TOKEN, true);
     values.put(ServerSettings.ADMIN_TOKEN_FILE, directory.adminToken());
@@ -86,6 +98,28 @@ public final class MachineSettings {
             .state()
             .filter(state -> connect.equals(connectString(state.machine())))
         : Optional.empty();
+  }
+
+  /** Notes in {@code cluster.dir} how root's commands reach a server with these settings. */
+  public static LocalServer noteServer(NodeSettings settings, MachineState state)
+      throws IOException {
+    ClusterDirectory directory = ClusterDirectory.of(settings);
+    HostPort admin = settings.get(ServerSettings.ADMIN_ADDRESS);
+    if (admin.resolve().getAddress().isAnyLocalAddress()) {
+      admin = new HostPort(state.adminAddress(), admin.port());
+    }
+    Path certificate = Path.of(settings.get(ServerSettings.ADMIN_TLS_CERTIFICATE)).toAbsolutePath();
+    LocalServer server =
+        new LocalServer(
+            "https://" + admin,
+            (certificate.equals(directory.certificate()) ? directory.trusted() : certificate)
+                .toString(),
+            Path.of(settings.get(ServerSettings.ADMIN_TOKEN_FILE)).toAbsolutePath().toString());
+    Path file = directory.path().resolve(LocalServer.FILE);
+    if (Files.notExists(file) || !Arrays.equals(Files.readAllBytes(file), server.encode())) {
+      directory.write(file, server.encode());
+    }
+    return server;
   }
 
   static String connectString(Machine machine) {

@@ -3,6 +3,7 @@ package io.sandrift.server.node.setup;
 import io.sandrift.volume.files.TextFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -18,22 +19,34 @@ import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
+import org.bouncycastle.openssl.PEMKeyPair;
+import org.bouncycastle.openssl.PEMParser;
+import org.jspecify.annotations.Nullable;
 
-/** Reads certificates and keys in PEM, the format that authorities issue. */
+/** Reads and writes certificates and keys in PEM, the format that authorities issue. */
 public final class PemFiles {
 
   private static final Pattern CERTIFICATE =
       Pattern.compile("-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----");
   private static final Pattern KEY =
       Pattern.compile("-----BEGIN PRIVATE KEY-----([^-]+)-----END PRIVATE KEY-----");
+
+  private static final Pattern TRADITIONAL_KEY =
+      Pattern.compile("-----BEGIN (RSA|EC) PRIVATE KEY-----[^-]+-----END \\1 PRIVATE KEY-----");
 
   private PemFiles() {}
 
@@ -48,10 +61,19 @@ public final class PemFiles {
    */
   public static SSLContext serverContext(Path certificate, Path key, String setting)
       throws SetupException {
+    return serverContext(certificate, key, setting, null);
+  }
+
+  /**
+   * @param byName a file, which may come and go, with a certificate and key for the callers that
+   *     ask for one of its host names
+   */
+  public static SSLContext serverContext(
+      Path certificate, Path key, String setting, @Nullable Path byName) throws SetupException {
     PrivateFile.requirePrivate(setting, key);
     try {
       SSLContext context = SSLContext.getInstance("TLS");
-      context.init(new KeyManager[] {new ReloadingKeys(certificate, key)}, null, null);
+      context.init(new KeyManager[] {new ReloadingKeys(certificate, key, byName)}, null, null);
       return context;
     } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
       throw new SetupException(
@@ -136,12 +158,50 @@ public final class PemFiles {
     return chain;
   }
 
-  private static PrivateKey privateKey(Path file) throws IOException, GeneralSecurityException {
-    Matcher matcher = KEY.matcher(TextFile.read(file));
-    if (!matcher.find()) {
+  /** The host names, in lower case, and the IP addresses that a certificate is for. */
+  public static Set<String> names(X509Certificate certificate) throws CertificateException {
+    return Stream.ofNullable(certificate.getSubjectAlternativeNames())
+        .flatMap(Collection::stream)
+        .map(entry -> entry.get(1))
+        .filter(String.class::isInstance)
+        .map(name -> name.toString().toLowerCase(Locale.ROOT))
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  public static String text(KeyStore.PrivateKeyEntry entry) throws CertificateException {
+    StringBuilder text = new StringBuilder();
+    for (Certificate certificate : entry.getCertificateChain()) {
+      text.append(text(certificate));
+    }
+    return text + block("PRIVATE KEY", entry.getPrivateKey().getEncoded());
+  }
+
+  public static String text(Certificate certificate) throws CertificateException {
+    return block("CERTIFICATE", certificate.getEncoded());
+  }
+
+  private static String block(String label, byte[] encoded) {
+    String body = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(encoded);
+    return "-----BEGIN " + label + "-----\n" + body + "\n-----END " + label + "-----\n";
+  }
+
+  private static byte[] pkcs8(Path file) throws IOException {
+    String text = TextFile.read(file);
+    Matcher key = KEY.matcher(text);
+    if (key.find()) {
+      return Base64.getMimeDecoder().decode(key.group(1));
+    }
+    Matcher traditional = TRADITIONAL_KEY.matcher(text);
+    if (!traditional.find()) {
       throw new IOException("there is no PRIVATE KEY in " + file);
     }
-    byte[] encoded = Base64.getMimeDecoder().decode(matcher.group(1));
+    try (PEMParser parser = new PEMParser(new StringReader(traditional.group()))) {
+      return ((PEMKeyPair) parser.readObject()).getPrivateKeyInfo().getEncoded();
+    }
+  }
+
+  private static PrivateKey privateKey(Path file) throws IOException, GeneralSecurityException {
+    byte[] encoded = pkcs8(file);
     for (String algorithm : List.of("RSA", "EC", "EdDSA")) {
       try {
         return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(encoded));

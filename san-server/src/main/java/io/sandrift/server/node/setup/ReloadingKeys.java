@@ -2,6 +2,7 @@ package io.sandrift.server.node.setup;
 
 import java.io.IOException;
 import java.net.Socket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -10,9 +11,14 @@ import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.net.ssl.ExtendedSSLSession;
+import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
@@ -25,24 +31,64 @@ final class ReloadingKeys extends X509ExtendedKeyManager {
 
   private final WatchedFiles<KeyStore.PrivateKeyEntry> files;
 
-  /** The last two, by alias, so that a handshake gets a chain and a key that belong together. */
+  private final WatchedFiles<Map<String, KeyStore.PrivateKeyEntry>> named;
+
+  /** The last few, by alias, so that a handshake gets a chain and a key that belong together. */
   private final NavigableMap<Long, KeyStore.PrivateKeyEntry> recent = new TreeMap<>();
 
   ReloadingKeys(Path certificate, Path key) throws IOException, GeneralSecurityException {
+    this(certificate, key, null);
+  }
+
+  /**
+   * @param byName while this file exists, it serves the callers that ask for one of its names (SNI)
+   */
+  ReloadingKeys(Path certificate, Path key, @Nullable Path byName)
+      throws IOException, GeneralSecurityException {
     files = new WatchedFiles<>(List.of(certificate, key), () -> PemFiles.pair(certificate, key));
+    named = new WatchedFiles<>(Stream.ofNullable(byName).toList(), () -> readNamed(byName));
     recent.put(0L, files.get());
   }
 
-  private synchronized @Nullable String alias(String... keyTypes) {
-    KeyStore.PrivateKeyEntry now = files.get();
-    if (!now.equals(recent.lastEntry().getValue())) {
-      recent.put(recent.lastKey() + 1, now);
-      recent.headMap(recent.lastKey() - 1).clear();
+  private static Map<String, KeyStore.PrivateKeyEntry> readNamed(@Nullable Path file)
+      throws IOException, GeneralSecurityException {
+    if (file == null || Files.notExists(file)) {
+      return Map.of();
     }
+    KeyStore.PrivateKeyEntry pair = PemFiles.pair(file, file);
+    return PemFiles.names((X509Certificate) pair.getCertificate()).stream()
+        .collect(Collectors.toMap(name -> name, name -> pair));
+  }
+
+  private KeyStore.PrivateKeyEntry askedFor(SSLEngine engine) {
+    Map<String, KeyStore.PrivateKeyEntry> byName = named.get();
+    if (!byName.isEmpty()
+        && engine.getHandshakeSession() instanceof ExtendedSSLSession session
+        && !session.getRequestedServerNames().isEmpty()
+        && session.getRequestedServerNames().get(0) instanceof SNIHostName asked) {
+      String name = asked.getAsciiName().toLowerCase(Locale.ROOT);
+      return byName.getOrDefault(
+          name, byName.getOrDefault(name.replaceFirst("^[^.]+", "*"), files.get()));
+    }
+    return files.get();
+  }
+
+  private @Nullable String alias(String... keyTypes) {
+    return aliasOf(files.get(), keyTypes);
+  }
+
+  private synchronized @Nullable String aliasOf(KeyStore.PrivateKeyEntry now, String... keyTypes) {
+    long alias =
+        recent.keySet().stream()
+            .filter(each -> now.equals(recent.get(each)))
+            .findAny()
+            .orElse(recent.lastKey() + 1);
+    recent.put(alias, now);
+    recent.headMap(recent.lastKey() - 3).clear();
     // A type may also name the signer's algorithm, as in EC_RSA.
     String algorithm = now.getPrivateKey().getAlgorithm();
     return Arrays.stream(keyTypes).anyMatch(type -> algorithm.equals(type.split("_")[0]))
-        ? recent.lastKey().toString()
+        ? Long.toString(alias)
         : null;
   }
 
@@ -69,7 +115,7 @@ final class ReloadingKeys extends X509ExtendedKeyManager {
   @Override
   public @Nullable String chooseEngineServerAlias(
       String keyType, Principal[] issuers, SSLEngine engine) {
-    return alias(keyType);
+    return aliasOf(askedFor(engine), keyType);
   }
 
   @Override

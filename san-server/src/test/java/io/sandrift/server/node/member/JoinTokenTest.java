@@ -12,6 +12,12 @@ class JoinTokenTest {
       new JoinToken(List.of("192.0.2.11", "2001:db8::2"), "ab".repeat(32), "c1".repeat(16));
 
   @Test
+  void aWrappedTokenIsAccepted() {
+    assertThat(JoinToken.parse(new StringBuilder(token.text()).insert(60, "\r\n  ").toString()))
+        .isEqualTo(token);
+  }
+
+  @Test
   void aTokenIsReadAsItWasPrinted() {
     assertThat(JoinToken.parse(token.text() + "\n")).isEqualTo(token);
   }

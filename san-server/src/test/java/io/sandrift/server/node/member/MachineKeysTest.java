@@ -14,10 +14,12 @@ import io.sandrift.server.node.setup.PemFiles;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -34,6 +36,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Real certificates, at a real join port on loopback. */
 @Timeout(300)
@@ -66,7 +70,7 @@ class MachineKeysTest {
   @BeforeAll
   static void makeKeysOnce() throws Exception {
     MachineKeys keys = new MachineKeys(new ClusterDirectory(template), InstantSource.system());
-    keys.install(new MachineKeys.Shared(keys.newAuthority(), "password", ""));
+    keys.install(new MachineKeys.Shared(keys.newAuthority(STATE.names()), "password", ""));
     keys.renewIfDue(STATE);
   }
 
@@ -79,6 +83,67 @@ class MachineKeysTest {
         Files.copy(file, path.resolve(file.getFileName()), StandardCopyOption.COPY_ATTRIBUTES);
       }
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "app,true",
+    "app.example.com,true",
+    "192.0.2.11,true",
+    "2001:db8::1,true",
+    "bank.app,false",
+    "www.example.com,false",
+    "192.0.2.1,false",
+    "2001:db8::2,false"
+  })
+  void opensslTrustsTheAuthorityOnlyForTheClustersNames(String name, boolean isTrusted)
+      throws Exception {
+    keys.vouchOnlyFor(List.of("app", "app.example.com", "192.0.2.11", "2001:db8::1"));
+    directory.write(
+        directory.certificate(),
+        PemFiles.text(
+            Certificates.issue(
+                PemFiles.pair(directory.authority(), directory.authority()),
+                "app",
+                List.of(name),
+                now,
+                LIFETIME)));
+    String chain = directory.certificate().toString();
+
+    Process openssl =
+        new ProcessBuilder(
+                "openssl",
+                "verify",
+                "-x509_strict",
+                "-CAfile",
+                directory.trusted().toString(),
+                "-untrusted",
+                chain,
+                chain)
+            .redirectErrorStream(true)
+            .start();
+
+    assertThat(openssl.getInputStream())
+        .asString(StandardCharsets.UTF_8)
+        .contains(isTrusted ? ": OK" : "subtree violation");
+  }
+
+  @Test
+  void aCertificateIsRenewedOnceForANewAddress() throws Exception {
+    MachineState moved =
+        STATE.with(new MachineState.Networks(List.of(), "2001:db8:0:0:0:0:0:1", List.of()));
+
+    assertThat(List.of(keys.renewIfDue(moved), keys.renewIfDue(moved)))
+        .containsExactly(true, false);
+  }
+
+  @Test
+  void machinesTrustANameThatTheirFileDoesNotListYet() throws Exception {
+    keys.vouchOnlyFor(List.of("another"));
+
+    PemFiles.trusting(PemFiles.certificates(directory.trusted()))
+        .checkClientTrusted(
+            PemFiles.certificates(directory.certificate()).toArray(X509Certificate[]::new), "EC");
   }
 
   @Test
@@ -105,7 +170,7 @@ class MachineKeysTest {
   @Test
   void aRunningListenerUsesAReplacedCertificate() throws Exception {
     try (JoinListener listener = listen()) {
-      keys.install(new MachineKeys.Shared(keys.newAuthority(), "password", ""));
+      keys.install(new MachineKeys.Shared(keys.newAuthority(STATE.names()), "password", ""));
       keys.renewIfDue(STATE);
 
       assertThatThrownBy(() -> join(keys.fingerprint())).hasMessage("heard");

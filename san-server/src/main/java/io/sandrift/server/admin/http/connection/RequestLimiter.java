@@ -25,7 +25,7 @@ import org.eclipse.jetty.util.thread.QueuedThreadPool;
 public final class RequestLimiter {
 
   /** Jetty's own threads, which never wait for a route: to accept, to select, to read. */
-  private static final int THREADS = 8;
+  private static final int THREADS = 12;
 
   /** For answers that are read slowly. */
   private static final long OUTBOX_BYTES = 32L << 20;
@@ -54,6 +54,12 @@ public final class RequestLimiter {
   /** Watches what comes through a connector. */
   public void watch(Connector connector) {
     connector.addBean(connections);
+  }
+
+  /** Watches a connector that comes and goes while the server runs. */
+  public void watchAdded(Connector connector) {
+    watch(connector);
+    connector.addBean(new NetworkConnectionLimit(limits.connections(), connector));
   }
 
   /** Puts itself before the server's handler, which is to be added behind it. */

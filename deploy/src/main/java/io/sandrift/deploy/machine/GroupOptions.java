@@ -1,0 +1,80 @@
+package io.sandrift.deploy.machine;
+
+import io.sandrift.load.ensemble.roster.Machine;
+import io.sandrift.server.node.setup.MachineSettings;
+import io.sandrift.server.node.setup.MachineState;
+import io.sandrift.volume.cli.CommandFailure;
+import io.sandrift.volume.cli.ExitCode;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options for the addresses that move between the machines. */
+final class GroupOptions {
+  private static final String NONE = "none";
+
+  @Option(
+      names = "--group-portal",
+      paramLabel = "IP[:PORT]",
+      description =
+          "An unused address in the hosts' network, at which they always find a server; or none.")
+  private @Nullable String portal;
+
+  @Option(
+      names = "--group-admin",
+      paramLabel = "IP",
+      description =
+          "The same for the dashboard and the admin API. It may be the group portal's address.")
+  private @Nullable String admin;
+
+  /** Returns the state with what was given. */
+  MachineState applyTo(MachineState state) {
+    MachineState.Cluster before = state.cluster();
+    String nextPortal = portal == null ? before.groupPortal() : portals(portal);
+    String nextAdmin =
+        admin == null
+            ? before.groupAdmin()
+            : admin.equalsIgnoreCase(NONE) ? "" : PlaceOptions.ip(admin);
+    if (nextPortal.equals(before.groupPortal()) && nextAdmin.equals(before.groupAdmin())) {
+      return state;
+    }
+    // By the clock, a change also wins over one that this machine has missed.
+    long revision = Math.max(before.revision() + 1, System.currentTimeMillis());
+    return state.with(
+        new MachineState.Cluster(
+            before.id(), nextPortal, before.certificateMillis(), nextAdmin, revision));
+  }
+
+  /** Refuses a shared address that is this machine's, or one of the others. */
+  static void requireUnused(MachineState state, Collection<String> others) {
+    Set<String> used = new HashSet<>(others);
+    used.addAll(state.hostAddresses());
+    used.addAll(List.of(state.machine().address(), state.adminAddress()));
+    boolean isPortalUsed =
+        Stream.of(state.cluster().groupPortal().split(",", -1))
+            .anyMatch(each -> used.contains(each.replaceAll(":\\d+$|[\\[\\]]", "")));
+    if (isPortalUsed || used.contains(state.cluster().groupAdmin())) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          (isPortalUsed ? "--group-portal" : "--group-admin")
+              + " must be an unused address, because it moves between the machines");
+    }
+  }
+
+  private static String portals(String typed) {
+    return Stream.of(typed.split(",", -1))
+        .map(String::strip)
+        .filter(each -> !each.equalsIgnoreCase(NONE))
+        .map(
+            each ->
+                each.matches("[^:]*:\\d+|\\[.*]:\\d+")
+                    ? each
+                    : Machine.at(each.replaceAll("[\\[\\]]", ""), MachineSettings.PORTAL_PORT))
+        .collect(Collectors.joining(","));
+  }
+}

@@ -1,0 +1,60 @@
+package io.sandrift.deploy.machine;
+
+import io.sandrift.server.node.member.LocalNames;
+import io.sandrift.server.node.setup.MachineState;
+import io.sandrift.volume.cli.CommandFailure;
+import io.sandrift.volume.cli.ExitCode;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options that say where hosts and administrators reach this machine. */
+final class NetworkOptions {
+  @Option(
+      names = "--host-address",
+      paramLabel = "IP|SUBNET",
+      split = ",",
+      description = "Where hosts log in, if not at --address; several for several paths.")
+  private @Nullable List<String> hosts;
+
+  @Option(
+      names = "--admin-address",
+      paramLabel = "IP|SUBNET",
+      description = "Where the dashboard and the admin API listen, if not at --address.")
+  private @Nullable String admin;
+
+  @Option(
+      names = "--dns-name",
+      paramLabel = "NAME",
+      split = ",",
+      description = "Names for the certificate, besides this machine's short and full host name.")
+  private @Nullable List<String> names;
+
+  /** Returns the state with what was given. */
+  MachineState applyTo(MachineState state) {
+    MachineState.Networks before = state.networks();
+    return state.with(
+        new MachineState.Networks(
+            hosts == null
+                ? before.hosts()
+                : hosts.stream().map(PlaceOptions::own).distinct().toList(),
+            admin == null ? before.admin() : PlaceOptions.own(admin),
+            names == null
+                ? before.names()
+                : Stream.concat(
+                        before.names().stream(), names.stream().map(NetworkOptions::hostName))
+                    .distinct()
+                    .toList()));
+  }
+
+  private static String hostName(String typed) {
+    String name = typed.strip().toLowerCase(Locale.ROOT).replaceFirst("\\.$", "");
+    if (!LocalNames.isHostName(name)) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "--dns-name '" + typed + "' is no host name, such as a.example.com");
+    }
+    return name;
+  }
+}

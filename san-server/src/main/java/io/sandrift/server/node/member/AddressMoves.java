@@ -1,0 +1,95 @@
+package io.sandrift.server.node.member;
+
+import io.sandrift.load.ensemble.roster.Roster;
+import io.sandrift.load.ensemble.roster.RosterZnodes;
+import io.sandrift.load.ensemble.roster.Seat;
+import io.sandrift.load.json.Json;
+import io.sandrift.server.node.setup.ClusterDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * Machines' new addresses, by their old ones. Members keep their numbers, votes and data, so no two
+ * majorities can form, whoever has been told. The moves wait in a file until the roster has them.
+ * Applying them twice changes nothing more.
+ */
+public record AddressMoves(Map<String, String> addresses) {
+  private static final int FORMAT = 1;
+
+  /**
+   * @throws IllegalArgumentException if an address is unknown, or would be used twice
+   */
+  public void check(Collection<String> known) {
+    addresses.forEach(
+        (from, to) -> {
+          if (!known.contains(from) && !known.contains(to)) {
+            throw new IllegalArgumentException(
+                "no machine has the address %s; the machines are at %s"
+                    .formatted(from, String.join(", ", known)));
+          }
+          if (addresses.containsKey(to)
+              || known.stream().map(this::after).filter(to::equals).count() > 1) {
+            throw new IllegalArgumentException(
+                to
+                    + " is another machine's address; move that machine first, in a step of its own");
+          }
+        });
+  }
+
+  public String after(String address) {
+    return addresses.getOrDefault(address, address);
+  }
+
+  public Roster applyTo(Roster roster) {
+    return new Roster(
+        roster.nextNumber(),
+        roster.machines().stream().map(each -> each.withAddress(after(each.address()))).toList(),
+        roster.invitations());
+  }
+
+  private List<Seat> moved(List<Seat> seats) {
+    return seats.stream()
+        .map(seat -> new Seat(seat.number(), after(seat.address()), seat.voter()))
+        .toList();
+  }
+
+  /** Rewrites every list of members on this machine. Its member must be stopped. */
+  public void save(ClusterDirectory directory) throws IOException {
+    // Earlier moves that still wait may have had a typing error, which these correct.
+    Map<String, String> all = new TreeMap<>(addresses);
+    waiting(directory).addresses().forEach((from, to) -> all.putIfAbsent(from, after(to)));
+    directory.write(file(directory), Json.stored(FORMAT, new AddressMoves(all)));
+    for (Path list : MemberConfiguration.lists(directory)) {
+      directory.write(
+          list,
+          Files.readAllLines(list).stream()
+              .map(line -> moved(Seat.parse(line)).stream().map(Seat::line).findAny().orElse(line))
+              .collect(Collectors.joining("\n", "", "\n")));
+    }
+    directory.saveSeats(moved(directory.seats()));
+  }
+
+  /** Gives the waiting moves to the roster, before a leader makes the configuration match that. */
+  static void deliver(ClusterDirectory directory, RosterZnodes znodes) throws IOException {
+    if (Files.exists(file(directory))) {
+      znodes.update(waiting(directory)::applyTo);
+      Files.delete(file(directory));
+    }
+  }
+
+  static AddressMoves waiting(ClusterDirectory directory) throws IOException {
+    return Files.exists(file(directory))
+        ? Json.readStored(Files.readAllBytes(file(directory)), FORMAT, AddressMoves.class)
+        : new AddressMoves(Map.of());
+  }
+
+  private static Path file(ClusterDirectory directory) {
+    return directory.path().resolve("moves.json");
+  }
+}

@@ -1,0 +1,66 @@
+package io.sandrift.server.node.member;
+
+import io.sandrift.server.node.setup.MachineState;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+
+/** Finds the addresses and host names by which callers may know this machine. May wait for DNS. */
+public final class LocalNames {
+  private static final Pattern HOST_NAME =
+      Pattern.compile("([a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?\\.)*[a-z]([a-z0-9-]{0,61}[a-z0-9])?");
+  private static final int MOST_ADDRESSES = 16;
+
+  private LocalNames() {}
+
+  public static boolean isHostName(String name) {
+    return HOST_NAME.matcher(name).matches();
+  }
+
+  /** The addresses that other machines could reach, without a scope. */
+  public static List<InetAddress> addresses() throws IOException {
+    List<InetAddress> found = new ArrayList<>();
+    for (InetAddress each :
+        NetworkInterface.networkInterfaces().flatMap(NetworkInterface::inetAddresses).toList()) {
+      if (!each.isLoopbackAddress() && !each.isLinkLocalAddress()) {
+        found.add(InetAddress.getByAddress(each.getAddress()));
+      }
+    }
+    return found;
+  }
+
+  /**
+   * Returns the state with the names that the machine has now, and the host names that it had. They
+   * are stored, since users need a new copy of the authority whenever a certificate gains one.
+   */
+  public static MachineState addTo(MachineState state) throws IOException {
+    MachineState.Networks networks = state.networks();
+    List<String> hostNames = new ArrayList<>(networks.names());
+    Set<String> names = new TreeSet<>(List.of(state.machine().name()));
+    if (!InetAddress.getByName(state.adminAddress()).isLoopbackAddress()) {
+      addresses().stream().limit(MOST_ADDRESSES).forEach(each -> names.add(each.getHostAddress()));
+      hostNames.add(Files.readString(Path.of("/proc/sys/kernel/hostname")).strip());
+      hostNames.add(InetAddress.getByName(state.adminAddress()).getCanonicalHostName());
+      try {
+        hostNames.add(InetAddress.getLocalHost().getCanonicalHostName());
+      } catch (UnknownHostException e) {
+        // The resolver doesn't know the host name, and so has no fuller one.
+      }
+    }
+    hostNames.stream()
+        .map(name -> name.toLowerCase(Locale.ROOT))
+        .filter(LocalNames::isHostName)
+        .forEach(names::add);
+    return state.with(
+        new MachineState.Networks(networks.hosts(), networks.admin(), List.copyOf(names)));
+  }
+}

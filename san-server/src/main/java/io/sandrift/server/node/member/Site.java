@@ -1,0 +1,66 @@
+package io.sandrift.server.node.member;
+
+import io.sandrift.load.ensemble.ZnodeTable;
+import io.sandrift.load.ensemble.roster.Machine;
+import io.sandrift.load.ensemble.roster.Roster;
+import io.sandrift.load.ensemble.roster.RosterZnodes;
+import io.sandrift.server.node.setup.ClusterDirectory;
+import io.sandrift.server.node.setup.MachineState;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.apache.curator.framework.CuratorFramework;
+
+/**
+ * How users reach the cluster. It is in ZooKeeper, and each member adds its own part.
+ *
+ * @param names what each machine's certificate is for, by the machine's name
+ * @param dashboard the administrator's own certificate and key, in PEM; empty if none
+ */
+public record Site(
+    MachineState.Cluster cluster, Map<String, List<String>> names, String dashboard) {
+  public static final String KEY = "site";
+
+  public static ZnodeTable<Site> table(CuratorFramework zookeeper) {
+    return RosterZnodes.table(zookeeper, KEY, Site.class);
+  }
+
+  /** What one machine knows, for a ZooKeeper that has no record yet. */
+  public static Site of(ClusterDirectory directory, MachineState state) throws IOException {
+    Path file = directory.dashboardCertificate();
+    return new Site(state.cluster(), Map.of(), Files.exists(file) ? Files.readString(file) : "");
+  }
+
+  Site with(MachineState state) {
+    Map<String, List<String>> all = new TreeMap<>(names);
+    all.put(state.machine().name(), state.names());
+    return new Site(
+        state.cluster().revision() > cluster.revision() ? state.cluster() : cluster,
+        all,
+        dashboard);
+  }
+
+  public Site withDashboard(String pem) {
+    return new Site(cluster, names, pem);
+  }
+
+  /** All that the authority must vouch for. A machine of an older version reports no names. */
+  public Set<String> allNames(Roster roster) {
+    Set<String> all = new TreeSet<>(cluster.names());
+    for (Machine each : roster.machines()) {
+      all.addAll(List.of(each.name(), each.address()));
+      all.addAll(names.getOrDefault(each.name(), List.of()));
+    }
+    return all;
+  }
+
+  @Override
+  public String toString() {
+    return "the site of " + names.keySet();
+  }
+}

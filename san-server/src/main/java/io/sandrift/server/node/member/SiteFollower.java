@@ -1,0 +1,70 @@
+package io.sandrift.server.node.member;
+
+import io.sandrift.load.ensemble.ZnodeTable;
+import io.sandrift.load.ensemble.roster.Roster;
+import io.sandrift.server.node.setup.ClusterDirectory;
+import io.sandrift.server.node.setup.MachineState;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.security.GeneralSecurityException;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.curator.framework.CuratorFramework;
+
+/** Keeps a machine's files and the {@link Site} in step. Safe for all threads. */
+final class SiteFollower {
+  private final ClusterDirectory directory;
+  private final MachineKeys keys;
+  private final ZnodeTable<Site> table;
+  private volatile MachineState state;
+  private Set<String> vouchedFor = Set.of();
+
+  SiteFollower(
+      ClusterDirectory directory,
+      MachineState state,
+      MachineKeys keys,
+      CuratorFramework zookeeper) {
+    this.directory = directory;
+    this.state = state;
+    this.keys = keys;
+    this.table = Site.table(zookeeper);
+  }
+
+  /** The machine's state, with the newest shared addresses. */
+  MachineState state() {
+    return state;
+  }
+
+  /** Blocks on ZooKeeper. No rotation may be running. */
+  synchronized void follow(Roster roster) throws IOException, GeneralSecurityException {
+    Site own = Site.of(directory, state);
+    Site site = table.read(Site.KEY).orElse(own);
+    if (!site.with(state).equals(site)) {
+      site =
+          table.update(Site.KEY, found -> Optional.of(found.orElse(own).with(state))).orElseThrow();
+    }
+    if (!site.cluster().equals(state.cluster())) {
+      MachineState next = state.with(site.cluster()).at(MachineState.Stage.MEMBER);
+      keys.renewIfDue(next);
+      directory.save(next);
+      state = next;
+    }
+    if (site.dashboard().isEmpty()) {
+      Files.deleteIfExists(directory.dashboardCertificate());
+    } else if (!site.dashboard().equals(own.dashboard())) {
+      directory.write(directory.dashboardCertificate(), site.dashboard());
+    }
+    Set<String> names = site.allNames(roster);
+    if (!names.equals(vouchedFor)) {
+      keys.vouchOnlyFor(names);
+      vouchedFor = names;
+    }
+  }
+
+  /**
+   * A rotation replaces the authority, perhaps by one that an older version made without limits.
+   */
+  synchronized void forgetAuthority() {
+    vouchedFor = Set.of();
+  }
+}

@@ -1,0 +1,41 @@
+package io.sandrift.server.node.member;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.sandrift.load.ensemble.roster.Seat;
+import io.sandrift.server.node.setup.ClusterDirectory;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class AddressMovesTest {
+  private static final List<String> KNOWN = List.of("192.0.2.11", "192.0.2.12");
+
+  @Test
+  void anotherMachinesAddressIsRefused() {
+    assertThatThrownBy(() -> new AddressMoves(Map.of("192.0.2.11", "192.0.2.12")).check(KNOWN))
+        .hasMessageContaining("another machine's");
+  }
+
+  @Test
+  void anUnknownAddressIsRefused() {
+    assertThatThrownBy(() -> new AddressMoves(Map.of("192.0.2.1", "10.0.0.1")).check(KNOWN))
+        .hasMessageContaining("no machine has");
+  }
+
+  @Test
+  void aMistypedMoveCanBeCorrectedBeforeTheRosterHasIt(@TempDir Path path) throws IOException {
+    ClusterDirectory directory = new ClusterDirectory(path);
+    directory.saveSeats(List.of(new Seat(2, "192.0.2.12", true)));
+
+    new AddressMoves(Map.of("192.0.2.12", "10.0.0.21")).save(directory);
+    new AddressMoves(Map.of("10.0.0.21", "10.0.0.12")).save(directory);
+
+    assertThat(AddressMoves.waiting(directory).after("192.0.2.12")).isEqualTo("10.0.0.12");
+    assertThat(directory.seats()).containsExactly(new Seat(2, "10.0.0.12", true));
+  }
+}
