@@ -115,13 +115,25 @@ final class BackgroundServices implements Services {
 
   @Override
   public void stop(Service service) throws IOException {
-    process(service).ifPresent(ProcessHandle::destroy);
+    Optional<ProcessHandle> running = process(service);
+    running.ifPresent(ProcessHandle::destroy);
     long end = System.nanoTime() + STOP_LIMIT.toNanos();
-    while (process(service).isPresent()) {
+    while (process(service).isPresent()
+        || running.filter(BackgroundServices::isEnding).isPresent()) {
       if (System.nanoTime() - end > 0) {
         throw new IOException("the process in " + file(service, ".pid") + " doesn't stop");
       }
       LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
+    }
+  }
+
+  /** A process loses its command line before its last thread has closed its ports and files. */
+  private static boolean isEnding(ProcessHandle process) {
+    try {
+      String status = Files.readString(Path.of("/proc", Long.toString(process.pid()), "status"));
+      return !status.contains("State:\tZ") || !status.contains("Threads:\t1\n");
+    } catch (IOException e) {
+      return false;
     }
   }
 
