@@ -1,6 +1,5 @@
 package io.sandrift.deploy;
 
-import java.util.regex.Pattern;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.BufferedReader;
@@ -12,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
@@ -167,8 +167,7 @@ class DistributionIT {
   void theLauncherSaysItsVersionAlsoThroughASymbolicLink() throws Exception {
     Path link =
         Files.createSymbolicLink(directory.resolve("sandrift"), home.resolve("bin/sandrift"));
-    assertThat(succeed(unprivileged(link.toString(), "--version")))
-        .matches(versionLine());
+    assertThat(succeed(unprivileged(link.toString(), "--version"))).matches(versionLine());
   }
 
   @Test

@@ -147,10 +147,12 @@ final class SnapshotCalls {
         .orElseThrow(() -> Refusal.notFound("there is no snapshot '" + id + "'"));
   }
 
-  /** Whether a volume has snapshots, and schedules took them all. */
-  boolean areAllScheduled(String volume) {
+  /** Whether a volume has snapshots, schedules took them all, and nobody has published one. */
+  boolean areAllDisposable(String volume) {
     JsonNode all = cluster.list(ALL + AdminClient.parameter("volume", volume), "snapshots");
-    return !all.isEmpty() && all.valueStream().allMatch(view -> view.has("schedule"));
+    return !all.isEmpty()
+        && all.valueStream()
+            .allMatch(view -> view.has("schedule") && !view.path("published").asBoolean());
   }
 
   static String pathOf(JsonNode view) {

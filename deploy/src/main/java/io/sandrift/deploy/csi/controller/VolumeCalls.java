@@ -87,7 +87,7 @@ final class VolumeCalls {
         () ->
             cluster.delete(
                 Cluster.volume(request.getVolumeId())
-                    + (snapshots.areAllScheduled(request.getVolumeId())
+                    + (snapshots.areAllDisposable(request.getVolumeId())
                         ? "?withSnapshots=true"
                         : "?keepSnapshots=true")));
     return Identity.EMPTY;

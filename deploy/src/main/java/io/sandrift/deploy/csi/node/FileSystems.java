@@ -59,7 +59,7 @@ final class FileSystems {
           "the volume holds '"
               + type
               + "', and is never formatted anew; use a class with that fstype, or volumeMode Block");
-    } else if (type.equals("ext4") && !isReadOnly) {
+    } else if (type.equals("ext4") && !isReadOnly && !use.hasMountFlag("ro")) {
       check(disk);
     }
     List<String> options = new ArrayList<>(use.mountFlags());

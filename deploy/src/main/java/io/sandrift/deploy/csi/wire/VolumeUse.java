@@ -53,4 +53,9 @@ public record VolumeUse(
     }
     return use;
   }
+
+  /** One entry of a class's mountOptions may hold several flags, such as {@code ro,noload}. */
+  public boolean hasMountFlag(String flag) {
+    return List.of(String.join(",", mountFlags).split(",")).contains(flag);
+  }
 }
