@@ -160,7 +160,7 @@ public final class SimulateCommand implements Runnable {
       paramLabel = "KIND",
       split = ",",
       description =
-          "What they have: link, peers, disk, processor or errors (default: each in turn).")
+          "What they have: link, peers, disk, processor or errors (default: link, processor and errors in turn).")
   private List<String> faults = new ArrayList<>();
 
   @Option(

@@ -335,7 +335,9 @@ final class DiskMover {
     if (sizes.isEmpty()) {
       return Outcome.DONE;
     }
-    Map<Integer, Integer> targets = DiskBalance.toDrain(sizes, usages(), random);
+    Map<Integer, Integer> targets =
+        DiskBalance.toDrain(
+            sizes, usages(), to -> disks.classOf(to).equals(disks.classOf(disk.number())), random);
     if (targets.isEmpty()) {
       throw new StoreException("no other disk of this server has room; add one, or free space");
     }

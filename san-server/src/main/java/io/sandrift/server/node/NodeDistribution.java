@@ -14,7 +14,6 @@ import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.distribution.DistributionEnvironment;
 import io.sandrift.server.hosting.VolumeTargets;
 import io.sandrift.server.iscsi.portal.PortalGroup;
-import io.sandrift.server.iscsi.qos.Qos;
 import io.sandrift.server.iscsi.session.SessionIdentity;
 import io.sandrift.server.settings.HostPort;
 import io.sandrift.volume.partition.PartitionMap;
@@ -47,8 +46,7 @@ final class NodeDistribution implements DistributionEnvironment {
       Membership membership,
       NodeLoad load,
       VolumeTargets targets,
-      HostedLineages volumes,
-      Qos qos) {
+      HostedLineages volumes) {
     this.self = self;
     this.membership = membership;
     this.load = load;

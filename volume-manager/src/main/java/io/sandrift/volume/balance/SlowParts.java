@@ -153,7 +153,7 @@ final class SlowParts {
     if (slowFor < known.holdSeconds()) {
       return;
     }
-    test(List.of(reading), Math.min(STALE_SECONDS, Math.max(FRESH_SECONDS, slowFor / 10)));
+    test(List.of(reading), Math.min(STALE_SECONDS, Math.max(SECONDS_UNTIL_TEST, slowFor / 30)));
     if (reading.age() > FRESH_SECONDS) {
       return;
     }

@@ -20,7 +20,7 @@ public record Candidates(
 
   /**
    * Leaves out slow servers, and those without the volume's class of disk, unless that would cost a
-   * copy or a zone.
+   * copy or a zone, or the others lack room.
    */
   public List<PartitionEntry> place(LineageSpec volume, int copies, Map<ServerId, String> zones) {
     Predicate<Set<ServerId>> areEnough =
@@ -39,7 +39,9 @@ public record Candidates(
               }
             });
     Set<ServerId> fast = new HashSet<>(chosen.keySet());
-    if (fast.removeAll(slow) && areEnough.test(fast)) {
+    if (fast.removeAll(slow)
+        && areEnough.test(fast)
+        && hasRoom(fast, chosen, (double) volume.sizeBytes() * copies)) {
       chosen.keySet().retainAll(fast);
     }
     Map<ServerId, Topology.Site> sites = new HashMap<>();
@@ -49,6 +51,11 @@ public record Candidates(
     return areFreeBytes
         ? FirstPlacement.byFreeSpace(volume, copies, sites)
         : FirstPlacement.of(volume, copies, sites);
+  }
+
+  private boolean hasRoom(Set<ServerId> servers, Map<ServerId, Double> free, double bytes) {
+    return !areFreeBytes
+        || servers.stream().mapToDouble(server -> free.getOrDefault(server, 0.0)).sum() >= bytes;
   }
 
   /** A server without a zone is a failure domain of its own. */
