@@ -4,7 +4,7 @@
 
   <groupId>io.sandrift</groupId>
   <artifactId>sandrift</artifactId>
-  <version>0.2.0</version>
+  <version>0.3.0</version>
   <packaging>pom</packaging>
   <name>Sandrift</name>
   <description>A storage area network made of ordinary servers</description>
