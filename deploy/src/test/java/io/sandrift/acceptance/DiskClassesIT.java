@@ -27,6 +27,7 @@ class DiskClassesIT {
           .until(() -> TestDisks.usedBytes(a, "a", "fast") >= 4 << 20);
       assertThat(a.run(ExitCode.USAGE, "volume set db --disk-class tape"))
           .contains("nvme, hdd, any");
+      assertThat(a.run("cluster capacity")).contains("(nvme)", "(hdd)");
 
       a.run("volume set db --disk-class hdd");
 

@@ -1,6 +1,7 @@
 package io.sandrift.server.node;
 
 import io.sandrift.load.ensemble.roster.RosterZnodes;
+import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.backups.BackupOperations;
 import io.sandrift.server.admin.backups.BackupsResource;
 import io.sandrift.server.admin.cluster.BalanceResource;
@@ -363,10 +364,10 @@ final class AdminResources {
         new AuditResource(jobs.audit(), status, questions, history.alerts()::goneSince),
         new TrendsResource(history.trends(), storage.self(), history::keepers, questions, clock),
         new CapacityResource(history.capacity(), history::keepers, questions),
-        new LoadResource(load, distribution::isDraining, load::trend, load::nodeReports),
+        new LoadResource(load, this::isAside, load::trend, load::nodeReports),
         parts.add(
             new EventsResource(
-                () -> LoadResource.view(load.get(), distribution::isDraining, false),
+                () -> LoadResource.view(load.get(), this::isAside, false),
                 new ChangeStamps(storage.zookeeper(), distribution.lists()::stamp)::now)),
         new DashboardResource(),
         new MetricsResource(
@@ -397,5 +398,9 @@ final class AdminResources {
     return Optional.of(storage.catalog().check().identity())
         .filter(known -> !known.equals(ClusterIdentity.NONE))
         .map(ClusterIdentity::id);
+  }
+
+  private boolean isAside(ServerId server) {
+    return distribution.takesNoSessions(server) && !distribution.isDraining(server);
   }
 }

@@ -53,8 +53,7 @@ record NodeData(
                 new LineageFiles(
                     storage.directory().lineages(), storage.zookeeper(), catalog, mirror, clock),
                 storage.store()::activity));
-    NodeDisks disks =
-        new NodeDisks(settings, storage, cluster.peers().calls(), guard::saveChanges, parts);
+    NodeDisks disks = new NodeDisks(settings, storage, cluster, guard::saveChanges, parts);
     OnlineVolumes online =
         new OnlineVolumes(
             mirror, disks.open(), new SpaceRequests(new PeerRpc(cluster.peers().calls())));

@@ -11,7 +11,6 @@ import io.sandrift.server.hosting.Hosting;
 import io.sandrift.server.hosting.OnlineVolumes;
 import io.sandrift.server.monitoring.metrics.Measurements;
 import io.sandrift.server.monitoring.metrics.ServerMetrics;
-import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.replication.disks.DiskClasses;
 import io.sandrift.server.replication.disks.Disks;
@@ -44,7 +43,7 @@ final class NodeDisks {
   NodeDisks(
       NodeSettings settings,
       StorageStage storage,
-      PeerCalls peers,
+      ClusterStage cluster,
       Runnable saveCatalog,
       OpenParts parts)
       throws SetupException {
@@ -68,7 +67,8 @@ final class NodeDisks {
         new DiskCounters(
             storage.zookeeper(), storage.self(), CatalogStart.files(storage.directory()));
     this.open = new Disks(storage.self(), storage.store(), storage.ledger(), registry);
-    this.classes = parts.add(new DiskClasses(open, peers));
+    this.classes =
+        parts.add(new DiskClasses(storage.self(), cluster::servers, open, cluster.peers().calls()));
     parts.<AutoCloseable>add(
         () -> {
           if (service.isDone()) {

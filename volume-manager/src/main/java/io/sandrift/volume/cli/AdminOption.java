@@ -68,7 +68,7 @@ public final class AdminOption {
     boolean mayBeOurs =
         named == null || (token == null && trusted == null && named.strip().startsWith("https://"));
     LocalServer local = mayBeOurs ? LocalServer.find().orElse(null) : null;
-    if (local == null) {
+    if (local == null || (named != null && !local.trustsOnlyItsCluster())) {
       return AdminClient.at(named == null ? AdminClient.USUAL_ADDRESS : named, token, trusted);
     }
     return AdminClient.at(

@@ -45,6 +45,15 @@ public record LocalServer(String address, String authorityFile, String tokenFile
     }
   }
 
+  /** False with a site's own certificate, whose issuer also vouches for foreign hosts. */
+  boolean trustsOnlyItsCluster() {
+    try {
+      return Files.isSameFile(Path.of(authorityFile), directory().resolve("authority.pem"));
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
   public byte[] encode() {
     return Json.stored(FORMAT, this);
   }

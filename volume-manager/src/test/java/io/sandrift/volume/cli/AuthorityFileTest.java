@@ -1,10 +1,12 @@
 package io.sandrift.volume.cli;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,6 +27,12 @@ class AuthorityFileTest {
       Vuy0dynlOgIgJYPVFUzkNq8UkqiNGzs6IaMZfBVzUYKOLJY7M5D/Q0c=
       -----END CERTIFICATE-----
       """;
+
+  @Test
+  void aSitesOwnChainIsNotTheClustersAuthority(@TempDir Path site) throws IOException {
+    Path chain = Files.writeString(site.resolve("authority.pem"), CERTIFICATE);
+    assertThat(new LocalServer("", chain.toString(), "").trustsOnlyItsCluster()).isFalse();
+  }
 
   @ParameterizedTest
   @ValueSource(strings = {"", "\ufeff"})

@@ -33,7 +33,7 @@ public final class LoadResource implements AdminResource {
   private static final int MAX_POINTS = 600;
 
   private final Supplier<SystemLoad> load;
-  private final Predicate<ServerId> isDrained;
+  private final Predicate<ServerId> isAside;
   private final Supplier<List<TrendPoint>> trend;
   private final Supplier<List<NodeReport>> nodes;
 
@@ -43,10 +43,10 @@ public final class LoadResource implements AdminResource {
    */
   public LoadResource(
       Supplier<SystemLoad> load,
-      Predicate<ServerId> isDrained,
+      Predicate<ServerId> isAside,
       Supplier<List<TrendPoint>> trend,
       Supplier<List<NodeReport>> nodes) {
-    this.isDrained = isDrained;
+    this.isAside = isAside;
     this.nodes = Objects.requireNonNull(nodes);
     this.load = Objects.requireNonNull(load);
     this.trend = Objects.requireNonNull(trend);
@@ -60,7 +60,7 @@ public final class LoadResource implements AdminResource {
             "/v1/load",
             Role.VIEWER,
             exchange -> {
-              ObjectNode view = view(load.get(), isDrained, exchange.flag("details"));
+              ObjectNode view = view(load.get(), isAside, exchange.flag("details"));
               ArrayNode list = view.putArray("nodes");
               nodes.get().forEach(node -> list.add(node(node)));
               exchange.answer(view);
@@ -77,11 +77,10 @@ public final class LoadResource implements AdminResource {
   /**
    * The load as JSON.
    *
-   * @param isDrained tells a drain from a server that the planner has set aside
+   * @param isAside tells a drain from a server that the planner has set aside
    * @param hasDetails with each server's heaviest resources and sessions
    */
-  public static ObjectNode view(
-      SystemLoad load, Predicate<ServerId> isDrained, boolean hasDetails) {
+  public static ObjectNode view(SystemLoad load, Predicate<ServerId> isAside, boolean hasDetails) {
     ObjectNode view =
         JsonNodeFactory.instance
             .objectNode()
@@ -92,19 +91,18 @@ public final class LoadResource implements AdminResource {
     ArrayNode servers = view.putArray("servers");
     load.servers()
         .values()
-        .forEach(
-            server -> servers.add(server(server, isDrained.test(server.server()), hasDetails)));
+        .forEach(server -> servers.add(server(server, isAside.test(server.server()), hasDetails)));
     return view;
   }
 
-  private static ObjectNode server(ServerLoad server, boolean isDrained, boolean hasDetails) {
+  private static ObjectNode server(ServerLoad server, boolean isAside, boolean hasDetails) {
     ObjectNode view =
         JsonNodeFactory.instance
             .objectNode()
             .put("server", server.server().value())
             .put("liveness", lowerCase(server.liveness()))
-            .put("draining", isDrained);
-    if (server.isDraining() && !isDrained) {
+            .put("draining", server.isDraining() && !isAside);
+    if (isAside) {
       view.put("aside", true);
     }
     server.services().stream().sorted().forEach(view.putArray("services")::add);

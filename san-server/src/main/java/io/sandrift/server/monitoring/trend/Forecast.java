@@ -9,7 +9,7 @@ import java.util.Optional;
 /**
  * How fast a server's free space shrinks, from any cause. The rate is the median of the slopes
  * between all pairs of readings (Theil-Sen), so that one import or deletion isn't mistaken for a
- * trend. Capacity counts only if it shrinks steadily, as when another program fills the disk, and
+ * trend. Capacity counts only if it shrinks repeatedly, as when another program fills the disk, and
  * not when a disk is taken away. Pure.
  *
  * @param bytesPerSecond below 0 if space is being freed
@@ -84,21 +84,22 @@ public record Forecast(long freeBytes, double bytesPerSecond, Duration basis) {
     return Optional.of(
         new Forecast(
             freeBytes,
-            slopes[(slopes.length - 1) / 2] + steadyLoss(readings),
+            slopes[(slopes.length - 1) / 2] + recurringLoss(readings),
             Duration.ofSeconds(seconds[count - 1] - seconds[0])));
   }
 
-  /** The capacity that is lost each second in at least three of four steps. */
-  private static double steadyLoss(List<Reading> readings) {
-    double[] losses = new double[readings.size() - 1];
-    for (int i = 0; i < losses.length; i++) {
-      Reading before = readings.get(i);
-      Reading after = readings.get(i + 1);
-      losses[i] =
-          (before.get(Quantity.CAPACITY) - after.get(Quantity.CAPACITY))
-              / (after.epochSecond() - before.epochSecond());
+  /**
+   * The capacity that is lost each second in every third of the time. One step spans at most two.
+   */
+  private static double recurringLoss(List<Reading> readings) {
+    int steps = readings.size() - 1;
+    double least = Double.MAX_VALUE;
+    for (int third = 0; third < 3; third++) {
+      Reading before = readings.get(steps * third / 3);
+      Reading after = readings.get(steps * (third + 1) / 3);
+      double lost = before.get(Quantity.CAPACITY) - after.get(Quantity.CAPACITY);
+      least = Math.min(least, lost / (after.epochSecond() - before.epochSecond()));
     }
-    Arrays.sort(losses);
-    return Math.max(0, losses[(losses.length - 1) / 4]);
+    return Math.max(0, least);
   }
 }

@@ -7,6 +7,7 @@ import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.peer.Topic;
 import io.sandrift.server.store.StoreUsage;
+import io.sandrift.volume.catalog.DiskClass;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.placement.ClassSpace;
@@ -15,37 +16,41 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
  * Keeps new copies in one class of disk. The class of a volume that isn't pinned is stored nowhere:
- * each of its servers comes to the same choice from the same figures. Safe for all threads that may
- * wait.
+ * each of its servers comes to the same choice from the same figures. Safe for all threads.
  */
 public final class DiskClasses implements AutoCloseable {
   private static final Topic<Boolean, Free> FREE =
       Topic.json("disks.free", Boolean.class, Free.class).since(Feature.BALANCE);
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
 
-  /** Volumes that are created in a row share their questions. */
-  private static final Duration ANSWER_HOLDS = Duration.ofMillis(250);
+  private static final Duration REFRESH = Duration.ofSeconds(10);
 
   /** A disk counts as full for new copies when less than this share of it is free. */
   private static final int RESERVE_DIVISOR = 20;
 
   private record Free(Map<String, Long> byClass) {}
 
-  private record Heard(Optional<Free> answer, long until) {}
-
+  private final ServerId self;
+  private final Supplier<Collection<ServerId>> members;
   private final Disks disks;
   private final PeerCalls peers;
   private final Worker thread = new Worker("disk-classes");
-  private final Map<ServerId, Heard> heard = new HashMap<>();
 
-  public DiskClasses(Disks disks, PeerCalls peers) {
+  /** Empty for a server that didn't answer the last question. */
+  private final Map<ServerId, Optional<Free>> heard = new ConcurrentHashMap<>();
+
+  public DiskClasses(
+      ServerId self, Supplier<Collection<ServerId>> members, Disks disks, PeerCalls peers) {
+    this.self = self;
+    this.members = members;
     this.disks = disks;
     this.peers = peers;
   }
@@ -54,6 +59,7 @@ public final class DiskClasses implements AutoCloseable {
     disks.chooseAmong(this::suitable);
     new PeerRpc(peers, thread)
         .serve(FREE, (from, any) -> CompletableFuture.completedFuture(free()));
+    thread.every(REFRESH, () -> ask(members.get()));
   }
 
   @Override
@@ -61,27 +67,38 @@ public final class DiskClasses implements AutoCloseable {
     thread.close();
   }
 
-  /** The classes of the disks that take copies at these servers now. */
-  public synchronized List<String> at(Collection<ServerId> servers) {
-    heard.clear();
-    return spaceOf(servers).classes();
+  /** The classes of the disks that take copies at these servers now. Waits for their answers. */
+  public List<String> at(Collection<ServerId> servers) {
+    ask(servers).join();
+    return known(servers).classes();
   }
 
-  /**
-   * Leaves out the servers that don't answer. The longer they took, the later they are asked again.
-   */
-  public synchronized ClassSpace spaceOf(Collection<ServerId> servers) {
-    long began = System.nanoTime();
-    heard.values().removeIf(last -> last.until() - began <= 0);
-    List<ServerId> unheard = servers.stream().filter(id -> !heard.containsKey(id)).toList();
-    Map<ServerId, Free> answers =
-        new PeerRpc(peers).askAll(unheard, FREE, true, ANSWER_LIMIT).join();
-    long now = System.nanoTime();
-    long until = now + ANSWER_HOLDS.toNanos() + 4 * (now - began);
-    unheard.forEach(id -> heard.put(id, new Heard(Optional.ofNullable(answers.get(id)), until)));
+  /** Leaves out silent servers. Waits for new servers, and for fresh figures if classes differ. */
+  public ClassSpace spaceOf(Collection<ServerId> servers) {
+    ClassSpace last = known(servers);
+    boolean isMixed = last.classes().size() > 1;
+    ask(servers.stream()
+            .filter(id -> !heard.containsKey(id) || (isMixed && last.byServer().containsKey(id)))
+            .toList())
+        .join();
+    return known(servers);
+  }
+
+  private CompletableFuture<Void> ask(Collection<ServerId> servers) {
+    List<ServerId> others = servers.stream().filter(id -> !id.equals(self)).toList();
+    return new PeerRpc(peers)
+        .askAll(others, FREE, true, ANSWER_LIMIT)
+        .thenAccept(
+            answers -> others.forEach(id -> heard.put(id, Optional.ofNullable(answers.get(id)))));
+  }
+
+  /** Asks nobody, so it may run under the lock of {@link Disks}. */
+  private ClassSpace known(Collection<ServerId> servers) {
     Map<ServerId, Map<String, Long>> space = new HashMap<>();
     for (ServerId id : servers) {
-      Objects.requireNonNull(heard.get(id)).answer().ifPresent(its -> space.put(id, its.byClass()));
+      Optional<Free> answer =
+          id.equals(self) ? Optional.of(free()) : heard.getOrDefault(id, Optional.empty());
+      answer.ifPresent(its -> space.put(id, its.byClass()));
     }
     return new ClassSpace(space);
   }
@@ -92,15 +109,22 @@ public final class DiskClasses implements AutoCloseable {
             .collect(Collectors.toMap(this::classOf, DiskClasses::room, Long::sum)));
   }
 
-  /** All of the candidates if the class has no room here: a copy matters more than its class. */
+  /** Falls back to the fastest class with room: a copy matters more than its class. */
   private List<Disk> suitable(LineageSpec volume, PartitionMap map, List<Disk> candidates) {
     if (candidates.stream().map(this::classOf).distinct().count() < 2) {
       return candidates;
     }
     String wanted = volume.diskClass().isEmpty() ? choose(volume, map) : volume.diskClass();
-    List<Disk> ofClass =
-        candidates.stream().filter(disk -> classOf(disk).equals(wanted) && room(disk) > 0).toList();
-    return ofClass.isEmpty() ? candidates : ofClass;
+    Map<String, List<Disk>> withRoom =
+        candidates.stream()
+            .filter(disk -> room(disk) > 0)
+            .collect(Collectors.groupingBy(this::classOf));
+    return withRoom.getOrDefault(
+        wanted,
+        withRoom.keySet().stream()
+            .min(DiskClass.FASTEST_FIRST)
+            .map(withRoom::get)
+            .orElse(candidates));
   }
 
   /** Further copies join those that are here already. */
@@ -115,7 +139,7 @@ public final class DiskClasses implements AutoCloseable {
     if (used.size() == 1) {
       return used.get(0);
     }
-    ClassSpace space = spaceOf(map.servers());
+    ClassSpace space = known(map.servers());
     return space.choose(volume, space.byServer().keySet()::equals).orElse("");
   }
 

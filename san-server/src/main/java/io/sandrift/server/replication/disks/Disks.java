@@ -55,7 +55,7 @@ import org.slf4j.LoggerFactory;
 public final class Disks {
   private static final Logger LOG = LoggerFactory.getLogger(Disks.class);
 
-  /** Says which of some disks suit a lineage's new copies; at least one. May block. */
+  /** Says which of some disks suit a lineage's new copies; at least one. Must not block. */
   interface Suitable {
     List<Disk> among(LineageSpec spec, PartitionMap map, List<Disk> candidates);
   }

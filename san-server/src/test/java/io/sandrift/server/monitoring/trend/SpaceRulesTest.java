@@ -78,6 +78,12 @@ class SpaceRulesTest {
   }
 
   @Test
+  void anotherProgramThatFillsTheDiskNightlyIsSeen() {
+    assertThat(warning(7 * DAY, ago -> 6000 + (ago + DAY / 2) / DAY * 1000, ago -> 2000))
+        .containsPattern("[45] days");
+  }
+
+  @Test
   void theFirstCopiesOnANewServerAreNoTrend() {
     assertThat(warning(20, ago -> 10_000, ago -> 2000 - 100 * ago)).isEmpty();
   }

@@ -2,7 +2,9 @@ package io.sandrift.volume.cli.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.catalog.ByteSize;
+import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.Silent;
 import io.sandrift.volume.cli.SizeConverter;
 import io.sandrift.volume.cli.TextTable;
@@ -34,8 +36,9 @@ final class ClusterCapacityCommand implements Runnable {
 
   @Override
   public void run() {
-    JsonNode capacity = shared.connect().get("/v1/capacity?addBytes=" + more.bytes());
-    shared.print(capacity, () -> table(capacity));
+    AdminClient server = shared.connect();
+    JsonNode capacity = server.get("/v1/capacity?addBytes=" + more.bytes());
+    shared.print(capacity, () -> withClasses(table(capacity), server));
     Warnings.tell(capacity, shared.format(), shared.out());
     Silent.tell(capacity, shared.err());
   }
@@ -52,6 +55,28 @@ final class ClusterCapacityCommand implements Runnable {
         capacity.has("fullFirst")
             ? time(capacity, "fullInSeconds") + " (" + capacity.path("fullFirst").asText() + ")"
             : "-");
+    return table;
+  }
+
+  private static TextTable withClasses(TextTable table, AdminClient server) {
+    JsonNode classes;
+    try {
+      classes = server.get("/v1/disks").path("classes");
+    } catch (CommandFailure olderServer) {
+      return table;
+    }
+    if (classes.size() > 1) {
+      for (JsonNode sum : classes) {
+        long free = sum.path("capacityBytes").asLong() - sum.path("usedBytes").asLong();
+        table.row(
+            "(" + sum.path("diskClass").asText() + ")",
+            size(sum, "capacityBytes"),
+            size(sum, "usedBytes"),
+            new ByteSize(Math.max(0, free)).toString(),
+            "-",
+            "-");
+      }
+    }
     return table;
   }
 

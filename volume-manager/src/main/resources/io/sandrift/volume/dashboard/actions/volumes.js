@@ -11,6 +11,7 @@ import { checkField, choiceField, textField } from "./fields.js";
 
 const COPIES = asChoices([1, 2, 3]);
 const SIZE_RANGE = [2 ** 20, 2 ** 46];
+const ANY_HINT = "With any, its data may move between fast and slow disks.";
 
 export const getVolume = (name) => get(`/v1/volumes/${name}`);
 
@@ -47,11 +48,8 @@ const cacheField = (value) =>
   });
 
 async function diskClassField(value) {
-  const names = (await get("/v1/disks")).classes.map(({ diskClass }) => diskClass);
-  return choiceField("diskClass", "Disk class", asChoices(["any", ...names, value]), {
-    value,
-    hint: "With any, its data may move between fast and slow disks.",
-  });
+  const names = ((await get("/v1/disks")).classes ?? []).map(({ diskClass }) => diskClass);
+  return choiceField("diskClass", "Disk class", asChoices(["any", ...names, value]), { value, hint: ANY_HINT });
 }
 
 async function create(spec) {
@@ -84,12 +82,13 @@ export const createVolume = {
       }),
       await classField("default"),
       cacheField("auto"),
-      await diskClassField("any"),
+      textField("diskClass", "Disk class", { value: "any", suggestions: ["any", "ssd", "hdd"], hint: ANY_HINT }),
       checkField("open", "Open it to every host"),
       checkField("multipath", "Its hosts run multipathing"),
     ],
     async plan({ name, wanted, replicas, serviceClass, cacheMode, diskClass, open, multipath }) {
       const cache = cacheMode !== "auto" && { cacheMode };
+      const pinned = diskClass !== "any" && { diskClass };
       const sizeBytes = volumeSize(await parseSize(wanted), 512);
       const { promised, warnings } = await promising(sizeBytes * replicas);
       const flags = {
@@ -97,7 +96,7 @@ export const createVolume = {
         replicas,
         "service-class": serviceClass !== "default" && serviceClass,
         "cache-mode": cache && cacheMode,
-        "disk-class": diskClass !== "any" && diskClass,
+        "disk-class": pinned && diskClass,
         open,
         multipath,
       };
@@ -107,7 +106,7 @@ export const createVolume = {
         notes: [replicas === "1" && "With one replica, the volume is unavailable while any of its servers is down."],
         command: ["volume", "create", name, flags],
         run: () =>
-          create({ name, sizeBytes, replicas: Number(replicas), serviceClass, multipath, diskClass, ...cache, ...(open && { open }) }),
+          create({ name, sizeBytes, replicas: Number(replicas), serviceClass, multipath, ...pinned, ...cache, ...(open && { open }) }),
       };
     },
   }),

@@ -25,7 +25,7 @@ final class AlertSelection {
   static final Duration RESYNC_WAIT = Duration.ofMinutes(15);
 
   /** A critical alert is sent again this often. */
-  private static final Duration REMINDER = Duration.ofDays(1);
+  static final Duration REMINDER = Duration.ofDays(1);
 
   /** Each volume in these alerts has its own cause, so they are sent again when one joins. */
   private static final List<AlertType> TOLD_BY_VOLUME =

@@ -31,18 +31,22 @@ public record Message(
     return Stream.concat(opened.stream(), ended.stream()).toList();
   }
 
-  /** Whether it has only one alert's name, so that nothing more can be left out. */
+  /** Whether it has only one alert and was refused, so that it may go without its text. */
   boolean isBrief() {
     return id.endsWith(BRIEF);
   }
 
-  /** What replaces a message that was refused: its halves, or its only alert without the text. */
+  /** What replaces a message that was refused: its halves, or its only alert as a brief one. */
   List<Message> smaller() {
     List<Alert> all = alerts();
     int half = all.size() / 2;
     return half == 0
-        ? List.of(new Message(id + BRIEF, atMillis, brief(opened), brief(ended), false))
+        ? List.of(new Message(id + BRIEF, atMillis, opened, ended, false))
         : List.of(part(".1", all.subList(0, half)), part(".2", all.subList(half, all.size())));
+  }
+
+  Message withoutText() {
+    return new Message(id, atMillis, brief(opened), brief(ended), false);
   }
 
   private Message part(String suffix, List<Alert> some) {

@@ -34,6 +34,7 @@ public record Outbox(Map<String, Told> told, List<Message> messages, Attempt att
   private static final Duration ENDS_KEPT = Duration.ofDays(7);
   private static final Duration FIRST_RETRY = Duration.ofSeconds(5);
   private static final Duration LONGEST_RETRY = Duration.ofMinutes(2);
+  private static final int LAST_RESORT_EVERY = 16;
 
   /**
    * @param atMillis rises with each change, also if the servers' clocks differ
@@ -94,11 +95,14 @@ public record Outbox(Map<String, Told> told, List<Message> messages, Attempt att
             Comparator.comparingLong(Attempt::atMillis).thenComparing(Attempt::toString)));
   }
 
-  /** The open alerts of a message that never arrived are news again. */
+  /** The open alerts of a message that never arrived are news again. A reminder's stay told. */
   private static void untell(Message dropped, Map<String, Told> alerts) {
     for (Alert alert : dropped.opened()) {
       Told last = alerts.get(alert.key());
-      if (last != null && last.open && last.atMillis <= dropped.atMillis()) {
+      boolean isReminder =
+          alert.severity().equals("critical")
+              && dropped.atMillis() - alert.sinceMillis() >= AlertSelection.REMINDER.toMillis();
+      if (!isReminder && last != null && last.open && last.atMillis <= dropped.atMillis()) {
         alerts.put(alert.key(), new Told(last.alert, false, last.atMillis + 1));
       }
     }
@@ -121,12 +125,20 @@ public record Outbox(Map<String, Told> told, List<Message> messages, Attempt att
   /** The oldest message. Brief ones may be refused for good, so they come last, and take turns. */
   @Nullable Message next() {
     List<Message> waiting = waiting();
-    return waiting.isEmpty()
-        ? null
-        : waiting.stream()
-            .filter(message -> !message.isBrief())
-            .findFirst()
-            .orElse(waiting.get(attempt.failures % waiting.size()));
+    if (waiting.isEmpty()) {
+      return null;
+    }
+    int turn = attempt.failures % LAST_RESORT_EVERY + attempt.failures / LAST_RESORT_EVERY;
+    Message brief = waiting.get(turn % waiting.size());
+    return waiting.stream()
+        .filter(message -> !message.isBrief())
+        .findFirst()
+        .orElse(isLastResort() ? brief.withoutText() : brief);
+  }
+
+  /** True after three refusals, and then rarely: the receiver may refuse everything for a while. */
+  private boolean isLastResort() {
+    return attempt.error.startsWith(Delivery.REFUSED) && attempt.failures % LAST_RESORT_EVERY == 3;
   }
 
   /** Queues one message. Two servers that queue the same changes give it the same id. */
@@ -160,7 +172,10 @@ public record Outbox(Map<String, Told> told, List<Message> messages, Attempt att
     List<Message> changed = new ArrayList<>();
     if (message != null && isDelivered) {
       changed.add(message.asDelivered());
-    } else if (message != null && error.startsWith(Delivery.REFUSED) && !message.isBrief()) {
+    } else if (message != null
+        && error.startsWith(Delivery.REFUSED)
+        && !message.isBrief()
+        && (waiting().size() < MOST_MESSAGES / 4 || isLastResort())) {
       changed.add(message.asDelivered());
       changed.addAll(message.smaller());
     }
@@ -186,7 +201,9 @@ public record Outbox(Map<String, Told> told, List<Message> messages, Attempt att
         : next != null
             && (attempt.failures == 0
                 || mayRetry
-                || (attempt.error.startsWith(Delivery.REFUSED) && !next.isBrief()));
+                || (attempt.error.startsWith(Delivery.REFUSED)
+                    && !next.isBrief()
+                    && next.atMillis() > attempt.atMillis));
   }
 
   private long retryMillis() {

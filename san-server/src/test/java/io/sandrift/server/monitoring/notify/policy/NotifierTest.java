@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class NotifierTest {
@@ -189,8 +190,39 @@ class NotifierTest {
   void anAlertWhoseTextIsRefusedArrivesWithoutIt() {
     cluster.isRefused = alert -> alert.summary().equals("trouble");
     cluster.open(STORE_FULL, "b");
-    cluster.run(60);
+    cluster.run(120);
     assertThat(cluster.messages()).containsExactly("+StoreFull/b");
+  }
+
+  @Test
+  void aReceiverThatRefusesEverythingIsNotFlooded() {
+    AtomicInteger attempts = new AtomicInteger();
+    cluster.isRefused = alert -> attempts.incrementAndGet() > 0;
+    for (int i = 0; i < 60; i++) {
+      cluster.open(STORE_FULL, "s" + i);
+    }
+    cluster.run(600);
+    assertThat(attempts).hasValueBetween(2, 12);
+  }
+
+  @Test
+  void anAlertKeepsItsTextThroughAPassingRefusal() {
+    cluster.isRefused = alert -> true;
+    cluster.open(STORE_FULL, "b");
+    cluster.run(600);
+    cluster.isRefused = alert -> false;
+    cluster.run(600);
+    assertThat(cluster.received.get(0).message().opened().get(0).summary()).isEqualTo("trouble");
+  }
+
+  @Test
+  void anAlertStaysToldWhenItsReminderIsDropped() {
+    Changes reminder = new Changes(List.of(cluster.alert(STORE_FULL, "b")), List.of());
+    long day = Outbox.MESSAGES_KEPT.toMillis();
+    long at = cluster.now.toEpochMilli() + day;
+    Outbox later =
+        Outbox.EMPTY.withMessage("hook", reminder, at).merged(Outbox.EMPTY, at + 2 * day);
+    assertThat(later.told().values()).singleElement().matches(Outbox.Told::open);
   }
 
   @Test
