@@ -24,11 +24,17 @@ final class DiskGauge {
   /** A copy with fewer accesses a second is forgotten. */
   private static final double COLD = 0.02;
 
+  /**
+   * So is one that gets none where this many were due: a burst that is over is no reason to move.
+   */
+  private static final double MISSED_ACCESSES = 8;
+
   /** Accesses and the time that they took, both fading. So a copy's first rate is right at once. */
   static final class Heat {
     private double reads;
     private double writes;
     private double seconds;
+    private boolean isUsed;
 
     double reads() {
       return reads / Math.max(1, seconds);
@@ -81,6 +87,11 @@ final class DiskGauge {
     }
     double fade = Math.exp(-Math.min(seconds, SMOOTHING_SECONDS) / SMOOTHING_SECONDS);
     for (Heat heat : heats.values()) {
+      if (!heat.isUsed && heat.sum() * seconds > MISSED_ACCESSES) {
+        heat.reads = 0;
+        heat.writes = 0;
+      }
+      heat.isUsed = false;
       heat.reads *= fade;
       heat.writes *= fade;
       heat.seconds = (heat.seconds + seconds) * fade;
@@ -105,6 +116,7 @@ final class DiskGauge {
     for (int p = 0; counts != null && p < counts.reads().length; p++) {
       if (counts.reads()[p] + counts.writes()[p] > 0) {
         Heat heat = heats.computeIfAbsent(new PartitionId(id, p), first -> new Heat());
+        heat.isUsed = true;
         heat.reads += counts.reads()[p];
         heat.writes += counts.writes()[p];
       }
