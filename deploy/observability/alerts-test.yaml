@@ -282,3 +282,23 @@ tests:
               summary: "s1:8480 can't reach ZooKeeper"
               description: "Mounted volumes are served, but logins, failovers and all changes wait. Start ZooKeeper, or mend the network."
               runbook: docs/operating.md#zookeeper-is-away
+
+  - name: high pressure counts only once the servers call it saturation
+    interval: 1m
+    input_series:
+      - series: sandrift_pressure_ratio{job="sandrift", instance="s1:8480"}
+        values: "1x30"
+      - series: sandrift_alerts{job="sandrift", instance="s1:8480", alert="Saturated"}
+        values: "0x20 1x9"
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: SandriftSaturated
+        exp_alerts: []
+      - eval_time: 25m
+        alertname: SandriftSaturated
+        exp_alerts:
+          - exp_labels: {severity: warning, job: sandrift, instance: "s1:8480"}
+            exp_annotations:
+              summary: "s1:8480 is saturated, at a pressure of 1"
+              description: "The part with the largest value in sandrift_pressure_part_ratio says which resource it is."
+              runbook: docs/operating.md#it-is-slow

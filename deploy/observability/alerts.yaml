@@ -1,5 +1,5 @@
 # Alert rules for Prometheus. Check: promtool check rules alerts.yaml; test: promtool test rules alerts-test.yaml.
-# Each names the part of the manual that says what to do. AlertRulesIT makes each fire by a real outage.
+# Each names the part of the manual that says what to do. AlertRulesIT makes all but SandriftSaturated fire by a real outage.
 groups:
   - name: sandrift
     rules:
@@ -64,8 +64,8 @@ groups:
           runbook: docs/operating.md#a-server-is-suspect
 
       - alert: SandriftSaturated
-        expr: sandrift_pressure_ratio > 0.9
-        for: 10m
+        expr: sandrift_pressure_ratio > 0.9 and on (job) sandrift_alerts{alert="Saturated"} > 0
+        for: 1m
         labels:
           severity: warning
         annotations:
@@ -224,7 +224,7 @@ groups:
           runbook: docs/operating.md#troubleshooting
 
       - alert: SandriftWarningAlert
-        expr: max by (job, alert) (sandrift_alerts{alert=~"BackupOverdue|BackupFailed|StandbyBehind|CertificateExpiring|ClockWrong|ZooKeeperMemberDown|ServerImpaired|DiskSlow|ServerSlow"}) > 0
+        expr: max by (job, alert) (sandrift_alerts{alert=~"BackupOverdue|BackupFailed|StandbyBehind|CertificateExpiring|ClockWrong|ZooKeeperMemberDown|ServerImpaired|DiskSlow|ServerSlow|RestartNeeded"}) > 0
         for: 1m
         labels:
           severity: warning

@@ -53,7 +53,7 @@ class AlertRulesIT {
   private static final List<String> ROTTEN = List.of("BlocksDamaged", "ChecksumErrors");
   private static final List<String> DIFFERING = List.of("CopiesDiffered");
   private static final List<String> BACKUPS_LOST = List.of("CriticalAlert", "WarningAlert");
-  private static final List<String> SLOW = List.of("LatencyHigh", "Saturated", "Imbalanced");
+  private static final List<String> SLOW = List.of("LatencyHigh", "Imbalanced");
   private static final List<String> HUNG = List.of("StoreStalled");
   private static final List<String> AFTER_A_HANG = List.of("FlushSlow");
   private static final List<String> GROWING = List.of("StoreFullSoon");
@@ -68,6 +68,9 @@ class AlertRulesIT {
           "ScheduleFailing");
   private static final List<String> ZOOKEEPER_LOST = List.of("ZooKeeperAway", "ServerSuspect");
   private static final List<String> ZOOKEEPER_RESTORED = List.of("CatalogOutdated");
+
+  /** The servers take ten minutes to raise this one, so alerts-test.yaml tests its rule. */
+  private static final List<String> SIMULATED = List.of("Saturated");
 
   private static final byte[] DATA = new byte[MIB];
   private static final Map<String, FaultyDisk> disks = new HashMap<>();
@@ -125,6 +128,7 @@ class AlertRulesIT {
                     DIFFERING,
                     BACKUPS_LOST,
                     SLOW,
+                    SIMULATED,
                     HUNG,
                     AFTER_A_HANG,
                     GROWING,

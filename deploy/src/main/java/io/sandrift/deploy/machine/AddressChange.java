@@ -5,9 +5,9 @@ import io.sandrift.load.ensemble.roster.Machine;
 import io.sandrift.load.ensemble.roster.RosterException;
 import io.sandrift.load.ensemble.roster.RosterZnodes;
 import io.sandrift.load.ensemble.roster.Seat;
-import io.sandrift.server.node.Node;
 import io.sandrift.server.node.member.AddressMoves;
 import io.sandrift.server.node.member.LocalNames;
+import io.sandrift.server.node.member.Site;
 import io.sandrift.server.node.setup.MachineState;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.settings.NodeSettings;
@@ -22,6 +22,8 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import org.apache.curator.framework.CuratorFramework;
@@ -39,12 +41,11 @@ record AddressChange(
   void run(boolean isToldEverywhere)
       throws IOException, GeneralSecurityException, SetupException, SettingsException {
     check();
-    boolean hasMoves = !moves.addresses().isEmpty();
-    if (hasMoves && !isToldEverywhere && local.directory.seats().size() > 1) {
-      stopAndTellOthers();
+    if (local.directory.seats().size() > 1) {
+      consultOthers(isToldEverywhere);
     }
     MachineState next = wanted;
-    if (hasMoves || !next.equals(before)) {
+    if (hasMoves() || !next.equals(before)) {
       local.stop();
       if (!next.names().equals(before.names())) {
         next = LocalNames.addTo(next);
@@ -73,6 +74,10 @@ record AddressChange(
     }
   }
 
+  private boolean hasMoves() {
+    return !moves.addresses().isEmpty();
+  }
+
   private void check() throws IOException, SettingsException {
     List<String> known = local.directory.seats().stream().map(Seat::address).toList();
     requireOwn(wanted.machine().address(), "--address or --moved");
@@ -87,16 +92,15 @@ record AddressChange(
     NodeSettings settings = local.options.settings(wanted);
     try {
       moves.check(known);
-      if (!wanted.machine().witness()) {
-        Node.checkSharedAddresses(settings);
-      }
     } catch (IllegalArgumentException e) {
       throw new CommandFailure(ExitCode.CONFLICT, String.valueOf(e.getMessage()), e);
-    } catch (SetupException e) {
-      throw new CommandFailure(
-          ExitCode.CONFLICT,
-          e.getMessage() + ". --group-portal and --group-admin change these addresses",
-          e);
+    }
+    if (!wanted.machine().witness()) {
+      GroupOptions.requireUsable(
+          settings, !wanted.cluster().groupAdmin().equals(before.cluster().groupAdmin()));
+    }
+    if (!wanted.machine().equals(before.machine()) && !known.contains(wanted.machine().address())) {
+      PlaceOptions.requireFreePorts(wanted.machine());
     }
   }
 
@@ -118,25 +122,83 @@ record AddressChange(
     }
   }
 
-  /** Changes the roster, which the leader then makes ZooKeeper's configuration. */
-  private void stopAndTellOthers() throws IOException, SetupException {
-    Machine self = before.machine();
-    local.tell("Telling the other machines.");
+  /** Refuses what would harm a running ensemble, and tells it of this machine's new address. */
+  private void consultOthers(boolean isToldEverywhere) throws IOException, SetupException {
+    Machine self = wanted.machine();
+    local.tell("Asking the other machines.");
     try (CuratorFramework client = local.client(before)) {
+      if (!LocalMachine.connects(client)) {
+        if (hasMoves() && !isToldEverywhere) {
+          throw noMajority();
+        }
+        return;
+      }
       RosterZnodes znodes = new RosterZnodes(client);
-      boolean isOnlyVoter =
-          local.directory.seats().stream()
-              .noneMatch(seat -> seat.voter() && seat.number() != self.number());
-      if (isOnlyVoter || !LocalMachine.connects(client) || isNeeded(LocalMachine.require(znodes))) {
+      EnsembleState ensemble = LocalMachine.require(znodes);
+      // An interrupted change may have left another address in the roster alone.
+      boolean isMove =
+          hasMoves()
+              || !ensemble
+                  .roster()
+                  .withAddress(self.number(), self.address())
+                  .equals(ensemble.roster());
+      if (isMove) {
+        requireMovable(
+            ensemble,
+            Site.table(client).read(Site.KEY).map(Site::names).orElse(Map.of()).keySet(),
+            moves,
+            self);
+      }
+      if (isMove && !isToldEverywhere) {
+        if (isNeeded(ensemble)) {
+          throw noMajority();
+        }
+        local.stop();
+        awaitGone(znodes);
+        // The leader then makes the roster ZooKeeper's configuration.
+        znodes.update(roster -> roster.withAddress(self.number(), self.address()));
+      } else if (!isMove
+          && !wanted.equals(before)
+          && ensemble.voters().size() > 1
+          && isNeeded(ensemble)) {
         throw new CommandFailure(
             ExitCode.CONFLICT,
-            "without this machine, no majority of the voters answers. Start the others, or run this on every machine, with all addresses that have changed: sandrift cluster address --moved %s=%s"
-                .formatted(self.address(), wanted.machine().address()));
+            "this change restarts ZooKeeper here, and the other voters have no majority without it; start those that 'sandrift cluster members' shows as down");
       }
-      local.stop();
-      awaitGone(znodes);
-      znodes.update(moves::applyTo);
     }
+  }
+
+  /**
+   * Refuses moves that the running machines wouldn't follow.
+   *
+   * @param upgraded the names of the machines that would apply a move as ZooKeeper's leader
+   */
+  static void requireMovable(
+      EnsembleState ensemble, Set<String> upgraded, AddressMoves moves, Machine self) {
+    for (Machine other : ensemble.roster().machines()) {
+      if (other.number() == self.number() || !ensemble.runs(other)) {
+        continue;
+      }
+      if (!upgraded.contains(other.name())) {
+        throw new CommandFailure(
+            ExitCode.CONFLICT,
+            "machine %s runs an older version, which can't change addresses; upgrade it, and restart its sandrift-zookeeper"
+                .formatted(other.name()));
+      }
+      if (moves.addresses().containsKey(other.address())) {
+        throw new CommandFailure(
+            ExitCode.CONFLICT,
+            "machine %s still runs at %s; change its address there first, or stop the cluster before --moved"
+                .formatted(other.name(), other.address()));
+      }
+    }
+  }
+
+  private CommandFailure noMajority() {
+    return new CommandFailure(
+        ExitCode.CONFLICT,
+        "without this machine, no majority of the voters answers. Start the others, or run this on every machine, with all addresses that have changed: sandrift cluster address --moved %s=%s"
+            .formatted(before.machine().address(), wanted.machine().address()));
   }
 
   private boolean isNeeded(EnsembleState ensemble) {
@@ -163,7 +225,7 @@ record AddressChange(
       if (isLate) {
         throw new CommandFailure(
             ExitCode.CONFLICT,
-            "machine %s still runs at %s; if this is a clone of it, run 'sandrift cluster reset' here, then join"
+            "machine %s still runs at %s; if this is a clone of it, run 'sandrift cluster reset --force' here, then join"
                 .formatted(before.machine().name(), before.machine().address()));
       }
       LockSupport.parkNanos(Duration.ofMillis(500).toNanos());

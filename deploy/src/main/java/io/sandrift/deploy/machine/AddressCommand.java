@@ -104,11 +104,16 @@ final class AddressCommand implements Runnable {
     Map<String, String> pairs = new TreeMap<>();
     moved.forEach((from, to) -> pairs.put(PlaceOptions.ip(from), PlaceOptions.ip(to)));
     if (address != null) {
-      pairs.put(self.address(), PlaceOptions.own(address));
+      String own = PlaceOptions.own(address);
+      pairs.put(self.address(), own);
+      // After an interrupted change, the machine's seat may have another address.
+      local.directory.seats().stream()
+          .filter(seat -> seat.number() == self.number())
+          .forEach(seat -> pairs.put(seat.address(), own));
     }
-    pairs.entrySet().removeIf(pair -> pair.getKey().equals(pair.getValue()));
-    AddressMoves moves = new AddressMoves(pairs);
-    MachineState next = before.with(self.withAddress(moves.after(self.address())));
+    AddressMoves typed = new AddressMoves(pairs);
+    AddressMoves moves = typed.remaining(local.directory);
+    MachineState next = moves.applyToOwn(typed.applyToOwn(before));
     new AddressChange(local, before, group.applyTo(networks.applyTo(next)), moves)
         .run(!moved.isEmpty());
   }

@@ -33,7 +33,9 @@ import picocli.CommandLine.Spec;
     description = {
       "Give the dashboard and the admin API of all machines a certificate of your own, without a restart.",
       "",
-      "Callers get it when they use one of its host names. Those that use an IP address keep the cluster's certificate. Repeat this to renew it. Needs root."
+      "Callers get it when they use one of its host names. Those that use an IP address keep the cluster's certificate. Repeat this to renew it. Needs root.",
+      "",
+      "The private key is stored in ZooKeeper and on every machine, witnesses too. Use a key that serves nothing else."
     },
     mixinStandardHelpOptions = true,
     sortOptions = false,
@@ -112,6 +114,10 @@ final class CertificateCommand implements Runnable {
           ExitCode.USAGE,
           file
               + " has no host name as a subject alternative name; a certificate for IP addresses goes into the setting admin.tls.certificate");
+    }
+    if (names.stream().anyMatch(name -> name.startsWith("*."))) {
+      local.tell(
+          "Warning: every machine of the cluster gets this wildcard's key, and could pose as any site in that domain. Prefer a certificate for the cluster's names alone.");
     }
     store(local, PemFiles.text(pair));
     LocalMachine.print(

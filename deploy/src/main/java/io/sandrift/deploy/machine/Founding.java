@@ -3,6 +3,7 @@ package io.sandrift.deploy.machine;
 import io.sandrift.load.ensemble.roster.EnsembleState;
 import io.sandrift.load.ensemble.roster.Machine;
 import io.sandrift.load.ensemble.roster.Seat;
+import io.sandrift.server.node.member.AddressMoves;
 import io.sandrift.server.node.member.MachineKeys;
 import io.sandrift.server.node.member.Secrets;
 import io.sandrift.server.node.setup.ClusterDirectory;
@@ -54,6 +55,7 @@ final class Founding {
               authority, embedded.password().orElseGet(() -> Secrets.random(24)), secret));
       local.keys.renewIfDue(state);
       directory.setMemberDataAside();
+      AddressMoves.forget(directory);
       directory.saveSeats(List.of(new Seat(self.number(), self.address(), true)));
       if (!self.witness()) {
         embedded.retire(directory);

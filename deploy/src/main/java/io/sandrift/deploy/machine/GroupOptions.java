@@ -1,8 +1,11 @@
 package io.sandrift.deploy.machine;
 
 import io.sandrift.load.ensemble.roster.Machine;
+import io.sandrift.server.node.Node;
 import io.sandrift.server.node.setup.MachineSettings;
 import io.sandrift.server.node.setup.MachineState;
+import io.sandrift.server.node.setup.SetupException;
+import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
 import java.util.Collection;
@@ -63,6 +66,18 @@ final class GroupOptions {
           ExitCode.USAGE,
           (isPortalUsed ? "--group-portal" : "--group-admin")
               + " must be an unused address, because it moves between the machines");
+    }
+  }
+
+  /** Refuses a group portal, or a new shared admin address, that this server couldn't hold. */
+  static void requireUsable(NodeSettings settings, boolean isAdminNew) {
+    try {
+      Node.checkSharedAddresses(settings, isAdminNew);
+    } catch (SetupException e) {
+      throw new CommandFailure(
+          ExitCode.CONFLICT,
+          e.getMessage() + ". --group-portal and --group-admin change these addresses",
+          e);
     }
   }
 

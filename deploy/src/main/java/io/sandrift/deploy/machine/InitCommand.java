@@ -144,6 +144,7 @@ final class InitCommand implements Runnable {
             new MachineState.Cluster(UUID.randomUUID().toString(), portal, lifetime.toMillis()));
     state = LocalNames.addTo(group.applyTo(networks.applyTo(state)));
     GroupOptions.requireUnused(state, List.of());
+    GroupOptions.requireUsable(options.settings(state), true);
     return state;
   }
 

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import io.sandrift.load.ensemble.roster.EnsembleState;
 import io.sandrift.load.ensemble.roster.JoinRefusedException;
 import io.sandrift.load.ensemble.roster.Machine;
+import io.sandrift.server.node.member.AddressMoves;
 import io.sandrift.server.node.member.JoinClient;
 import io.sandrift.server.node.member.JoinMessages;
 import io.sandrift.server.node.member.JoinToken;
@@ -244,6 +245,7 @@ final class JoinCommand implements Runnable {
     try (Closeable noServer = embedded.lock()) {
       local.directory.save(state);
       local.directory.setMemberDataAside();
+      AddressMoves.forget(local.directory);
       local.keys.install(welcome.keys());
       local.keys.renewIfDue(state);
       local.directory.saveSeats(welcome.seats());

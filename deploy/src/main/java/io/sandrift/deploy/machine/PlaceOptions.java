@@ -57,7 +57,7 @@ final class PlaceOptions {
     if (!wanted.isEmpty() && !wanted.equals(kept)) {
       throw new CommandFailure(
           ExitCode.CONFLICT,
-          "this machine holds the data of server %s, which can't be renamed to %s; if it is a clone, or is to start over, run 'sandrift cluster reset' first"
+          "this machine holds the data of server %s, which can't be renamed to %s; to start over, run 'sandrift cluster reset' first, with --force on a clone"
               .formatted(kept, wanted));
     }
     String chosen = kept.isEmpty() ? hostName() : kept;
@@ -156,7 +156,7 @@ final class PlaceOptions {
   static CommandFailure setUpOtherwise(MachineState state) {
     return new CommandFailure(
         ExitCode.CONFLICT,
-        "this machine is in a cluster already, as %s%s at %s. 'sandrift cluster address' changes addresses and keeps the data; 'sandrift cluster reset' lets a clone, or a machine that was set up wrongly, start over"
+        "this machine is in a cluster already, as %s%s at %s. 'sandrift cluster address' changes addresses and keeps the data; 'sandrift cluster reset' lets it start over, with --force if it is a clone"
             .formatted(
                 state.machine().witness() ? "witness " : "",
                 state.machine().name(),

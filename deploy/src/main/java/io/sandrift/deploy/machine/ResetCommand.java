@@ -52,7 +52,11 @@ import picocli.CommandLine.Spec;
       "6:this user may not do it"
     },
     footerHeading = "%nExamples:%n",
-    footer = {"  sandrift cluster reset", "  sandrift cluster reset --yes"})
+    footer = {
+      "  sandrift cluster reset",
+      "  sandrift cluster reset --yes",
+      "  sandrift cluster reset --force --yes"
+    })
 final class ResetCommand implements Runnable {
 
   private static final String ASIDE = "before-reset-";
@@ -70,7 +74,7 @@ final class ResetCommand implements Runnable {
   @Option(
       names = "--force",
       description =
-          "Also if the machine wasn't removed first. Its cluster loses its vote and its copies.")
+          "Needed on a clone. On a member that wasn't removed first, the cluster loses that vote and those copies.")
   private boolean isForced;
 
   @Mixin private MachineOptions options;
@@ -152,20 +156,28 @@ final class ResetCommand implements Runnable {
     }
   }
 
-  /** A clone is known by its lack of the original's address. */
+  /** A clone can't be told from a member whose interface is down. */
   private static void requireUnneeded(LocalMachine local, MachineState state) {
     Machine self = state.machine();
     if (state.obstacle().isPresent()) {
       return;
     }
     if (!PlaceOptions.isOwn(self.address())) {
-      local.tell(
-          "Note: if this is no clone, but %s itself at a new address, 'sandrift cluster address' keeps its data."
-              .formatted(self.name()));
-    } else if (!local.directory.otherMembers(self).isEmpty()) {
       throw new CommandFailure(
           ExitCode.CONFLICT,
-          "the cluster counts on this machine; run 'sandrift server remove %s' first, and wait until the machine has stopped. To give up the whole cluster, add --force"
+          "this machine hasn't the address %s of member %s. If it is that member, bring the interface up, or run 'sandrift cluster address'; if it is a clone, add --force"
+              .formatted(self.address(), self.name()));
+    }
+    if (local.directory.seats().isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.CONFLICT,
+          "%s can't be read, so the cluster may count on this machine; start sandrift-zookeeper, which writes it again, or add --force"
+              .formatted(local.directory.seatsFile()));
+    }
+    if (!local.directory.otherMembers(self).isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.CONFLICT,
+          "the cluster counts on this machine; run 'sandrift server remove %s' first, and wait until the machine has stopped. On a clone, or to give up the whole cluster, add --force"
               .formatted(self.name()));
     }
   }

@@ -60,9 +60,11 @@ final class GroupPortals {
   private final List<GroupPortal> elected = new CopyOnWriteArrayList<>();
 
   /**
+   * @param mustHoldAdmin false to leave to the other servers an admin address that this one can't
+   *     hold
    * @throws SetupException if this server couldn't hold one of them
    */
-  GroupPortals(NodeSettings settings) throws SetupException {
+  GroupPortals(NodeSettings settings, boolean mustHoldAdmin) throws SetupException {
     List<HostPort> portals = settings.get(ServerSettings.PORTALS_GROUP);
     List<HostPort> forwarded = settings.get(ServerSettings.PORTALS_GROUP_LISTEN);
     if (!forwarded.isEmpty() && forwarded.size() != portals.size()) {
@@ -93,7 +95,10 @@ final class GroupPortals {
       try {
         addAdmin(settings, admin);
       } catch (IOException e) {
-        throw new SetupException("admin.group " + admin + ": " + e.getMessage(), e);
+        if (mustHoldAdmin) {
+          throw new SetupException("admin.group " + admin + ": " + e.getMessage(), e);
+        }
+        LOG.warn("This server leaves admin.group {} to the others: {}", admin, e.getMessage());
       }
     }
   }

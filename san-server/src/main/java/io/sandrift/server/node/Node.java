@@ -91,8 +91,9 @@ public final class Node implements AutoCloseable {
    *
    * @throws SetupException saying what is missing
    */
-  public static void checkSharedAddresses(NodeSettings settings) throws SetupException {
-    var unused = new GroupPortals(settings);
+  public static void checkSharedAddresses(NodeSettings settings, boolean mustHoldAdmin)
+      throws SetupException {
+    var unused = new GroupPortals(settings, mustHoldAdmin);
   }
 
   /** Stops everything, in the reverse order. May be called twice. */

@@ -42,7 +42,7 @@ final class TargetPortals implements AutoCloseable {
 
   TargetPortals(NodeSettings settings) throws SetupException {
     this.settings = settings;
-    this.group = new GroupPortals(settings);
+    this.group = new GroupPortals(settings, false);
     this.server =
         new TargetServer(
             targets, targetLimits(settings), sessionLimits(settings), loginSettings(settings));

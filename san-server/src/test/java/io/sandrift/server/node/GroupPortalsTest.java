@@ -1,5 +1,6 @@
 package io.sandrift.server.node;
 
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sandrift.server.node.setup.SetupException;
@@ -7,6 +8,7 @@ import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.SettingsReader;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -29,8 +31,19 @@ class GroupPortalsTest {
             .environment(
                 Map.of("SANDRIFT_PORTALS_GROUP", group, "SANDRIFT_PORTALS_GROUP_" + setting, value))
             .conclude();
-    assertThatThrownBy(() -> new GroupPortals(settings))
+    assertThatThrownBy(() -> new GroupPortals(settings, false))
         .isInstanceOf(SetupException.class)
         .hasMessageContaining(why);
+  }
+
+  @Test
+  void anAdminAddressInAnotherNetworkFailsTheCheckButNotTheStart() throws Exception {
+    NodeSettings settings =
+        new SettingsReader()
+            .environment(Map.of("SANDRIFT_ADMIN_GROUP", "198.51.100.77:8480"))
+            .conclude();
+    assertThatThrownBy(() -> Node.checkSharedAddresses(settings, true))
+        .hasMessageContaining("admin.group");
+    assertThatCode(() -> new GroupPortals(settings, false)).doesNotThrowAnyException();
   }
 }

@@ -132,7 +132,7 @@ public record Roster(int nextNumber, List<Machine> machines, List<Invitation> in
       if (running.contains(known.number())) {
         throw new JoinRefusedException(
             false,
-            "the name %s is taken by the running machine at %s; choose another with --name, after 'sandrift cluster reset' if this is a clone of it. If that is this machine, and it has only just stopped, repeat this in a minute"
+            "the name %s is taken by the running machine at %s; choose another with --name, after 'sandrift cluster reset --force' if this is a clone of it. If that is this machine, and it has only just stopped, repeat this in a minute"
                 .formatted(known.name(), known.address()));
       }
       if (!mayReplace && !(known.witness() && joiner.witness())) {
@@ -150,6 +150,15 @@ public record Roster(int nextNumber, List<Machine> machines, List<Invitation> in
               .formatted(known.address(), known.name(), known.name()));
     }
     return false;
+  }
+
+  public Roster withAddress(int number, String address) {
+    return new Roster(
+        nextNumber,
+        machines.stream()
+            .map(each -> each.number() == number ? each.withAddress(address) : each)
+            .toList(),
+        invitations);
   }
 
   public Roster withLeaving(int number, boolean isLeaving) {

@@ -5,6 +5,7 @@ import io.sandrift.load.ensemble.roster.RosterZnodes;
 import io.sandrift.load.ensemble.roster.Seat;
 import io.sandrift.load.json.Json;
 import io.sandrift.server.node.setup.ClusterDirectory;
+import io.sandrift.server.node.setup.MachineState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +31,7 @@ public record AddressMoves(Map<String, String> addresses) {
         (from, to) -> {
           if (!known.contains(from) && !known.contains(to)) {
             throw new IllegalArgumentException(
-                "no machine has the address %s; the machines are at %s"
+                "no machine has the address %s; the machines are at %s. If one of these was mistyped, give --moved WRONG=RIGHT"
                     .formatted(from, String.join(", ", known)));
           }
           if (addresses.containsKey(to)
@@ -51,6 +52,34 @@ public record AddressMoves(Map<String, String> addresses) {
         roster.nextNumber(),
         roster.machines().stream().map(each -> each.withAddress(after(each.address()))).toList(),
         roster.invitations());
+  }
+
+  /** Moves a machine's own address, and the same one where hosts or administrators use it. */
+  public MachineState applyToOwn(MachineState state) {
+    MachineState.Networks networks = state.networks();
+    return state
+        .with(state.machine().withAddress(after(state.machine().address())))
+        .with(
+            new MachineState.Networks(
+                networks.hosts().stream().map(this::after).distinct().toList(),
+                after(networks.admin()),
+                networks.names()));
+  }
+
+  /** What is left to do after the waiting moves: A=C after a mistyped A=B becomes B=C. */
+  public AddressMoves remaining(ClusterDirectory directory) throws IOException {
+    AddressMoves earlier = waiting(directory);
+    List<String> known = directory.seats().stream().map(Seat::address).toList();
+    Map<String, String> left = new TreeMap<>(addresses);
+    left.keySet().retainAll(known);
+    addresses.forEach((from, to) -> left.putIfAbsent(earlier.after(from), to));
+    left.entrySet().removeIf(pair -> pair.getKey().equals(pair.getValue()));
+    return new AddressMoves(left);
+  }
+
+  /** Drops the waiting moves, which mean nothing to a machine that founds or joins anew. */
+  public static void forget(ClusterDirectory directory) throws IOException {
+    Files.deleteIfExists(file(directory));
   }
 
   private List<Seat> moved(List<Seat> seats) {

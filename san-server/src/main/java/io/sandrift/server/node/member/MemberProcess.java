@@ -94,7 +94,7 @@ public final class MemberProcess {
       LOG.info("Machine {} was removed from the cluster; its keys are erased", self.name());
     } catch (BindException e) {
       throw new SetupException(
-          "the ZooKeeper member can't listen at %s (%s). If this machine's address has changed, run 'sandrift cluster address'; if it is a clone, 'sandrift cluster reset'"
+          "the ZooKeeper member can't listen at %s (%s). If this machine's address has changed, run 'sandrift cluster address'; if it is a clone, 'sandrift cluster reset --force'"
               .formatted(self.address(), e.getMessage()),
           e);
     } catch (IOException | GeneralSecurityException e) {

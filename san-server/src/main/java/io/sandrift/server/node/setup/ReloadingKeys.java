@@ -33,6 +33,9 @@ final class ReloadingKeys extends X509ExtendedKeyManager {
 
   private final WatchedFiles<Map<String, KeyStore.PrivateKeyEntry>> named;
 
+  /** A machine's dashboard hides the root, which has no name limits, so that nobody imports it. */
+  private final boolean omitsRoot;
+
   /** The last few, by alias, so that a handshake gets a chain and a key that belong together. */
   private final NavigableMap<Long, KeyStore.PrivateKeyEntry> recent = new TreeMap<>();
 
@@ -47,6 +50,7 @@ final class ReloadingKeys extends X509ExtendedKeyManager {
       throws IOException, GeneralSecurityException {
     files = new WatchedFiles<>(List.of(certificate, key), () -> PemFiles.pair(certificate, key));
     named = new WatchedFiles<>(Stream.ofNullable(byName).toList(), () -> readNamed(byName));
+    omitsRoot = byName != null;
     recent.put(0L, files.get());
   }
 
@@ -98,7 +102,12 @@ final class ReloadingKeys extends X509ExtendedKeyManager {
 
   @Override
   public X509Certificate[] getCertificateChain(String alias) {
-    return Arrays.stream(entry(alias).getCertificateChain()).toArray(X509Certificate[]::new);
+    X509Certificate[] chain =
+        Arrays.stream(entry(alias).getCertificateChain()).toArray(X509Certificate[]::new);
+    X509Certificate last = chain[chain.length - 1];
+    boolean endsInRoot =
+        chain.length > 1 && last.getSubjectX500Principal().equals(last.getIssuerX500Principal());
+    return omitsRoot && endsInRoot ? Arrays.copyOf(chain, chain.length - 1) : chain;
   }
 
   @Override
