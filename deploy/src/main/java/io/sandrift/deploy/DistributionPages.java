@@ -63,7 +63,7 @@ final class DistributionPages {
             # Settings of a Sandrift server, read at its start. What is commented out has the value shown,
             # which is the default. Each setting is also an environment variable (SANDRIFT_LIMITS_SESSIONS)
             # and a flag (--limits-sessions); a flag is stronger than a variable, and that is stronger than
-            # this file. For a cluster, set server.id, portals and zookeeper.connect.
+            # this file. A cluster needs nothing here: run 'sandrift cluster init' or 'join'.
             """);
     for (Setting<?> setting : ServerSettings.all()) {
       file.append('\n');

@@ -67,7 +67,7 @@ import picocli.CommandLine.Spec;
     footer = {
       "  sandrift demo",
       "  sandrift volume create scratch --size 10GiB",
-      "  sandrift server --config /etc/sandrift.yaml",
+      "  sandrift server --config /etc/sandrift/sandrift.yaml",
       "  sandrift help volume"
     })
 public final class Sandrift implements Runnable {

@@ -8,9 +8,9 @@ import io.sandrift.client.DeviceUrl;
 import io.sandrift.client.Initiator;
 import io.sandrift.client.InitiatorOptions;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests one demo of three servers: its banner, the loss of a server, and its end. */
+/** Tests one demo of three servers: its banner, the loss of a server, its tour, and its end. */
 @Tag("S12")
 @Timeout(180)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -122,23 +122,23 @@ class ClusterDemoIT {
 
   @Test
   @Order(5)
-  void thePrintedCommandAddsAServer() throws Exception {
-    String script = "exec \"$@\" " + printed("  sandrift (server .*)").get(0);
-    List<String> shell = new ArrayList<>(List.of("sh", "-c", script, "sh"));
-    shell.addAll(Sandrift.command());
-    Process added =
-        new ProcessBuilder(shell)
-            .redirectErrorStream(true)
-            .redirectOutput(data.resolve("added.log").toFile())
-            .start();
-    try {
-      await()
-          .atMost(DEADLINE)
-          .pollInterval(Duration.ofMillis(500))
-          .untilAsserted(
-              () -> assertThat(Sandrift.runHere(admin(), 0, "server list")).contains("server-4"));
-    } finally {
-      added.destroyForcibly().waitFor();
+  @Timeout(600)
+  void theTourOfGettingStartedWorksAsWritten() throws Exception {
+    Files.createSymbolicLink(data.resolve("sandrift-data"), data.resolve("ann's data"));
+    Sandrift.runHere(admin(), 0, "policy set default adaptive --link auto");
+    await()
+        .atMost(DEADLINE)
+        .pollInterval(Duration.ofMillis(500))
+        .untilAsserted(
+            () -> assertThat(Sandrift.runHere(admin(), 0, "volume list")).contains("whole"));
+
+    try (DemoTour tour = new DemoTour(demo, admin(), data)) {
+      for (String command : GettingStarted.commands("A tour of the demo")) {
+        tour.type(command);
+      }
+
+      assertThat(Sandrift.runHere(admin(), 0, "volume map test")).contains("server-4");
+      assertThat(data.resolve("monday.export")).isNotEmptyFile();
     }
   }
 

@@ -58,6 +58,38 @@ class JoinIT {
     }
   }
 
+  /** Two machines, with directories for disks. Only the page's own program is run. */
+  @Test
+  @Tag("long")
+  void gettingStartedBuildsAClusterAsWritten() throws Exception {
+    Path disk = Files.createDirectories(a.config.resolveSibling("disks/d1"));
+    String token = "";
+    for (String written : GettingStarted.commands("Build a real cluster")) {
+      if (!written.startsWith("sandrift ")) {
+        continue;
+      }
+      String command =
+          written
+              .substring("sandrift ".length())
+              .replace("192.0.2.11", a.address)
+              .replace("192.0.2.100", c.address)
+              .replace("/srv/sandrift/*", disk + " --directory")
+              .replace("TOKEN", token);
+      if (command.startsWith("cluster init")) {
+        a.run(0, command + " --name a --config " + a.config);
+      } else if (command.startsWith("cluster token")) {
+        token = a.run(0, command + " --config " + a.config).lines().findFirst().orElseThrow();
+      } else if (command.startsWith("cluster join")) {
+        b.run(0, command + " " + b.place() + " --config " + b.config);
+      } else {
+        a.admin(command);
+      }
+    }
+
+    eventually(() -> assertThat(b.admin("volume list")).containsPattern("demo .*2/2"));
+    eventually(() -> assertThat(b.admin("cluster status")).contains("group portal " + c.address));
+  }
+
   @Test
   void aTokenAdmitsOneMachine() throws Exception {
     a.init();

@@ -2,6 +2,7 @@ package io.sandrift.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.server.monitoring.alert.AlertType;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.server.settings.Setting;
 import java.io.IOException;
@@ -38,15 +39,18 @@ class GuidesTest {
   /** A prompt, then perhaps variables for this command alone, then the program. */
   private static final Pattern COMMAND =
       Pattern.compile(
-          "^\\s*(?:[$#] )?(?:sudo )?(?:-u \\S+ )?((?:[A-Z_]+=\\S* )*)"
+          "^\\s*(?:[a-z]?[$#] )?(?:sudo |until )?(?:-u \\S+ )?((?:[A-Z_]+=\\S* )*)"
               + "(?:deploy/)?(?:bin/)?sandrift (\\S.*)$");
 
-  private static final Pattern INLINE = Pattern.compile("`sandrift ([^`]*)`");
+  private static final Pattern INLINE = Pattern.compile("`([^`\\n]+)`");
   private static final Pattern WORD = Pattern.compile("'([^']*)'|\"([^\"]*)\"|(\\S+)");
   private static final Pattern SCRIPT_VARIABLE = Pattern.compile("\\$[a-z]+");
   private static final Pattern LINK = Pattern.compile("\\[[^\\]]*\\]\\(([^)\\s]+)\\)");
   private static final Pattern CLASS = Pattern.compile("`(?:[a-z]+\\.)*((?:[A-Z][a-z0-9]+)+)`");
   private static final Pattern VARIABLE = Pattern.compile("SANDRIFT_[A-Z0-9_]*[A-Z0-9]");
+
+  /** Options of Helm and of Proxmox VE. */
+  private static final Set<String> OTHER_OPTIONS = Set.of("--set", "--sandrift-adopt");
 
   /** Variables that aren't settings: the launchers', the commands' and the tests'. */
   private static final Set<String> OTHER_VARIABLES =
@@ -85,8 +89,10 @@ class GuidesTest {
   }
 
   @TestFactory
-  Stream<DynamicTest> everyCommandThatTheProseNamesExists() throws IOException {
+  Stream<DynamicTest> everyCommandAndOptionThatTheProseNamesExists() throws IOException {
     return pages()
+        // These two name the options of the benchmarks' scripts.
+        .filter(page -> !page.endsWith("performance.md") && !page.endsWith("bench/README.md"))
         .map(
             page ->
                 DynamicTest.dynamicTest(
@@ -95,7 +101,7 @@ class GuidesTest {
                       List<String> unknown = new ArrayList<>();
                       Matcher inline = INLINE.matcher(Files.readString(page));
                       while (inline.find()) {
-                        if (!isCommand(inline.group(1))) {
+                        if (!exists(inline.group(1))) {
                           unknown.add(inline.group());
                         }
                       }
@@ -141,6 +147,13 @@ class GuidesTest {
                       }
                       assertThat(broken).isEmpty();
                     }));
+  }
+
+  @Test
+  void everyAlertHasAnEntryInTheManual() throws IOException {
+    String page = Files.readString(ROOT.resolve("docs/operating.md")).toUpperCase(Locale.ROOT);
+    assertThat(AlertType.values())
+        .allMatch(alert -> page.contains("`" + alert.name().replace("_", "") + "`"));
   }
 
   @Test
@@ -228,20 +241,42 @@ class GuidesTest {
     }
   }
 
-  /** Whether the words, up to what isn't a plain word, lead to a command or take its arguments. */
-  private static boolean isCommand(String words) {
+  /**
+   * Whether the program has the command and the options in a piece of code. Options without a
+   * command may be those of any command. Code that begins otherwise isn't the program's.
+   */
+  private static boolean exists(String code) {
+    List<String> words = List.of(code.replaceFirst("^sandrift ", "").split(" +", -1));
+    String first = words.get(0);
+    if (!code.startsWith("sandrift ")
+        && !SANDRIFT.getSubcommands().containsKey(first)
+        && (!first.startsWith("--") || OTHER_OPTIONS.contains(first))) {
+      return true;
+    }
     CommandLine at = SANDRIFT;
-    for (String word : words.strip().split("\\s+")) {
+    for (String word : words) {
       if (!word.matches("[a-z][a-z-]*") || at.getSubcommands().isEmpty()) {
-        return true;
+        break;
       }
       CommandLine next = at.getSubcommands().get(word);
       if (next == null) {
-        return !at.getCommandSpec().positionalParameters().isEmpty();
+        if (at.getCommandSpec().positionalParameters().isEmpty()) {
+          return false;
+        }
+        break;
       }
       at = next;
     }
-    return true;
+    CommandLine command = at;
+    return words.stream()
+        .filter(word -> word.startsWith("--"))
+        .allMatch(option -> hasOption(command, option.replaceFirst("=.*", "")));
+  }
+
+  private static boolean hasOption(CommandLine command, String option) {
+    return command.getCommandSpec().optionsMap().containsKey(option)
+        || command.getCommandSpec().negatedOptionsMap().containsKey(option)
+        || command.getSubcommands().values().stream().anyMatch(below -> hasOption(below, option));
   }
 
   private static boolean leadsSomewhere(Path page, String link) throws IOException {

@@ -52,7 +52,7 @@ import picocli.CommandLine.Spec;
     },
     footerHeading = "%nExamples:%n",
     footer = {
-      "  sandrift server --config /etc/sandrift.yaml",
+      "  sandrift server --config /etc/sandrift/sandrift.yaml",
       "  sandrift server --data-dir /srv/sandrift --portals 127.0.0.1:3260",
       "  SANDRIFT_LIMITS_SESSIONS=64 sandrift server",
       "  sandrift server --help-settings -o json"
