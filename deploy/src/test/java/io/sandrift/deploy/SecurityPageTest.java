@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Each answer to a threat that docs/security.md gives has tests, and they exist. */
+/** Each answer to a threat that docs/contributing/threats.md gives has tests, and they exist. */
 class SecurityPageTest {
 
   private static final Path ROOT = Path.of("..");
@@ -29,7 +29,7 @@ class SecurityPageTest {
     // The class of the methods that the table names without a class; null outside of
     // tables of threats.
     String usual = null;
-    for (String line : Files.readAllLines(ROOT.resolve("docs/security.md"))) {
+    for (String line : Files.readAllLines(ROOT.resolve("docs/contributing/threats.md"))) {
       List<String> cells = Stream.of(line.split("\\|", -1)).map(String::strip).toList();
       if (!line.startsWith("|")) {
         usual = null;
