@@ -176,6 +176,20 @@ class DataPlannerTest {
 
   @Test
   @Tag("D3")
+  void aDiskThatLeadsAllItsCopiesHandsRolesOverAndKeepsTheData() {
+    Volume volume = cluster.addVolume(1.5 * HALF, SMALL, 0, 6);
+    volume.partitions.stream()
+        .filter(copies -> copies.get(1).equals(cluster.disks.get(0)))
+        .forEach(Collections::reverse);
+
+    cluster.run(120);
+
+    assertThat(levers()).containsOnly(Lever.LEAD);
+    assertThat(volume.share()).isOne();
+  }
+
+  @Test
+  @Tag("D3")
   void anEmptyServerGetsItsShareAndNeverTwoCopiesOfAPartition() {
     for (int i = 0; i < 5; i++) {
       cluster.addVolume(1, SimulatedDisks.CAPACITY_BYTES / 25, 0, 6);

@@ -123,8 +123,8 @@ final class MoveRounds {
 
   private void search(Layout layout, MoveSearch search, boolean knowsHeat, Round round) {
     Predicate<Disk> isRelieved = disk -> knowsHeat && relieved.contains(disk.report.part());
-    if (round.now >= leadsStayUntil) {
-      search.spreadLeads(isRelieved.and(disk -> !disk.isSlow && disk.led > 1.5 * disk.heat));
+    if (knowsHeat && round.now >= leadsStayUntil && waitsForLeads(layout)) {
+      search.spreadLeads(MoveRounds::leadsTooMuch);
     }
     search.leaveSlowDisks(isRelieved.and(disk -> disk.isSlow));
     search.followClasses();
@@ -133,6 +133,16 @@ final class MoveRounds {
       relieved.clear();
     }
     search.evenSpace();
+  }
+
+  private boolean waitsForLeads(Layout layout) {
+    return layout.disks.stream().anyMatch(disk -> leadsTooMuch(disk) && overload(disk).hasLasted())
+        && layout.disks.stream().anyMatch(disk -> disk.busy() < MoveSearch.HALF_BUSY);
+  }
+
+  /** For example, a disk that is the primary of three of its four equally read copies. */
+  private static boolean leadsTooMuch(Disk disk) {
+    return !disk.isSlow && disk.led > 1.25 * disk.heat;
   }
 
   /** Logs one decision for each goal, and returns the shifts that the mode allows. */

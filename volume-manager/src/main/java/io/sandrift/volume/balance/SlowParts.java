@@ -118,13 +118,18 @@ final class SlowParts {
     double usual = usualRate(others, FRESH_SECONDS);
     if (reading.age() <= FRESH_SECONDS
         && SLOWER * Math.max(reading.rate(), reading.work()) < usual) {
-      if (history.trouble.hasLasted()) {
+      // Hosts queue at the worst disk, so the next one of a bad batch never keeps them for long.
+      if (history.trouble.hasLasted() || (reading.part().namesADisk() && hasSlowPart(kind))) {
         name(reading, usual, round);
       }
     } else if (reading.age() > Math.min(STALE_SECONDS, Math.max(FRESH_SECONDS, due))) {
       tests.add(reading.part());
       test(others, SECONDS_UNTIL_TEST);
     }
+  }
+
+  private boolean hasSlowPart(List<PartReading> kind) {
+    return kind.stream().anyMatch(each -> slow.containsKey(each.part()));
   }
 
   private void name(PartReading reading, double usual, Round round) {
