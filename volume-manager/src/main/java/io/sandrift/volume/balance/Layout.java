@@ -59,6 +59,10 @@ final class Layout {
     double speed;
     double heat;
     double led;
+
+    /** The reads that it would lead if all copies led equally often. */
+    double readShare;
+
     int arrivals;
     long arriving;
     long leaving;
@@ -135,6 +139,7 @@ final class Layout {
     disk.copies.add(copy);
     disk.heat += share - load.reads();
     disk.led += copy.led();
+    disk.readShare += share;
     holders.computeIfAbsent(Partition.of(load), first -> new ArrayList<>()).add(disk);
   }
 

@@ -142,7 +142,7 @@ final class MoveRounds {
 
   /** For example, a disk that is the primary of three of its four equally read copies. */
   private static boolean leadsTooMuch(Disk disk) {
-    return !disk.isSlow && disk.led > 1.25 * disk.heat;
+    return !disk.isSlow && disk.led - disk.readShare > disk.heat / 4;
   }
 
   /** Logs one decision for each goal, and returns the shifts that the mode allows. */
