@@ -25,7 +25,9 @@ class BlockDeviceTest {
 
   @Test
   void theFifthFieldCountsTheWrites() throws IOException {
-    Path stat = Files.writeString(directory.resolve("stat"), "      11  12  13  14  15  16\n");
+    Path stat =
+        Files.writeString(
+            directory.resolve("stat"), "      11  12  13  14  15  16  17  18  19  20  21\n");
 
     assertThat(new BlockDevice(stat).completedWrites()).hasValue(15);
   }

@@ -59,7 +59,8 @@ final class Frames {
     }
     frames.put("CALL", new CallFrame(9, "topic", text("request")));
     frames.put("PING", new PingFrame(0));
-    for (IoStatus status : EnumSet.complementOf(EnumSet.of(IoStatus.WRITES_LOST))) {
+    for (IoStatus status :
+        EnumSet.complementOf(EnumSet.of(IoStatus.WRITES_LOST, IoStatus.BUFFER_LOST))) {
       frames.put(
           "ANSWER-" + status,
           new AnswerFrame(
