@@ -358,10 +358,9 @@ public final class ServerSettings {
   public static final Setting<String> STORE_REPLACES =
       declare(
           "store.replaces",
-          SettingType.text(
-              "id", "the id of a data directory that is lost; empty: none is", PATH_OR_NONE),
+          SettingType.text("id", "the id of the lost data directory, or empty", PATH_OR_NONE),
           "",
-          "Data directory of this server that is lost for good and begun anew here, with zeros.");
+          "Lets the server start empty in place of a lost data directory; its data read as zeros.");
 
   public static final Setting<Integer> STORE_IO_THREADS =
       declare(

@@ -58,7 +58,8 @@ record AdaptiveRules(
       PolicyParameter.number(
           "enter", 1.15, 1.01, 10, "", "A server is hot above so many times the mean pressure.");
   private static final PolicyParameter LEAVE =
-      PolicyParameter.number("leave", 1.06, 1, 10, "", "And stays hot until it is below this.");
+      PolicyParameter.number(
+          "leave", 1.06, 1, 10, "", "A hot server stays hot above so many times the mean.");
   private static final PolicyParameter IDLE =
       PolicyParameter.number(
           "idle", 0.3, 0.05, 1, "", "A server is cold so far below the mean, as a share of it.");
@@ -81,10 +82,10 @@ record AdaptiveRules(
           "low", 0.15, 0, 1, "", "Nothing begins while all pressures are below this.");
   private static final PolicyParameter HIGH =
       PolicyParameter.number(
-          "high", 1.5, 0.1, 100, "", "Nothing begins while all pressures are above this,");
+          "high", 1.5, 0.1, 100, "", "With all pressures above this, 'high-enter' applies.");
   private static final PolicyParameter HIGH_ENTER =
       PolicyParameter.number(
-          "high-enter", 1.5, 1, 100, "", "unless one is above so many times the mean.");
+          "high-enter", 1.5, 1, 100, "", "Above 'high', moves begin at so many times the mean.");
   private static final PolicyParameter RESIDENCE =
       PolicyParameter.number(
           "residence",
@@ -98,10 +99,15 @@ record AdaptiveRules(
           "settle", 4, 0, 600, "s", "How long a session is there before its load is believed.");
   private static final PolicyParameter MOVES_PER_SECOND =
       PolicyParameter.number(
-          "moves-per-second", 3, 0.01, 1000, "/s", "Moves that may begin in the whole cluster, or");
+          "moves-per-second", 3, 0.01, 1000, "/s", "Moves that may begin in the whole cluster.");
   private static final PolicyParameter MOVE_SHARE =
       PolicyParameter.number(
-          "move-share", 0.005, 0, 0.1, "/s", "this share of all sessions, whichever is more.");
+          "move-share",
+          0.005,
+          0,
+          0.1,
+          "/s",
+          "Share of all sessions that may move, if that is more.");
   private static final PolicyParameter HORIZON =
       PolicyParameter.number(
           "horizon", 60, 1, 86_400, "s", "How long a move is taken to be of use.");

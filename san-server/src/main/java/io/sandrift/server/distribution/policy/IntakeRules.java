@@ -93,7 +93,7 @@ public record IntakeRules(
           "step", 0.5, 0.05, 60, "s", "How much later each next resource takes over.");
   static final PolicyParameter LONGEST =
       PolicyParameter.number(
-          "longest", 5, 0.1, 600, "s", "By time-out: that of a resource whose rating is 0.");
+          "longest", 5, 0.1, 600, "s", "With choice=timeout, the wait of a server rated 0.");
 
   static final List<PolicyParameter> PARAMETERS =
       List.of(CHOICE, THRESHOLD, HYSTERESIS, TENURE, SILENCE, STEP, LONGEST);

@@ -432,7 +432,7 @@ public final class ServerMetrics {
           "sandrift_volume_min_iops",
           "",
           "volume",
-          "The volume's min-iops, which guides placement; 0 for none.");
+          "The volume's min-iops, which the planner keeps; 0 for none.");
 
   public static final Metric GUARANTEED_IOPS =
       gauge(
