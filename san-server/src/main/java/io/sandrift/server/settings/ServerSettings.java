@@ -686,7 +686,7 @@ public final class ServerSettings {
           "repartition.auto-rebalance",
           SettingType.flag(),
           false,
-          "Move partitions without being asked: to servers that join, and away from pressure.");
+          "Give an empty server its share at once. The planner's mode then defaults to full.");
 
   public static final Setting<Duration> REPARTITION_AUTO_REBALANCE_INTERVAL =
       declare(
