@@ -285,9 +285,14 @@ class AlertRulesIT {
   @Test
   @Order(7)
   void aServerIsKilled() throws Exception {
+    run("balance set off"); // or new volumes would avoid the disk that was slow
+    awaitSilence(List.of("StoreFilling", "StoreFull"));
     single("only", MIB).close();
     cluster.createVolume(
         "strict", Map.of("sizeBytes", MIB, "partitions", 16, "replicas", 2, "minInSync", 2));
+    await()
+        .atMost(SOON)
+        .until(() -> cluster.get(cluster.server(1), "/v1/volumes/strict").contains("\"whole\""));
     awaitSilence(SERVER_LOST);
     Server lost = holderOf("only");
     lost.kill();
