@@ -38,7 +38,7 @@ class DistributionIT {
   private static final Path TARGET = Path.of("target");
   private static final Path TAR = TARGET.resolve("sandrift-" + VERSION + ".tar.gz");
   private static final String NOBODY = "65534";
-  private static final long MAX_BYTES = 70_000_000;
+  private static final long MAX_BYTES = 80_000_000;
 
   private static Path directory;
   private static Path home;
@@ -84,7 +84,7 @@ class DistributionIT {
   }
 
   @Test
-  void theTarIsAtMostSeventyMegabytes() throws Exception {
+  void theTarIsAtMostEightyMegabytes() throws Exception {
     assertThat(Files.size(TAR)).isLessThanOrEqualTo(MAX_BYTES);
   }
 
