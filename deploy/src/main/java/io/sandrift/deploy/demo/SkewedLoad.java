@@ -32,7 +32,7 @@ final class SkewedLoad implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(SkewedLoad.class);
 
   static final int CLIENTS = 18;
-  private static final int LINK_MBITS = 40;
+  private static final int LINK_MBITS = 10;
   static final List<String> SERVER_FLAGS =
       List.of("--load-simulated-link", Integer.toString(LINK_MBITS));
 
