@@ -270,6 +270,8 @@ class AlertRulesIT {
   @Test
   @Order(6)
   void aStoreFillsUp() throws Exception {
+    // The planner would relieve the full store, and keep later volumes off the disk that was slow.
+    run("balance set off");
     awaitSilence(FULL);
     try (BlockDevice volume = single("large", 4 * CAPACITY)) {
       for (int at = 0; at < CAPACITY; at += MIB) {
@@ -285,7 +287,6 @@ class AlertRulesIT {
   @Test
   @Order(7)
   void aServerIsKilled() throws Exception {
-    run("balance set off"); // or new volumes would avoid the disk that was slow
     awaitSilence(List.of("StoreFilling", "StoreFull"));
     single("only", MIB).close();
     cluster.createVolume(
