@@ -119,6 +119,12 @@ public final class BalanceAgent implements SlowCopies, AutoCloseable {
             || (others >= 2 && table.slowServers().contains(server)));
   }
 
+  @Override
+  public boolean isEitherSlow(PartitionId partition, ServerId other) {
+    return table.of(partition.volume(), partition.number(), local.self) != Standing.NORMAL
+        || table.of(partition.volume(), partition.number(), other) != Standing.NORMAL;
+  }
+
   /** Without one, a copy on a slow disk stays in its set until it has moved to another disk. */
   private boolean hasSpareServer(VolumeId id) {
     return local
@@ -308,6 +314,7 @@ public final class BalanceAgent implements SlowCopies, AutoCloseable {
                       < Math.min(volume.spec().replicas(), entry.replicas().size())
                   && entry.primary().equals(local.self)
                   && entry.replicas().stream()
+                      .filter(server -> !entry.inSync().contains(server))
                       .allMatch(server -> table.of(map.volume(), p, server) == Standing.NORMAL);
             });
   }

@@ -22,6 +22,12 @@ final class JoinScheduler {
   /** The maximum number of pieces in flight, which is enough for two joins. */
   static final int WINDOW = 16;
 
+  /** How many of those may wait for slow parts, which would otherwise soon hold all of them. */
+  static final int SLOW_WINDOW = 4;
+
+  private static final Comparator<Join> ORDER =
+      Comparator.<Join>comparingInt(join -> join.inSync).thenComparingLong(join -> join.number);
+
   private record Key(PartitionId partition, ServerId to) {}
 
   private static final class Join {
@@ -34,6 +40,7 @@ final class JoinScheduler {
     int busy;
 
     int pauses;
+    boolean isSlow;
 
     Join(Key key, int inSync, long number) {
       this.key = key;
@@ -44,15 +51,14 @@ final class JoinScheduler {
 
   private final ReplicaLoop loop;
   private final Map<Key, Join> joins = new HashMap<>();
-  private final TreeSet<Join> ready =
-      new TreeSet<>(
-          Comparator.<Join>comparingInt(join -> join.inSync)
-              .thenComparingLong(join -> join.number));
+  private final TreeSet<Join> ready = new TreeSet<>(ORDER);
+  private final TreeSet<Join> readyAndSlow = new TreeSet<>(ORDER);
   private final AtomicLong bytes = new AtomicLong();
   private volatile JoinPace pace = (volume, partition, to, count) -> 0;
   private volatile double bytesPerSecond;
   private long begun;
   private int underWay;
+  private int slowUnderWay;
   private long measuredBytes;
 
   JoinScheduler(ReplicaLoop loop) {
@@ -63,51 +69,70 @@ final class JoinScheduler {
     pace = newPace;
   }
 
-  /** See {@code ReplicaEnvironment.inTurn}. */
+  /**
+   * See {@code ReplicaEnvironment.inTurn}.
+   *
+   * @param isSlow whether the piece comes from a slow part, or goes to one
+   */
   void add(
-      PartitionId partition, ServerId to, int inSync, Consumer<Consumer<@Nullable Content>> copy) {
+      PartitionId partition,
+      ServerId to,
+      int inSync,
+      boolean isSlow,
+      Consumer<Consumer<@Nullable Content>> copy) {
     Join join =
         joins.computeIfAbsent(new Key(partition, to), key -> new Join(key, inSync, begun++));
     join.pieces.add(copy);
+    join.isSlow = isSlow;
     file(join);
     loop.soon(this::goOn);
   }
 
   private void file(Join join) {
+    ready.remove(join);
+    readyAndSlow.remove(join);
     if (join.pauses == 0 && !join.pieces.isEmpty()) {
-      ready.add(join);
-    } else {
-      ready.remove(join);
+      (join.isSlow ? readyAndSlow : ready).add(join);
     }
     if (join.busy == 0 && join.pieces.isEmpty()) {
       joins.remove(join.key, join);
     }
   }
 
+  private @Nullable Join next() {
+    Join fast = ready.isEmpty() ? null : ready.first();
+    Join slow = readyAndSlow.isEmpty() || slowUnderWay >= SLOW_WINDOW ? null : readyAndSlow.first();
+    return slow == null || (fast != null && ORDER.compare(fast, slow) < 0) ? fast : slow;
+  }
+
   private void goOn() {
-    while (underWay < WINDOW && !ready.isEmpty()) {
-      Join join = ready.first();
+    for (Join join = next(); join != null && underWay < WINDOW; join = next()) {
       PartitionId partition = join.key.partition();
       long wait = pace.untilTurn(partition.volume(), partition.number(), join.key.to());
       if (wait > 0) {
         join.busy++;
         pause(join, wait);
         file(join);
-        continue;
+      } else {
+        copyPiece(join);
       }
-      var copy = join.pieces.remove();
-      underWay++;
-      join.busy++;
-      file(join);
-      copy.accept(
-          sent ->
-              loop.soon(
-                  () -> copied(join, sent instanceof CopiedPart last ? last.bytesSoFar() : 0)));
     }
   }
 
-  private void copied(Join join, int count) {
+  private void copyPiece(Join join) {
+    var copy = join.pieces.remove();
+    boolean isSlow = join.isSlow;
+    underWay++;
+    slowUnderWay += isSlow ? 1 : 0;
+    join.busy++;
+    file(join);
+    copy.accept(sent -> loop.soon(() -> copied(join, isSlow, sent)));
+  }
+
+  private void copied(Join join, boolean wasSlow, @Nullable Content sent) {
+    int count = sent instanceof CopiedPart last ? last.bytesSoFar() : 0;
     underWay--;
+    slowUnderWay -= wasSlow ? 1 : 0;
     bytes.addAndGet(count);
     PartitionId partition = join.key.partition();
     long pause =

@@ -15,6 +15,11 @@ public interface SlowCopies {
    */
   boolean isAside(PartitionId partition, ServerId server, int others);
 
+  /** Whether this server's copy, or that of the other server, is on a slow part. */
+  default boolean isEitherSlow(PartitionId partition, ServerId other) {
+    return false;
+  }
+
   /** A server that shares replicas with this one has answered, as it does four times a second. */
   default void answeredAfter(ServerId server, long nanos) {}
 }

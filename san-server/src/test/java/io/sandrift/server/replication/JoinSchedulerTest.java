@@ -61,11 +61,28 @@ class JoinSchedulerTest {
     assertThat(begun).containsExactly(0, 1, 0);
   }
 
+  @Test
+  @Tag("D1")
+  void joinsOfASlowDiskLeaveRoomForOthers() {
+    IntStream.range(0, 100).forEach(p -> add(p, 1, true));
+    add(100, 2);
+    time.runPendingTasks();
+    ends.get(0).accept(null);
+    time.runPendingTasks();
+
+    assertThat(begun).containsExactly(0, 1, 2, 3, 100, 4);
+  }
+
   private void add(int partition, int inSync) {
+    add(partition, inSync, false);
+  }
+
+  private void add(int partition, int inSync, boolean isSlow) {
     turns.add(
         new PartitionId(VOLUME, partition),
         new ServerId("b"),
         inSync,
+        isSlow,
         ended -> {
           begun.add(partition);
           ends.add(ended);
