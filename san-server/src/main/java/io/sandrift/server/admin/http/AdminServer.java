@@ -207,7 +207,7 @@ public final class AdminServer implements AutoCloseable {
             HandlerType.HEAD, route.path(), context -> serve(context, route));
       }
     }
-    ProblemAnswers.install(config.routes);
+    ProblemAnswers.install(config);
   }
 
   private void serve(Context context, AdminRoutes.Route route) throws Exception {

@@ -1,5 +1,6 @@
 package io.sandrift.server.admin.http;
 
+import io.javalin.config.JavalinConfig;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.HttpResponseException;
@@ -7,6 +8,8 @@ import io.javalin.http.MethodNotAllowedResponse;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.VolumeRefusal;
 import io.sandrift.volume.lineage.LineageException;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +23,9 @@ final class ProblemAnswers {
 
   private ProblemAnswers() {}
 
-  static void install(RoutesConfig routes) {
+  static void install(JavalinConfig config) {
+    config.router.javaLangErrorHandler(ProblemAnswers::broke);
+    RoutesConfig routes = config.routes;
     routes.exception(Problem.class, (problem, context) -> answer(context, problem));
     routes.exception(
         CatalogException.class, (failure, context) -> answer(context, Problem.of(failure)));
@@ -33,9 +38,24 @@ final class ProblemAnswers {
         Exception.class,
         (failure, context) -> {
           log.error("{} {} failed", context.method(), context.path(), failure);
-          answer(
-              context, new Problem(500, "the server failed to carry this out; its log says why"));
+          answer(context, unexpected());
         });
+  }
+
+  private static Problem unexpected() {
+    return new Problem(500, "the server failed to carry this out; its log says why");
+  }
+
+  /** For example, a class is missing because the server's files were replaced. */
+  private static void broke(HttpServletResponse response, Error error) {
+    log.error("An admin request failed", error);
+    response.setStatus(500);
+    response.setContentType("application/problem+json");
+    try {
+      response.getOutputStream().println(unexpected().view().toString());
+    } catch (IOException e) {
+      log.debug("The client has left", e);
+    }
   }
 
   /** Javalin's own refusals: an unknown path, a wrong method, a body that is too long. */

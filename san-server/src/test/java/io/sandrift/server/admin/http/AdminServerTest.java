@@ -393,6 +393,12 @@ class AdminServerTest {
   }
 
   @Test
+  void aMissingClassIsAnsweredLikeAnyFailure() throws Exception {
+    volumes.error = new NoClassDefFoundError("secret");
+    assertThat(detail(send("GET", "/v1/volumes", null))).endsWith("its log says why");
+  }
+
+  @Test
   void theServerDescribesItself() throws Exception {
     JsonNode node = JSON.readTree(send("GET", "/v1/server", null).body());
     assertThat(node.path("id").asText()).isEqualTo("alpha");

@@ -38,6 +38,8 @@ public final class FakeVolumes implements VolumeCatalog, ServedVolumes, AllOpenL
   /** If set, every call of the catalog throws it. */
   volatile RuntimeException failure;
 
+  volatile Error error;
+
   @Override
   public Creation create(VolumeSpec spec) {
     check();
@@ -147,6 +149,9 @@ public final class FakeVolumes implements VolumeCatalog, ServedVolumes, AllOpenL
   }
 
   private void check() {
+    if (error != null) {
+      throw error;
+    }
     if (failure != null) {
       throw failure;
     }
