@@ -233,7 +233,7 @@ class ArchitectureTest {
                   "PeerQuestions",
                   "PeerAddressResolver",
                   "VolumeTargets",
-                  "ExtentStore",
+                  "IoThreads",
                   "StoreLayers"))
           .should()
           .dependOnClassesThat()

@@ -28,11 +28,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
@@ -50,12 +45,6 @@ public final class ExtentStore implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(ExtentStore.class);
 
-  /**
-   * How much I/O may wait for a thread; more of it is answered with UNAVAILABLE, and the initiator
-   * comes again.
-   */
-  private static final int MAX_WAITING_IO = 16 * 1024;
-
   /** More volumes than this share their locks, which take 12 KB a set. */
   private static final int LOCK_SETS = 64;
 
@@ -70,7 +59,7 @@ public final class ExtentStore implements AutoCloseable {
   private final SlotReclaimer reclaimer;
   private final Writeback writeback;
   private final Thread writebackThread;
-  private final ExecutorService ioThreads;
+  private final IoThreads ioThreads;
   private final IoDispatcher gate;
   private final InlineIo inline;
   private final MissedReads misses;
@@ -145,22 +134,8 @@ public final class ExtentStore implements AutoCloseable {
             });
     this.scrubber =
         new Scrubber(this::families, layer, directory.resolve("scrub"), InstantSource.system());
-    AtomicInteger count = new AtomicInteger();
-    ThreadPoolExecutor threads =
-        new ThreadPoolExecutor(
-            options.ioThreads(),
-            options.ioThreads(),
-            10,
-            TimeUnit.SECONDS,
-            new ArrayBlockingQueue<>(MAX_WAITING_IO),
-            work -> {
-              Thread thread = new Thread(work, "store-io-" + count.incrementAndGet());
-              thread.setDaemon(true);
-              return thread;
-            });
-    threads.allowCoreThreadTimeOut(true);
-    this.ioThreads = threads;
-    this.misses = new MissedReads(threads, System::nanoTime);
+    this.ioThreads = new IoThreads(options.ioThreads());
+    this.misses = new MissedReads(ioThreads, ioThreads::executeAtOnce, System::nanoTime);
   }
 
   /**
@@ -344,7 +319,7 @@ public final class ExtentStore implements AutoCloseable {
     ioThreads.shutdown();
     try {
       boolean isQuiet = inline.close(30);
-      if (!ioThreads.awaitTermination(30, TimeUnit.SECONDS) || !isQuiet) {
+      if (!ioThreads.awaitEnd(30) || !isQuiet) {
         LOG.warn("some I/O was still under way after 30 s; the disk may be failing");
       }
     } catch (InterruptedException e) {
@@ -440,7 +415,7 @@ public final class ExtentStore implements AutoCloseable {
     return List.copyOf(families.values());
   }
 
-  ExecutorService ioThreads() {
+  IoThreads ioThreads() {
     return ioThreads;
   }
 

@@ -33,14 +33,21 @@ final class MissedReads {
   }
 
   private final Executor threads;
+  private final Executor atOnce;
   private final LongSupplier nanoTime;
   private volatile boolean isDiskQuick = true;
 
   /** Guarded by this. */
   private List<Read> batch = new ArrayList<>();
 
-  MissedReads(Executor threads, LongSupplier nanoTime) {
+  /**
+   * @param atOnce for a slow disk's reads. In a queue they would hold up its writes, and a cache
+   *     that is short of memory would drop their data before their turn, so each would be read
+   *     twice.
+   */
+  MissedReads(Executor threads, Executor atOnce, LongSupplier nanoTime) {
     this.threads = threads;
+    this.atOnce = atOnce;
     this.nanoTime = nanoTime;
   }
 
@@ -53,9 +60,9 @@ final class MissedReads {
   void handOver() {
     List<Read> reads = take();
     if (isDiskQuick) {
-      execute(() -> serve(reads), reads);
+      execute(threads, () -> serve(reads), reads);
     } else {
-      reads.forEach(this::readAlone);
+      reads.forEach(read -> execute(atOnce, () -> await(read), List.of(read)));
     }
   }
 
@@ -77,7 +84,7 @@ final class MissedReads {
 
   /** Gives a read a thread of its own. */
   void readAlone(Read read) {
-    execute(() -> await(read), List.of(read));
+    execute(threads, () -> await(read), List.of(read));
   }
 
   private void await(Read read) {
@@ -86,7 +93,7 @@ final class MissedReads {
     isDiskQuick = nanoTime.getAsLong() - began <= QUICK_NANOS;
   }
 
-  private void execute(Runnable work, List<Read> reads) {
+  private static void execute(Executor threads, Runnable work, List<Read> reads) {
     try {
       threads.execute(work);
     } catch (RejectedExecutionException e) {

@@ -12,11 +12,12 @@ import org.junit.jupiter.api.Test;
 
 class MissedReadsTest {
   private final Queue<Runnable> handOffs = new ArrayDeque<>();
+  private final Queue<Runnable> atOnce = new ArrayDeque<>();
   private final List<String> ends = new ArrayList<>();
 
   @Test
   void oneThreadServesABatchAndHandsOnWhatIsStillMissing() {
-    MissedReads misses = new MissedReads(handOffs::add, () -> 0);
+    MissedReads misses = new MissedReads(handOffs::add, atOnce::add, () -> 0);
     assertThat(misses.add(read("late", false))).isTrue();
     assertThat(misses.add(read("early", true))).isFalse();
     misses.add(read("newest", false));
@@ -35,7 +36,8 @@ class MissedReadsTest {
   void onASlowDiskNoReadWaitsForAnother() {
     AtomicLong clock = new AtomicLong();
     MissedReads misses =
-        new MissedReads(handOffs::add, () -> clock.addAndGet(MissedReads.QUICK_NANOS + 1));
+        new MissedReads(
+            handOffs::add, atOnce::add, () -> clock.addAndGet(MissedReads.QUICK_NANOS + 1));
     misses.readAlone(read("slow", false));
     handOffs.remove().run();
     misses.add(read("a", true));
@@ -43,7 +45,7 @@ class MissedReadsTest {
 
     misses.handOver();
 
-    assertThat(handOffs).hasSize(2);
+    assertThat(atOnce).hasSize(2);
   }
 
   @Test
@@ -53,6 +55,7 @@ class MissedReadsTest {
             work -> {
               throw new RejectedExecutionException();
             },
+            atOnce::add,
             () -> 0);
     misses.add(read("a", true));
     misses.add(read("b", true));

@@ -1,0 +1,69 @@
+package io.sandrift.server.store;
+
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** The threads that wait for one disk. Idle ones end. Safe for all threads. */
+final class IoThreads implements Executor {
+
+  /**
+   * How much I/O may wait for a thread; more of it is answered with UNAVAILABLE, and the initiator
+   * comes again.
+   */
+  private static final int MAX_WAITING_IO = 16 * 1024;
+
+  static final int MAX_EXTRA_THREADS = 64;
+
+  private final AtomicInteger started = new AtomicInteger();
+  private final ThreadPoolExecutor usual;
+  private final ThreadPoolExecutor extra;
+
+  IoThreads(int count) {
+    this.usual = pool(count, count, new ArrayBlockingQueue<>(MAX_WAITING_IO));
+    this.extra = pool(0, MAX_EXTRA_THREADS, new SynchronousQueue<>());
+    extra.setRejectedExecutionHandler((work, full) -> usual.execute(work));
+  }
+
+  private ThreadPoolExecutor pool(int least, int most, BlockingQueue<Runnable> queue) {
+    ThreadPoolExecutor pool =
+        new ThreadPoolExecutor(
+            least,
+            most,
+            10,
+            TimeUnit.SECONDS,
+            queue,
+            work -> {
+              Thread thread = new Thread(work, "store-io-" + started.incrementAndGet());
+              thread.setDaemon(true);
+              return thread;
+            });
+    pool.allowCoreThreadTimeOut(true);
+    return pool;
+  }
+
+  @Override
+  public void execute(Runnable work) {
+    usual.execute(work);
+  }
+
+  /** Skips the queue, for work that only awaits what the disk has been asked for already. */
+  void executeAtOnce(Runnable work) {
+    extra.execute(work);
+  }
+
+  void shutdown() {
+    usual.shutdown();
+    extra.shutdown();
+  }
+
+  /** Returns false if some work hasn't ended in time. */
+  boolean awaitEnd(long seconds) throws InterruptedException {
+    return usual.awaitTermination(seconds, TimeUnit.SECONDS)
+        && extra.awaitTermination(seconds, TimeUnit.SECONDS);
+  }
+}
