@@ -99,6 +99,7 @@ class AlertRulesIT {
             "100",
             "--load-knee",
             "4");
+    run("balance set off"); // or the planner would relieve the slow disk and the full store
     prometheus =
         new RunningPrometheus(
             directory.resolve("prometheus"),
@@ -186,7 +187,7 @@ class AlertRulesIT {
     run("store scrub --no-wait");
 
     awaitFiring(DIFFERING);
-    run("volume delete split --yes --force");
+    run("volume delete split --yes --force --now");
   }
 
   @Test
@@ -270,8 +271,7 @@ class AlertRulesIT {
   @Test
   @Order(6)
   void aStoreFillsUp() throws Exception {
-    // The planner would relieve the full store, and keep later volumes off the disk that was slow.
-    run("balance set off");
+
     awaitSilence(FULL);
     try (BlockDevice volume = single("large", 4 * CAPACITY)) {
       for (int at = 0; at < CAPACITY; at += MIB) {
@@ -280,8 +280,11 @@ class AlertRulesIT {
     } catch (ScsiException full) {
       // The other volumes have taken some of the space.
     }
-    awaitFiring(FULL);
-    run("volume delete large --yes --force");
+    try {
+      awaitFiring(FULL);
+    } finally {
+      run("volume delete large --yes --force");
+    }
   }
 
   @Test

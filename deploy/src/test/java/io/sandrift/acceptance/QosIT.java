@@ -69,6 +69,7 @@ class QosIT {
               () -> JSON.readTree(cluster.get(server, "/v1/load")).findValuesAsText("liveness"),
               List.of("alive", "alive")::equals);
     }
+    sandrift(0, "balance set off"); // or the planner would move the volumes off the slow disk
     volume("db");
     volume("batch");
   }

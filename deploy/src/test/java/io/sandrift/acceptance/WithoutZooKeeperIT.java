@@ -84,7 +84,8 @@ class WithoutZooKeeperIT {
         long empty = storedBytes(a, "d2");
         zookeeper.stop();
         writeAll(db);
-        await().atMost(LIMIT).until(() -> storedBytes(a, "d2") > empty + MIB);
+        // The server acts by itself only once the planner's last orders have lapsed.
+        await().atMost(LIMIT.multipliedBy(2)).until(() -> storedBytes(a, "d2") > empty + MIB);
 
         // A write fails if it waits for ZooKeeper.
         await().during(Duration.ofSeconds(3)).atMost(LIMIT).untilAsserted(() -> writeAll(db));
