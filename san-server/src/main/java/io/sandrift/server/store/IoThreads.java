@@ -63,7 +63,8 @@ final class IoThreads implements Executor {
 
   /** Returns false if some work hasn't ended in time. */
   boolean awaitEnd(long seconds) throws InterruptedException {
+    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
     return usual.awaitTermination(seconds, TimeUnit.SECONDS)
-        && extra.awaitTermination(seconds, TimeUnit.SECONDS);
+        && extra.awaitTermination(end - System.nanoTime(), TimeUnit.NANOSECONDS);
   }
 }

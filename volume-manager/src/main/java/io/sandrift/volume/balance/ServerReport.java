@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param latePeers the servers that answer it much later than the others do
  * @param link the last test of its link to the other servers, in bytes; 0 if the server stalled
  * @param volumes those in use here: first those with a minimum, then the busiest
- * @param lacksCopies whether a partition that it leads lacks a copy, and no slow part is to blame
+ * @param lacksCopies whether a partition that it leads lacks a copy that isn't on a slow part
  */
 public record ServerReport(
     ServerId server,
