@@ -34,7 +34,7 @@ final class SlowDiskShow implements AutoCloseable {
   private static final int HEALTHY_ROUNDS = 2;
 
   /** The figures stop this many rounds after the last news. */
-  private static final int TOLD_ROUNDS = 17;
+  private static final int TOLD_ROUNDS = 30;
 
   private final Path marker;
   private final AdminRequests admin;
