@@ -9,6 +9,7 @@ import io.sandrift.server.hosting.VolumeCopies;
 import io.sandrift.server.hosting.snapshot.Snapshots;
 import io.sandrift.server.iscsi.access.ImportMarks;
 import io.sandrift.server.net.peer.Feature;
+import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.PendingCopy;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
@@ -30,6 +31,8 @@ public final class Clones implements VolumeCreation.Cloning, OperationSource {
 
   /** How long a completed copy stays among the operations, counted from its start. */
   private static final Duration LISTED = Duration.ofDays(7);
+
+  private static final Duration CATCH_UP_LIMIT = Duration.ofSeconds(2);
 
   private final Snapshots snapshots;
   private final CatalogMirror mirror;
@@ -106,14 +109,36 @@ public final class Clones implements VolumeCreation.Cloning, OperationSource {
             .toList());
   }
 
+  private boolean lacksSource(Volume clone) {
+    PendingCopy copy = clone.status().copy();
+    return copy != null && !copy.hasCopiedAll() && VolumeCopies.sourceOf(copy, mirror).isEmpty();
+  }
+
+  /**
+   * A copy that ends deletes its helper snapshot. So a missing source means failure only if the
+   * clone's record is read after that.
+   */
   private Operation operation(Volume clone) {
+    if (!lacksSource(clone)) {
+      return operation(clone, false);
+    }
+    try {
+      mirror.catchUp(CATCH_UP_LIMIT);
+    } catch (CatalogException unknown) {
+      return operation(clone, false);
+    }
+    Volume now = mirror.volume(clone.id()).orElse(clone);
+    return operation(now, lacksSource(now));
+  }
+
+  private static Operation operation(Volume clone, boolean hasFailed) {
     PendingCopy copy = clone.status().copy();
     String from = Views.origin(clone);
     if (copy == null) {
       return operation(clone, Operation.State.DONE, 1, "copied from " + from);
     }
     double progress = (double) copy.copiedBytes() / copy.sizeBytes();
-    if (!copy.hasCopiedAll() && VolumeCopies.sourceOf(copy, mirror).isEmpty()) {
+    if (hasFailed) {
       return operation(
           clone,
           Operation.State.FAILED,

@@ -3,8 +3,10 @@ package io.sandrift.server.hosting.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.load.ensemble.FreshZooKeeper;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.admin.volumes.Clones;
 import io.sandrift.server.hosting.trash.Trash;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
@@ -71,6 +73,30 @@ class HoldsTest {
     transitions.changeCopy(clone, copy -> copy.at(copy.sizeBytes()));
     deleteMonday();
     assertThat(snapshots()).isEmpty();
+  }
+
+  @Test
+  void aCloneThatHasJustReleasedItsOriginIsNotReportedAsFailed() {
+    Volume asListed = copy();
+    transitions.changeCopy(asListed, copy -> null);
+    deleteMonday();
+    assertThat(stateOfCopy(asListed)).isEqualTo("done");
+  }
+
+  @Test
+  void aCloneWhoseOriginIsDeletedDespiteItsHoldIsReportedAsFailed() {
+    Volume clone = copy();
+    lineages.delete(MONDAY);
+    assertThat(stateOfCopy(clone)).isEqualTo("failed");
+  }
+
+  private String stateOfCopy(Volume clone) {
+    mirror.catchUp();
+    return new Clones(null, mirror, null, null, any -> {}, CLOCK)
+        .addedTo(any -> JsonNodeFactory.instance.objectNode())
+        .apply(clone)
+        .at("/copy/state")
+        .asText();
   }
 
   @Test
