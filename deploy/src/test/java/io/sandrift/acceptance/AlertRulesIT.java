@@ -271,7 +271,6 @@ class AlertRulesIT {
   @Test
   @Order(6)
   void aStoreFillsUp() throws Exception {
-
     awaitSilence(FULL);
     try (BlockDevice volume = single("large", 4 * CAPACITY)) {
       for (int at = 0; at < CAPACITY; at += MIB) {

@@ -233,8 +233,7 @@ class ArchitectureTest {
                   "PeerQuestions",
                   "PeerAddressResolver",
                   "VolumeTargets",
-                  "IoThreads",
-                  "StoreLayers"))
+                  "IoThreads"))
           .should()
           .dependOnClassesThat()
           .belongToAnyOf(

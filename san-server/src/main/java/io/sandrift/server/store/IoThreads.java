@@ -19,17 +19,18 @@ final class IoThreads implements Executor {
 
   static final int MAX_EXTRA_THREADS = 64;
 
-  private final AtomicInteger started = new AtomicInteger();
   private final ThreadPoolExecutor usual;
   private final ThreadPoolExecutor extra;
 
   IoThreads(int count) {
-    this.usual = pool(count, count, new ArrayBlockingQueue<>(MAX_WAITING_IO));
-    this.extra = pool(0, MAX_EXTRA_THREADS, new SynchronousQueue<>());
+    this.usual = pool("store-io-", count, count, new ArrayBlockingQueue<>(MAX_WAITING_IO));
+    this.extra = pool("store-io-extra-", 0, MAX_EXTRA_THREADS, new SynchronousQueue<>());
     extra.setRejectedExecutionHandler((work, full) -> usual.execute(work));
   }
 
-  private ThreadPoolExecutor pool(int least, int most, BlockingQueue<Runnable> queue) {
+  static ThreadPoolExecutor pool(
+      String prefix, int least, int most, BlockingQueue<Runnable> queue) {
+    AtomicInteger started = new AtomicInteger();
     ThreadPoolExecutor pool =
         new ThreadPoolExecutor(
             least,
@@ -38,7 +39,7 @@ final class IoThreads implements Executor {
             TimeUnit.SECONDS,
             queue,
             work -> {
-              Thread thread = new Thread(work, "store-io-" + started.incrementAndGet());
+              Thread thread = new Thread(work, prefix + started.incrementAndGet());
               thread.setDaemon(true);
               return thread;
             });
@@ -51,7 +52,7 @@ final class IoThreads implements Executor {
     usual.execute(work);
   }
 
-  /** Skips the queue, for work that only awaits what the disk has been asked for already. */
+  /** Skips the queue, for the reads of a slow disk. */
   void executeAtOnce(Runnable work) {
     extra.execute(work);
   }

@@ -8,9 +8,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
@@ -31,7 +30,9 @@ final class StoreLayers implements AutoCloseable {
   private final FileLayer layer;
   private final IndexWriter writer;
   private final ResolvedCache cache = new ResolvedCache(Runtime.getRuntime().maxMemory() / 8);
-  private final ThreadPoolExecutor copyThreads;
+  private final ExecutorService copyThreads =
+      IoThreads.pool(
+          "store-copy-", COPY_THREADS, COPY_THREADS, new ArrayBlockingQueue<>(MAX_WAITING_COPIES));
   private volatile boolean isFormatRaised;
 
   /** Guarded by this. */
@@ -42,20 +43,6 @@ final class StoreLayers implements AutoCloseable {
     this.journalFile = directory.resolve("journal");
     this.layer = layer;
     this.writer = writer;
-    AtomicInteger count = new AtomicInteger();
-    this.copyThreads =
-        new ThreadPoolExecutor(
-            COPY_THREADS,
-            COPY_THREADS,
-            10,
-            TimeUnit.SECONDS,
-            new ArrayBlockingQueue<>(MAX_WAITING_COPIES),
-            work -> {
-              Thread thread = new Thread(work, "store-copy-" + count.incrementAndGet());
-              thread.setDaemon(true);
-              return thread;
-            });
-    copyThreads.allowCoreThreadTimeOut(true);
   }
 
   ResolvedCache cache() {

@@ -1,7 +1,6 @@
 package io.sandrift.server.admin.http;
 
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
@@ -23,13 +22,8 @@ final class JettyErrorHandler extends ErrorHandler {
       @Nullable String reason,
       @Nullable Throwable cause,
       Callback callback) {
-    response.getHeaders().put(HttpHeader.CONTENT_TYPE, "application/problem+json");
-    response.write(true, body(status, reason), callback);
-  }
-
-  private static ByteBuffer body(int status, @Nullable String reason) {
-    return ByteBuffer.wrap(
-        (problem(status, reason).view() + "\n").getBytes(StandardCharsets.UTF_8));
+    response.getHeaders().put(HttpHeader.CONTENT_TYPE, Problem.CONTENT_TYPE);
+    response.write(true, ByteBuffer.wrap(problem(status, reason).body()), callback);
   }
 
   static Problem problem(int status, @Nullable String reason) {

@@ -8,6 +8,7 @@ import io.sandrift.volume.catalog.CatalogRefusedException;
 import io.sandrift.volume.catalog.DamagedCatalogException;
 import io.sandrift.volume.catalog.VolumeRefusal;
 import io.sandrift.volume.lineage.LineageException;
+import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
@@ -20,6 +21,8 @@ public final class Problem extends RuntimeException {
 
   /** The prefix of problem types; docs/api.md lists the types. */
   public static final String TYPES = "urn:sandrift:problem:";
+
+  static final String CONTENT_TYPE = "application/problem+json";
 
   /** Matches the class name at the start of an exception's text, which users shouldn't see. */
   private static final Pattern CLASS_NAME =
@@ -87,6 +90,11 @@ public final class Problem extends RuntimeException {
   /** The machine-readable type. */
   public String type() {
     return type;
+  }
+
+  /** The body of an answer of {@link #CONTENT_TYPE}. */
+  byte[] body() {
+    return (view() + "\n").getBytes(StandardCharsets.UTF_8);
   }
 
   /** The problem in the JSON form of RFC 9457. */

@@ -10,7 +10,6 @@ import io.sandrift.volume.catalog.VolumeRefusal;
 import io.sandrift.volume.lineage.LineageException;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,9 +49,9 @@ final class ProblemAnswers {
   private static void broke(HttpServletResponse response, Error error) {
     log.error("An admin request failed", error);
     response.setStatus(500);
-    response.setContentType("application/problem+json");
+    response.setContentType(Problem.CONTENT_TYPE);
     try {
-      response.getOutputStream().println(unexpected().view().toString());
+      response.getOutputStream().write(unexpected().body());
     } catch (IOException e) {
       log.debug("The client has left", e);
     }
@@ -85,7 +84,7 @@ final class ProblemAnswers {
 
   private static void answer(Context context, Problem problem) {
     context.status(problem.status());
-    context.result((problem.view() + "\n").getBytes(StandardCharsets.UTF_8));
-    context.contentType("application/problem+json");
+    context.result(problem.body());
+    context.contentType(Problem.CONTENT_TYPE);
   }
 }
