@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -34,18 +35,19 @@ final class JoinScheduler {
     final Key key;
     final int inSync;
     final long number;
+    final BooleanSupplier isSlow;
     final Queue<Consumer<Consumer<@Nullable Content>>> pieces = new ArrayDeque<>();
 
     /** Pieces that are under way, or whose pause isn't over. */
     int busy;
 
     int pauses;
-    boolean isSlow;
 
-    Join(Key key, int inSync, long number) {
+    Join(Key key, int inSync, long number, BooleanSupplier isSlow) {
       this.key = key;
       this.inSync = inSync;
       this.number = number;
+      this.isSlow = isSlow;
     }
   }
 
@@ -72,18 +74,18 @@ final class JoinScheduler {
   /**
    * See {@code ReplicaEnvironment.inTurn}.
    *
-   * @param isSlow whether the piece comes from a slow part, or goes to one
+   * @param isSlow whether the join reads from a slow part now, or writes to one
    */
   void add(
       PartitionId partition,
       ServerId to,
       int inSync,
-      boolean isSlow,
+      BooleanSupplier isSlow,
       Consumer<Consumer<@Nullable Content>> copy) {
     Join join =
-        joins.computeIfAbsent(new Key(partition, to), key -> new Join(key, inSync, begun++));
+        joins.computeIfAbsent(
+            new Key(partition, to), key -> new Join(key, inSync, begun++, isSlow));
     join.pieces.add(copy);
-    join.isSlow = isSlow;
     file(join);
     loop.soon(this::goOn);
   }
@@ -92,7 +94,7 @@ final class JoinScheduler {
     ready.remove(join);
     readyAndSlow.remove(join);
     if (join.pauses == 0 && !join.pieces.isEmpty()) {
-      (join.isSlow ? readyAndSlow : ready).add(join);
+      (join.isSlow.getAsBoolean() ? readyAndSlow : ready).add(join);
     }
     if (join.busy == 0 && join.pieces.isEmpty()) {
       joins.remove(join.key, join);
@@ -100,6 +102,9 @@ final class JoinScheduler {
   }
 
   private @Nullable Join next() {
+    while (!ready.isEmpty() && ready.first().isSlow.getAsBoolean()) {
+      file(ready.first()); // it has turned slow while it waited
+    }
     Join fast = ready.isEmpty() ? null : ready.first();
     Join slow = readyAndSlow.isEmpty() || slowUnderWay >= SLOW_WINDOW ? null : readyAndSlow.first();
     return slow == null || (fast != null && ORDER.compare(fast, slow) < 0) ? fast : slow;
@@ -121,7 +126,7 @@ final class JoinScheduler {
 
   private void copyPiece(Join join) {
     var copy = join.pieces.remove();
-    boolean isSlow = join.isSlow;
+    boolean isSlow = readyAndSlow.contains(join);
     underWay++;
     slowUnderWay += isSlow ? 1 : 0;
     join.busy++;

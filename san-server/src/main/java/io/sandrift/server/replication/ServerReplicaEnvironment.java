@@ -189,7 +189,7 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
   @Override
   public void inTurn(
       PartitionId partition, ServerId to, int inSync, Consumer<Consumer<@Nullable Content>> copy) {
-    turns.add(partition, to, inSync, slowCopies.isEitherSlow(partition, to), copy);
+    turns.add(partition, to, inSync, () -> slowCopies.isEitherSlow(partition, to), copy);
   }
 
   @Override

@@ -62,7 +62,7 @@ final class MissedReads {
     if (isDiskQuick) {
       execute(threads, () -> serve(reads), reads);
     } else {
-      reads.forEach(read -> execute(atOnce, () -> await(read), List.of(read)));
+      reads.forEach(this::readAlone);
     }
   }
 
@@ -84,7 +84,7 @@ final class MissedReads {
 
   /** Gives a read a thread of its own. */
   void readAlone(Read read) {
-    execute(threads, () -> await(read), List.of(read));
+    execute(isDiskQuick ? threads : atOnce, () -> await(read), List.of(read));
   }
 
   private void await(Read read) {

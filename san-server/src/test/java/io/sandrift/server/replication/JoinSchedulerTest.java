@@ -25,6 +25,7 @@ class JoinSchedulerTest {
       new JoinScheduler(new ReplicaLoop(time.eventLoop(), Optional::empty));
   private final List<Integer> begun = new ArrayList<>();
   private final List<Consumer<Content>> ends = new ArrayList<>();
+  private int slowPartitions;
 
   @Test
   void fewestCopiesGoFirst() {
@@ -63,9 +64,10 @@ class JoinSchedulerTest {
 
   @Test
   @Tag("D1")
-  void joinsOfASlowDiskLeaveRoomForOthers() {
-    IntStream.range(0, 100).forEach(p -> add(p, 1, true));
+  void joinsOfADiskThatTurnsSlowLeaveRoomForOthers() {
+    IntStream.range(0, 100).forEach(p -> add(p, 1));
     add(100, 2);
+    slowPartitions = 100;
     time.runPendingTasks();
     ends.get(0).accept(null);
     time.runPendingTasks();
@@ -74,15 +76,12 @@ class JoinSchedulerTest {
   }
 
   private void add(int partition, int inSync) {
-    add(partition, inSync, false);
-  }
 
-  private void add(int partition, int inSync, boolean isSlow) {
     turns.add(
         new PartitionId(VOLUME, partition),
         new ServerId("b"),
         inSync,
-        isSlow,
+        () -> partition < slowPartitions,
         ended -> {
           begun.add(partition);
           ends.add(ended);

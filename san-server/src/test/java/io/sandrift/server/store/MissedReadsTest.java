@@ -45,7 +45,8 @@ class MissedReadsTest {
 
     misses.handOver();
 
-    assertThat(atOnce).hasSize(2);
+    misses.readAlone(read("c", false));
+    assertThat(atOnce).hasSize(3);
   }
 
   @Test
