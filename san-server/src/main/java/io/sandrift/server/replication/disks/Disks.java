@@ -23,6 +23,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -552,6 +553,8 @@ public final class Disks {
             .filter(p -> homes.diskOf(p) == Homes.NONE && map.entry(p).replicas().contains(self))
             .filter(p -> !mayBeElsewhere(spec, p, map.entry(p)))
             .boxed()
+            // Disks take turns, so in this order each gets its share of the primaries, too.
+            .sorted(Comparator.comparing(p -> !map.entry(p).primary().equals(self)))
             .toList();
     if (homeless.isEmpty()) {
       return;

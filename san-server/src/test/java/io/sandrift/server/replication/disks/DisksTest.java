@@ -32,6 +32,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -176,6 +177,25 @@ class DisksTest {
 
     assertThat(disks.open(SPEC, MAP).home(1).disk().isFirst()).isTrue();
     assertThat(saved).isEmpty();
+  }
+
+  @Test
+  @Tag("D3")
+  void eachDiskGetsItsShareOfThePrimaries() throws Exception {
+    disks.add(opened.get(2));
+    ServerId other = new ServerId("b");
+    List<PartitionEntry> entries =
+        IntStream.range(0, 16)
+            .mapToObj(
+                p -> PartitionEntry.first(p % 2 == 0 ? List.of(SELF, other) : List.of(other, SELF)))
+            .toList();
+    LineageSpec wide =
+        new LineageSpec(ID, SPEC.name(), SPEC.name(), false, 16L * UNIT, UNIT, 16, 2, 1, "");
+
+    SpreadLineage lineage = disks.open(wide, new PartitionMap(ID, 0, entries));
+
+    assertThat(IntStream.range(0, 8).filter(led -> lineage.diskOf(2 * led) == 1))
+        .hasSizeBetween(3, 5);
   }
 
   @Test
