@@ -102,6 +102,7 @@ final class SimulatedDisks {
   final List<Volume> volumes = new ArrayList<>();
   Mode mode;
   int shifts;
+  boolean lacksCopies;
 
   private final Map<Part, Disk> byPart = new HashMap<>();
   private final Map<ServerId, Survey.Site> sites = new LinkedHashMap<>();
@@ -303,7 +304,12 @@ final class SimulatedDisks {
         (server, its) ->
             reports.add(
                 new ServerReport(
-                    server, its, List.of(), null, reports.isEmpty() ? used : List.of(), false)));
+                    server,
+                    its,
+                    List.of(),
+                    null,
+                    reports.isEmpty() ? used : List.of(),
+                    lacksCopies)));
     return new Survey(reports, sites, Set.of(), !bytesLeft.isEmpty());
   }
 

@@ -16,6 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The planner, with three simulated servers of two disks each. */
@@ -209,6 +210,20 @@ class DataPlannerTest {
                     .filteredOn(copies -> copies.contains(disk))
                     .hasSizeBetween(14, 16));
     assertThat(cluster.shifts).isLessThanOrEqualTo(32);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"90, true", "60, false"})
+  @Tag("D3")
+  void whileCopiesStayMissingOnlyFullDisksAreRelieved(int percentFull, boolean isRelieved) {
+    cluster.addVolume(
+        1, SimulatedDisks.CAPACITY_BYTES * percentFull / 100 / SimulatedDisks.PARTITIONS, 0, 2);
+    cluster.lacksCopies = true;
+    cluster.run(50);
+    assertThat(cluster.shifts).isZero();
+
+    cluster.run(50);
+    assertThat(cluster.shifts > 0).isEqualTo(isRelieved);
   }
 
   @Test

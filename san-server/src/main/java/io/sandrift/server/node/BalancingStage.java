@@ -73,6 +73,7 @@ record BalancingStage(
                     view::absentAndOlder,
                     load,
                     distribution::takesNoSessions,
+                    view.classes()::lacking,
                     load::slowdown),
                 volumes.mirror(),
                 clock));

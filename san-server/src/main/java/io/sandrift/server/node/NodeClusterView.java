@@ -6,9 +6,11 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.net.versions.ClusterVersions;
+import io.sandrift.server.replication.disks.DiskClasses;
 import io.sandrift.server.replication.reconcile.ClusterView;
 import io.sandrift.server.replication.repair.DiskScrubs;
 import io.sandrift.volume.balance.Standings;
+import io.sandrift.volume.catalog.LineageSpec;
 import java.util.List;
 import java.util.Set;
 
@@ -19,6 +21,7 @@ record NodeClusterView(
     Distribution distribution,
     ClusterVersions versions,
     DiskScrubs scrubs,
+    DiskClasses classes,
     Standings standings)
     implements ClusterView {
 
@@ -29,6 +32,7 @@ record NodeClusterView(
         distribution,
         volumes.data().versions(),
         volumes.upkeep().scrubs(),
+        volumes.data().disks().classes(),
         volumes.data().balance());
   }
 
@@ -50,6 +54,11 @@ record NodeClusterView(
   @Override
   public Set<ServerId> inMaintenance() {
     return distribution.maintenance().ends().keySet();
+  }
+
+  @Override
+  public Set<ServerId> withoutClass(LineageSpec volume) {
+    return classes.lackingClassOf(volume);
   }
 
   @Override

@@ -28,6 +28,7 @@ final class MoveRounds {
   private static final double LEAD_STAYS_SECONDS = 60;
   private static final double SECONDS_BETWEEN_ADVICE = 600;
   private static final double SECONDS_BETWEEN_SEARCHES = 30;
+  private static final double SECONDS_FOR_REPAIRS = 60;
   private static final int SHIFTS_FOR_EACH_DISK = 8;
   private static final int MOST_SHIFTS = 1024;
 
@@ -39,6 +40,7 @@ final class MoveRounds {
 
   private List<Shift> last = List.of();
   private double measuredAt;
+  private double repairingSince;
   private double leadsStayUntil;
   private double adviceAt;
   private double searchAt;
@@ -64,8 +66,16 @@ final class MoveRounds {
     boolean hasCopies = wantsCopies;
     boolean isBusy = noteOverloads(layout, round.now);
     boolean isUneven = search.isUneven();
+    repairingSince =
+        round.survey.isWhole() || !round.survey.absent().isEmpty() ? round.now : repairingSince;
     if (round.survey.isMoving() || !round.survey.isWhole()) {
       measuredAt = round.now + SECONDS_TO_MEASURE;
+      if (hasCopies
+          && !round.survey.isMoving()
+          && round.now >= repairingSince + SECONDS_FOR_REPAIRS) {
+        // Repairs go first, but this one may be waiting for room.
+        search.evenSpace(disk -> disk.fill(0) > MoveSearch.FULL);
+      }
     } else if (hasCopies) {
       // Space changes at once, but heat must be measured anew.
       boolean knowsHeat = round.now >= measuredAt;
@@ -132,7 +142,7 @@ final class MoveRounds {
     if (knowsHeat && (layout.shifts.isEmpty() || !round.allows(Lever.MOVE))) {
       relieved.clear();
     }
-    search.evenSpace();
+    search.evenSpace(any -> true);
   }
 
   private boolean waitsForLeads(Layout layout) {

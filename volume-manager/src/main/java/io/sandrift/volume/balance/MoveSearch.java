@@ -1,10 +1,11 @@
 package io.sandrift.volume.balance;
 
+import io.sandrift.volume.balance.GreedySearch.Choice;
+import io.sandrift.volume.balance.GreedySearch.Gain;
 import io.sandrift.volume.balance.Layout.Copy;
 import io.sandrift.volume.balance.Layout.Disk;
 import io.sandrift.volume.balance.Shift.Goal;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -16,8 +17,8 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 
 /**
- * Chooses shifts for one goal after another. For each, the worst disk gives away the copy that
- * gains most, until no disk can gain. No shift harms an earlier goal. Used by one thread.
+ * Chooses shifts for one goal after another. Each has a {@link GreedySearch} of its own. No shift
+ * harms an earlier goal. Used by one thread.
  */
 final class MoveSearch {
 
@@ -39,13 +40,6 @@ final class MoveSearch {
   private static final double MARGIN = 1.5;
 
   private static final int DESTINATIONS = 24;
-
-  /** What a shift gains; 0 or less if it isn't to be made. */
-  private interface Gain {
-    double of(Copy copy, Disk from, Disk to);
-  }
-
-  private record Choice(Copy copy, Disk to) {}
 
   private final Layout layout;
   private final Predicate<Layout.Place> hasMovedLately;
@@ -105,12 +99,12 @@ final class MoveSearch {
         .collect(Collectors.toSet());
   }
 
-  /** Relieves full disks, and evens out the disks of each class. */
-  void evenSpace() {
+  /** Relieves these disks if they are full, or fuller than others of their class. */
+  void evenSpace(Predicate<Disk> mayGive) {
     boolean isCalm = layout.disks.stream().allMatch(disk -> disk.busy() < HALF_BUSY);
     search(
         Goal.SPACE,
-        uneven()::contains,
+        mayGive.and(uneven()::contains),
         disk -> disk.fill(0),
         (copy, from, to) -> spaceGain(copy, from, to, isCalm));
   }
@@ -198,18 +192,22 @@ final class MoveSearch {
   }
 
   private void search(
-      Goal goal, Predicate<Disk> isSource, ToDoubleFunction<Disk> badness, Gain gain) {
+      Goal goal, Predicate<Disk> isSource, ToDoubleFunction<Disk> badness, Gain<Copy, Disk> gain) {
     Comparator<Disk> order = Comparator.comparingDouble(badness);
-    List<Disk> sources = new ArrayList<>(layout.disks.stream().filter(isSource).toList());
+
     List<Disk> takers =
         new ArrayList<>(layout.disks.stream().filter(disk -> disk.takesCopies).toList());
-    while (!sources.isEmpty() && layout.shifts.size() < most) {
-      Disk from = Collections.max(sources, order);
-      takers.sort(order);
-      choose(from, destinations(from, takers), badness, gain)
-          .ifPresentOrElse(
-              best -> layout.shift(best.copy, from, best.to, goal), () -> sources.remove(from));
-    }
+    GreedySearch.relieve(
+        layout.disks.stream().filter(isSource).toList(),
+        order,
+        most - layout.shifts.size(),
+        from -> {
+          takers.sort(order);
+          Optional<Choice<Copy, Disk>> best =
+              choose(from, destinations(from, takers), badness, gain);
+          best.ifPresent(choice -> layout.shift(choice.copy(), from, choice.to(), goal));
+          return best.isPresent();
+        });
   }
 
   /** The disks of its own server, and the best few of each class. */
@@ -228,16 +226,17 @@ final class MoveSearch {
   /**
    * A replica goes to another server if a disk there is nearly as good; see {@link Layout#batch}.
    */
-  private Optional<Choice> choose(
-      Disk from, List<Disk> destinations, ToDoubleFunction<Disk> badness, Gain gain) {
-    Optional<Choice> best = best(from, destinations, gain);
+  private Optional<Choice<Copy, Disk>> choose(
+      Disk from, List<Disk> destinations, ToDoubleFunction<Disk> badness, Gain<Copy, Disk> gain) {
+    List<Copy> copies = from.copies.stream().filter(copy -> layout.mayLeave(copy, from)).toList();
+    Optional<Choice<Copy, Disk>> best = GreedySearch.best(copies, from, destinations, gain);
     if (best.isEmpty()
-        || !best.get().to.server().equals(from.server())
-        || best.get().copy.load().replicas().size() == 1) {
+        || !best.get().to().server().equals(from.server())
+        || best.get().copy().load().replicas().size() == 1) {
       return best;
     }
     double nearly =
-        0.75 * badness.applyAsDouble(best.get().to) + 0.25 * badness.applyAsDouble(from);
+        0.75 * badness.applyAsDouble(best.get().to()) + 0.25 * badness.applyAsDouble(from);
     List<Disk> elsewhere =
         destinations.stream()
             .filter(
@@ -245,21 +244,6 @@ final class MoveSearch {
                     !to.server().equals(from.server())
                         && (from.isSlow || badness.applyAsDouble(to) <= nearly))
             .toList();
-    return best(from, elsewhere, gain).or(() -> best);
-  }
-
-  private Optional<Choice> best(Disk from, List<Disk> destinations, Gain gain) {
-    Choice best = null;
-    double highest = 0;
-    for (Copy copy : from.copies) {
-      for (Disk to : layout.mayLeave(copy, from) ? destinations : List.<Disk>of()) {
-        double gained = gain.of(copy, from, to);
-        if (gained > highest) {
-          highest = gained;
-          best = new Choice(copy, to);
-        }
-      }
-    }
-    return Optional.ofNullable(best);
+    return GreedySearch.best(copies, from, elsewhere, gain).or(() -> best);
   }
 }

@@ -194,7 +194,7 @@ public final class ReplicaPolicy {
 
   /**
    * Returns the servers that may get a replica, ordered by other zones first, then by the plan,
-   * then by shares.
+   * then by the class of disk, then by shares.
    */
   private List<ServerId> candidates(@Nullable ServerId replaced) {
     List<ServerId> staying =
@@ -204,7 +204,8 @@ public final class ReplicaPolicy {
         .sorted(
             Comparator.<ServerId, Boolean>comparing(server -> servers.sharesZone(server, staying))
                 .thenComparing(this::isSlow)
-                .thenComparingInt(server -> rankInPlan(server, replaced)))
+                .thenComparingInt(server -> rankInPlan(server, replaced))
+                .thenComparing(situation.withoutClass()::contains))
         .toList();
   }
 

@@ -14,6 +14,7 @@ import java.util.Set;
  * @param isSteady whether the entry has been the same for some seconds
  * @param moves this partition's moves in a running plan, including finished moves
  * @param slow the servers whose copy is on a slow part, or would be
+ * @param withoutClass the servers that lack the volume's class of disk
  */
 public record Situation(
     int partition,
@@ -22,9 +23,10 @@ public record Situation(
     Set<ServerId> overdue,
     boolean isSteady,
     List<Move> moves,
-    Set<ServerId> slow) {
+    Set<ServerId> slow,
+    Set<ServerId> withoutClass) {
 
-  /** Creates a situation without slow parts. */
+  /** Creates a situation without slow parts, and with one class of disk. */
   public Situation(
       int partition,
       PartitionEntry entry,
@@ -32,6 +34,6 @@ public record Situation(
       Set<ServerId> overdue,
       boolean isSteady,
       List<Move> moves) {
-    this(partition, entry, wanted, overdue, isSteady, moves, Set.of());
+    this(partition, entry, wanted, overdue, isSteady, moves, Set.of(), Set.of());
   }
 }

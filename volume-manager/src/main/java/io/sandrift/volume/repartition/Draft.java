@@ -178,13 +178,18 @@ final class Draft {
   }
 
   /**
-   * Whether an optional move of the copy is allowed: the copy fits, the partition loses no zone,
-   * and the copy isn't still being built.
+   * Whether an optional move of the copy is allowed: the copy fits and keeps its class of disk, the
+   * partition loses no zone, and the copy isn't still being built.
    */
   boolean suits(Place place, ServerId server) {
     return fits(place, server)
+        && (hasClass(place, server) || !hasClass(place, owner(place)))
         && partition(place).surplus().isEmpty()
         && (!sharesZone(place, server) || sharesZone(place, owner(place)));
+  }
+
+  boolean hasClass(Place place, ServerId server) {
+    return !standing.volumes().get(place.volume()).withoutClass().contains(server);
   }
 
   /** Whether the copy would be in one zone with another that stays, if it were at that server. */

@@ -68,9 +68,11 @@ public final class Planner {
     for (ServerId server : request.add().stream().sorted().toList()) {
       addServer(server);
     }
+    RebalanceGoals goals =
+        new RebalanceGoals(draft, Pressures.after(standing, draft), bytesPerSecond);
     switch (request.rebalance()) {
-      case CAPACITY -> leastBytes += CapacityBalance.apply(draft);
-      case LOAD -> LoadBalance.apply(draft, Pressures.after(standing, draft), bytesPerSecond);
+      case CAPACITY -> leastBytes += goals.evenSpace();
+      case LOAD -> goals.evenLoad();
       case NONE -> {}
     }
     List<Move> moves = draft.moves();
@@ -188,6 +190,7 @@ public final class Planner {
               .max(
                   Comparator.<ServerStanding, Boolean>comparing(
                           server -> !draft.sharesZone(place, server.id()))
+                      .thenComparing(server -> draft.hasClass(place, server.id()))
                       .thenComparing(server -> server.id().equals(successors.get(part)))
                       .thenComparingDouble(server -> want(place.volume(), server))
                       .thenComparingLong(server -> draft.room(server.id())));
@@ -267,7 +270,7 @@ public final class Planner {
     long moved = 0;
     double carried = 0;
     for (int volume = 0; volume < draft.volumes(); volume++) {
-      if (!draft.mayMove(volume)) {
+      if (!draft.mayMove(volume) || standing.volumes().get(volume).withoutClass().contains(id)) {
         continue;
       }
       List<Place> has = draft.owned(volume, id);

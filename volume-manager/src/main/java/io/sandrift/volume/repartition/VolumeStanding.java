@@ -1,17 +1,26 @@
 package io.sandrift.volume.repartition;
 
+import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import java.util.List;
+import java.util.Set;
 
 /**
  * A volume, as the planner sees it.
  *
  * @param partitions by number
+ * @param withoutClass the servers that lack the class of disk that it is pinned to
  */
-public record VolumeStanding(VolumeName name, VolumeId id, List<PartitionStanding> partitions) {
+public record VolumeStanding(
+    VolumeName name, VolumeId id, List<PartitionStanding> partitions, Set<ServerId> withoutClass) {
 
   public VolumeStanding {
     partitions = List.copyOf(partitions);
+  }
+
+  /** Creates a volume that takes any class of disk. */
+  public VolumeStanding(VolumeName name, VolumeId id, List<PartitionStanding> partitions) {
+    this(name, id, partitions, Set.of());
   }
 }

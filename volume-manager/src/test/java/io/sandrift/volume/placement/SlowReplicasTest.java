@@ -40,7 +40,7 @@ class SlowReplicasTest {
     Topology.Site site = new Topology.Site("", 1);
     Topology servers = new Topology(Map.of(A, site, B, site), Set.of(), Set.of(), Set.of());
     return ReplicaPolicy.next(
-        new Situation(0, entry, 2, Set.of(), true, List.of(), slow),
+        new Situation(0, entry, 2, Set.of(), true, List.of(), slow, Set.of()),
         servers,
         new Shares(new PartitionMap(VolumeId.random(), 0, List.of(entry)), 2, servers));
   }

@@ -201,7 +201,35 @@ class PlanExamplesTest {
     assertThat(refusal(ofW, servers, on(A, 1))).isEqualTo("there is no volume 'w'");
   }
 
+  @Test
+  @Tag("D3")
+  void aPinnedVolumeGoesToAServerWithoutItsClassOnlyIfItMust() {
+    VolumeStanding any = volume(0, A, A, A, A, A, A);
+    VolumeStanding pinned = new VolumeStanding(any.name(), any.id(), any.partitions(), Set.of(B));
+    List<ServerStanding> servers = List.of(idle(A), idle(B), idle(C));
+
+    assertThat(plan(PlanRequest.adding(B), servers, pinned).moves()).isEmpty();
+    for (PlanRequest request :
+        List.of(PlanRequest.removing(A), PlanRequest.rebalancing(Rebalance.CAPACITY))) {
+      assertThat(plan(request, servers, pinned).moves()).extracting(Move::to).containsOnly(C);
+    }
+    assertThat(plan(PlanRequest.removing(A), servers.subList(0, 2), pinned).moves()).hasSize(6);
+  }
+
   // ---- Rebalancing.
+
+  @Test
+  void twoPartitionsChangePlacesWhereOneMoveWouldOverloadTheOtherServer() {
+    Plan plan =
+        plan(
+            PlanRequest.rebalancing(Rebalance.LOAD),
+            List.of(busy(A, 0.9), busy(B, 0.5)),
+            volume(
+                Stream.of(A, A, B, B)
+                    .map(owner -> new PartitionStanding(owner, GIB, 100))
+                    .toArray(PartitionStanding[]::new)));
+    assertThat(plan.moves()).extracting(Move::to).containsExactly(B, A);
+  }
 
   @Test
   void balancingByCapacityGivesALargerDiskMore() {

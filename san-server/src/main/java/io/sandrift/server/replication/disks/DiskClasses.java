@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -84,6 +85,30 @@ public final class DiskClasses implements AutoCloseable {
     return known(servers);
   }
 
+  /**
+   * The servers that are known to have no disk of a class; none for the empty name. Doesn't block.
+   */
+  public Set<ServerId> lacking(String diskClass) {
+    return diskClass.isEmpty()
+        ? Set.of()
+        : members.get().stream().filter(id -> lacks(id, diskClass)).collect(Collectors.toSet());
+  }
+
+  /** The same for a volume's class: its pin, or else the one that all its copies here are on. */
+  public Set<ServerId> lackingClassOf(LineageSpec volume) {
+    return lacking(
+        volume.diskClass().isEmpty() ? classInUse(volume).orElse("") : volume.diskClass());
+  }
+
+  private boolean lacks(ServerId server, String diskClass) {
+    return server.equals(self)
+        ? disks.takingCopies().stream().map(this::classOf).noneMatch(diskClass::equals)
+        : heard
+            .getOrDefault(server, Optional.empty())
+            .filter(its -> !its.byClass().containsKey(diskClass))
+            .isPresent();
+  }
+
   private CompletableFuture<Void> ask(Collection<ServerId> servers) {
     List<ServerId> others = servers.stream().filter(id -> !id.equals(self)).toList();
     return new PeerRpc(peers)
@@ -129,6 +154,13 @@ public final class DiskClasses implements AutoCloseable {
 
   /** Further copies join those that are here already. */
   private String choose(LineageSpec volume, PartitionMap map) {
+    ClassSpace space = known(map.servers());
+    return classInUse(volume)
+        .or(() -> space.choose(volume, space.byServer().keySet()::equals))
+        .orElse("");
+  }
+
+  private Optional<String> classInUse(LineageSpec volume) {
     Homes homes = disks.homesOf(volume.id());
     List<String> used =
         disks.all().stream()
@@ -136,11 +168,7 @@ public final class DiskClasses implements AutoCloseable {
             .map(this::classOf)
             .distinct()
             .toList();
-    if (used.size() == 1) {
-      return used.get(0);
-    }
-    ClassSpace space = known(map.servers());
-    return space.choose(volume, space.byServer().keySet()::equals).orElse("");
+    return used.size() == 1 ? Optional.of(used.get(0)) : Optional.empty();
   }
 
   private String classOf(Disk disk) {

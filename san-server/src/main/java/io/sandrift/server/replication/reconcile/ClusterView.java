@@ -3,6 +3,7 @@ package io.sandrift.server.replication.reconcile;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.balance.Standings;
+import io.sandrift.volume.catalog.LineageSpec;
 import java.util.List;
 import java.util.Set;
 
@@ -20,6 +21,11 @@ public interface ClusterView {
 
   /** The servers whose copies are waited for, however long they are away. */
   default Set<ServerId> inMaintenance() {
+    return Set.of();
+  }
+
+  /** The servers that lack the class of disk that a volume is on. */
+  default Set<ServerId> withoutClass(LineageSpec volume) {
     return Set.of();
   }
 

@@ -210,13 +210,14 @@ final class Reconciliation {
     Map<Integer, ReplicaStatus> standings = new HashMap<>();
     control.standings(map.volume()).forEach(each -> standings.put(each.partition(), each));
     Shares shares = new Shares(map, volume.wanted(), servers);
+    Set<ServerId> withoutClass = cluster.withoutClass(volume.spec());
     unsettled.forEach(
         (partition, led) -> {
           PartitionEntry entry = map.entry(partition);
           ReplicaStatus standing = standings.get(partition);
           observe(led, entry, standing == null ? Map.of() : standing.bytesToCopy(), round);
           if (standing == null || standing.isLeading()) {
-            decide(volume, partition, led, shares, round);
+            decide(volume, partition, led, shares, withoutClass, round);
           }
         });
   }
@@ -234,7 +235,12 @@ final class Reconciliation {
   }
 
   private void decide(
-      WatchedLineage volume, int partition, LedPartition led, Shares shares, Round round) {
+      WatchedLineage volume,
+      int partition,
+      LedPartition led,
+      Shares shares,
+      Set<ServerId> withoutClass,
+      Round round) {
     PartitionEntry entry = led.entry();
     List<Move> moves = volume.moves(partition);
     boolean isBrokenOff = moves.stream().anyMatch(move -> breaksOff(move, led, volume.wanted()));
@@ -257,7 +263,8 @@ final class Reconciliation {
             overdue,
             led.isSteady(),
             isBrokenOff ? List.of() : moves,
-            slow);
+            slow,
+            withoutClass);
     PlacementStep step =
         led.isChanging()
             ? new PlacementStep.Wait()
@@ -284,7 +291,8 @@ final class Reconciliation {
               build.cause().isUrgent(),
               orders.rate(volume.map().volume()));
       ReplicaBuilder.Wish wish =
-          new ReplicaBuilder.Wish(volume.spec(), partition, led, build, transfer, copies);
+          new ReplicaBuilder.Wish(
+              volume.spec(), partition, led, build, transfer, copies, slow.contains(self));
       round.wishes.add(wish);
       hasNoRoom = builds.destination(wish).isEmpty();
       if (builds.fitsNowhere(wish) && build.cause().isUrgent()) {

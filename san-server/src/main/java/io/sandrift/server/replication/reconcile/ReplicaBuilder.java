@@ -35,6 +35,7 @@ final class ReplicaBuilder {
    * A replica that the policy asks for.
    *
    * @param copies that the partition has, or is getting
+   * @param isSlow whether it is to be read from a slow part
    */
   record Wish(
       LineageSpec volume,
@@ -42,7 +43,14 @@ final class ReplicaBuilder {
       LedPartition led,
       PlacementStep.Build step,
       Transfer transfer,
-      int copies) {}
+      int copies,
+      boolean isSlow) {
+
+    /** Only one such transfer runs at a time, or those of the healthy disks would get no turn. */
+    boolean takesLong() {
+      return isSlow && !transfer.isSmall();
+    }
+  }
 
   private record Build(Wish wish, ServerId to) {
 
@@ -123,6 +131,7 @@ final class ReplicaBuilder {
     List<Transfer> leaving = new ArrayList<>();
     underWay.forEach(build -> leaving.add(build.wish().transfer()));
     List<Build> chosen = new ArrayList<>();
+    boolean hasLongOne = underWay.stream().anyMatch(build -> build.wish().takesLong());
     Comparator<Wish> byNeed =
         Comparator.comparing((Wish wish) -> wish.volume().isInTrash())
             .thenComparingInt(Wish::copies)
@@ -131,7 +140,9 @@ final class ReplicaBuilder {
       Optional<ServerId> to = destination(wish);
       if (to.isPresent()
           && (wish.transfer().isSmall() || !destinations.isBusy(to.get()))
+          && !(hasLongOne && wish.takesLong())
           && wish.transfer().mayLeaveBeside(leaving)) {
+        hasLongOne |= wish.takesLong();
         leaving.add(wish.transfer());
         chosen.add(new Build(wish, to.get()));
       }

@@ -13,7 +13,6 @@ import io.sandrift.server.block.ExtentUsage;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.block.KnownLineage;
-import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerException;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.peer.Topic;
@@ -37,8 +36,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,9 +55,7 @@ final class PlanInputs implements AutoCloseable {
   private final HostedLineages volumes;
   private final PeerRpc calls;
   private final StoreRoom room;
-  private final Supplier<List<Member>> members;
-  private final Supplier<SystemLoad> load;
-  private final Predicate<ServerId> isDraining;
+  private final Repartitioner.Servers cluster;
   private final Duration interval;
   private final PartitionRates rates = new PartitionRates();
   private final Worker thread = new Worker("repartition-survey");
@@ -80,22 +75,12 @@ final class PlanInputs implements AutoCloseable {
   /**
    * @param interval between two looks at what passes through this server's partitions
    */
-  PlanInputs(
-      ServerId self,
-      HostedLineages volumes,
-      PeerCalls calls,
-      StoreRoom room,
-      Supplier<List<Member>> members,
-      Supplier<SystemLoad> load,
-      Predicate<ServerId> isDraining,
-      Duration interval) {
-    this.self = self;
-    this.volumes = volumes;
-    this.calls = new PeerRpc(calls);
-    this.room = room;
-    this.members = members;
-    this.load = load;
-    this.isDraining = isDraining;
+  PlanInputs(Repartitioner.Local local, Repartitioner.Servers servers, Duration interval) {
+    this.self = local.self();
+    this.volumes = local.volumes();
+    this.room = local.room();
+    this.calls = new PeerRpc(servers.calls());
+    this.cluster = servers;
     this.interval = interval;
   }
 
@@ -119,8 +104,8 @@ final class PlanInputs implements AutoCloseable {
   ClusterStanding take(List<LineageSpec> catalog) {
     Map<ServerId, Answer> answers = ask();
     List<ServerStanding> servers = new ArrayList<>();
-    SystemLoad view = load.get();
-    for (Member member : members.get()) {
+    SystemLoad view = cluster.load().get();
+    for (Member member : cluster.members().get()) {
       Answer answer = answers.get(member.id());
       if (answer != null) {
         ServerLoad known = view.find(member.id());
@@ -131,7 +116,7 @@ final class PlanInputs implements AutoCloseable {
                 answer.capacityBytes,
                 answer.freeBytes,
                 known == null ? 0 : known.pressure().ofPartitions(),
-                isDraining.test(member.id()),
+                cluster.isDraining().test(member.id()),
                 member.zone()));
       }
     }
@@ -154,7 +139,12 @@ final class PlanInputs implements AutoCloseable {
         }
         partitions.add(PartitionStanding.of(map.entry(p), volume.replicas(), used, operations));
       }
-      standings.add(new VolumeStanding(volume.name(), volume.id(), partitions));
+      standings.add(
+          new VolumeStanding(
+              volume.name(),
+              volume.id(),
+              partitions,
+              cluster.withoutClass().apply(volume.diskClass())));
     }
     return new ClusterStanding(servers, standings);
   }
@@ -168,7 +158,7 @@ final class PlanInputs implements AutoCloseable {
 
   private Map<ServerId, Answer> ask() {
     Map<ServerId, CompletableFuture<byte[]>> asked = new HashMap<>();
-    for (Member member : members.get()) {
+    for (Member member : cluster.members().get()) {
       asked.put(member.id(), calls.ask(member.id(), TOPIC, new byte[0], ANSWER_LIMIT));
     }
     Map<ServerId, Answer> answers = new HashMap<>();
@@ -224,7 +214,8 @@ final class PlanInputs implements AutoCloseable {
         }
       }
     }
-    Set<ServerId> present = members.get().stream().map(Member::id).collect(Collectors.toSet());
+    Set<ServerId> present =
+        cluster.members().get().stream().map(Member::id).collect(Collectors.toSet());
     for (VolumeId id : volumes.known().ids()) {
       if (volumes.hosted(id).isEmpty()) {
         volumes.known().find(id).ifPresent(closed -> encode(closed, present, all));

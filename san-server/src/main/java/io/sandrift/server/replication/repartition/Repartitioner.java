@@ -37,8 +37,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -108,6 +110,7 @@ public final class Repartitioner implements AutoCloseable {
    * @param members the servers that are registered now
    * @param absentAndOlder the absent servers that may return with an older version
    * @param isDraining whether a server is being emptied, so that nothing is to move there
+   * @param withoutClass the servers that lack a class of disk; none for the empty name
    * @param slowdown a server's current client latency relative to light load; 1 if unknown
    */
   public record Servers(
@@ -116,6 +119,7 @@ public final class Repartitioner implements AutoCloseable {
       Supplier<List<ServerId>> absentAndOlder,
       Supplier<SystemLoad> load,
       Predicate<ServerId> isDraining,
+      Function<String, Set<ServerId>> withoutClass,
       RepartitionAgent.Slowdown slowdown) {}
 
   public Repartitioner(
@@ -137,16 +141,7 @@ public final class Repartitioner implements AutoCloseable {
     this.agent =
         new RepartitionAgent(
             self, local.volumes(), maps, records, upgrade, servers.slowdown(), clock);
-    this.survey =
-        new PlanInputs(
-            self,
-            local.volumes(),
-            servers.calls(),
-            local.room(),
-            members,
-            servers.load(),
-            servers.isDraining(),
-            PartitionRates.INTERVAL);
+    this.survey = new PlanInputs(local, servers, PartitionRates.INTERVAL);
   }
 
   /** Sets the number of this server's attempts at one move after which a plan fails. */

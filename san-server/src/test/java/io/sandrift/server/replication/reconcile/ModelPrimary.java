@@ -10,6 +10,8 @@ import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.replication.JoinPace;
 import io.sandrift.server.replication.ReplicaControl;
 import io.sandrift.server.replication.ReplicaStatus;
+import io.sandrift.volume.balance.Standings;
+import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
@@ -54,6 +56,8 @@ final class ModelPrimary implements ReplicaControl, ClusterView, PeerCalls {
   boolean isUpgraded = true;
   boolean isRepairing;
   Set<ServerId> inMaintenance = Set.of();
+  Set<ServerId> withoutClass = Set.of();
+  Standings standings = Standings.NORMAL;
   boolean isHeldBack;
   int questions;
 
@@ -144,6 +148,11 @@ final class ModelPrimary implements ReplicaControl, ClusterView, PeerCalls {
   }
 
   @Override
+  public Standings standings() {
+    return standings;
+  }
+
+  @Override
   public void noteWithoutRoom(Map<VolumeId, Set<ServerId>> servers) {
     withoutRoom = servers;
   }
@@ -200,6 +209,11 @@ final class ModelPrimary implements ReplicaControl, ClusterView, PeerCalls {
   @Override
   public Set<ServerId> inMaintenance() {
     return inMaintenance;
+  }
+
+  @Override
+  public Set<ServerId> withoutClass(LineageSpec volume) {
+    return withoutClass;
   }
 
   @Override

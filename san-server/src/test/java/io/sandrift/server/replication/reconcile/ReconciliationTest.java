@@ -3,6 +3,7 @@ package io.sandrift.server.replication.reconcile;
 import static io.sandrift.server.replication.reconcile.ModelPrimary.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.volume.balance.Standing;
 import io.sandrift.volume.repartition.Move;
 import java.util.Collections;
 import java.util.List;
@@ -70,6 +71,33 @@ class ReconciliationTest {
         new ModelPrimary(2, 0, Collections.nCopies(16, "a/a").toArray(String[]::new));
     primary.full.add(id('b'));
     assertThat(primary.after(2)).containsOnly("ac");
+  }
+
+  @Test
+  @Tag("D3")
+  void aServerWithoutTheVolumesClassOfDiskIsPassedOver() {
+    ModelPrimary primary =
+        new ModelPrimary(2, 0, Collections.nCopies(16, "a/a").toArray(String[]::new));
+    primary.withoutClass = Set.of(id('b'));
+    assertThat(primary.after(2)).containsOnly("ac");
+  }
+
+  @Test
+  @Tag("D3")
+  void aCopyMattersMoreThanItsClassOfDisk() {
+    ModelPrimary primary = new ModelPrimary(2, 0, "a/a");
+    primary.withoutClass = Set.of(id('b'));
+    primary.full.add(id('c'));
+    assertThat(primary.after(2)).containsOnly("ab");
+  }
+
+  @Test
+  @Tag("D2")
+  void copiesFromASlowDiskLeaveATurnToTheOtherDisks() {
+    ModelPrimary primary = new ModelPrimary(2, 5, "a/a", "a/a", "a/a");
+    primary.standings =
+        (volume, partition, server) -> partition < 2 ? Standing.AVOIDED : Standing.NORMAL;
+    assertThat(primary.after(3)).extracting(String::length).containsExactly(2, 1, 2);
   }
 
   @Test

@@ -176,6 +176,7 @@ final class MovingCluster implements ClusterView, AutoCloseable {
                   List::of,
                   cluster::load,
                   cluster::isDraining,
+                  diskClass -> Set.of(),
                   server -> 1),
               mirror,
               InstantSource.system());

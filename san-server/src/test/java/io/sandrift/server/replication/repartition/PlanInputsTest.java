@@ -159,13 +159,15 @@ class PlanInputsTest {
           }
         };
     return new PlanInputs(
-        self,
-        volumes,
-        new Wire(self),
-        room,
-        () -> List.of(member(A, 1), member(B, 2), member(SILENT, 1)),
-        () -> SystemLoad.of(Instant.EPOCH, List.of(load(A, 0.5))),
-        B::equals,
+        new Repartitioner.Local(self, volumes, room),
+        new Repartitioner.Servers(
+            new Wire(self),
+            () -> List.of(member(A, 1), member(B, 2), member(SILENT, 1)),
+            List::of,
+            () -> SystemLoad.of(Instant.EPOCH, List.of(load(A, 0.5))),
+            B::equals,
+            diskClass -> Set.of(),
+            server -> 1),
         Duration.ofMillis(10));
   }
 
