@@ -3,10 +3,12 @@ package io.sandrift.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.sandrift.load.json.Json;
 import io.sandrift.volume.cli.ExitCode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.apache.curator.test.TestingServer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +36,38 @@ class DiskClassesIT {
       await().atMost(Duration.ofMinutes(2)).until(() -> TestDisks.usedBytes(a, "a", "fast") == 0);
       assertThat(a.qemu("db", "read -P 7 0 4M")).isTrue();
       assertThat(a.run("balance status")).contains("another class of disk");
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void neitherNewCopiesNorPlansGoToAServerWithoutTheVolumesClass(@TempDir Path directory)
+      throws Exception {
+    try (TestingServer zookeeper = new TestingServer();
+        RestartableNode a =
+            new RestartableNode(directory.resolve("a"), "a", zookeeper.getConnectString());
+        RestartableNode b =
+            new RestartableNode(directory.resolve("b"), "b", zookeeper.getConnectString());
+        RestartableNode c =
+            new RestartableNode(directory.resolve("c"), "c", zookeeper.getConnectString())) {
+      a.start();
+      a.run("balance set off");
+      a.run("disk set a:data-dir --class nvme");
+      a.run("volume create db --size 16MiB --partitions 16 --replicas 1");
+      assertThat(a.qemu("db", "write -P 7 0 16M")).isTrue();
+      b.launch();
+      c.start();
+      b.awaitStarted();
+      a.eventually("repartition plan --add b --add c", "db");
+      b.run("disk set b:data-dir --class nvme");
+      a.run("volume set db --disk-class nvme");
+
+      a.run("volume replicas db 2");
+      a.eventually("volume list", "2/2");
+
+      assertThat(TestDisks.usedBytes(a, "c", "data-dir")).isZero();
+      assertThat(Json.MAPPER.readTree(a.run("repartition plan --add c -o json")).required("moves"))
+          .isEmpty();
     }
   }
 }

@@ -102,6 +102,9 @@ class JoinIT {
     assertThat(a.admin("cluster members")).containsPattern("b .* witness +observer +up");
     assertThat(a.admin("cluster status")).contains("the cluster can't fail over. Only a votes");
     assertThat(a.logs() + b.logs()).doesNotContain(JoinToken.parse(token).secret());
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> new ClusterDirectory(a.cluster).seats().size() == 2);
     assertThat(a.cluster(ExitCode.CONFLICT, "reset --yes")).contains("server remove a");
   }
 

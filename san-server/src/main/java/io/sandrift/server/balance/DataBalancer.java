@@ -228,7 +228,7 @@ public final class DataBalancer implements AutoCloseable {
             now.shifts.all(),
             outcome.limits(),
             outcome.wantsCopies(),
-            mode == Mode.FULL && obstacle.isEmpty());
+            mode == Mode.FULL && (obstacle.isEmpty() || now.shifts.movesWithinAServer()));
     boolean isIdle =
         !now.shifts.isAnythingMoving()
             && outcome.state().slow().isEmpty()

@@ -48,6 +48,10 @@ final class RunningShifts {
     return !shifts.isEmpty() || !plans.unfinished().isEmpty();
   }
 
+  boolean movesWithinAServer() {
+    return shifts.stream().anyMatch(shift -> shift.from().server().equals(shift.to().server()));
+  }
+
   /** Whether shifts wait only for the servers to learn of them. */
   boolean isPlanDue() {
     return isPlanDue;

@@ -93,6 +93,7 @@ record BalancingStage(
                 repartitioner.orders(),
                 settings.get(ServerSettings.REPLICATION_REBUILD_AFTER)));
     reconciler.listen();
+    repartitioner.listen();
 
     cluster.onMembersChanged(reconciler::call);
     refuseOlderMoves(cluster.peers().calls());

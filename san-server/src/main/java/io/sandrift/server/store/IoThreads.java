@@ -24,10 +24,13 @@ final class IoThreads implements Executor {
 
   IoThreads(int count) {
     this.usual = pool("store-io-", count, count, new ArrayBlockingQueue<>(MAX_WAITING_IO));
-    this.extra = pool("store-io-extra-", 0, MAX_EXTRA_THREADS, new SynchronousQueue<>());
+    this.extra = pool("store-io-x", 0, MAX_EXTRA_THREADS, new SynchronousQueue<>());
     extra.setRejectedExecutionHandler((work, full) -> usual.execute(work));
   }
 
+  /**
+   * @param prefix short, since diagnosis tells threads apart by the 15 characters that Linux keeps
+   */
   static ThreadPoolExecutor pool(
       String prefix, int least, int most, BlockingQueue<Runnable> queue) {
     AtomicInteger started = new AtomicInteger();

@@ -24,6 +24,8 @@ final class MissedReads {
 
   /** A read, which one of these calls ends. None throws. */
   interface Read {
+    boolean isLong();
+
     /** Returns false, and doesn't end the read, if it would have to wait. */
     boolean readCached();
 
@@ -41,9 +43,9 @@ final class MissedReads {
   private List<Read> batch = new ArrayList<>();
 
   /**
-   * @param atOnce for a slow disk's reads. In a queue they would hold up its writes, and a cache
-   *     that is short of memory would drop their data before their turn, so each would be read
-   *     twice.
+   * @param atOnce for a slow disk's short reads. In a queue they would hold up its writes, and a
+   *     cache that is short of memory would drop their data before their turn, so each would be
+   *     read twice.
    */
   MissedReads(Executor threads, Executor atOnce, LongSupplier nanoTime) {
     this.threads = threads;
@@ -84,7 +86,7 @@ final class MissedReads {
 
   /** Gives a read a thread of its own. */
   void readAlone(Read read) {
-    execute(isDiskQuick ? threads : atOnce, () -> await(read), List.of(read));
+    execute(isDiskQuick || read.isLong() ? threads : atOnce, () -> await(read), List.of(read));
   }
 
   private void await(Read read) {

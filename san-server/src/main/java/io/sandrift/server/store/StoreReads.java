@@ -73,6 +73,11 @@ final class StoreReads {
     }
 
     @Override
+    public boolean isLong() {
+      return request.length() > MissedReads.MAX_BYTES;
+    }
+
+    @Override
     public boolean readCached() {
       // A second try says nothing of how long an event loop would wait.
       return endWith(() -> readAtOnce(new IoDispatcher(true), request));

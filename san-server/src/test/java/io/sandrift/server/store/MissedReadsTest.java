@@ -33,7 +33,7 @@ class MissedReadsTest {
   }
 
   @Test
-  void onASlowDiskNoReadWaitsForAnother() {
+  void onASlowDiskNoShortReadWaitsForAnother() {
     AtomicLong clock = new AtomicLong();
     MissedReads misses =
         new MissedReads(
@@ -46,7 +46,9 @@ class MissedReadsTest {
     misses.handOver();
 
     misses.readAlone(read("c", false));
+    misses.readAlone(read("long", false));
     assertThat(atOnce).hasSize(3);
+    assertThat(handOffs).hasSize(1);
   }
 
   @Test
@@ -68,6 +70,11 @@ class MissedReadsTest {
 
   private MissedReads.Read read(String name, boolean isCached) {
     return new MissedReads.Read() {
+      @Override
+      public boolean isLong() {
+        return name.equals("long");
+      }
+
       @Override
       public boolean readCached() {
         return isCached && ends.add(name + " was cached");

@@ -75,6 +75,7 @@ final class MoveRounds {
           && round.now >= repairingSince + SECONDS_FOR_REPAIRS) {
         // Repairs go first, but this one may be waiting for room.
         search.evenSpace(disk -> disk.fill(0) > MoveSearch.FULL);
+        scheduleSearch(layout, round);
       }
     } else if (hasCopies) {
       // Space changes at once, but heat must be measured anew.
@@ -83,10 +84,7 @@ final class MoveRounds {
         beginRelief(layout, search, pressing);
       }
       search(layout, search, knowsHeat, round);
-      searchAt =
-          layout.shifts.isEmpty() || !round.allows(Lever.MOVE)
-              ? round.now + SECONDS_BETWEEN_SEARCHES
-              : round.now;
+      scheduleSearch(layout, round);
     }
     boolean isFilling =
         isUneven
@@ -99,6 +97,11 @@ final class MoveRounds {
         layout.disks.size() > 1
             && (isBusy || !pressing.isEmpty() || !relieved.isEmpty() || round.now >= searchAt);
     return announce(layout, round);
+  }
+
+  private void scheduleSearch(Layout layout, Round round) {
+    boolean goesOn = !layout.shifts.isEmpty() && round.allows(Lever.MOVE);
+    searchAt = goesOn ? round.now : round.now + SECONDS_BETWEEN_SEARCHES;
   }
 
   private boolean noteOverloads(Layout layout, double now) {
@@ -150,9 +153,12 @@ final class MoveRounds {
         && layout.disks.stream().anyMatch(disk -> disk.busy() < MoveSearch.HALF_BUSY);
   }
 
-  /** For example, a disk that is the primary of three of its four equally read copies. */
+  /**
+   * For example, a disk that is the primary of three of its four equally read copies. Two of three,
+   * or five of eight, come from rounding in an even placement.
+   */
   private static boolean leadsTooMuch(Disk disk) {
-    return !disk.isSlow && disk.led - disk.readShare > disk.heat / 4;
+    return !disk.isSlow && disk.led - disk.readShare > 0.4 * disk.heat;
   }
 
   /** Logs one decision for each goal, and returns the shifts that the mode allows. */

@@ -8,8 +8,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BiPredicate;
-import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The two goals of {@code --rebalance}, for the planner's search. Each adds moves to a draft. */
@@ -32,7 +31,7 @@ final class RebalanceGoals {
   private static final double DEFAULT_BYTES_PER_SECOND = 50e6;
   private static final int MOST_EXCHANGES = 256;
 
-  /** How many of a server's hottest, and coldest, partitions are looked at. */
+  /** How many destinations, hot partitions and cold partitions are tried for one exchange. */
   private static final int CANDIDATES = 32;
 
   /** A hot partition leaves its server, and a colder one may take its place. */
@@ -66,10 +65,12 @@ final class RebalanceGoals {
           server.id(), draft.usedBytes(server.id()) - used * (server.capacityBytes() / capacity));
     }
     double least = excess.values().stream().mapToDouble(bytes -> Math.max(0, bytes)).sum();
-    relieve(
-        id -> excess.getOrDefault(id, 0.0),
+    Comparator<ServerId> order = Comparator.comparingDouble(id -> excess.getOrDefault(id, 0.0));
+    GreedySearch.relieve(
+        servers,
+        order,
         Integer.MAX_VALUE,
-        (from, to) -> moveExcess(from, to, excess));
+        from -> betterThan(from, order).anyMatch(to -> moveExcess(from, to, excess)));
     return (long) Math.ceil(least);
   }
 
@@ -95,7 +96,14 @@ final class RebalanceGoals {
 
   /** Lowers the highest pressures, as far as that repays the copying. */
   void evenLoad() {
-    relieve(pressures::of, MOST_EXCHANGES, (from, to) -> isPressed(from) && exchange(from, to));
+    Comparator<ServerId> order = Comparator.comparingDouble(pressures::of);
+    GreedySearch.relieve(
+        servers,
+        order,
+        MOST_EXCHANGES,
+        from ->
+            isPressed(from)
+                && betterThan(from, order).limit(CANDIDATES).anyMatch(to -> exchange(from, to)));
   }
 
   private boolean isPressed(ServerId server) {
@@ -150,18 +158,8 @@ final class RebalanceGoals {
     }
   }
 
-  /** Each move goes to the best server that can take one. */
-  private void relieve(
-      ToDoubleFunction<ServerId> badness, int mostMoves, BiPredicate<ServerId, ServerId> move) {
-    Comparator<ServerId> order = Comparator.comparingDouble(badness);
-    GreedySearch.relieve(
-        servers,
-        order,
-        mostMoves,
-        from ->
-            servers.stream()
-                .filter(to -> order.compare(to, from) < 0)
-                .sorted(order)
-                .anyMatch(to -> move.test(from, to)));
+  /** The best first. */
+  private Stream<ServerId> betterThan(ServerId server, Comparator<ServerId> order) {
+    return servers.stream().filter(other -> order.compare(other, server) < 0).sorted(order);
   }
 }

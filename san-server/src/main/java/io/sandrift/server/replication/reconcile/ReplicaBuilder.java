@@ -46,9 +46,9 @@ final class ReplicaBuilder {
       int copies,
       boolean isSlow) {
 
-    /** Only one such transfer runs at a time, or those of the healthy disks would get no turn. */
+    /** Only one such repair runs at a time, or those of the healthy disks would get no turn. */
     boolean takesLong() {
-      return isSlow && !transfer.isSmall();
+      return isSlow && transfer.isUrgent() && !transfer.isSmall();
     }
   }
 

@@ -10,9 +10,9 @@ import io.sandrift.volume.repartition.Planning;
 import io.sandrift.volume.repartition.ServerStanding;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Gives an empty server its share, for the setting {@code repartition.auto-rebalance}. The planner
@@ -61,17 +61,18 @@ final class AutoRebalance {
   }
 
   private static Optional<Plan> plan(ClusterStanding standing, double bytesPerSecond) {
-    Optional<ServerId> newcomer =
-        standing.servers().stream()
-            .map(ServerStanding::id)
-            .filter(server -> !owns(standing, server))
-            .min(Comparator.naturalOrder());
-    return newcomer.isPresent()
-            && Planner.plan(standing, PlanRequest.adding(newcomer.get()), bytesPerSecond)
-                instanceof Planning.Planned planned
-            && !planned.plan().moves().isEmpty()
-        ? Optional.of(planned.plan())
-        : Optional.empty();
+    return standing.servers().stream()
+        .map(ServerStanding::id)
+        .filter(server -> !owns(standing, server))
+        .sorted()
+        .map(newcomer -> Planner.plan(standing, PlanRequest.adding(newcomer), bytesPerSecond))
+        .flatMap(
+            planning ->
+                planning instanceof Planning.Planned planned
+                    ? Stream.of(planned.plan())
+                    : Stream.empty())
+        .filter(plan -> !plan.moves().isEmpty())
+        .findFirst();
   }
 
   private static boolean owns(ClusterStanding standing, ServerId server) {

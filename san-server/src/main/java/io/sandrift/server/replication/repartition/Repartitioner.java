@@ -159,9 +159,13 @@ public final class Repartitioner implements AutoCloseable {
     return agent.joinPace();
   }
 
+  /** Answers surveys from now on. Others ask as soon as this server is a member. */
+  public void listen() {
+    survey.start();
+  }
+
   /** Begins to take part. */
   public void start() {
-    survey.start();
     agent.start();
   }
 

@@ -197,6 +197,7 @@ final class MovingCluster implements ClusterView, AutoCloseable {
 
     private void start() {
       reconciler.listen();
+      repartitioner.listen();
       repartitioner.start();
       reconciler.start();
     }
