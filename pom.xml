@@ -70,7 +70,7 @@
     <test.excludedTags>long</test.excludedTags>
     <it.excludedTags>long &amp; !main-path</it.excludedTags>
     <!-- Simulations try only their first seeds; the profile "long" clears this too. -->
-    <test.fewerSeeds>-Dseeds=3 -Dsandrift.layers.seeds=1 -Dsandrift.schedules=40</test.fewerSeeds>
+    <test.fewerSeeds>-Dseeds=3 -Dsandrift.layers.seeds=1 -Dsandrift.seeds.divisor=6</test.fewerSeeds>
     <!-- The console gets failures and totals. Stack traces, and what a test prints, go to target/*-reports. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <test.quiet>true</test.quiet>

@@ -51,6 +51,9 @@
               <includes>
                 <include>**/FreshZooKeeper*</include>
                 <include>**/QuickPolling*</include>
+                <include>io/sandrift/load/Seeds.class</include>
+                <include>io/sandrift/load/Seeds$*</include>
+                <include>failed-seeds.txt</include>
                 <include>META-INF/services/*</include>
               </includes>
             </configuration>

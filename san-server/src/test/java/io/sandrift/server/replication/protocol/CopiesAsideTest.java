@@ -46,6 +46,6 @@ class CopiesAsideTest {
 
   @Test
   void settingCopiesAsideAmidOtherFaultsLosesNothing() {
-    Seeds.assertNoViolation(ReplicaSimulation::violationWithCopiesAside);
+    Schedules.assertNoViolation(ReplicaSimulation::violationWithCopiesAside);
   }
 }

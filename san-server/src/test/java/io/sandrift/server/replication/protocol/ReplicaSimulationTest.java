@@ -10,15 +10,15 @@ import org.junit.jupiter.api.Test;
  * Whatever happens to the servers of a partition, nothing that was acknowledged is lost, and no
  * read goes back.
  *
- * <p>{@link Seeds} has the options for more schedules. A failure prints its seed and all that
- * happened.
+ * <p>{@link io.sandrift.load.Seeds} has the options for more schedules. A failure prints its seed
+ * and all that happened.
  */
 @Tag("S12")
 class ReplicaSimulationTest {
 
   @Test
   void noScheduleLosesOrShowsWrongData() {
-    Seeds.assertNoViolation(
+    Schedules.assertNoViolation(
         (seed, isRecorded) ->
             isRecorded
                 ? Optional.of(ReplicaSimulation.story(seed, SafetyRule.Book.ALL))
@@ -27,26 +27,26 @@ class ReplicaSimulationTest {
 
   @Test
   void closingAndResumingReplicasLosesNothing() {
-    Seeds.assertNoViolation(
+    Schedules.assertNoViolation(
         (seed, isRecorded) ->
             ReplicaSimulation.violationWithClosings(seed, seed % 2 == 0, isRecorded));
   }
 
   @Test
   void powerCutsLoseOnlyWhatWasNotFlushedAndThatIsCounted() {
-    Seeds.assertNoViolation(
+    Schedules.assertNoViolation(
         (seed, isRecorded) ->
             ReplicaSimulation.violationWithPowerCuts(seed, SafetyRule.Book.ALL, isRecorded));
   }
 
   @Test
   void newVolumesLoseNothingAndGetAllTheirCopies() {
-    Seeds.assertNoViolation(ReplicaSimulation::violationOfNewVolume);
+    Schedules.assertNoViolation(ReplicaSimulation::violationOfNewVolume);
   }
 
   @Test
   void readsOfSecondariesShowNoWrongData() {
-    Seeds.assertNoViolation(ReplicaSimulation::violationWithSecondaryReads);
+    Schedules.assertNoViolation(ReplicaSimulation::violationWithSecondaryReads);
   }
 
   @Test
@@ -56,7 +56,7 @@ class ReplicaSimulationTest {
 
   @Test
   void slowLinksLoseNothing() {
-    Seeds.assertNoViolation(ReplicaSimulation::violationWithSlowLinks);
+    Schedules.assertNoViolation(ReplicaSimulation::violationWithSlowLinks);
   }
 
   @Test
@@ -66,7 +66,7 @@ class ReplicaSimulationTest {
 
   @Test
   void aDurableWriteIsOnTheDiskOfEveryMember() {
-    Seeds.assertNoViolation(
+    Schedules.assertNoViolation(
         (seed, isRecorded) ->
             ReplicaSimulation.violationWithDurableWrites(seed, SafetyRule.Book.ALL, isRecorded));
   }
