@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.sandrift.load.task.DeadlineClock;
 import io.sandrift.volume.lineage.View;
+import io.sandrift.volume.partition.PartitionMap;
 import java.util.Arrays;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
@@ -103,6 +104,7 @@ public class BlockRequest {
   private boolean isReplicated;
   private boolean isAtSecondary;
   private long epoch;
+  private @Nullable PartitionMap routedBy;
   private long viewNumber;
   private long deadlineNanos = NO_DEADLINE;
   private boolean isLate;
@@ -118,7 +120,7 @@ public class BlockRequest {
   /**
    * The end listeners, notified in reverse order of registration; the original caller comes last.
    */
-  private EndListener[] way = new EndListener[7];
+  private EndListener[] way = new EndListener[8];
 
   private int listeners;
 
@@ -200,6 +202,15 @@ public class BlockRequest {
   /** Set before each attempt. */
   public final void setEpoch(long epoch) {
     this.epoch = epoch;
+  }
+
+  /** The map of the attempt that took effect; null without a {@link Route}. Not sent to peers. */
+  final @Nullable PartitionMap routedBy() {
+    return routedBy;
+  }
+
+  final void setRoutedBy(PartitionMap map) {
+    routedBy = map;
   }
 
   /**

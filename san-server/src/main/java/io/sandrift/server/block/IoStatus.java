@@ -34,9 +34,7 @@ public enum IoStatus {
    * would fail too.
    */
   SPLIT,
-  /**
-   * A repeated request may have been carried out before, and no replica is left that would know.
-   */
+  /** A request that must not be carried out twice may have taken effect, and no replica knows. */
   IN_DOUBT,
 
   /**

@@ -63,6 +63,10 @@ class RequestRetry implements EndListener {
     if (route.isClosed()) {
       request.end(route.isFenced() ? IoStatus.FENCED : IoStatus.UNAVAILABLE);
     } else if (!request.operation().isChange() || takeDeadline()) {
+      // A request in doubt may be answered with the outcome of its earlier attempt.
+      if (!isInDoubt()) {
+        request.setRoutedBy(map);
+      }
       ask(map);
     } else {
       awaitLease();

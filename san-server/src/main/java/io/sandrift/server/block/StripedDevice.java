@@ -62,6 +62,11 @@ public final class StripedDevice {
     return new StripedDevice(layout, length, other, isReadOnly);
   }
 
+  /** The same volume for one command or job that writes and flushes; see {@link FlushCheck}. */
+  public StripedDevice checkingFlushes() {
+    return by(new FlushCheck(stage, layout));
+  }
+
   /** A read-only view of this device. */
   public StripedDevice readOnly() {
     return new StripedDevice(layout, length, stage, true);

@@ -72,13 +72,11 @@ final class CopyAttempt {
       // A write, since a read may come from a member of the ensemble that lags behind.
       PendingCopy copy = update(number, each -> each.claimedBy(-number));
       long end = System.nanoTime() + TURN.toNanos();
+      StripedDevice device = to.device().checkingFlushes();
       long reached =
           copyFrom(
-              copy,
-              to.device(),
-              ranges,
-              () -> isStopping.getAsBoolean() || System.nanoTime() - end > 0);
-      perform("flushed", to.device()::flush);
+              copy, device, ranges, () -> isStopping.getAsBoolean() || System.nanoTime() - end > 0);
+      perform("flushed", device::flush);
       return update(-number, each -> each.at(reached));
     } finally {
       loop.execute(to.release());

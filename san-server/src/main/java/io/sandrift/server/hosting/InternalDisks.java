@@ -66,7 +66,8 @@ public final class InternalDisks {
     LossNotice notice =
         new LossNotice(way.route(), layout, lineage::map, lineage.replicas().notices(), nexus);
     notice.start();
-    return new Disk(new StripedDevice(layout, volume.sizeBytes(), notice), way.release());
+    return new Disk(
+        new StripedDevice(layout, volume.sizeBytes(), notice).checkingFlushes(), way.release());
   }
 
   private OpenLineage lineage(Volume volume) {

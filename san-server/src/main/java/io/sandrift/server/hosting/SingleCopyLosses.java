@@ -1,7 +1,8 @@
 package io.sandrift.server.hosting;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.hosting.fencing.CachedWrites;
+import io.sandrift.server.hosting.cache.CachedWrites;
+import io.sandrift.server.hosting.fencing.CacheMarkZnodes;
 import io.sandrift.server.hosting.fencing.NexusEpochZnodes;
 import io.sandrift.server.hosting.fencing.OwedNoticesZnode;
 import io.sandrift.volume.catalog.CatalogException;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
 import java.util.function.BiPredicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.curator.framework.CuratorFramework;
@@ -51,9 +53,10 @@ public final class SingleCopyLosses {
   }
 
   /**
-   * Counts the loss of unsynced writes, before the disk is used. Skips volumes that are known to be
-   * closed, as they were flushed then, and those without {@link CachedWrites}. A recovery of the
-   * catalog forgets which are closed. Blocks on ZooKeeper.
+   * Counts the loss of unsynced writes, before the disk is used. Volumes without {@link
+   * CachedWrites} get only a {@linkplain PartitionEntry#afterGap gap}. Skips volumes that are known
+   * to be closed, as they were flushed then. A recovery of the catalog forgets which are closed.
+   * Blocks on ZooKeeper.
    *
    * @throws CatalogException if ZooKeeper doesn't answer
    */
@@ -64,16 +67,16 @@ public final class SingleCopyLosses {
         .filter(logins -> logins.getStat().getNumChildren() == 0)
         .forEach(
             logins -> lineages.remove(VolumeId.parse(ZKPaths.getNodeFromPath(logins.getPath()))));
-    CachedWrites cached = new CachedWrites(zookeeper, self);
+    CachedWrites cached = CacheMarkZnodes.cachedWrites(zookeeper, self);
     Map<VolumeId, List<Volume>> relatives =
         volumes.stream().collect(Collectors.groupingBy(Volume::lineage));
-    long affected =
-        lineages.values().stream()
-            .filter(
-                volume ->
-                    cached.mayExist(relatives.getOrDefault(volume.lineage(), List.of())).join())
-            .filter(this::count)
-            .count();
+    int affected = 0;
+    for (Volume volume : lineages.values()) {
+      boolean isLoss = cached.mayExist(relatives.getOrDefault(volume.lineage(), List.of())).join();
+      if (record(volume, isLoss) && isLoss) {
+        affected++;
+      }
+    }
     if (affected > 0) {
       LOG.warn(
           "{} volumes with a single copy may have lost unflushed writes here. Hosts that were logged in get an error at their next flush",
@@ -83,7 +86,7 @@ public final class SingleCopyLosses {
 
   /** Counts the loss of the whole disk, which closed volumes suffer too. Blocks on ZooKeeper. */
   public void countAll(List<Volume> volumes) {
-    byLineage(volumes).values().forEach(this::count);
+    byLineage(volumes).values().forEach(volume -> record(volume, true));
   }
 
   private static Map<VolumeId, Volume> byLineage(List<Volume> volumes) {
@@ -92,17 +95,21 @@ public final class SingleCopyLosses {
     return lineages;
   }
 
-  private boolean count(Volume volume) {
+  /** Returns whether the volume has a single copy on the disk. */
+  private boolean record(Volume volume, boolean isLoss) {
+    UnaryOperator<PartitionEntry> next =
+        entry -> isLoss ? entry.afterLoss(List.of(self)) : entry.afterGap(List.of(self));
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
       PartitionMap map = maps.find(volume.name(), volume.lineage()).orElse(null);
       if (map == null || IntStream.range(0, map.size()).noneMatch(p -> isOnlyHere(map, p))) {
         return false;
       }
-      listNexuses(volume);
+      if (isLoss) {
+        listNexuses(volume);
+      }
       List<PartitionEntry> entries =
           IntStream.range(0, map.size())
-              .mapToObj(
-                  p -> isOnlyHere(map, p) ? map.entry(p).afterLoss(List.of(self)) : map.entry(p))
+              .mapToObj(p -> isOnlyHere(map, p) ? next.apply(map.entry(p)) : map.entry(p))
               .toList();
       PartitionMap counted = new PartitionMap(map.volume(), map.version(), entries);
       if (maps.replace(volume.name(), counted).isPresent()) {

@@ -8,8 +8,9 @@ import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.KnownLineage;
 import io.sandrift.server.block.Route;
 import io.sandrift.server.block.StripedDevice;
+import io.sandrift.server.hosting.cache.CacheMarker;
+import io.sandrift.server.hosting.cache.CachedWrites;
 import io.sandrift.server.hosting.fencing.AbandonedLogins;
-import io.sandrift.server.hosting.fencing.CachedWrites;
 import io.sandrift.server.hosting.fencing.CopyLogins;
 import io.sandrift.server.hosting.fencing.LostLogins;
 import io.sandrift.server.hosting.lun.ClusterUnits;
@@ -93,10 +94,7 @@ public final class VolumeTargets implements LunPresenter {
    * @param known see {@link #UNIT_LIMIT}
    */
   private record Unit(
-      OpenLun open,
-      DiskDeviceServer disk,
-      CompletableFuture<Void> known,
-      CachedWrites.Marker marker) {}
+      OpenLun open, DiskDeviceServer disk, CompletableFuture<Void> known, CacheMarker marker) {}
 
   private final TargetServer server;
   private final PresentedTargets targets;
@@ -240,7 +238,7 @@ public final class VolumeTargets implements LunPresenter {
             units.open(disk.id(), disk.unitName(), lost.fence(opened.lineage(), disk.nexuses())),
             work);
     device.cacheBy(CacheMode.of(disk.volume().live()));
-    CachedWrites.Marker marker =
+    CacheMarker marker =
         cached.marker(
             disk.volume(),
             () ->
@@ -252,7 +250,7 @@ public final class VolumeTargets implements LunPresenter {
               opened.device().flush(flushed::complete);
               return flushed;
             });
-    device.cacheWhile(marker::mayCache);
+    device.cacheUnder(marker::use);
     Unit unit = new Unit(opened, device, units.whenKnown(disk.id(), UNIT_LIMIT), marker);
     openUnits.put(disk.id(), unit);
     settleMarks(unit);

@@ -7,7 +7,7 @@ import io.sandrift.server.hosting.ImportGuard;
 import io.sandrift.server.hosting.VolumeGuard;
 import io.sandrift.server.hosting.VolumeTargets;
 import io.sandrift.server.hosting.fencing.AbandonedLogins;
-import io.sandrift.server.hosting.fencing.CachedWrites;
+import io.sandrift.server.hosting.fencing.CacheMarkZnodes;
 import io.sandrift.server.hosting.fencing.CopyLogins;
 import io.sandrift.server.hosting.fencing.LostLogins;
 import io.sandrift.server.iscsi.TargetGuard;
@@ -63,7 +63,10 @@ record NodeAccess(
             authentication,
             cluster.units(),
             new VolumeTargets.Logins(
-                lost, abandoned, copies, new CachedWrites(storage.zookeeper(), storage.self())),
+                lost,
+                abandoned,
+                copies,
+                CacheMarkZnodes.cachedWrites(storage.zookeeper(), storage.self())),
             access,
             portals::addresses,
             cluster.longWork());

@@ -91,7 +91,7 @@ public final class LineageReplicas {
     this.map = map;
     this.extents = extents;
     this.owned = owned;
-    this.withLosses = map.losses() > 0 ? map : null;
+    noteLosses(map);
     this.saves =
         new BatchedTask(
             context.loop(),
@@ -143,11 +143,12 @@ public final class LineageReplicas {
   }
 
   /**
-   * Notes the map that records the lost writes of unreplicated partitions, after their disk has
+   * Notes the map that records the losses and gaps of unreplicated partitions, after their disk has
    * returned.
    */
   public void noteLosses(PartitionMap counted) {
-    withLosses = counted.losses() > 0 ? counted : null;
+    withLosses =
+        counted.entries().stream().anyMatch(entry -> entry.hasGapSince(1)) ? counted : null;
   }
 
   @Nullable PartitionMap withLosses() {

@@ -57,15 +57,14 @@ final class ReplicaStage implements Stage {
     }
   }
 
-  /** Whether the sender must read a newer map, to learn that writes were lost. */
+  /** Whether the sender must read a newer map, to learn that writes may be lost. */
   private boolean missesALoss(BlockRequest request) {
     PartitionMap withLosses = volume.withLosses();
     if (withLosses == null) {
       return false;
     }
     return request.operation().concernsBytes()
-        ? PartitionEntry.losses(request.epoch())
-            < withLosses.entry(layout.partitionOf(request.unit())).losses()
+        ? withLosses.entry(layout.partitionOf(request.unit())).hasGapSince(request.epoch())
         : request.epoch() < withLosses.version();
   }
 

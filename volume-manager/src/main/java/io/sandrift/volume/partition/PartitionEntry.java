@@ -8,8 +8,8 @@ import java.util.stream.Stream;
 /**
  * Where one partition is.
  *
- * @param epoch 1 or more; each change of this entry adds one, and a request that carries an older
- *     one is refused by the replicas. Its billions count {@linkplain #losses() losses}
+ * @param epoch 1 or more; each change of this entry adds at least one, and a request that carries
+ *     an older one is refused by the replicas. Its billions count {@linkplain #losses() losses}
  * @param replicas the servers that are to hold the partition's bytes, at least one, in order of
  *     preference, none twice
  * @param inSync those of them that hold every acknowledged write, at least one: the <i>set</i>. It
@@ -25,6 +25,9 @@ public record PartitionEntry(
    * the count.
    */
   private static final long LOSS = 1_000_000_000;
+
+  /** So many epochs are skipped when unsynced writes may be gone, but no acknowledged ones. */
+  private static final long GAP = 100;
 
   public PartitionEntry {
     replicas = List.copyOf(replicas);
@@ -92,6 +95,19 @@ public record PartitionEntry(
     return new PartitionEntry(epoch + 1 + LOSS, replicas, set);
   }
 
+  /** The next entry, with a set that may lack the writes of commands that are still under way. */
+  public PartitionEntry afterGap(List<ServerId> set) {
+    return new PartitionEntry(epoch + 1 + GAP, replicas, set);
+  }
+
+  /**
+   * Whether a write that was made at that epoch, and not synced, may be gone. That is so after a
+   * gap or a loss. Many ordinary changes look the same, which costs only a needless repetition.
+   */
+  public boolean hasGapSince(long earlierEpoch) {
+    return epoch - earlierEpoch > GAP;
+  }
+
   /** The same entry, with that many more losses. */
   public PartitionEntry withMoreLosses(long more) {
     return new PartitionEntry(epoch + more * LOSS, replicas, inSync, isBlank);
@@ -109,7 +125,8 @@ public record PartitionEntry(
 
   /** Whether this entry can be the next one after that. */
   public boolean follows(PartitionEntry before) {
-    return epoch == before.epoch + 1 || epoch == before.epoch + 1 + LOSS;
+    long skipped = epoch - before.epoch - 1;
+    return skipped == 0 || skipped == GAP || skipped == LOSS;
   }
 
   /** The next entry, in which the server is last in the set. */

@@ -19,8 +19,8 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.cache.ChildData;
 
 /**
- * Names a time in which all servers have marked their {@link CachedWrites}. The name changes for
- * good whenever a server starts with a release that doesn't.
+ * Names a time in which all servers have marked their cached writes. The name changes for good
+ * whenever a server starts with a release that doesn't.
  */
 final class MarkingEra {
 

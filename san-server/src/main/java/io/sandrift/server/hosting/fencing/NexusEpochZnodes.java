@@ -5,6 +5,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.NexusEpochs;
 import io.sandrift.server.block.OwedNotices;
 import io.sandrift.server.block.ValidLogins;
+import io.sandrift.server.hosting.cache.CachedWrites;
 import io.sandrift.server.iscsi.access.AttachmentName;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.LineageSpec;
@@ -66,7 +67,7 @@ public final class NexusEpochZnodes implements NexusEpochs {
    */
   public NexusEpochZnodes(CuratorFramework zookeeper, String server) {
     this.zookeeper = zookeeper;
-    this.cachedWrites = new CachedWrites(zookeeper, new ServerId(server));
+    this.cachedWrites = CacheMarkZnodes.cachedWrites(zookeeper, new ServerId(server));
     this.releases = new NexusReleases(zookeeper);
     this.server = server.getBytes(StandardCharsets.UTF_8);
   }
@@ -203,7 +204,7 @@ public final class NexusEpochZnodes implements NexusEpochs {
           .delete()
           .quietly()
           .deletingChildrenIfNeeded()
-          .forPath(CachedWrites.path(lineage, scope));
+          .forPath(CacheMarkZnodes.path(lineage, scope));
       for (String nexus : zookeeper.getChildren().forPath(path(lineage))) {
         if (scope.contains(nexus)) {
           zookeeper.delete().quietly().forPath(path(lineage) + "/" + nexus);
@@ -222,7 +223,7 @@ public final class NexusEpochZnodes implements NexusEpochs {
   public void forget(VolumeId volume) {
     try {
       zookeeper.delete().quietly().deletingChildrenIfNeeded().forPath(WritingHosts.path(volume));
-      zookeeper.delete().quietly().deletingChildrenIfNeeded().forPath(CachedWrites.path(volume));
+      zookeeper.delete().quietly().deletingChildrenIfNeeded().forPath(CacheMarkZnodes.path(volume));
       zookeeper.delete().quietly().deletingChildrenIfNeeded().forPath(NEXUSES + "/" + volume);
     } catch (Exception e) {
       if (e instanceof InterruptedException) {

@@ -75,9 +75,7 @@ public interface ReplicaEnvironment {
   }
 
   /** Finds whether the partition may have acknowledged writes that aren't durable. */
-  default void mayHaveCachedWrites(PartitionId partition, Consumer<Boolean> then) {
-    then.accept(true);
-  }
+  void mayHaveCachedWrites(PartitionId partition, Consumer<Boolean> then);
 
   /**
    * Replaces an entry if it still has the epoch of {@code from}.

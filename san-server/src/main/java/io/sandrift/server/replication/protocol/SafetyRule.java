@@ -157,6 +157,12 @@ enum SafetyRule {
   LOSSES_ARE_COUNTED,
 
   /**
+   * Without cached writes a power cut is no loss. But a durable command that was between its write
+   * and its flush must learn of it from the epochs.
+   */
+  UNSURE_COPIES_LEAVE_A_GAP,
+
+  /**
    * A clean replica becomes primary after a power cut without asking the others, so it must have
    * all writes.
    */

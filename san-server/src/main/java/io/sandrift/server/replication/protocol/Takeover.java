@@ -238,8 +238,7 @@ final class Takeover {
     List<ServerId> set = new ArrayList<>(List.of(replica.self()));
     entry.inSync().stream().filter(settled::containsKey).forEach(set::add);
 
-    boolean isLoss = mayLackWrites(record) && replica.rules().has(SafetyRule.LOSSES_ARE_COUNTED);
-    wanted = isLoss ? entry.afterLoss(set) : entry.next(set);
+    wanted = nextEntry(record, set);
     if (entry.isBlank()
         && !replica.rules().has(SafetyRule.THE_FIRST_PRIMARY_CLEARS_THE_BLANK_FLAG)) {
       wanted = wanted.blank();
@@ -256,6 +255,15 @@ final class Takeover {
               changeFrom = replica.now() + PAUSE;
               found.ifPresent(replica::learn);
             });
+  }
+
+  private PartitionEntry nextEntry(ReplicaRecord record, List<ServerId> set) {
+    if (mayLackWrites(record) && replica.rules().has(SafetyRule.LOSSES_ARE_COUNTED)) {
+      return replica.entry().afterLoss(set);
+    }
+    return record.isUnsure() && replica.rules().has(SafetyRule.UNSURE_COPIES_LEAVE_A_GAP)
+        ? replica.entry().afterGap(set)
+        : replica.entry().next(set);
   }
 
   private void askForCachedWrites() {

@@ -168,7 +168,9 @@ public final class ExtendedCopy extends SteppedWork {
         .whenComplete(
             (destination, failure) -> {
               if (failure == null) {
-                destinations.put(disk, destination);
+                destinations.put(
+                    disk,
+                    new Destination(destination.unit().forChange(false), destination.close()));
                 stepped();
               } else {
                 failed(

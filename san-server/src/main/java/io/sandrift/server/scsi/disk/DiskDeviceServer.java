@@ -31,7 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -133,9 +133,9 @@ public final class DiskDeviceServer implements DeviceServer {
         .toList();
   }
 
-  /** Makes writes durable in every mode while this says no. Call it before a nexus attaches. */
-  public void cacheWhile(BooleanSupplier isAllowed) {
-    unit = unit.cachingWhile(isAllowed);
+  /** See {@link BlockUnit#cachingUnder}. Call it before a nexus attaches. */
+  public void cacheUnder(LongSupplier cacheMark) {
+    unit = unit.cachingUnder(cacheMark);
   }
 
   public CacheMode cacheMode() {

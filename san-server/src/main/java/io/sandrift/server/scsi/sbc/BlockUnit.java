@@ -16,6 +16,7 @@ import io.sandrift.server.scsi.task.SenseData;
 import io.sandrift.server.scsi.task.SenseKey;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +40,7 @@ public final class BlockUnit {
   private final int blockShift;
   private final Supplier<ModeParameters> mode;
   private final BooleanSupplier isWriteThrough;
-  private final BooleanSupplier mayCache;
+  private final LongSupplier cacheMark;
   private final Executor executor;
   private final MemoryBudget memory;
 
@@ -51,7 +52,7 @@ public final class BlockUnit {
    */
   public BlockUnit(
       StripedDevice device, BlockLimits limits, Supplier<ModeParameters> mode, Executor executor) {
-    this(device, limits, mode, () -> false, () -> true, executor, new MemoryBudget(MAX_HELD_BYTES));
+    this(device, limits, mode, () -> false, () -> 1, executor, new MemoryBudget(MAX_HELD_BYTES));
   }
 
   private BlockUnit(
@@ -59,7 +60,7 @@ public final class BlockUnit {
       BlockLimits limits,
       Supplier<ModeParameters> mode,
       BooleanSupplier isWriteThrough,
-      BooleanSupplier mayCache,
+      LongSupplier cacheMark,
       Executor executor,
       MemoryBudget memory) {
     this.device = device;
@@ -67,7 +68,7 @@ public final class BlockUnit {
     this.blockShift = Integer.numberOfTrailingZeros(limits.blockBytes());
     this.mode = mode;
     this.isWriteThrough = isWriteThrough;
-    this.mayCache = mayCache;
+    this.cacheMark = cacheMark;
     this.executor = executor;
     this.memory = memory;
   }
@@ -112,12 +113,28 @@ public final class BlockUnit {
    * @param isWriteThrough whether that nexus has no write cache now, whatever MODE SELECT has said
    */
   public BlockUnit by(StripedDevice other, BooleanSupplier isWriteThrough) {
-    return new BlockUnit(other, limits, mode, isWriteThrough, mayCache, executor, memory);
+    return new BlockUnit(other, limits, mode, isWriteThrough, cacheMark, executor, memory);
   }
 
-  /** The same unit, which asks before it answers a change that isn't durable. */
-  public BlockUnit cachingWhile(BooleanSupplier isAllowed) {
-    return new BlockUnit(device, limits, mode, isWriteThrough, isAllowed, executor, memory);
+  /**
+   * The same unit, which answers changes from the cache only while its volume is marked for that.
+   *
+   * @param mark gives the present mark's number, or 0 if there is none
+   */
+  public BlockUnit cachingUnder(LongSupplier mark) {
+    return new BlockUnit(device, limits, mode, isWriteThrough, mark, executor, memory);
+  }
+
+  /**
+   * The same unit for one command that changes blocks. No power cut during the command goes
+   * unnoticed: it is cached only if one mark stands from its start to its end, and otherwise its
+   * flush is checked.
+   */
+  public BlockUnit forChange(boolean forceUnitAccess) {
+    long first = forceUnitAccess || !hasCache() ? 0 : cacheMark.getAsLong();
+    LongSupplier mark = () -> first != 0 && cacheMark.getAsLong() == first ? first : 0;
+    return new BlockUnit(
+        device.checkingFlushes(), limits, mode, isWriteThrough, mark, executor, memory);
   }
 
   /** Whether the host is told of a write cache. */
@@ -125,9 +142,9 @@ public final class BlockUnit {
     return !isWriteThrough.getAsBoolean() && mode.get().writeCache();
   }
 
-  /** Whether a change must be durable before it is answered. Only commands that write ask. */
+  /** Whether a change must be durable before it is answered. Ask a unit from {@link #forChange}. */
   public boolean isUncached() {
-    return !hasCache() || !mayCache.getAsBoolean();
+    return !hasCache() || cacheMark.getAsLong() == 0;
   }
 
   /** What the mode pages say of this unit. */
@@ -156,8 +173,7 @@ public final class BlockUnit {
       return refusal;
     }
     return receive(
-        blocks,
-        new WriteBlocks(this, offset(lba), blocks << blockShift, forceUnitAccess || isUncached()));
+        blocks, new WriteBlocks(forChange(forceUnitAccess), offset(lba), blocks << blockShift));
   }
 
   /** WRITE AND VERIFY; {@code byteCheck} as BYTCHK has it, 0 or 1. */
@@ -169,7 +185,7 @@ public final class BlockUnit {
     if (refusal != null) {
       return refusal;
     }
-    return receive(blocks, new WriteAndVerify(this, offset(lba), byteCheck == 1));
+    return receive(blocks, new WriteAndVerify(forChange(true), offset(lba), byteCheck == 1));
   }
 
   /** VERIFY; {@code byteCheck} as BYTCHK has it. */
@@ -217,14 +233,11 @@ public final class BlockUnit {
       // be told that they were written.
       return refuse(SenseData.invalidFieldInCdb(13));
     }
-    boolean durable = forceUnitAccess || isUncached();
+    BlockUnit change = forChange(forceUnitAccess);
     return receive(
         2L * blocks,
         new CollectedData(
-            this,
-            2 * length,
-            0,
-            data -> new CompareAndWrite(this, offset(lba), length, data, durable)));
+            this, 2 * length, 0, data -> new CompareAndWrite(change, offset(lba), length, data)));
   }
 
   /** ORWRITE. */
@@ -233,7 +246,7 @@ public final class BlockUnit {
     if (refusal != null) {
       return refusal;
     }
-    return receive(blocks, new OrBlocks(this, offset(lba), forceUnitAccess || isUncached()));
+    return receive(blocks, new OrBlocks(forChange(forceUnitAccess), offset(lba)));
   }
 
   /**
@@ -259,10 +272,10 @@ public final class BlockUnit {
     if (refusal != null) {
       return refusal;
     }
-    boolean durable = isUncached();
+    BlockUnit change = forChange(false);
     long length = blocks << blockShift;
     if (noData) {
-      return later(new DurableWork(this, new ZeroRange(this, offset(lba), length), durable));
+      return later(new DurableWork(change, new ZeroRange(change, offset(lba), length)));
     }
     if (command.dataOutLength() != blockBytes()) {
       return mismatchedData(blockBytes());
@@ -273,7 +286,7 @@ public final class BlockUnit {
             this,
             blockBytes(),
             (int) Math.min(length, SteppedWork.STEP_BYTES),
-            block -> new DurableWork(this, repeat(offset(lba), length, block), durable)));
+            block -> new DurableWork(change, change.repeat(offset(lba), length, block))));
   }
 
   /** The work of WRITE SAME; takes {@code block} over. */
@@ -297,11 +310,11 @@ public final class BlockUnit {
     if (length < UnmapList.HEADER_BYTES || command.dataOutLength() < length) {
       return refuse(SenseData.parameterListLengthError());
     }
-    boolean durable = isUncached();
+    BlockUnit change = forChange(false);
     return new Execution.ReceiveData(
         length,
         new CollectedData(
-            this, length, 0, list -> new DurableWork(this, UnmapList.work(this, list), durable)));
+            this, length, 0, list -> new DurableWork(change, UnmapList.work(change, list))));
   }
 
   /** SYNCHRONIZE CACHE; what is flushed is all of the unit, whatever the range. */

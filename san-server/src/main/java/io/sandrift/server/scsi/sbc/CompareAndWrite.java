@@ -1,6 +1,7 @@
 package io.sandrift.server.scsi.sbc;
 
 import io.netty.buffer.ByteBuf;
+import io.sandrift.server.block.IoCompletion;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.scsi.task.Response;
 
@@ -14,8 +15,8 @@ final class CompareAndWrite extends WriteThenFlush {
   private final int length;
   private final ByteBuf data;
 
-  CompareAndWrite(BlockUnit unit, long start, int length, ByteBuf data, boolean durable) {
-    super(unit, durable);
+  CompareAndWrite(BlockUnit unit, long start, int length, ByteBuf data) {
+    super(unit);
     this.start = start;
     this.length = length;
     this.data = data;
@@ -42,6 +43,17 @@ final class CompareAndWrite extends WriteThenFlush {
                 failed(response);
               }
             });
+  }
+
+  /** BUSY would say that nothing was done, and the host's repetition could find its own write. */
+  @Override
+  void flush(IoCompletion completion) {
+    unit()
+        .device()
+        .flush(
+            start,
+            length,
+            status -> completion.done(status == IoStatus.UNAVAILABLE ? IoStatus.IN_DOUBT : status));
   }
 
   @Override

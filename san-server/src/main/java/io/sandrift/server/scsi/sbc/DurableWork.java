@@ -6,8 +6,8 @@ final class DurableWork extends WriteThenFlush {
   private final SteppedWork change;
   private boolean begun;
 
-  DurableWork(BlockUnit unit, SteppedWork change, boolean durable) {
-    super(unit, durable);
+  DurableWork(BlockUnit unit, SteppedWork change) {
+    super(unit);
     this.change = change;
   }
 

@@ -10,12 +10,10 @@ final class OrBlocks implements Execution.DataSink {
 
   private final BlockUnit unit;
   private final long start;
-  private final boolean durable;
 
-  OrBlocks(BlockUnit unit, long start, boolean durable) {
+  OrBlocks(BlockUnit unit, long start) {
     this.unit = unit;
     this.start = start;
-    this.durable = durable;
   }
 
   @Override
@@ -31,7 +29,7 @@ final class OrBlocks implements Execution.DataSink {
 
   @Override
   public void finish(long received, ResponseListener listener) {
-    if (durable || unit.isUncached()) {
+    if (unit.isUncached()) {
       unit.device().flush(status -> listener.done(unit.response(status, true)));
     } else {
       listener.done(Response.GOOD);

@@ -13,20 +13,13 @@ final class WriteBlocks implements Execution.DataSink {
   private final BlockUnit unit;
   private final long start;
   private final long lengthBytes;
-  private final boolean isCached;
-  private boolean needsFlush;
+  private boolean isWrittenDurably;
 
-  /**
-   * Writes from byte {@code start}.
-   *
-   * @param durable whether the command ends only when its data are durable
-   */
-  WriteBlocks(BlockUnit unit, long start, long lengthBytes, boolean durable) {
+  /** Writes from byte {@code start}. */
+  WriteBlocks(BlockUnit unit, long start, long lengthBytes) {
     this.unit = unit;
     this.start = start;
     this.lengthBytes = lengthBytes;
-    this.isCached = !durable;
-    this.needsFlush = durable;
   }
 
   @Override
@@ -34,8 +27,8 @@ final class WriteBlocks implements Execution.DataSink {
     IoCompletion ended =
         status ->
             listener.done(status == IoStatus.OK ? Response.GOOD : unit.response(status, true));
-    if (needsFlush && length == lengthBytes) {
-      needsFlush = false;
+    if (length == lengthBytes && unit.isUncached()) {
+      isWrittenDurably = true;
       unit.device().writeDurably(start, source, index, length, ended);
     } else {
       unit.device().write(start + offset, source, index, length, ended);
@@ -45,7 +38,7 @@ final class WriteBlocks implements Execution.DataSink {
   @Override
   public void finish(long received, ResponseListener listener) {
     // The cache may have been turned off and flushed while this write was under way.
-    if (needsFlush || (isCached && unit.isUncached())) {
+    if (!isWrittenDurably && unit.isUncached()) {
       unit.device()
           .flush(
               start, Math.max(1, received), status -> listener.done(unit.response(status, true)));

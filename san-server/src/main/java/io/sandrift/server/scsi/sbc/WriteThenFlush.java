@@ -1,20 +1,24 @@
 package io.sandrift.server.scsi.sbc;
 
+import io.sandrift.server.block.IoCompletion;
+
 /** One write of some kind and then, if the command asks for durable data, a flush. */
 abstract class WriteThenFlush extends SteppedWork {
 
   private final BlockUnit unit;
-  private final boolean durable;
   private int stepsBegun;
 
-  WriteThenFlush(BlockUnit unit, boolean durable) {
+  WriteThenFlush(BlockUnit unit) {
     super(unit.executor());
     this.unit = unit;
-    this.durable = durable;
   }
 
   /** Begins the write; it ends with {@link #stepped} or {@link #failed}. */
   abstract void write();
+
+  void flush(IoCompletion completion) {
+    unit.device().flush(completion);
+  }
 
   final BlockUnit unit() {
     return unit;
@@ -23,13 +27,13 @@ abstract class WriteThenFlush extends SteppedWork {
   @Override
   protected final boolean hasNext() {
     // The cache may have been turned off and flushed while the write was under way.
-    return stepsBegun == 0 || (stepsBegun == 1 && (durable || unit.isUncached()));
+    return stepsBegun == 0 || (stepsBegun == 1 && unit.isUncached());
   }
 
   @Override
   protected final void step() {
     if (stepsBegun++ > 0) {
-      unit.device().flush(ending(unit, true));
+      flush(ending(unit, true));
     } else {
       write();
     }

@@ -57,6 +57,11 @@ final class Check {
     throw new Violation(format.formatted(values));
   }
 
+  /** A primary has answered, but the host hears of it only after a flush. */
+  void written(PartitionId partition, int piece) {
+    register(partition, piece).acknowledged(hasLeases);
+  }
+
   void acknowledged(PartitionId partition, int piece) {
     Register register = register(partition, piece);
     register.acknowledged(hasLeases);

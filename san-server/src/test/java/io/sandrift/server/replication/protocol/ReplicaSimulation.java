@@ -46,7 +46,7 @@ final class ReplicaSimulation {
   /** After the trouble, all must be well again within this time. */
   static final long RECOVERY = 40 * World.SECOND;
 
-  private static final VolumeId VOLUME = new VolumeId(new UUID(1, 2));
+  static final VolumeId VOLUME = new VolumeId(new UUID(1, 2));
 
   private final SafetyRule.Book rules;
   private final World world;
@@ -65,15 +65,15 @@ final class ReplicaSimulation {
   private long longestPowerCut = 5 * World.SECOND;
 
   /** Six seeds in a row have two, three and four servers, each with leases and without. */
-  private ReplicaSimulation(long seed, SafetyRule.Book rules, boolean isRecorded) {
-    this(seed, rules, isRecorded, false);
+  private ReplicaSimulation(Run run) {
+    this(run, false);
   }
 
-  private ReplicaSimulation(long seed, SafetyRule.Book rules, boolean isRecorded, boolean isNew) {
-    boolean hasLeases = seed % 2 == 0;
-    int servers = 2 + Math.floorMod(seed, 3);
-    this.rules = rules;
-    this.world = new World(seed, isRecorded);
+  private ReplicaSimulation(Run run, boolean isNew) {
+    boolean hasLeases = run.seed() % 2 == 0;
+    int servers = 2 + Math.floorMod(run.seed(), 3);
+    this.rules = run.rules();
+    this.world = new World(run.seed(), run.isRecorded());
     this.check =
         new Check(world, partitions, SimulatedClient.WRITERS * SimulatedClient.OWN + 1, hasLeases);
     this.pause = world.random(200 * World.MILLI, 4 * World.SECOND);
@@ -97,6 +97,13 @@ final class ReplicaSimulation {
     for (int i = 0; i <= SimulatedClient.WRITERS; i++) {
       clients.add(new SimulatedClient(world, check, i, partitions));
     }
+    if (run.cache() != Run.Cache.WRITE_BACK) {
+      world.writesDurably = true;
+      SimulatedCache cache = new SimulatedCache(world, clients);
+      if (run.cache() == Run.Cache.CHANGING) {
+        cache.changeModesAllTheTime();
+      }
+    }
     while (faults.isEmpty()) {
       for (Fault fault : Fault.values()) {
         if (world.happens(0.25)) {
@@ -110,60 +117,54 @@ final class ReplicaSimulation {
    * Runs one schedule, and returns what went wrong. Where a rule is left out, only wrong data
    * count: not leases, nor whether all recover.
    */
-  static Optional<String> violation(long seed, SafetyRule.Book rules) {
-    try {
-      return new ReplicaSimulation(seed, rules, false).run();
-    } catch (RuntimeException e) {
-      throw new IllegalStateException("seed " + seed, e);
-    }
+  static Optional<String> violation(Run run) {
+    return new ReplicaSimulation(run).run();
   }
 
   /**
    * A schedule with many power cuts, in which idle copies become clean and unsure ones wait only
    * briefly.
    */
-  static Optional<String> violationWithPowerCuts(
-      long seed, SafetyRule.Book rules, boolean isRecorded) {
-    ReplicaSimulation simulation = new ReplicaSimulation(seed, rules, isRecorded);
+  static Optional<String> violationWithPowerCuts(Run run) {
+    ReplicaSimulation simulation = new ReplicaSimulation(run);
     simulation.world.syncsIdleCopies = true;
     simulation.world.unsureWait = Duration.ofSeconds(4);
     simulation.faults.addAll(List.of(Fault.POWER_CUT, Fault.POWER_CUT_OF_ALL));
     simulation.longestPowerCut = 12 * World.SECOND;
-    return simulation.runAndTell(seed);
+    return simulation.run();
   }
 
   /** A schedule in which clients read secondaries. One in five has closings, one power cuts. */
-  static Optional<String> violationWithSecondaryReads(long seed, boolean isRecorded) {
-    ReplicaSimulation simulation = new ReplicaSimulation(seed, SafetyRule.Book.ALL, isRecorded);
+  static Optional<String> violationWithSecondaryReads(Run run) {
+    ReplicaSimulation simulation = new ReplicaSimulation(run);
     simulation.world.readsSecondaries = true;
-    if (seed % 5 == 0) {
+    if (run.seed() % 5 == 0) {
       simulation.nextClosing(true);
-    } else if (seed % 5 == 1) {
+    } else if (run.seed() % 5 == 1) {
       simulation.world.syncsIdleCopies = true;
       simulation.faults.addAll(List.of(Fault.POWER_CUT, Fault.POWER_CUT_OF_ALL));
     }
-    return simulation.runAndTell(seed);
+    return simulation.run();
   }
 
   /** A schedule in which writes carry their durability. One in three has many power cuts. */
-  static Optional<String> violationWithDurableWrites(
-      long seed, SafetyRule.Book rules, boolean isRecorded) {
-    ReplicaSimulation simulation = new ReplicaSimulation(seed, rules, isRecorded);
+  static Optional<String> violationWithDurableWrites(Run run) {
+    ReplicaSimulation simulation = new ReplicaSimulation(run);
     simulation.world.writesDurably = true;
-    if (seed / 6 % 3 == 0) {
+    if (run.seed() / 6 % 3 == 0) {
       simulation.world.syncsIdleCopies = true;
       simulation.faults.addAll(List.of(Fault.POWER_CUT, Fault.POWER_CUT_OF_ALL));
     }
-    return simulation.runAndTell(seed);
+    return simulation.run();
   }
 
   /** A schedule in which one server after another is set aside, whatever else happens. */
-  static Optional<String> violationWithCopiesAside(long seed, boolean isRecorded) {
-    ReplicaSimulation simulation = new ReplicaSimulation(seed, SafetyRule.Book.ALL, isRecorded);
+  static Optional<String> violationWithCopiesAside(Run run) {
+    ReplicaSimulation simulation = new ReplicaSimulation(run);
     simulation.world.readsSecondaries = true;
     simulation.world.writesDurably = true;
     simulation.nextAside();
-    return simulation.runAndTell(seed);
+    return simulation.run();
   }
 
   private void nextAside() {
@@ -173,17 +174,13 @@ final class ReplicaSimulation {
     }
   }
 
-  private Optional<String> runAndTell(long seed) {
-    return run().map(end -> "seed " + seed + ": " + end + "\n" + String.join("\n", world.lines()));
-  }
-
   /** A schedule in which links are also slow, and servers judge their own. */
-  static Optional<String> violationWithSlowLinks(long seed, boolean isRecorded) {
-    ReplicaSimulation simulation = new ReplicaSimulation(seed, SafetyRule.Book.ALL, isRecorded);
+  static Optional<String> violationWithSlowLinks(Run run) {
+    ReplicaSimulation simulation = new ReplicaSimulation(run);
     simulation.world.listsServers = true;
-    simulation.world.readsSecondaries = seed % 4 < 2;
+    simulation.world.readsSecondaries = run.seed() % 4 < 2;
     simulation.nextSlowLink();
-    return simulation.runAndTell(seed);
+    return simulation.run();
   }
 
   private void nextSlowLink() {
@@ -198,33 +195,31 @@ final class ReplicaSimulation {
   }
 
   /** A schedule in which disks and ZooKeeper are also put back from backups. */
-  static Optional<String> violationWithRestores(
-      long seed, SafetyRule.Book rules, boolean isRecorded) {
-    ReplicaSimulation simulation = new ReplicaSimulation(seed, rules, isRecorded);
+  static Optional<String> violationWithRestores(Run run) {
+    ReplicaSimulation simulation = new ReplicaSimulation(run);
     // It could take the last good copy while ZooKeeper names another.
     simulation.faults.replaceAll(fault -> fault == Fault.NEW_DISK ? Fault.KILL : fault);
-    simulation.world.restores.begin(simulation.partitions, rules);
-    return simulation.runAndTell(seed);
+    simulation.world.restores.begin(simulation.partitions, run.rules());
+    return simulation.run();
   }
 
   /** A schedule in which each server has two disks; see {@link SimulatedDisks}. */
-  static Optional<String> violationWithDisks(long seed, SafetyRule.Book rules, boolean isRecorded) {
-    ReplicaSimulation simulation = new ReplicaSimulation(seed, rules, isRecorded);
+  static Optional<String> violationWithDisks(Run run) {
+    ReplicaSimulation simulation = new ReplicaSimulation(run);
     simulation.faults.replaceAll(fault -> fault == Fault.NEW_DISK ? Fault.KILL : fault);
-    simulation.world.restores.beginWithDisks(simulation.partitions, rules);
-    return simulation.runAndTell(seed);
+    simulation.world.restores.beginWithDisks(simulation.partitions, run.rules());
+    return simulation.run();
   }
 
   /**
    * A schedule that begins with blank entries. Servers open them late, and have many faults in
    * their first moments. Every other pair of seeds has restores instead of new disks.
    */
-  static Optional<String> violationOfNewVolume(long seed, boolean isRecorded) {
-    ReplicaSimulation simulation =
-        new ReplicaSimulation(seed, SafetyRule.Book.ALL, isRecorded, true);
+  static Optional<String> violationOfNewVolume(Run run) {
+    ReplicaSimulation simulation = new ReplicaSimulation(run, true);
     World world = simulation.world;
     simulation.faults.addAll(List.of(Fault.KILL, Fault.POWER_CUT));
-    if (seed % 4 < 2) {
+    if (run.seed() % 4 < 2) {
       simulation.faults.add(Fault.NEW_DISK);
     } else {
       simulation.faults.replaceAll(fault -> fault == Fault.NEW_DISK ? Fault.KILL : fault);
@@ -238,9 +233,7 @@ final class ReplicaSimulation {
     }
     world.after(world.random(0, firstUse), simulation::placeBlankEntriesAnew);
     world.after(firstUse + world.random(0, 200 * World.MILLI), simulation::placeBlankEntriesAnew);
-    return simulation
-        .run()
-        .map(end -> "seed " + seed + ": " + end + "\n" + String.join("\n", world.lines()));
+    return simulation.run();
   }
 
   private void placeBlankEntriesAnew() {
@@ -256,27 +249,14 @@ final class ReplicaSimulation {
     }
   }
 
-  /** A schedule in which replicas are also closed and opened again. */
-  static Optional<String> violationWithClosings(long seed, boolean isRecorded) {
-    return violationWithClosings(seed, false, isRecorded);
-  }
-
   /**
-   * @param hasPauses whether those that stay open pause and resume meanwhile
+   * A schedule in which replicas are also closed and opened again. With even seeds, those that stay
+   * open pause and resume meanwhile.
    */
-  static Optional<String> violationWithClosings(long seed, boolean hasPauses, boolean isRecorded) {
-    ReplicaSimulation simulation = new ReplicaSimulation(seed, SafetyRule.Book.ALL, isRecorded);
-    simulation.nextClosing(hasPauses);
-    return simulation
-        .run()
-        .map(
-            end ->
-                "seed "
-                    + seed
-                    + ": "
-                    + end
-                    + "\n"
-                    + String.join("\n", isRecorded ? simulation.world.lines() : List.of()));
+  static Optional<String> violationWithClosings(Run run) {
+    ReplicaSimulation simulation = new ReplicaSimulation(run);
+    simulation.nextClosing(run.seed() % 2 == 0);
+    return simulation.run();
   }
 
   /** The clients rest, and about when they begin again some servers close a partition. */
@@ -301,13 +281,6 @@ final class ReplicaSimulation {
     }
   }
 
-  /** All that happens in a schedule, in readable lines. */
-  static String story(long seed, SafetyRule.Book rules) {
-    ReplicaSimulation simulation = new ReplicaSimulation(seed, rules, true);
-    String end = simulation.run().orElse("nothing went wrong");
-    return "seed " + seed + ": " + end + "\n" + String.join("\n", simulation.world.lines());
-  }
-
   private Optional<String> run() {
     try {
       world.servers().forEach(SimulatedServer::start);
@@ -318,7 +291,7 @@ final class ReplicaSimulation {
       recover();
       return Optional.empty();
     } catch (Check.Violation violation) {
-      return Optional.of(violation.getMessage());
+      return Optional.of(violation.getMessage() + "\n" + String.join("\n", world.lines()));
     }
   }
 

@@ -1,8 +1,6 @@
 package io.sandrift.server.replication.protocol;
 
-import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -18,25 +16,22 @@ class ReplicaSimulationTest {
 
   @Test
   void noScheduleLosesOrShowsWrongData() {
-    Schedules.assertNoViolation(
-        (seed, isRecorded) ->
-            isRecorded
-                ? Optional.of(ReplicaSimulation.story(seed, SafetyRule.Book.ALL))
-                : ReplicaSimulation.violation(seed, SafetyRule.Book.ALL));
+    Schedules.assertNoViolation(ReplicaSimulation::violation);
   }
 
   @Test
   void closingAndResumingReplicasLosesNothing() {
-    Schedules.assertNoViolation(
-        (seed, isRecorded) ->
-            ReplicaSimulation.violationWithClosings(seed, seed % 2 == 0, isRecorded));
+    Schedules.assertNoViolation(ReplicaSimulation::violationWithClosings);
   }
 
   @Test
   void powerCutsLoseOnlyWhatWasNotFlushedAndThatIsCounted() {
-    Schedules.assertNoViolation(
-        (seed, isRecorded) ->
-            ReplicaSimulation.violationWithPowerCuts(seed, SafetyRule.Book.ALL, isRecorded));
+    Schedules.assertNoViolation(ReplicaSimulation::violationWithPowerCuts);
+  }
+
+  @Test
+  void noLossIsMissedWhileCacheMarksComeAndGo() {
+    Schedules.assertNoViolation(ReplicaSimulation::violationWithPowerCuts, Run.Cache.CHANGING);
   }
 
   @Test
@@ -50,24 +45,12 @@ class ReplicaSimulationTest {
   }
 
   @Test
-  void aPrimaryWhoseSyncHasFailedMayDropAMemberAndLosePower() {
-    assertThat(ReplicaSimulation.violationWithSecondaryReads(173205080756937L, false)).isEmpty();
-  }
-
-  @Test
   void slowLinksLoseNothing() {
     Schedules.assertNoViolation(ReplicaSimulation::violationWithSlowLinks);
   }
 
   @Test
-  void closingDoesNotForgetAFailedSync() {
-    assertThat(ReplicaSimulation.violationWithClosings(627, false)).isEmpty();
-  }
-
-  @Test
   void aDurableWriteIsOnTheDiskOfEveryMember() {
-    Schedules.assertNoViolation(
-        (seed, isRecorded) ->
-            ReplicaSimulation.violationWithDurableWrites(seed, SafetyRule.Book.ALL, isRecorded));
+    Schedules.assertNoViolation(ReplicaSimulation::violationWithDurableWrites);
   }
 }

@@ -11,15 +11,11 @@ class RestoresSimulationTest {
 
   @Test
   void restoredDisksAndCatalogsLoseNothing() {
-    Schedules.assertNoViolation(
-        (seed, isRecorded) ->
-            ReplicaSimulation.violationWithRestores(seed, SafetyRule.Book.ALL, isRecorded));
+    Schedules.assertNoViolation(ReplicaSimulation::violationWithRestores);
   }
 
   @Test
   void movedLostAndRestoredAddedDisksLoseNothing() {
-    Schedules.assertNoViolation(
-        (seed, isRecorded) ->
-            ReplicaSimulation.violationWithDisks(seed, SafetyRule.Book.ALL, isRecorded));
+    Schedules.assertNoViolation(ReplicaSimulation::violationWithDisks);
   }
 }

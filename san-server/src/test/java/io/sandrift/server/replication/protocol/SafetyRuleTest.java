@@ -62,11 +62,11 @@ class SafetyRuleTest {
           scene(3, SecondaryReadsTest::aReaderIsCutOffDuringAHandover);
       case OVERLAPPING_WRITES_WAIT -> seed(rule, 14);
       case COPIES_HOLD_THEIR_RANGE -> seed(rule, 14);
-      case OLDER_LINKS_ARE_REFUSED -> seed(rule, 567);
-      case OLDER_TERMS_ARE_REFUSED -> seed(rule, 56);
-      case COPIES_ARE_QUIET_FIRST -> seed(rule, 1346);
+      case OLDER_LINKS_ARE_REFUSED -> seed(rule, 577);
+      case OLDER_TERMS_ARE_REFUSED -> seed(rule, 59);
+      case COPIES_ARE_QUIET_FIRST -> seed(rule, 1911);
       case THE_PRIMARY_WRITES_LAST -> seed(rule, 23);
-      case LOST_MEMBERS_ARE_TAKEN_OUT_FIRST -> seed(rule, 0);
+      case LOST_MEMBERS_ARE_TAKEN_OUT_FIRST -> seed(rule, 4);
       case A_SERVER_WITH_LATE_PEERS_DROPS_NOBODY ->
           scene(3, SlowLinkTest::aPrimaryBehindASlowLinkDies);
       case JOINS_SKIP_ONLY_EQUAL_PIECES ->
@@ -78,20 +78,20 @@ class SafetyRuleTest {
       case JOINS_END_WITH_A_FLUSH -> seed(rule, 0);
       case FLUSHES_WAIT_FOR_ADDITIONS -> seed(rule, 34);
       case MEMBERS_ARE_WHOLE -> seed(rule, 0);
-      case AN_ADDITION_COUNTS_ONCE_SENT -> seed(rule, 118);
-      case ONLY_MEMBERS_LEAD -> seed(rule, 17);
-      case UNSURE_COPIES_WAIT -> seed(rule, 304);
+      case AN_ADDITION_COUNTS_ONCE_SENT -> seed(rule, 180);
+      case ONLY_MEMBERS_LEAD -> seed(rule, 25);
+      case UNSURE_COPIES_WAIT -> seed(rule, 412);
       case OLD_DISKS_LEAVE_THEIR_SETS -> seedWithRestores(rule, 45);
       case ZOOKEEPER_KNOWS_OLD_DISKS -> seedWithDisks(rule, 14);
       case DATA_DIRECTORIES_KNOW_OLD_DISKS -> seedWithDisks(rule, 39);
       case UNCOUNTED_DISKS_ARE_OLD -> seedWithDisks(rule, 33);
-      case DISKS_REFUSE_OLD_HOMES -> seedWithDisks(rule, 155);
+      case DISKS_REFUSE_OLD_HOMES -> seedWithDisks(rule, 156);
       case HOMES_FOLLOW_MOVE_NUMBERS -> seedWithDisks(rule, 54);
       case RECOVERIES_WAIT_FOR_ALL_DISKS -> seedWithDisks(rule, 51);
       case CLEARINGS_RAISE_THE_COUNTER -> seedWithRestores(rule, 465);
       case OLD_CATALOGS_ARE_REFUSED -> seedWithRestores(rule, 0);
       case MEMBERS_ARE_CHECKED_FIRST -> seedWithRestores(rule, 121);
-      case ENTRIES_ARE_SAVED_FIRST -> seedWithRestores(rule, 70);
+      case ENTRIES_ARE_SAVED_FIRST -> seedWithRestores(rule, 77);
       case RECOVERY_HEARS_ALL_REPLICAS -> seedWithRestores(rule, 0);
       case FAILED_SYNCS_ARE_RECORDED -> seed(rule, 7);
       case EMPTY_DISKS_DONT_LEAD -> seed(rule, 83);
@@ -106,7 +106,7 @@ class SafetyRuleTest {
       case ONLY_EMPTY_COPIES_ARE_BLANK ->
           scene(Scene::ofNewVolume, NewVolumeTest::aMemberHasLeftovers);
       case RECOVERIES_KEEP_ENTRIES_BLANK -> NewVolumeTest::theCatalogIsRecoveredBeforeTheFirstUse;
-      case FLUSHES_ARE_CONFIRMED -> seed(rule, 321);
+      case FLUSHES_ARE_CONFIRMED -> seed(rule, 326);
       case SYNCS_FOLLOW_THEIR_WRITES -> seedWithDurableWrites(rule, 0);
       case DURABLE_WRITES_NEED_EVERY_SYNC -> seedWithDurableWrites(rule, 0);
       case DURABLE_WRITES_NEED_A_COMPLETE_SET -> seedWithDurableWrites(rule, 3);
@@ -121,6 +121,8 @@ class SafetyRuleTest {
       case MARKS_OF_BOTH_SIDES_COUNT -> scene(3, SafetyRuleTest::theOnlyCopyWithAWriteReturns);
       case UNFINISHED_WRITES_ARE_SETTLED ->
           scene(3, SafetyRuleTest::aPrimaryDiesBeforeAWriteIsEverywhere);
+      case UNSURE_COPIES_LEAVE_A_GAP ->
+          search(rule, 8, Run.Cache.WRITE_THROUGH, ReplicaSimulation::violationWithPowerCuts);
       case LOSSES_ARE_COUNTED -> scene(2, UnsureCopiesTest::allCopiesLoseAWrite);
       case COPIES_ARE_SYNCED_BEFORE_THEY_COUNT_AS_CLEAN ->
           scene(2, UnsureCopiesTest::aCopyIsIdleBeforeAPowerCut);
@@ -134,29 +136,26 @@ class SafetyRuleTest {
   }
 
   private static Schedule seed(SafetyRule rule, long recorded) {
-    return search(rule, recorded, seed -> rules -> ReplicaSimulation.violation(seed, rules));
+    return search(rule, recorded, Run.Cache.WRITE_BACK, ReplicaSimulation::violation);
   }
 
   private static Schedule seedWithRestores(SafetyRule rule, long recorded) {
-    return search(
-        rule,
-        recorded,
-        seed -> rules -> ReplicaSimulation.violationWithRestores(seed, rules, false));
+    return search(rule, recorded, Run.Cache.WRITE_BACK, ReplicaSimulation::violationWithRestores);
   }
 
   private static Schedule seedWithDurableWrites(SafetyRule rule, long recorded) {
     return search(
-        rule,
-        recorded,
-        seed -> rules -> ReplicaSimulation.violationWithDurableWrites(seed, rules, false));
+        rule, recorded, Run.Cache.WRITE_BACK, ReplicaSimulation::violationWithDurableWrites);
   }
 
   private static Schedule seedWithDisks(SafetyRule rule, long recorded) {
-    return search(
-        rule, recorded, seed -> rules -> ReplicaSimulation.violationWithDisks(seed, rules, false));
+    return search(rule, recorded, Run.Cache.WRITE_BACK, ReplicaSimulation::violationWithDisks);
   }
 
-  private static Schedule search(SafetyRule rule, long recorded, LongFunction<Schedule> schedules) {
+  private static Schedule search(
+      SafetyRule rule, long recorded, Run.Cache cache, Schedules.Simulation simulation) {
+    LongFunction<Schedule> schedules =
+        seed -> rules -> simulation.violation(new Run(seed, cache, rules, false));
     for (long seed = recorded; seed <= recorded + SEARCH; seed++) {
       if (schedules.apply(seed).violation(SafetyRule.Book.without(rule)).isPresent()) {
         if (seed != recorded) {

@@ -5,23 +5,35 @@ import static org.assertj.core.api.Assertions.fail;
 import io.sandrift.load.Seeds;
 import java.util.Optional;
 
-/** Runs a simulation once for each seed. {@link Seeds} has the options for others, or more. */
+/**
+ * Runs a simulation for each seed, in both cache modes. {@link Seeds} has the options for others,
+ * or more.
+ */
 final class Schedules {
-  private static final int COUNT = 240;
+  private static final int COUNT = 120;
 
   interface Simulation {
     /** Returns what went wrong; with all that happened, if it is recorded. */
-    Optional<String> violation(long seed, boolean isRecorded);
+    Optional<String> violation(Run run);
   }
 
   private Schedules() {}
 
   static void assertNoViolation(Simulation simulation) {
+    assertNoViolation(simulation, Run.Cache.WRITE_THROUGH);
+    assertNoViolation(simulation, Run.Cache.WRITE_BACK);
+  }
+
+  static void assertNoViolation(Simulation simulation, Run.Cache cache) {
     Seeds.each(
         COUNT,
         seed -> {
-          if (simulation.violation(seed, false).isPresent()) {
-            fail(simulation.violation(seed, true).orElse("it passes when it is recorded"));
+          if (simulation.violation(new Run(seed, cache, SafetyRule.Book.ALL, false)).isPresent()) {
+            Run recorded = new Run(seed, cache, SafetyRule.Book.ALL, true);
+            fail(
+                cache
+                    + ": "
+                    + simulation.violation(recorded).orElse("it passes when it is recorded"));
           }
         });
   }

@@ -3,11 +3,15 @@ package io.sandrift.server.replication.protocol;
 import static io.sandrift.server.replication.protocol.SimulatedCopy.range;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.block.IoStatus;
 import io.sandrift.volume.partition.PartitionEntry;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * A session: one request at a time, sent again until it is answered with DONE. It writes to pieces
@@ -37,8 +41,15 @@ final class SimulatedClient {
    */
   private final long pause;
 
+  /** The number of the mark under which it may cache writes; 0 if there is none. */
+  LongSupplier cacheMark = () -> 1;
+
   private long attempts;
   private long requests;
+
+  /** The epoch that the last answered request was sent with. */
+  private long answeredAt;
+
   private int shared;
   private boolean isStopped;
   private long restUntil;
@@ -103,7 +114,7 @@ final class SimulatedClient {
     } else if (kind < 88) {
       change(partition, number * OWN + world.random(OWN));
     } else {
-      flush(partition);
+      new Flush(partition, entry -> next()).send();
     }
   }
 
@@ -114,6 +125,7 @@ final class SimulatedClient {
     }
     Content content = new SimulatedCopy.Values(values);
     boolean isDurable = world.writesDurably && requests % 3 != 0;
+    Command command = new Command(partition, first, values);
     String what = (isDurable ? "durably writes " : "writes ") + content + " at " + first;
     new Attempts(
             partition,
@@ -127,15 +139,60 @@ final class SimulatedClient {
                 primary.write(epoch, range(first, count), content, minInSync(), reply);
               }
             },
-            (outcome, read) -> {
-              for (int i = 0; i < count; i++) {
-                check.acknowledged(partition, first + i);
-                if (outcome == RequestOutcome.DURABLE) {
-                  check.register(partition, first + i).flushed(values[i]);
-                }
-              }
-            })
+            (outcome, read) -> command.written(outcome, () -> write(partition, first, count)))
         .send();
+  }
+
+  /** A change of this client's own pieces, which is cached or else made durable. */
+  private final class Command {
+    private final PartitionId partition;
+    private final int first;
+    private final int[] values;
+    private final long mark = cacheMark.getAsLong();
+
+    Command(PartitionId partition, int first, int... values) {
+      this.partition = partition;
+      this.first = first;
+      this.values = values;
+    }
+
+    /**
+     * @param onGap runs if the flush may have come too late
+     */
+    void written(RequestOutcome outcome, Runnable onGap) {
+      boolean isCached = mark != 0 && mark == cacheMark.getAsLong();
+      for (int piece = first; piece < first + values.length; piece++) {
+        if (isCached) {
+          check.acknowledged(partition, piece);
+        } else {
+          check.written(partition, piece);
+        }
+      }
+      long epoch = answeredAt;
+      if (outcome == RequestOutcome.DURABLE) {
+        endDurably();
+      } else if (isCached) {
+        next();
+      } else {
+        new Flush(
+                partition,
+                entry -> {
+                  if (entry.hasGapSince(epoch)) {
+                    onGap.run();
+                  } else {
+                    endDurably();
+                  }
+                })
+            .send();
+      }
+    }
+
+    private void endDurably() {
+      for (int i = 0; i < values.length; i++) {
+        check.register(partition, first + i).flushed(values[i]);
+      }
+      next();
+    }
   }
 
   /** The first client would rather find no space than lose a copy. */
@@ -181,7 +238,10 @@ final class SimulatedClient {
                         content,
                         minInSync(),
                         outcome -> then.accept(outcome, null)),
-            (outcome, read) -> check.writesShared(partition, -1))
+            (outcome, read) -> {
+              check.writesShared(partition, -1);
+              next();
+            })
         .send();
   }
 
@@ -200,6 +260,7 @@ final class SimulatedClient {
                     "client %d has read %d at %d of %d, it may be %s",
                     number, value, piece, partition.number(), read);
               }
+              next();
             });
     SimulatedServer home = world.servers().get((number + 2) % world.servers().size());
     if (world.readsSecondaries
@@ -221,6 +282,7 @@ final class SimulatedClient {
     }
     int value = register.write();
     long first = map.get(partition).epoch();
+    Command command = new Command(partition, piece, value);
     RequestId id = new RequestId("client " + number, 1, requests);
     new Attempts(
             partition,
@@ -240,7 +302,8 @@ final class SimulatedClient {
                         outcome -> then.accept(outcome, null)),
             (outcome, read) -> {
               if (outcome == RequestOutcome.DONE) {
-                check.acknowledged(partition, piece);
+                answeredAt = first; // The answer may be that of the first attempt.
+                command.written(outcome, this::next);
                 return;
               }
               if (outcome == RequestOutcome.MISCOMPARE && !register.hasLostWhileWriting()) {
@@ -249,43 +312,66 @@ final class SimulatedClient {
                     number, there, value, piece, partition.number());
               }
               register.ended();
+              next();
             })
         .send();
   }
 
-  /** Asks all members of the set; begins anew unless all have done it. */
-  private void flush(PartitionId partition) {
-    int[] acknowledged = check.acknowledged(partition);
-    PartitionEntry entry = map.get(partition);
-    long attempt = ++attempts;
-    int[] awaited = {entry.inSync().size()};
-    Reply reply =
-        outcome -> {
-          if (outcome != RequestOutcome.DONE) {
-            world.after(world.random(World.MILLI, PATIENCE), () -> flushAgain(partition, attempt));
-          } else if (--awaited[0] == 0 && attempt == attempts) {
-            attempts++;
-            world.say(() -> "client " + number + "  has flushed " + partition.number());
-            check.flushed(partition, acknowledged);
-            world.touch(partition);
-            next();
-          }
-        };
-    world.say(
-        () -> "client " + number + "  flushes " + partition.number() + " at " + entry.inSync());
-    for (ServerId id : entry.inSync()) {
-      SimulatedServer server = world.server(id);
-      long run = server.run();
-      world.after(
-          latency(), () -> server.run(run, () -> server.flush(partition, entry.epoch(), reply)));
+  /** As its server does by itself, beside this client's requests. */
+  CompletableFuture<IoStatus> flushAll() {
+    CompletableFuture<IoStatus> all = CompletableFuture.completedFuture(IoStatus.OK);
+    for (PartitionId partition : partitions) {
+      CompletableFuture<PartitionEntry> one = new CompletableFuture<>();
+      new Flush(partition, one::complete).send();
+      all = all.thenCombine(one, (status, entry) -> status);
     }
-    world.after(PATIENCE, () -> flushAgain(partition, attempt));
+    return all;
   }
 
-  private void flushAgain(PartitionId partition, long attempt) {
-    if (attempt == attempts) {
-      map.put(partition, world.entry(partition));
-      flush(partition);
+  /** Asks all members of the set; begins anew unless all have done it. */
+  private final class Flush {
+    private final PartitionId partition;
+    private final Consumer<PartitionEntry> done;
+    private long round;
+
+    Flush(PartitionId partition, Consumer<PartitionEntry> done) {
+      this.partition = partition;
+      this.done = done;
+    }
+
+    void send() {
+      int[] acknowledged = check.acknowledged(partition);
+      PartitionEntry entry = map.get(partition);
+      long attempt = ++round;
+      int[] awaited = {entry.inSync().size()};
+      Reply reply =
+          outcome -> {
+            if (outcome != RequestOutcome.DONE) {
+              world.after(world.random(World.MILLI, PATIENCE), () -> again(attempt));
+            } else if (--awaited[0] == 0 && attempt == round) {
+              round++;
+              world.say(() -> "client " + number + "  has flushed " + partition.number());
+              check.flushed(partition, acknowledged);
+              world.touch(partition);
+              done.accept(entry);
+            }
+          };
+      world.say(
+          () -> "client " + number + "  flushes " + partition.number() + " at " + entry.inSync());
+      for (ServerId id : entry.inSync()) {
+        SimulatedServer server = world.server(id);
+        long run = server.run();
+        world.after(
+            latency(), () -> server.run(run, () -> server.flush(partition, entry.epoch(), reply)));
+      }
+      world.after(PATIENCE, () -> again(attempt));
+    }
+
+    private void again(long attempt) {
+      if (attempt == round) {
+        map.put(partition, world.entry(partition));
+        send();
+      }
     }
   }
 
@@ -306,6 +392,7 @@ final class SimulatedClient {
     private final Begin begin;
     private final BiConsumer<RequestOutcome, Content> done;
     private long current;
+    private long sentAt;
 
     Attempts(
         PartitionId partition, String what, Begin begin, BiConsumer<RequestOutcome, Content> done) {
@@ -319,6 +406,7 @@ final class SimulatedClient {
       long attempt = ++attempts;
       current = attempt;
       PartitionEntry entry = map.get(partition);
+      sentAt = entry.epoch();
       SimulatedServer server = world.server(entry.primary());
       long run = server.run();
       world.say(
@@ -387,9 +475,9 @@ final class SimulatedClient {
                     + outcome
                     + " "
                     + (content == null ? "" : content));
+        answeredAt = sentAt;
         done.accept(outcome, content);
         world.touch(partition);
-        next();
       } else if (attempt == current) {
         world.after(world.random(World.MILLI, 50 * World.MILLI), () -> again(attempt));
       }

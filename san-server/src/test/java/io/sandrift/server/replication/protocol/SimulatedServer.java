@@ -435,6 +435,20 @@ final class SimulatedServer implements ReplicaEnvironment {
   }
 
   @Override
+  public void mayHaveCachedWrites(PartitionId partition, Consumer<Boolean> then) {
+    long which = run;
+    if (world.mayHaveCachedWrites == null) {
+      then.accept(true);
+    } else {
+      // An event of its own, since a future would swallow a violation.
+      world
+          .mayHaveCachedWrites
+          .get()
+          .thenAccept(may -> world.after(0, () -> run(which, () -> then.accept(may))));
+    }
+  }
+
+  @Override
   public boolean hasAbandonedWrites(PartitionId partition) {
     return hasAbandonedWrites;
   }

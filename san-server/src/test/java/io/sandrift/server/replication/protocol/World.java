@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
@@ -68,8 +69,11 @@ final class World {
   /** Whether clients first try the secondary replica at their own server. */
   boolean readsSecondaries;
 
-  /** Whether clients send two writes in three as durable ones. */
+  /** Whether two writes in three carry their durability. */
   boolean writesDurably;
+
+  /** Null while the cache is in use all the time. */
+  Supplier<CompletableFuture<Boolean>> mayHaveCachedWrites;
 
   /** The server whose copies are to leave their sets, as far as so many others stay. */
   ServerId aside;

@@ -10,6 +10,7 @@ import io.sandrift.server.scsi.task.NexusId;
 import io.sandrift.server.scsi.task.NexusListener;
 import io.sandrift.server.scsi.unit.LoneUnit;
 import io.sandrift.volume.catalog.CacheMode;
+import io.sandrift.volume.partition.PartitionEntry;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
@@ -139,6 +140,14 @@ class CopyCommandsTest {
 
     assertThat(second.get().replica.flushes()).isPositive();
     assertThat(disk.replica.flushes()).isZero();
+  }
+
+  @Test
+  void theHostRepeatsACopyWhoseDestinationLostPowerBeforeTheFlush() {
+    second.get().server.cacheBy(CacheMode.WRITE_THROUGH);
+    second.get().map.changeBeforeFlushes(0, PartitionEntry::afterGap);
+
+    assertThat(copy(list(1, both(), segment(0, 1, 1, 0, 0)))).isEqualTo("BUSY");
   }
 
   private static byte[] random(int blocks) {

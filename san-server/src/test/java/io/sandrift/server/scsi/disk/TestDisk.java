@@ -1,6 +1,7 @@
 package io.sandrift.server.scsi.disk;
 
 import io.sandrift.server.block.BlockRequest;
+import io.sandrift.server.block.ChangingMap;
 import io.sandrift.server.block.MemoryReplica;
 import io.sandrift.server.block.StripedDevice;
 import io.sandrift.server.scsi.copy.DiskDirectory;
@@ -22,7 +23,8 @@ final class TestDisk {
   final MemoryReplica replica = new MemoryReplica(UNIT);
   Runnable duringEachRead = () -> {};
   int zeroedUnits;
-  final StripedDevice device = new StripedDevice(new StripeLayout(UNIT, 4), BYTES, this::submit);
+  final ChangingMap map = new ChangingMap(4, this::submit);
+  final StripedDevice device = new StripedDevice(new StripeLayout(UNIT, 4), BYTES, map);
   final LoneUnit unit;
   final DiskDeviceServer server;
   final Initiator initiator;

@@ -9,6 +9,8 @@ import io.sandrift.load.ensemble.FreshZooKeeper;
 import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.IoStatus;
+import io.sandrift.server.hosting.cache.CacheMarker;
+import io.sandrift.server.hosting.cache.CachedWrites;
 import io.sandrift.server.net.versions.ClusterVersions;
 import io.sandrift.volume.catalog.CacheMode;
 import io.sandrift.volume.catalog.Volume;
@@ -25,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Tag("S12")
-class CachedWritesTest {
+class CacheMarkZnodesTest {
   @RegisterExtension static final FreshZooKeeper ENSEMBLE = new FreshZooKeeper();
 
   private static final ServerId B = new ServerId("b");
@@ -34,15 +36,15 @@ class CachedWritesTest {
       new Volume(VolumeId.random(), VolumeSpec.of(new VolumeName("db"), 1 << 20), Instant.EPOCH, 0);
   private final Volume through =
       cached.changed(JsonNodeFactory.instance.objectNode().put(CacheMode.FIELD, "write-through"));
-  private final CachedWrites a = new CachedWrites(ENSEMBLE.client(), new ServerId("a"));
-  private final CachedWrites b = new CachedWrites(ENSEMBLE.client(), B);
+  private final CachedWrites a = CacheMarkZnodes.cachedWrites(ENSEMBLE.client(), new ServerId("a"));
+  private final CachedWrites b = CacheMarkZnodes.cachedWrites(ENSEMBLE.client(), B);
 
   @Test
   void closingRemovesTheMarkOnlyAfterAFlush() throws Exception {
     start(B);
     for (IoStatus last : List.of(IoStatus.OK, IoStatus.UNAVAILABLE)) {
-      CachedWrites.Marker marker = b.marker(cached, Optional::empty, () -> completedFuture(last));
-      await().until(marker::mayCache);
+      CacheMarker marker = b.marker(cached, Optional::empty, () -> completedFuture(last));
+      await().until(marker::use, mark -> mark != 0);
 
       marker.close().join();
 
@@ -52,8 +54,8 @@ class CachedWritesTest {
 
   @Test
   void closingLeavesTheMarkThatStandsForAnEarlierRelease() {
-    CachedWrites.Marker marker = open(a, CacheMode.AUTO);
-    await().until(marker::mayCache);
+    CacheMarker marker = open(a, CacheMode.AUTO);
+    await().until(marker::use, mark -> mark != 0);
 
     marker.close().join();
 
@@ -63,11 +65,11 @@ class CachedWritesTest {
   @Test
   void aCacheCountsOnlyFromItsFirstUseUntilItIsIdleAndFlushed() throws Exception {
     start(B);
-    CachedWrites.Marker marker = open(b, CacheMode.AUTO);
+    CacheMarker marker = open(b, CacheMode.AUTO);
     assertThat(a.mayExist(List.of(cached)).join()).isFalse();
 
-    assertThat(marker.mayCache()).as("before the mark is made").isFalse();
-    await().until(marker::mayCache);
+    assertThat(marker.use()).as("before the mark is made").isZero();
+    await().until(marker::use, mark -> mark != 0);
     marker.settle().join();
     open(a, CacheMode.AUTO);
     assertThat(a.mayExist(List.of(cached)).join()).isTrue();
@@ -188,11 +190,11 @@ class CachedWritesTest {
   }
 
   private void cacheAt(CachedWrites server) {
-    await().until(open(server, CacheMode.AUTO)::mayCache);
+    await().until(open(server, CacheMode.AUTO)::use, mark -> mark != 0);
   }
 
-  private CachedWrites.Marker open(CachedWrites server, CacheMode mode) {
-    CachedWrites.Marker marker =
+  private CacheMarker open(CachedWrites server, CacheMode mode) {
+    CacheMarker marker =
         server.marker(cached, () -> Optional.of(mode), () -> completedFuture(IoStatus.OK));
     marker.settle().join();
     return marker;

@@ -1,0 +1,95 @@
+package io.sandrift.server.hosting.cache;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.block.IoStatus;
+import io.sandrift.volume.catalog.CacheMode;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * Decides whether a lineage may have acknowledged writes that aren't durable. Safe for all threads;
+ * nothing here blocks.
+ *
+ * <p>A server's {@link CacheMarker} marks a volume before a write is answered from the cache, and
+ * removes the mark after a flush. No flush succeeds before a loss is counted.
+ *
+ * <p>Earlier releases cache without a mark. So where a volume's mode allows a cache, the absence of
+ * marks counts only if the lineage was flushed in this {@linkplain CacheMarks#era era}.
+ */
+public final class CachedWrites {
+
+  static final Duration ANSWER_LIMIT = Duration.ofSeconds(5);
+
+  private final CacheMarks marks;
+  private final Timer timer;
+  private final ServerId self;
+
+  public CachedWrites(CacheMarks marks, Timer timer, ServerId self) {
+    this.marks = marks;
+    this.timer = timer;
+    this.self = self;
+  }
+
+  /**
+   * Never fails: without an answer from ZooKeeper, they may exist.
+   *
+   * @param volumes all volumes of one lineage
+   */
+  public CompletableFuture<Boolean> mayExist(List<Volume> volumes) {
+    // The servers' own copies and restores flush only now and then, in every mode.
+    if (volumes.isEmpty() || volumes.stream().anyMatch(Volume::isBeingCopied)) {
+      return completedFuture(true);
+    }
+    CompletableFuture<Boolean> answer =
+        marks
+            .catchUp()
+            .thenCompose(
+                current ->
+                    volumes.stream()
+                        .map(this::isMarkedOrRestored)
+                        .reduce(
+                            mayBeUnmarked(volumes), (a, b) -> a.thenCombine(b, Boolean::logicalOr)))
+            .exceptionally(unknown -> true);
+    timer.after(ANSWER_LIMIT).thenRun(() -> answer.complete(true));
+    return answer;
+  }
+
+  private CompletableFuture<Boolean> isMarkedOrRestored(Volume volume) {
+    return marks
+        .of(volume)
+        .thenCombine(
+            marks.isBeingRestored(volume), (all, isRestored) -> !all.isEmpty() || isRestored);
+  }
+
+  private CompletableFuture<Boolean> mayBeUnmarked(List<Volume> volumes) {
+    if (volumes.stream().allMatch(each -> CacheMode.of(each.live()) == CacheMode.WRITE_THROUGH)) {
+      return completedFuture(false);
+    }
+    VolumeId lineage = volumes.get(0).lineage();
+    return marks
+        .era()
+        .thenCompose(
+            era -> era.isEmpty() ? completedFuture(false) : marks.wasFlushedIn(era.get(), lineage))
+        .thenApply(was -> !was);
+  }
+
+  /**
+   * Keeps the marks of a volume that this server has opened.
+   *
+   * @param mode gives the cache mode as it is now; empty once the volume is closed here
+   * @param flush flushes the whole lineage
+   */
+  public CacheMarker marker(
+      Volume volume,
+      Supplier<Optional<CacheMode>> mode,
+      Supplier<CompletableFuture<IoStatus>> flush) {
+    return new CacheMarker(marks, timer, self, volume, mode, flush);
+  }
+}

@@ -1,0 +1,137 @@
+package io.sandrift.server.hosting.fencing;
+
+import static io.sandrift.server.hosting.fencing.LoginZnodes.ask;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.sandrift.load.ensemble.ZnodeTree;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.hosting.cache.CacheMarks;
+import io.sandrift.server.hosting.cache.CachedWrites;
+import io.sandrift.server.hosting.cache.Timer;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeId;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.KeeperException.Code;
+
+/**
+ * Keeps {@link CacheMarks} in ZooKeeper. A lineage's znode names the era of its last flush. Below
+ * it, each volume has a znode whose children are its marks, named {@code SERVER@ID}.
+ */
+public final class CacheMarkZnodes implements CacheMarks {
+
+  private final CuratorFramework zookeeper;
+
+  private CacheMarkZnodes(CuratorFramework zookeeper) {
+    this.zookeeper = zookeeper;
+  }
+
+  /** As a real server has them. */
+  public static CachedWrites cachedWrites(CuratorFramework zookeeper, ServerId self) {
+    return new CachedWrites(new CacheMarkZnodes(zookeeper), Timer.SYSTEM, self);
+  }
+
+  @Override
+  public CompletableFuture<?> catchUp() {
+    return ask(zookeeper.sync(), ZnodeTree.CACHED.path());
+  }
+
+  @Override
+  public CompletableFuture<List<Mark>> of(Volume volume) {
+    return ask(zookeeper.getChildren(), path(volume))
+        .thenApply(
+            list ->
+                list.getStat() == null
+                    ? List.of()
+                    : list.getChildren().stream().map(CacheMarkZnodes::parse).toList());
+  }
+
+  private static Mark parse(String name) {
+    String[] parts = name.split("@", 2);
+    return new Mark(new ServerId(parts[0]), parts[1]);
+  }
+
+  @Override
+  public CompletableFuture<Void> add(Volume volume, Mark mark) {
+    return write(path(volume, mark), "");
+  }
+
+  @Override
+  public CompletableFuture<?> remove(Volume volume, Mark mark) {
+    return ask(zookeeper.delete(), path(volume, mark));
+  }
+
+  @Override
+  public CompletableFuture<Optional<String>> era() {
+    return MarkingEra.read(zookeeper);
+  }
+
+  @Override
+  public CompletableFuture<Boolean> wasFlushedIn(String era, VolumeId lineage) {
+    return ask(zookeeper.getData(), path(lineage))
+        .thenApply(read -> Arrays.equals(era.getBytes(UTF_8), read.getData()));
+  }
+
+  @Override
+  public CompletableFuture<Void> noteFlushIn(String era, VolumeId lineage) {
+    return write(path(lineage), era);
+  }
+
+  @Override
+  public CompletableFuture<Boolean> isBeingRestored(Volume volume) {
+    return ask(zookeeper.checkExists(), ZnodeTree.IMPORTS.path() + "/" + volume.id())
+        .thenApply(restore -> restore.getStat() != null);
+  }
+
+  @Override
+  public CompletableFuture<Boolean> isOpenAt(ServerId server, Volume volume) {
+    String ownWay = NexusScope.of(volume.lineage(), volume.id()).ownWay(server);
+    return ask(zookeeper.getData(), NexusEpochZnodes.path(volume.lineage(), ownWay))
+        .thenApply(
+            login -> login.getStat() != null && !LoginRecord.decode(login.getData()).isLost());
+  }
+
+  private CompletableFuture<Void> write(String path, String content) {
+    CompletableFuture<Void> written = new CompletableFuture<>();
+    try {
+      zookeeper
+          .create()
+          .orSetData()
+          .creatingParentsIfNeeded()
+          .inBackground(
+              (client, event) -> {
+                Code code = Code.get(event.getResultCode());
+                if (code == Code.OK) {
+                  written.complete(null);
+                } else {
+                  written.completeExceptionally(KeeperException.create(code));
+                }
+              })
+          .forPath(path, content.getBytes(UTF_8));
+    } catch (Exception e) {
+      written.completeExceptionally(e);
+    }
+    return written;
+  }
+
+  private static String path(Volume volume, Mark mark) {
+    return path(volume) + "/" + mark.server() + "@" + mark.id();
+  }
+
+  private static String path(Volume volume) {
+    return path(volume.lineage(), NexusScope.of(volume.lineage(), volume.id()));
+  }
+
+  /** The parent of a volume's marks, whose names begin with their servers. */
+  static String path(VolumeId lineage, NexusScope scope) {
+    return path(lineage) + "/servers" + scope.suffix();
+  }
+
+  static String path(VolumeId lineage) {
+    return ZnodeTree.CACHED.path() + "/" + lineage;
+  }
+}

@@ -1,0 +1,45 @@
+package io.sandrift.server.block;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionMap;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.BiFunction;
+
+/** Gives requests their map, as a {@link Route} does, and can change it at each flush. */
+public final class ChangingMap implements Stage {
+
+  private final Stage next;
+  private PartitionMap map;
+  private Runnable beforeFlush = () -> {};
+
+  public ChangingMap(int partitions, Stage next) {
+    PartitionEntry first = PartitionEntry.first(List.of(new ServerId("a")));
+    this.map = new PartitionMap(VolumeId.random(), 0, Collections.nCopies(partitions, first));
+    this.next = next;
+  }
+
+  public void change(
+      int partition, BiFunction<PartitionEntry, List<ServerId>, PartitionEntry> how) {
+    List<PartitionEntry> entries = new ArrayList<>(map.entries());
+    entries.set(partition, how.apply(map.entry(partition), map.entry(partition).inSync()));
+    map = new PartitionMap(map.volume(), map.version() + 1, entries);
+  }
+
+  public void changeBeforeFlushes(
+      int partition, BiFunction<PartitionEntry, List<ServerId>, PartitionEntry> how) {
+    beforeFlush = () -> change(partition, how);
+  }
+
+  @Override
+  public void submit(BlockRequest request) {
+    if (request.operation() == BlockRequest.Operation.FLUSH) {
+      beforeFlush.run();
+    }
+    request.setRoutedBy(map);
+    next.submit(request);
+  }
+}
