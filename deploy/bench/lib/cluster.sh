@@ -12,7 +12,6 @@ trap finish EXIT
 
 . "$root/deploy/bench/lib/tls.sh"
 use_tls
-export SANDRIFT_VOLUME_CACHE_MODE=${SANDRIFT_VOLUME_CACHE_MODE:-write-back}
 
 # Builds it if need be, before anything is timed.
 "$root/deploy/bin/sandrift" --version >/dev/null

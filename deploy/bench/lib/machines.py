@@ -41,7 +41,7 @@ class Machine:
         self.name, self.address, self.home = name, address, home
         self.cluster, self.data, self.disks = (Path(name, part).resolve() for part in ("cluster", "data", "disks"))
         self.variables = dict(os.environ, SANDRIFT_CLUSTER_DIR=str(self.cluster), SANDRIFT_DATA_DIR=str(self.data),
-                              SANDRIFT_STORE_DISKS=str(self.disks), SANDRIFT_VOLUME_CACHE_MODE="write-back")
+                              SANDRIFT_STORE_DISKS=str(self.disks))
         shell(f"""ip netns add {name}; ip link add to-{name} up master br0 type veth peer name eth0 netns {name}
             ip -n {name} address add {address}/24 dev eth0; ip -n {name} link set eth0 up; ip -n {name} link set lo up""")
 

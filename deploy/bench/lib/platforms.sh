@@ -16,7 +16,7 @@ start_cluster() {
   openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=bench -addext "subjectAltName=IP:$1" \
     -keyout "$work/admin.key" -out "$work/authority.pem" 2>/dev/null
   for server in one two; do
-    disks=0 SANDRIFT_VOLUME_REPLICAS=2 start $server --portals "$1:326$number" --admin-address "$1:848$number" --admin-allow-remote true \
+    disks=0 start $server --portals "$1:326$number" --admin-address "$1:848$number" --admin-allow-remote true \
       --admin-token-file "$work/admin.token" --admin-tls-certificate "$work/authority.pem" --admin-tls-key "$work/admin.key"
     number=$((number + 1))
   done

@@ -48,8 +48,6 @@ await() {
 
 . "${BASH_SOURCE[0]%/*}/tls.sh"
 use_tls
-export SANDRIFT_VOLUME_REPLICAS=1 # benchmarks of replicas ask for them
-export SANDRIFT_VOLUME_CACHE_MODE=${SANDRIFT_VOLUME_CACHE_MODE:-write-back}
 zookeeper=127.0.0.1:$((20000 + RANDOM % 20000))
 start() {
   local ensemble=(--zookeeper-embedded-port "${zookeeper#*:}")
