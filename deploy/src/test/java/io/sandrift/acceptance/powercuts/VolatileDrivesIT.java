@@ -1,0 +1,95 @@
+package io.sandrift.acceptance.powercuts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.sandrift.acceptance.ClassArchive;
+import io.sandrift.acceptance.Tool;
+import io.sandrift.load.Seeds;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Runs the scripts in {@code src/test/python}, which need root, FUSE and loop devices. With {@code
+ * -Dsandrift.proofs=true}, the busy cluster suffers all eight faults.
+ */
+@Tag("S12")
+@Tag("long")
+class VolatileDrivesIT {
+
+  private static final String FAULTS =
+      Boolean.getBoolean("sandrift.proofs")
+          ? "all one again chain killed two lone rewritten"
+          : "--work 4 one all rewritten";
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  private Path directory;
+
+  @BeforeAll
+  static void requireDrives() throws Exception {
+    assumeTrue(
+        Files.isWritable(Path.of("/dev/fuse"))
+            && Files.isWritable(Path.of("/dev/loop-control"))
+            && Tool.run(Duration.ofMinutes(1), "unshare", "--mount", "--net", "true").exitCode()
+                == 0,
+        "needs root, FUSE and loop devices");
+    Tool.require("python3", "python3");
+    Tool.require("gcc", "gcc libc6-dev");
+    Tool.require("ip", "iproute2");
+    Tool.require("mkfs.xfs", "xfsprogs");
+    Tool.require("mkfs.ext4", "e2fsprogs");
+  }
+
+  @Test
+  void noCommandIsAcknowledgedWhoseCopiesLostItBeforeItsFlush() throws Exception {
+    run("in_flight.py").expectSuccess();
+  }
+
+  @Test
+  void aBusyClusterKeepsItsDurableWritesAndSnapshots() {
+    Seeds.each(
+        1,
+        seed -> {
+          String fileSystem = (seed & 2) == 0 ? "xfs" : "ext4";
+          int sector = (seed & 4) == 0 ? 4096 : 512;
+          run("power_cuts.py --seed %d --file-system %s --sector %d %s"
+                  .formatted(seed, fileSystem, sector, FAULTS))
+              .expectSuccess();
+        });
+  }
+
+  @Test
+  void serversThatSkipTheirSyncsAreFoundOut() throws Exception {
+    Tool.Result control = run("power_cuts.py --skip-syncs */extents-* --work 1 rewritten");
+
+    assertThat(control.output())
+        .containsPattern("WRONG: .*(sectors are wrong|a read ends with sense 3/)");
+    assertThat(control.exitCode()).isOne();
+  }
+
+  private Tool.Result run(String script) throws Exception {
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                "env",
+                "TMPDIR=" + directory,
+                "JAVA=" + Path.of(System.getProperty("java.home"), "bin", "java"),
+                "SANDRIFT_CLASSES=" + String.join("\n", ClassArchive.options()),
+                "timeout", // lets it end its servers and drives
+                "--foreground",
+                "25m",
+                "python3"));
+    command.addAll(List.of(("src/test/python/" + script).split(" ")));
+    Tool.Result result = Tool.run(Duration.ofMinutes(27), command.toArray(String[]::new));
+    System.out.println(result.output());
+    return result;
+  }
+}

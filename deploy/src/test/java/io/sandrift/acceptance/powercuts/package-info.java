@@ -1,0 +1,2 @@
+/** Power cuts that empty the drives' caches, under real file systems. */
+package io.sandrift.acceptance.powercuts;
