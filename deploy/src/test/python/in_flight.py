@@ -3,6 +3,7 @@
 The host's own server keeps running. Each command that ends with GOOD must have taken effect.
 """
 
+import itertools
 import threading
 from concurrent.futures import ThreadPoolExecutor
 
@@ -10,7 +11,7 @@ import initiator as scsi
 from cluster import KiB, MiB, boot, create, do, is_whole, settings, until
 from drives import Drive, cleaning_up, drives, power_cut
 
-PARTITIONS = 12
+PARTITIONS = 6
 OLD, NEW = b"o" * 512 * KiB, b"n" * 512 * KiB
 
 
@@ -19,13 +20,21 @@ def log_in_at_a(target):
     return session if session.server == "a" else None
 
 
-def try_commands(name, servers, cut):
-    """Uses a new volume's partition that lies on just these servers."""
+def place(name, servers):
+    """Makes a volume, and gives its target and a partition that lies on just these servers."""
     target = create(name, 16 * PARTITIONS * MiB, replicas=len(servers), partitions=PARTITIONS)
+    sets = [set(each["inSync"]) for each in do("GET", f"volumes/{name}/map")["partitions"]]
+    if set(servers) in sets:
+        return name, target, sets.index(set(servers))
+
+
+def try_commands(kind, servers, cut):
+    # A server that has just returned may get no partitions.
+    names = (f"{kind}-{attempt}" for attempt in itertools.count())
+    name, target, partition = until(lambda: place(next(names), servers), 60, "a placement")
     host = until(lambda: log_in_at_a(target), 60, "a login")
     until(lambda: is_whole(name), 120, "all copies")
-    sets = [set(each["inSync"]) for each in do("GET", f"volumes/{name}/map")["partitions"]]
-    source, *places = [(i * PARTITIONS + sets.index(set(servers))) * MiB for i in range(12)]
+    source, *places = [(i * PARTITIONS + partition) * MiB for i in range(12)]
     identity = host.run(scsi.IDENTIFY)[1]
     changes = [
         (scsi.write(places[0], NEW), NEW),
@@ -77,7 +86,8 @@ def remount(drive):
 
 with cleaning_up():
     added = Drive("b", "b-disks/d1", "ext4")
-    Drive("c", "c")
+    for server in "ac":  # of one size, so that all get partitions
+        Drive(server, server)
     settings.append("--peer-patience=3m")  # so that the flushes outlast a slow start
     boot("abc")
     do("POST", "disks", {"server": "b", "paths": [added.path]})

@@ -110,7 +110,7 @@ def cut_after_lone_commands(rewrites):
             volume.change("write", scsi.write(cells[0].at, spelled(new)), (cells[0], 0, new))
         else:
             volume.command(own, zone, cells, identity)
-    cut(*SERVERS, "zk", percent=20, hold=0)
+    cut(*SERVERS, "zk", percent=0 if rewrites else 20, hold=0)
     resting.set()
     for lock in locks:
         lock.release()

@@ -66,9 +66,14 @@ class VolatileDrivesIT {
         });
   }
 
+  /**
+   * Any other flush of a drive can hide the fault for a round. The script ends at its first
+   * finding.
+   */
   @Test
   void serversThatSkipTheirSyncsAreFoundOut() throws Exception {
-    Tool.Result control = run("power_cuts.py --skip-syncs */extents-* --work 1 rewritten");
+    Tool.Result control =
+        run("power_cuts.py --skip-syncs */extents-* --work 1" + " rewritten".repeat(4));
 
     assertThat(control.output())
         .containsPattern("WRONG: .*(sectors are wrong|a read ends with sense 3/)");
