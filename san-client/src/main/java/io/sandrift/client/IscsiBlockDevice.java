@@ -1,5 +1,7 @@
 package io.sandrift.client;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.sandrift.iscsi.text.SessionParameters;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -11,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** A disk on a session of Sandrift's own initiator engine. Safe for all threads. */
 final class IscsiBlockDevice implements BlockDevice {
@@ -36,6 +39,13 @@ final class IscsiBlockDevice implements BlockDevice {
 
   private final int commandBytes;
 
+  /** Whether a change has ever been sent that may be cached. */
+  private volatile boolean hasChanged;
+
+  /** The flushes that no caller asked for. The caller's next flush reports their failure. */
+  private final AtomicReference<CompletableFuture<Void>> ownFlushes =
+      new AtomicReference<>(completedFuture(null));
+
   private IscsiBlockDevice(InitiatorSession session, InitiatorOptions options, DeviceInfo info) {
     this.session = session;
     this.options = options;
@@ -45,7 +55,17 @@ final class IscsiBlockDevice implements BlockDevice {
             ? COMMAND_BYTES
             : Math.min(COMMAND_BYTES, info.maxTransferBytes());
     this.commandBytes = (int) Math.max(info.blockBytes(), most - most % info.blockBytes());
-    session.onCapacityChange(this::measureAnew);
+    session.onCapacityChange(this::flushAndMeasure);
+  }
+
+  /**
+   * Sandrift takes a host that reads the capacity for one that has restarted, and then doesn't tell
+   * it of lost writes. So a flush asks for those first.
+   */
+  private void flushAndMeasure() {
+    CompletableFuture<Void> flushed = hasChanged ? synchronizeCache() : completedFuture(null);
+    ownFlushes.updateAndGet(earlier -> CompletableFuture.allOf(earlier, flushed));
+    flushed.whenComplete((done, failure) -> measureAnew());
   }
 
   /** Reads the capacity again, after the target has reported a change. */
@@ -136,6 +156,7 @@ final class IscsiBlockDevice implements BlockDevice {
 
   @Override
   public CompletableFuture<Void> writeAsync(long offset, ByteBuffer source) {
+    hasChanged = true;
     return transfer(offset, source, Kind.WRITE);
   }
 
@@ -160,6 +181,7 @@ final class IscsiBlockDevice implements BlockDevice {
               + MAX_COMPARE_BLOCKS
               + " blocks");
     }
+    hasChanged = true;
     ByteBuffer both = ByteBuffer.allocate(2 * length);
     both.put(expected.duplicate()).put(replacement.duplicate()).flip();
     ScsiRequest request =
@@ -218,6 +240,13 @@ final class IscsiBlockDevice implements BlockDevice {
 
   @Override
   public CompletableFuture<Void> flushAsync() {
+    CompletableFuture<Void> flushed = synchronizeCache();
+    return flushed
+        .handle((done, failure) -> ownFlushes.getAndSet(completedFuture(null)))
+        .thenCompose(own -> CompletableFuture.allOf(own, flushed));
+  }
+
+  private CompletableFuture<Void> synchronizeCache() {
     ScsiRequest request = ScsiRequest.plain(Cdb.synchronizeCache(), deadline(options));
     session.submit(request);
     return request.outcome.thenAccept(nothing -> {});
@@ -226,6 +255,7 @@ final class IscsiBlockDevice implements BlockDevice {
   @Override
   public CompletableFuture<Void> unmapAsync(long offset, long length) {
     check(offset, length);
+    hasChanged = true;
     CompletableFuture<Void> all = new CompletableFuture<>();
     unmapParts(offset / info.blockBytes(), length / info.blockBytes(), all);
     return all;

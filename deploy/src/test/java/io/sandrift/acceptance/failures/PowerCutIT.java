@@ -97,7 +97,7 @@ class PowerCutIT {
     assertThat(command(bystander, FLUSH)).isEqualTo(GOOD);
     writeEverywhere(single);
     for (int number = 1; number <= 2; number++) {
-      awaitClean(cluster.server(number), "flushed");
+      awaitClean(cluster, cluster.server(number), "flushed");
     }
     writeEverywhere(unflushed);
     writeEverywhere(durable);
@@ -251,7 +251,7 @@ class PowerCutIT {
   }
 
   /** Waits until the server's ledger says that the volume is clean. */
-  private static void awaitClean(Server server, String volume) throws Exception {
+  static void awaitClean(RunningCluster cluster, Server server, String volume) throws Exception {
     UUID id =
         UUID.fromString(
             new ObjectMapper()

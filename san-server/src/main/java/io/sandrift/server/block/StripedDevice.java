@@ -29,7 +29,7 @@ public final class StripedDevice {
   /** From this size on, the data take longer than the sync, so sharing one only adds a round. */
   static final int LONG_WRITE_BYTES = 128 << 10;
 
-  private final AtomicInteger durableWrites = new AtomicInteger();
+  private final AtomicInteger durableWrites;
   private final StripeLayout layout;
   private final Stage stage;
   private final boolean isReadOnly;
@@ -42,10 +42,16 @@ public final class StripedDevice {
    * @param stage the first stage that requests pass through
    */
   public StripedDevice(StripeLayout layout, long length, Stage stage) {
-    this(layout, new AtomicLong(length), stage, false);
+    this(layout, new AtomicLong(length), stage, false, new AtomicInteger());
   }
 
-  private StripedDevice(StripeLayout layout, AtomicLong length, Stage stage, boolean isReadOnly) {
+  private StripedDevice(
+      StripeLayout layout,
+      AtomicLong length,
+      Stage stage,
+      boolean isReadOnly,
+      AtomicInteger durableWrites) {
+    this.durableWrites = durableWrites;
     this.layout = layout;
     this.length = length;
     this.stage = stage;
@@ -59,17 +65,18 @@ public final class StripedDevice {
 
   /** The same volume through another stage. It grows when this device grows. */
   public StripedDevice by(Stage other) {
-    return new StripedDevice(layout, length, other, isReadOnly);
+    return new StripedDevice(layout, length, other, isReadOnly, new AtomicInteger());
   }
 
   /** The same volume for one command or job that writes and flushes; see {@link FlushCheck}. */
   public StripedDevice checkingFlushes() {
-    return by(new FlushCheck(stage, layout));
+    return new StripedDevice(
+        layout, length, new FlushCheck(stage, layout), isReadOnly, durableWrites);
   }
 
   /** A read-only view of this device. */
   public StripedDevice readOnly() {
-    return new StripedDevice(layout, length, stage, true);
+    return new StripedDevice(layout, length, stage, true, durableWrites);
   }
 
   /** See {@link Stage#abandon}. */

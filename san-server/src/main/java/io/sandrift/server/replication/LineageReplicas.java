@@ -171,7 +171,10 @@ public final class LineageReplicas {
           // The ledger drops the records of a volume that the store has forgotten in a power cut.
           home.extents().recordWithNextFlush();
           LineageStorage storage = LineageStorage.of(extents.stripes(), home, context.loop());
-          return new OnDisk(storage, new IdleSync(storage));
+          return new OnDisk(
+              storage,
+              new IdleSync(
+                  storage, () -> lifecycles.stream().anyMatch(ReplicaLifecycle::isGrowing)));
         });
   }
 

@@ -67,6 +67,9 @@ final class ReplicaLifecycle {
   /** Whether a step is under way; {@link #resume} follows it. */
   private boolean isBusy;
 
+  /** The epoch that {@link #grow} last asked for. */
+  private long grownEpoch;
+
   ReplicaLifecycle(
       LineageReplicas volume, ReplicationContext context, int number, PartitionMap map) {
     this.volume = volume;
@@ -298,7 +301,8 @@ final class ReplicaLifecycle {
 
   /**
    * Adds replicas to an unreplicated partition. Its earlier writes have no marks, so it first saves
-   * a record that says so.
+   * a record that says so. Its writes bypass the clean flag until its replica runs, so the flag
+   * stays dirty meanwhile.
    */
   private void grow(PartitionEntry grown, LineageStorage store) {
     PartitionLedger ledger = store.ledger().partition(number);
@@ -309,7 +313,15 @@ final class ReplicaLifecycle {
           FaultPoint.reach(context.self(), "growing");
           volume.change(number, grown, found -> resume());
         };
-    store.syncs().ask(isDone -> ledger.save(record, () -> context.loop().soon(change)));
+    grownEpoch = grown.epoch();
+    Runnable save =
+        () -> store.syncs().ask(isDone -> ledger.save(record, () -> context.loop().soon(change)));
+    store.ledger().whenDirty(isDirty -> context.loop().soon(isDirty ? save : this::resume));
+  }
+
+  /** Whether ZooKeeper may call the partition replicated while its gate still takes writes. */
+  boolean isGrowing() {
+    return partition == null && entry.epoch() <= grownEpoch;
   }
 
   void handOver(ServerId to) {

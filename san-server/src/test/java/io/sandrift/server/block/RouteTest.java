@@ -531,6 +531,31 @@ class RouteTest {
         .isEqualTo(IoStatus.NO_SPACE);
   }
 
+  @Test
+  void aFlushThatLearnsOfAGapAfterItsWriteFails() throws Exception {
+    assertThat(writeDurablyAcrossAGap(IoStatus.OK, IoStatus.MOVED)).isEqualTo(IoStatus.UNAVAILABLE);
+  }
+
+  @Test
+  void aWriteThatIsRepeatedAfterAGapIsDurable() throws Exception {
+    assertThat(writeDurablyAcrossAGap(IoStatus.MOVED)).isEqualTo(IoStatus.OK);
+  }
+
+  private IoStatus writeDurablyAcrossAGap(IoStatus... answers) throws Exception {
+    maps.next =
+        new PartitionMap(
+            maps.current.volume(),
+            1,
+            maps.current.entries().stream().map(entry -> entry.afterGap(entry.inSync())).toList());
+    owner(HERE).answer(answers);
+    Route routed = routed(PATIENT);
+    CompletableFuture<IoStatus> ended = new CompletableFuture<>();
+    new StripedDevice(routed.layout(), 1 << 20, routed)
+        .checkingFlushes()
+        .writeDurably(0, Unpooled.buffer(512), 0, 512, ended::complete);
+    return get(ended);
+  }
+
   private IoStatus writeAskingForSpace(Duration patience, SpaceSource source) throws Exception {
     Route routed = routed(patience);
     CompletableFuture<IoStatus> ended = new CompletableFuture<>();

@@ -42,7 +42,7 @@ class StripedDeviceTest {
     List<BlockRequest> writes = new ArrayList<>();
     StripedDevice held = device.by(writes::add);
     for (int i = 0; i < 32; i++) {
-      held.writeDurably(0, Unpooled.buffer(512), 0, 512, ends::add);
+      held.checkingFlushes().writeDurably(0, Unpooled.buffer(512), 0, 512, ends::add);
     }
     assertThat(writes)
         .filteredOn(BlockRequest::wantsDurability)

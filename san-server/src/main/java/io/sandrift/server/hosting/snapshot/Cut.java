@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -84,19 +85,25 @@ final class Cut {
       released = ask(WriteHolds.RELEASE, WriteHolds.Numbers::new);
     }
     require(released, "didn't hear within " + limit.toMillis() + " ms that all writes had ended");
-    Map<VolumeId, PartitionMap> maps = all(primaries.keySet(), lineages::freshMap);
-    primaries.forEach(
-        (id, its) -> {
-          if (!its.stayedUntil(Objects.requireNonNull(maps.get(id)))) {
-            throw new RetryableSnapshotException("partitions are changing their servers");
-          }
-        });
+    requireOfMaps(Primaries::stayedUntil, "partitions are changing their servers");
     for (IoStatus flushed : all(primaries.keySet(), lineages::flush).values()) {
       if (flushed != IoStatus.OK) {
         throw new RetryableSnapshotException("the flush has ended with " + flushed);
       }
     }
     require(ask(WriteHolds.CONFIRM, WriteHolds.Numbers::new), "was started again meanwhile");
+    // An added disk can lose power while its server runs on.
+    requireOfMaps(Primaries::keptWritesUntil, "a disk may have lost writes before the flush");
+  }
+
+  private void requireOfMaps(BiPredicate<Primaries, PartitionMap> condition, String otherwise) {
+    Map<VolumeId, PartitionMap> maps = all(primaries.keySet(), lineages::freshMap);
+    primaries.forEach(
+        (id, its) -> {
+          if (!condition.test(its, Objects.requireNonNull(maps.get(id)))) {
+            throw new RetryableSnapshotException(otherwise);
+          }
+        });
   }
 
   private <Q> Map<ServerId, CompletableFuture<Boolean>> ask(

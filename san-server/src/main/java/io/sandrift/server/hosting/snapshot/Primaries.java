@@ -32,6 +32,12 @@ record Primaries(PartitionMap map) {
         .allMatch(partition -> stayed(map.entry(partition), later.entry(partition)));
   }
 
+  /** Whether no partition can have lost unsynced writes until that map. */
+  boolean keptWritesUntil(PartitionMap later) {
+    return IntStream.range(0, map.size())
+        .noneMatch(partition -> later.entry(partition).hasGapSince(map.entry(partition).epoch()));
+  }
+
   private static boolean stayed(PartitionEntry before, PartitionEntry after) {
     return after.primary().equals(before.primary()) && after.epoch() - before.epoch() < 2;
   }

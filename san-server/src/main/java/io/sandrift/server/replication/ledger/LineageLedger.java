@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /** The ledgers of one volume's partitions, each made when it is asked for. Safe for all threads. */
 public final class LineageLedger {
@@ -83,6 +84,11 @@ public final class LineageLedger {
   /** Notes that a replica has writes which were made without marks. Doesn't wait. */
   public void setDirty() {
     flag.setDirty();
+  }
+
+  /** As {@link #setDirty}, and tells when that is durable; with false if the disk has failed. */
+  public void whenDirty(Consumer<Boolean> then) {
+    flag.whenDirty(then);
   }
 
   CleanFlag flag() {

@@ -3,6 +3,7 @@ package io.sandrift.server.replication.protocol;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -37,6 +38,7 @@ public final class IdleSync {
   }
 
   private final Disk disk;
+  private final BooleanSupplier isBypassed;
   private final List<Replica> replicas = new ArrayList<>();
 
   /** Counts added and removed replicas, plus the writes of the removed ones. */
@@ -47,8 +49,12 @@ public final class IdleSync {
   private boolean isHastened;
   private boolean isSyncing;
 
-  public IdleSync(Disk disk) {
+  /**
+   * @param isBypassed whether a copy that has a record may take writes that no replica sees
+   */
+  public IdleSync(Disk disk, BooleanSupplier isBypassed) {
     this.disk = disk;
+    this.isBypassed = isBypassed;
   }
 
   /** Whether a power cut could lose writes of the volume's local replicas. */
@@ -97,7 +103,7 @@ public final class IdleSync {
     isSyncing = false;
     boolean wasWritten =
         activity() != activityBefore && rules.has(SafetyRule.A_WRITE_DURING_THE_SYNC_STAYS_DIRTY);
-    if (isDone && !wasWritten) {
+    if (isDone && !wasWritten && !isBypassed.getAsBoolean()) {
       disk.setClean();
     }
   }

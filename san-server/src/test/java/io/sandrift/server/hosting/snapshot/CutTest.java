@@ -145,6 +145,14 @@ class CutTest {
     assertFails("b was started again");
   }
 
+  @Test
+  void aDiskThatLostPowerBeforeTheFlushFailsTheCut() {
+    int afterGap = (int) map.entry(1).afterGap(List.of(B)).epoch();
+    before.put(WriteHolds.CONFIRM.name(), () -> map = map(afterGap, B));
+
+    assertFails("may have lost writes");
+  }
+
   private void assertFails(String cause) {
     assertThatThrownBy(this::cut)
         .isInstanceOf(RetryableSnapshotException.class)

@@ -126,7 +126,7 @@ final class SimulatedServer implements ReplicaEnvironment {
   }
 
   IdleSync newIdleSync(PartitionId partition) {
-    return new IdleSync(new SimulatedIdleSync(world, this, copy(partition)));
+    return new IdleSync(new SimulatedIdleSync(world, this, copy(partition)), () -> false);
   }
 
   boolean isUp() {

@@ -36,9 +36,12 @@ class PowerCutDuringCommandTest {
     }
 
     byte[] data() {
-      return this == UNMAP
-          ? HexFormat.of().parseHex("0016001000000000" + "0000000000000000" + "0000000100000000")
-          : new byte[bytes];
+      return switch (this) {
+        case UNMAP ->
+            HexFormat.of().parseHex("0016001000000000" + "0000000000000000" + "0000000100000000");
+        case WRITE_SAME -> HexFormat.of().parseHex("5a".repeat(bytes));
+        default -> new byte[bytes];
+      };
     }
   }
 
