@@ -69,8 +69,8 @@
     <!-- The tags of the unit tests and system tests that are left out; the profile "long" clears them. -->
     <test.excludedTags>long</test.excludedTags>
     <it.excludedTags>long &amp; !main-path</it.excludedTags>
-    <!-- Simulations try only their first seeds; the profile "long" clears this too. -->
-    <test.fewerSeeds>-Dseeds=3 -Dsandrift.layers.seeds=1 -Dsandrift.seeds.divisor=6</test.fewerSeeds>
+    <!-- Simulations try only a sixth of their seeds; the profile "long" clears this too. -->
+    <test.fewerSeeds>-Dsandrift.seeds.divisor=6</test.fewerSeeds>
     <!-- The console gets failures and totals. Stack traces, and what a test prints, go to target/*-reports. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <test.quiet>true</test.quiet>
@@ -780,7 +780,6 @@
                     <value>-Djava.net.preferIPv4Stack=true</value>
                     <value>-Djqwik.tries.default=10</value>
                     <value>-Djqwik.shrinking.default=OFF</value>
-                    <value>-Djqwik.database=</value>
                   </jvmArgs>
                 </configuration>
               </execution>

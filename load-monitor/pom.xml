@@ -53,7 +53,9 @@
                 <include>**/QuickPolling*</include>
                 <include>io/sandrift/load/Seeds.class</include>
                 <include>io/sandrift/load/Seeds$*</include>
+                <include>io/sandrift/load/Seeded*</include>
                 <include>failed-seeds.txt</include>
+                <include>junit-platform.properties</include>
                 <include>META-INF/services/*</include>
               </includes>
             </configuration>

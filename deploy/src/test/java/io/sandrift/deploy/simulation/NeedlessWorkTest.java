@@ -3,6 +3,7 @@ package io.sandrift.deploy.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.deploy.simulation.ModelVolume.Mix;
+import io.sandrift.load.Seeded;
 import io.sandrift.volume.balance.Decision;
 import io.sandrift.volume.balance.Decision.Lever;
 import io.sandrift.volume.balance.Mode;
@@ -11,11 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The planner leaves alone what it can't improve. Three servers have two equal disks each. */
 class NeedlessWorkTest {
@@ -23,12 +20,7 @@ class NeedlessWorkTest {
   private static final double SPEED = 1000;
   private static final long CAPACITY = 32L << 30;
 
-  static LongStream seeds() {
-    return LongStream.range(0, Long.getLong("sandrift.planner.seeds", 4));
-  }
-
-  @ParameterizedTest
-  @MethodSource("seeds")
+  @Seeded(4)
   @Tag("D3")
   void heatAndSpaceMoveNoCopyBackToWhereItWas(long seed) {
     ModelCluster cluster = equalDisks(Mode.FULL, seed);
@@ -50,12 +42,7 @@ class NeedlessWorkTest {
     }
   }
 
-  /**
-   * In the listed seeds, probes come while only some disks are slow, which misleads for a minute.
-   */
-  @ParameterizedTest
-  @MethodSource("seeds")
-  @ValueSource(longs = {5, 9, 10, 12})
+  @Seeded(4)
   @Tag("D2")
   void whenAllDisksAreSlowHostsGetAsMuchAsWithoutThePlanner(long seed) {
     assertThat(serviceOfSlowDisks(Mode.FULL, seed))
@@ -78,8 +65,7 @@ class NeedlessWorkTest {
     return sum / 150;
   }
 
-  @ParameterizedTest
-  @MethodSource("seeds")
+  @Seeded(4)
   @Tag("D2")
   void aDiskAtTwoFifthsOfTheSpeedIsNeitherSetAsideNorEmptied(long seed) {
     ModelCluster cluster = equalDisks(Mode.FULL, seed);

@@ -3,6 +3,7 @@ package io.sandrift.server.block;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.Unpooled;
+import io.sandrift.load.Seeded;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -160,10 +161,8 @@ class NexusGatesTest {
    * Threads enter and leave at random while logins follow each other: when a login is answered,
    * nothing of an older one is inside or comes in.
    */
-  @Test
-  void noInterleavingLetsAnOlderRequestInBesideANewerLogin() throws Exception {
-    long seed = Long.getLong("sandrift.seed", System.nanoTime());
-    System.out.println("NexusGatesTest: -Dsandrift.seed=" + seed);
+  @Seeded
+  void noInterleavingLetsAnOlderRequestInBesideANewerLogin(long seed) throws Exception {
     Random random = new Random(seed);
     for (int round = 0; round < 20; round++) {
       oneRound(random.nextLong(), 6);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.sandrift.load.Seeded;
 import io.sandrift.volume.stripe.StripeLayout;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -55,9 +56,8 @@ class StripedDeviceTest {
   }
 
   /** The same is done to an array; buffers begin anywhere, ranges cross units or don't. */
-  @Test
-  void deviceBehavesLikeOneByteArray() {
-    long seed = Long.getLong("sandrift.seed", System.nanoTime());
+  @Seeded
+  void deviceBehavesLikeOneByteArray(long seed) {
     Random random = new Random(seed);
     byte[] expected = new byte[LENGTH];
     for (int i = 0; i < 200; i++) {
@@ -83,10 +83,9 @@ class StripedDeviceTest {
         }
       }
     }
-    assertThat(ends).as("seed %d", seed).hasSize(200).containsOnly(IoStatus.OK);
-    assertThat(read(0, LENGTH)).as("seed %d", seed).isEqualTo(expected);
+    assertThat(ends).hasSize(200).containsOnly(IoStatus.OK);
+    assertThat(read(0, LENGTH)).isEqualTo(expected);
     assertThat(read(UNIT - 3, UNIT + 7))
-        .as("seed %d", seed)
         .isEqualTo(Arrays.copyOfRange(expected, UNIT - 3, 2 * UNIT + 4));
   }
 

@@ -2,6 +2,7 @@ package io.sandrift.server.disks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.load.Seeds;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.replication.disks.DiskChoice;
 import io.sandrift.server.store.StoreUsage;
@@ -46,7 +47,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FillSimulationTest {
   private static final long TIB = 1L << 40;
   private static final int PARTITIONS = 64;
-  private static final int SEEDS = Integer.getInteger("sandrift.seeds", 2);
+  private static final int SEEDS = 2;
 
   /** About so many volumes fill a cluster. */
   private static final int VOLUMES = 100;
@@ -71,45 +72,53 @@ class FillSimulationTest {
   @MethodSource("smallClusters")
   @ValueSource(strings = SIXTEEN_SERVERS)
   void volumesThatAreFilledOneAfterTheOtherUseNineTenths(String servers) {
-    for (int seed = 0; seed < SEEDS; seed++) {
-      Cluster cluster = new Cluster(servers, seed);
-      boolean hasRoom = true;
-      while (hasRoom) {
-        hasRoom = cluster.write(cluster.create(), 1);
-      }
-      assertThat(cluster.usedShare()).as("seed %d", seed).isGreaterThan(0.9);
-    }
+    Seeds.each(
+        SEEDS,
+        seed -> {
+          Cluster cluster = new Cluster(servers, seed);
+          boolean hasRoom = true;
+          while (hasRoom) {
+            hasRoom = cluster.write(cluster.create(), 1);
+          }
+          assertThat(cluster.usedShare()).isGreaterThan(0.9);
+        });
   }
 
   @ParameterizedTest
   @MethodSource("smallClusters")
   void thinVolumesThatGrowTogetherUseNineTenths(String servers) {
-    for (int seed = 0; seed < SEEDS; seed++) {
-      Cluster cluster = new Cluster(servers, seed);
-      List<Volume> volumes = IntStream.range(0, VOLUMES).mapToObj(i -> cluster.create()).toList();
-      boolean hasRoom = true;
-      while (hasRoom) {
-        hasRoom = volumes.stream().allMatch(volume -> cluster.write(volume, STEPS));
-      }
-      assertThat(cluster.usedShare()).as("seed %d", seed).isGreaterThan(0.9);
-    }
+    Seeds.each(
+        SEEDS,
+        seed -> {
+          Cluster cluster = new Cluster(servers, seed);
+          List<Volume> volumes =
+              IntStream.range(0, VOLUMES).mapToObj(i -> cluster.create()).toList();
+          boolean hasRoom = true;
+          while (hasRoom) {
+            hasRoom = volumes.stream().allMatch(volume -> cluster.write(volume, STEPS));
+          }
+          assertThat(cluster.usedShare()).isGreaterThan(0.9);
+        });
   }
 
   /** Here each volume uses only six servers, so some fill early. */
   @Test
   void oneRebalancingAtTheAlertLetsThinVolumesUseNineTenthsOfALargeCluster() {
-    for (int seed = 0; seed < SEEDS; seed++) {
-      Cluster cluster = new Cluster(SIXTEEN_SERVERS, seed);
-      List<Volume> volumes = IntStream.range(0, VOLUMES).mapToObj(i -> cluster.create()).toList();
-      boolean isRebalanced = false;
-      while (volumes.stream().allMatch(volume -> cluster.write(volume, STEPS))) {
-        if (!isRebalanced && cluster.hasFillingServer()) {
-          cluster.rebalance(volumes);
-          isRebalanced = true;
-        }
-      }
-      assertThat(cluster.usedShare()).as("seed %d", seed).isGreaterThan(0.9);
-    }
+    Seeds.each(
+        SEEDS,
+        seed -> {
+          Cluster cluster = new Cluster(SIXTEEN_SERVERS, seed);
+          List<Volume> volumes =
+              IntStream.range(0, VOLUMES).mapToObj(i -> cluster.create()).toList();
+          boolean isRebalanced = false;
+          while (volumes.stream().allMatch(volume -> cluster.write(volume, STEPS))) {
+            if (!isRebalanced && cluster.hasFillingServer()) {
+              cluster.rebalance(volumes);
+              isRebalanced = true;
+            }
+          }
+          assertThat(cluster.usedShare()).isGreaterThan(0.9);
+        });
   }
 
   private record Volume(VolumeId id, long bytes, List<List<Copy>> partitions) {}

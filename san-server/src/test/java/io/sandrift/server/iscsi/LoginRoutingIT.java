@@ -12,6 +12,7 @@ import io.sandrift.client.DeviceUrl;
 import io.sandrift.client.Initiator;
 import io.sandrift.client.InitiatorOptions;
 import io.sandrift.iscsi.text.TargetAddress;
+import io.sandrift.load.Seeded;
 import io.sandrift.server.iscsi.login.LoginQuery;
 import io.sandrift.server.iscsi.session.Session;
 import io.sandrift.server.net.Trace;
@@ -75,12 +76,10 @@ class LoginRoutingIT {
     }
   }
 
-  @Test
+  @Seeded
   @Tag("M2")
   @Tag("I4")
-  void aRelayedConnectionCarriesDataBothWays() throws Exception {
-    long seed = System.nanoTime();
-    System.out.println("LoginRoutingIT: seed " + seed);
+  void aRelayedConnectionCarriesDataBothWays(long seed) throws Exception {
     byte[] written = new byte[8 << 20];
     new Random(seed).nextBytes(written);
     try (TestTarget reached = TestTarget.start(first);

@@ -2,6 +2,7 @@ package io.sandrift.server.store;
 
 import static io.sandrift.server.store.StoreProcess.require;
 
+import io.sandrift.load.Seeded;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.volume.catalog.VolumeId;
 import java.nio.ByteBuffer;
@@ -11,7 +12,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.UUID;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -28,10 +28,8 @@ class KilledWhileFreeingIT {
 
   @TempDir Path directory;
 
-  @Test
-  void noVolumeShowsWhatAnotherHasWritten() throws Exception {
-    long seed = Long.getLong("sandrift.seed", System.nanoTime());
-    System.out.println("KilledWhileFreeingIT: -Dsandrift.seed=" + seed);
+  @Seeded
+  void noVolumeShowsWhatAnotherHasWritten(long seed) throws Exception {
     for (int kill = 0; kill < 6; kill++) {
       StoreProcess.run(
           Freeing.class,

@@ -2,6 +2,7 @@ package io.sandrift.server.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.load.Seeded;
 import io.sandrift.server.block.BlockRequest.Operation;
 import io.sandrift.server.store.CrashingStore.End;
 import io.sandrift.server.store.cache.StoreCache;
@@ -24,19 +25,13 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.rocksdb.RocksDBException;
 
-/**
- * Random lives of a lineage in two stores, against one array of bytes for each view. {@code
- * -Dsandrift.layers.seeds=500} searches longer.
- */
+/** Random lives of a lineage in two stores, against one array of bytes for each view. */
 @Tag("S11")
 class LayerModelTest {
 
@@ -62,18 +57,13 @@ class LayerModelTest {
   private int disturbances;
   private int foldedBranches;
 
-  static LongStream seeds() {
-    return LongStream.range(0, Long.getLong("sandrift.layers.seeds", 6));
-  }
-
   @AfterEach
   void close() {
     store.close();
     other.close();
   }
 
-  @ParameterizedTest(name = "seed {0}")
-  @MethodSource("seeds")
+  @Seeded(6)
   void everyViewReadsWhatWasWrittenToIt(long seed) throws Exception {
     open(seed);
 
@@ -90,8 +80,7 @@ class LayerModelTest {
   }
 
   /** Volumes are rolled back or cloned again and again, and the snapshots between are deleted. */
-  @ParameterizedTest(name = "seed {0}")
-  @MethodSource("seeds")
+  @Seeded(6)
   void foldingBranchesChangesNoViewAndLeavesTheRecordsOfOneRound(long seed) throws Exception {
     open(seed);
 

@@ -3,6 +3,7 @@ package io.sandrift.server.store;
 import static io.sandrift.server.store.Disk.filled;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.load.Seeded;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.store.file.VolatileFiles;
 import io.sandrift.volume.catalog.VolumeId;
@@ -13,12 +14,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Power cuts and killed processes at random moments. A power cut takes from the extent files, and
@@ -35,20 +33,16 @@ class PowerCutTest {
 
   @TempDir Path temporary;
 
-  static Stream<Long> seeds() {
-    return new Random(20261121).longs(Integer.getInteger("seeds", 40)).boxed();
-  }
-
   /** What a block may hold: the version of the last flush, or any that was written later. */
   private static final class History {
     int flushed;
     int latest;
   }
 
-  @ParameterizedTest(name = "seed {0}")
-  @MethodSource("seeds")
+  @Seeded(40)
   void everyFlushedWriteIsThereAndNothingOfAnotherVolumeShows(long seed) throws Exception {
-    Random random = new Random(seed);
+    // Neighbouring seeds would begin with nearly the same numbers.
+    Random random = new Random(new Random(seed).nextLong());
     VolatileFiles files = new VolatileFiles();
     files.setHoles(seed % 2 == 0); // or else freed space is zeroed
     Path directory = temporary.resolve("store");

@@ -3,6 +3,7 @@ package io.sandrift.volume.lineage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sandrift.load.Seeded;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
@@ -86,8 +87,7 @@ class LineageRulesTest {
         .hasMessageContaining("4096");
   }
 
-  @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4, 5})
+  @Seeded(5)
   void deletionsInAnyOrderChangeNoOtherSnapshotAndLeaveNothing(long seed) {
     Random random = new Random(seed);
     List<Volume> volumes = new ArrayList<>(List.of(db));

@@ -2,6 +2,7 @@ package io.sandrift.server.hosting.isolation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.load.Seeds;
 import io.sandrift.load.membership.ServerId;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -78,26 +79,27 @@ class SplitRuleTest {
 
   @Test
   void anySplitsEndWithOneSideOfEachAsideAndSomeServerServing() {
-    for (int seed = 0; seed < 200; seed++) {
-      Random random = new Random(seed);
-      rules.clear();
-      splits.clear();
-      for (char one = 'a'; one < 'g'; one++) {
-        for (char other = 'a'; other < one; other++) {
-          if (random.nextInt(3) == 0) {
-            splits.add(new Split(String.valueOf(one), String.valueOf(other)));
+    Seeds.each(
+        200,
+        seed -> {
+          Random random = new Random(seed);
+          rules.clear();
+          splits.clear();
+          for (char one = 'a'; one < 'g'; one++) {
+            for (char other = 'a'; other < one; other++) {
+              if (random.nextInt(3) == 0) {
+                splits.add(new Split(String.valueOf(one), String.valueOf(other)));
+              }
+            }
           }
-        }
-      }
 
-      List<String> aside = asideAfter(10);
+          List<String> aside = asideAfter(10);
 
-      assertThat(asideAfter(1)).as("seed %d", seed).isEqualTo(aside);
-      assertThat(splits)
-          .as("seed %d", seed)
-          .allMatch(split -> aside.contains(split.one()) || aside.contains(split.other()));
-      assertThat(aside).as("seed %d", seed).hasSizeLessThan(Math.max(1, rules.size()));
-    }
+          assertThat(asideAfter(1)).isEqualTo(aside);
+          assertThat(splits)
+              .allMatch(split -> aside.contains(split.one()) || aside.contains(split.other()));
+          assertThat(aside).hasSizeLessThan(Math.max(1, rules.size()));
+        });
   }
 
   private List<String> asideAfter(int rounds) {

@@ -2,6 +2,7 @@ package io.sandrift.server.hosting.lun;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.load.Seeds;
 import io.sandrift.server.hosting.lun.SimulatedCluster.Server;
 import io.sandrift.server.scsi.disk.Initiator;
 import io.sandrift.server.scsi.disk.Reply;
@@ -151,23 +152,23 @@ class ClusterUnitsTest {
 
   @Test
   void onlyOneOfTwoConcurrentReservationsSucceeds() {
-    for (int seed = 0; seed < 40; seed++) {
-      SimulatedCluster other = new SimulatedCluster(seed, 3);
-      Initiator one = other.server(0).login("one");
-      Initiator two = other.server(1).login("two");
-      CompletableFuture<Reply> first = begin(one, REGISTER, 0, 1, 0);
-      CompletableFuture<Reply> second = begin(two, REGISTER, 0, 2, 0);
-      other.runUntil(() -> first.isDone() && second.isDone());
-      CompletableFuture<Reply> firstReserves = begin(one, RESERVE, 1, 0, 0);
-      CompletableFuture<Reply> secondReserves = begin(two, RESERVE, 2, 0, 0);
-      other.runUntil(() -> firstReserves.isDone() && secondReserves.isDone());
-      assertThat(new String[] {firstReserves.join().summary(), secondReserves.join().summary()})
-          .as("seed %s", seed)
-          .containsExactlyInAnyOrder("GOOD", CONFLICT);
-      assertThat(new String[] {write(one), write(two)})
-          .as("seed %s", seed)
-          .containsExactlyInAnyOrder("GOOD", CONFLICT);
-    }
+    Seeds.each(
+        40,
+        seed -> {
+          SimulatedCluster other = new SimulatedCluster(seed, 3);
+          Initiator one = other.server(0).login("one");
+          Initiator two = other.server(1).login("two");
+          CompletableFuture<Reply> first = begin(one, REGISTER, 0, 1, 0);
+          CompletableFuture<Reply> second = begin(two, REGISTER, 0, 2, 0);
+          other.runUntil(() -> first.isDone() && second.isDone());
+          CompletableFuture<Reply> firstReserves = begin(one, RESERVE, 1, 0, 0);
+          CompletableFuture<Reply> secondReserves = begin(two, RESERVE, 2, 0, 0);
+          other.runUntil(() -> firstReserves.isDone() && secondReserves.isDone());
+          assertThat(new String[] {firstReserves.join().summary(), secondReserves.join().summary()})
+              .containsExactlyInAnyOrder("GOOD", CONFLICT);
+          assertThat(new String[] {write(one), write(two)})
+              .containsExactlyInAnyOrder("GOOD", CONFLICT);
+        });
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.sandrift.server.hosting.lun;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.load.Seeds;
 import io.sandrift.server.hosting.lun.SimulatedCluster.Server;
 import io.sandrift.server.scsi.reservation.Access;
 import io.sandrift.server.scsi.reservation.ReservationRequest;
@@ -12,6 +13,7 @@ import io.sandrift.server.scsi.unit.SharedUnit.Verdict;
 import io.sandrift.server.scsi.unit.UnitRules;
 import io.sandrift.server.scsi.unit.UnitState;
 import java.time.Duration;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -34,15 +36,17 @@ class ExclusivenessTest {
 
   @Test
   void noTwoExclusiveHoldersAreEverAdmittedAtOnce() {
-    int changes = 0;
-    int refused = 0;
-    for (long seed = 0; seed < SCHEDULES; seed++) {
-      Schedule schedule = new Schedule(seed);
-      changes += schedule.run();
-      refused += schedule.refused;
-    }
-    assertThat(refused).as("looks at somebody who is kept out").isGreaterThan(SCHEDULES * 100);
-    assertThat(changes).as("changes that came through").isGreaterThan(SCHEDULES * 5);
+    IntSummaryStatistics changes = new IntSummaryStatistics();
+    IntSummaryStatistics refused = new IntSummaryStatistics();
+    Seeds.each(
+        SCHEDULES,
+        seed -> {
+          Schedule schedule = new Schedule(seed);
+          changes.accept(schedule.run());
+          refused.accept(schedule.refused);
+        });
+    assertThat(refused.getAverage()).as("looks at somebody who is kept out").isGreaterThan(100);
+    assertThat(changes.getAverage()).as("changes that came through").isGreaterThan(5);
   }
 
   private static final class Schedule {

@@ -6,6 +6,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.sandrift.load.Seeds;
 import io.sandrift.server.block.IoStatus;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
@@ -29,31 +30,33 @@ class FrameSenderTest {
 
   @Test
   void framesLeaveInTheOrderInWhichTheyWereSentWhateverTheyCarry() {
-    for (int seed = 0; seed < 30; seed++) {
-      Random random = new Random(seed);
-      ByteArrayOutputStream expected = new ByteArrayOutputStream();
-      for (int id = 1; id <= 200; id++) {
-        byte[] data = new byte[random.nextInt(10) == 0 ? 70_000 : random.nextInt(100)];
-        random.nextBytes(data);
-        expected.writeBytes(
-            Frames.bytesOf(List.of(AnswerFrame.of(id, IoStatus.OK, copied(data, 0)))));
-        switch (random.nextInt(3)) {
-          case 0 -> sender.send(AnswerFrame.of(id, IoStatus.OK, copied(data, 0)));
-          case 1 ->
-              sender.sendInPlace(AnswerFrame.of(id, IoStatus.OK, copied(data, FrameHeader.BYTES)));
-          default -> {
-            sender.send(AnswerFrame.of(id, IoStatus.OK, copied(data, 0)));
-            if (random.nextInt(8) == 0) {
-              channel.runPendingTasks();
+    Seeds.each(
+        30,
+        seed -> {
+          Random random = new Random(seed);
+          ByteArrayOutputStream expected = new ByteArrayOutputStream();
+          for (int id = 1; id <= 200; id++) {
+            byte[] data = new byte[random.nextInt(10) == 0 ? 70_000 : random.nextInt(100)];
+            random.nextBytes(data);
+            expected.writeBytes(
+                Frames.bytesOf(List.of(AnswerFrame.of(id, IoStatus.OK, copied(data, 0)))));
+            switch (random.nextInt(3)) {
+              case 0 -> sender.send(AnswerFrame.of(id, IoStatus.OK, copied(data, 0)));
+              case 1 ->
+                  sender.sendInPlace(
+                      AnswerFrame.of(id, IoStatus.OK, copied(data, FrameHeader.BYTES)));
+              default -> {
+                sender.send(AnswerFrame.of(id, IoStatus.OK, copied(data, 0)));
+                if (random.nextInt(8) == 0) {
+                  channel.runPendingTasks();
+                }
+              }
             }
           }
-        }
-      }
-      channel.runPendingTasks();
-      assertThat(ByteBufUtil.hexDump(sent()))
-          .as("seed %d", seed)
-          .isEqualTo(ByteBufUtil.hexDump(expected.toByteArray()));
-    }
+          channel.runPendingTasks();
+          assertThat(ByteBufUtil.hexDump(sent()))
+              .isEqualTo(ByteBufUtil.hexDump(expected.toByteArray()));
+        });
     assertThat(allocator.metric().usedDirectMemory()).isZero();
   }
 

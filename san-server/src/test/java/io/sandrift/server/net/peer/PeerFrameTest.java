@@ -7,6 +7,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.sandrift.load.Seeded;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.net.Trace;
 import io.sandrift.volume.catalog.VolumeId;
@@ -170,10 +171,8 @@ class PeerFrameTest {
     channel.finishAndReleaseAll();
   }
 
-  @Test
-  void anyDamageEndsInAMalformedFrameAndNothingLeaks() {
-    long seed = Long.getLong("sandrift.seed", System.nanoTime());
-    System.out.println("PeerFrameTest: -Dsandrift.seed=" + seed);
+  @Seeded
+  void anyDamageEndsInAMalformedFrameAndNothingLeaks(long seed) {
     Random random = new Random(seed);
     byte[] good = Frames.bytesOf(Frames.ofEveryKind().values());
     for (int round = 0; round < 5_000; round++) {

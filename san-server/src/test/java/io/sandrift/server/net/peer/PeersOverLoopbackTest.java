@@ -13,6 +13,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.sandrift.load.Seeded;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.DeadlineClock;
 import io.sandrift.server.block.BlockRequest;
@@ -213,10 +214,8 @@ class PeersOverLoopbackTest {
   }
 
   /** Connections are cut again and again below many requests of all sizes. */
-  @Test
-  void whateverIsCutEachRequestEndsOnceAndWellAndNoBufferIsLost() throws Exception {
-    long seed = Long.getLong("sandrift.seed", System.nanoTime());
-    System.out.println("PeersOverLoopbackTest: -Dsandrift.seed=" + seed);
+  @Seeded
+  void whateverIsCutEachRequestEndsOnceAndWellAndNoBufferIsLost(long seed) throws Exception {
     Random random = new Random(seed);
     Route routed = routed();
     ByteBuf first = Unpooled.wrappedBuffer(new byte[1]);

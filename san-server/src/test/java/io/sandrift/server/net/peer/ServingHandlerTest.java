@@ -13,6 +13,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.sandrift.load.Seeded;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.BlockRequest.Operation;
 import io.sandrift.server.block.IoStatus;
@@ -297,10 +298,8 @@ class ServingHandlerTest {
   }
 
   /** Frames whose digests are right and whose fields are anything. */
-  @Test
-  void whateverAPeerSaysEndsInAnAnswerOrAClosedConnection() {
-    long seed = Long.getLong("sandrift.seed", System.nanoTime());
-    System.out.println("ServingHandlerTest: -Dsandrift.seed=" + seed);
+  @Seeded
+  void whateverAPeerSaysEndsInAnAnswerOrAClosedConnection(long seed) {
     Random random = new Random(seed);
     for (int round = 0; round < 300; round++) {
       EmbeddedChannel channel = served();

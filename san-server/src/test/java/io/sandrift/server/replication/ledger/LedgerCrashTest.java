@@ -2,6 +2,7 @@ package io.sandrift.server.replication.ledger;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.load.Seeds;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
 import io.sandrift.volume.catalog.VolumeId;
 import java.io.IOException;
@@ -9,6 +10,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,18 +19,12 @@ import org.junit.jupiter.api.Test;
 @Tag("S11")
 class LedgerCrashTest {
 
-  private static final VolumeId VOLUME = VolumeId.random();
+  private static final VolumeId VOLUME = new VolumeId(new UUID(0, 1));
   private static final Ledger.Store STORE = new Ledger.Store("store", Set.of(VOLUME), () -> true);
 
   @Test
-  void nothingThatWasDurableIsLost() throws IOException {
-    for (int seed = 0; seed < Integer.getInteger("seeds", 12); seed++) {
-      try {
-        live(new Random(seed));
-      } catch (AssertionError e) {
-        throw new AssertionError("seed " + seed, e);
-      }
-    }
+  void nothingThatWasDurableIsLost() {
+    Seeds.each(12, seed -> live(new Random(seed)));
   }
 
   private static void live(Random random) throws IOException {

@@ -2,6 +2,7 @@ package io.sandrift.server.scsi.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.load.Seeded;
 import io.sandrift.server.scsi.task.ScsiStatus;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -11,8 +12,6 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests that any input from an initiator is answered, without an exception or a hang, and that the
@@ -34,8 +33,7 @@ class AnyCommandTest {
     return codes;
   }
 
-  @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3})
+  @Seeded(3)
   void everyRandomCommandIsAnswered(long seed) {
     Random random = new Random(seed);
     Integer[] codes = operationCodes().toArray(Integer[]::new);

@@ -2,6 +2,7 @@ package io.sandrift.volume.backup.retention;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.load.Seeded;
 import io.sandrift.load.json.Json;
 import io.sandrift.volume.backup.CountingSupervisor;
 import io.sandrift.volume.backup.MemoryPieces;
@@ -26,9 +27,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Semaphore;
 import java.util.function.UnaryOperator;
-import java.util.stream.LongStream;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Runs backups, deletions and collections as threads, of which a seeded scheduler lets one at a
@@ -36,15 +34,9 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class CollectionSafetyTest {
 
-  private static final int SEEDS = Integer.getInteger("seeds", 12);
   private static final int BACKUPS = 100;
 
-  static LongStream seeds() {
-    return LongStream.range(0, SEEDS);
-  }
-
-  @ParameterizedTest(name = "seed {0}")
-  @MethodSource("seeds")
+  @Seeded(12)
   void collectionDeletesAllGarbageAndNothingThatABackupNeeds(long seed) {
     new World(seed).run();
   }

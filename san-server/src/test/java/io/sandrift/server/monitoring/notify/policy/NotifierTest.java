@@ -8,6 +8,7 @@ import static io.sandrift.server.monitoring.alert.AlertType.STORE_FULL;
 import static io.sandrift.server.monitoring.alert.AlertType.VOLUME_UNREACHABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.load.Seeds;
 import io.sandrift.server.monitoring.alert.Alert;
 import io.sandrift.server.monitoring.alert.AlertType;
 import java.util.HashMap;
@@ -391,17 +392,21 @@ class NotifierTest {
 
   @Test
   void openingsAndEndsAlternateWhateverHappensToTheServers() throws Exception {
-    for (long seed = 0; seed < Integer.getInteger("seeds", 30); seed++) {
-      SimulatedCluster random = troubled(seed);
-      Map<String, Integer> open = new HashMap<>();
-      for (SimulatedCluster.Received each : random.received) {
-        each.message().opened().forEach(alert -> open.merge(alert.key(), 1, Integer::sum));
-        each.message().ended().forEach(alert -> open.merge(alert.key(), -1, Integer::sum));
-        assertThat(open.values()).as("seed %d: %s", seed, random.messages()).isSubsetOf(0, 1);
-      }
-      open.values().removeIf(count -> count == 0);
-      assertThat(open).as("seed %d: %s", seed, random.messages()).containsOnlyKeys("DiskFailed/a");
-    }
+    Seeds.each(
+        30,
+        seed -> {
+          SimulatedCluster random = troubled(seed);
+          Map<String, Integer> open = new HashMap<>();
+          for (SimulatedCluster.Received each : random.received) {
+            each.message().opened().forEach(alert -> open.merge(alert.key(), 1, Integer::sum));
+            each.message().ended().forEach(alert -> open.merge(alert.key(), -1, Integer::sum));
+            assertThat(open.values()).as("seed %d: %s", seed, random.messages()).isSubsetOf(0, 1);
+          }
+          open.values().removeIf(count -> count == 0);
+          assertThat(open)
+              .as("seed %d: %s", seed, random.messages())
+              .containsOnlyKeys("DiskFailed/a");
+        });
   }
 
   /** Servers hang, restart and lose the channel, one at a time, while ZooKeeper comes and goes. */

@@ -1,0 +1,46 @@
+package io.sandrift.load;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.fail;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
+
+class SeedsTest {
+
+  @Test
+  @DisabledIfSystemProperty(named = "sandrift.seeds", matches = ".*")
+  void aTestGetsTheSeedsThatHaveFailedInIt() {
+    assertThat(Seeds.stream("ReplicaSimulationTest", 1)).startsWith(Seeds.one()).contains(627L);
+    assertThat(Seeds.stream(1)).containsExactly(Seeds.one());
+  }
+
+  @Test
+  void aFailureNamesTheOptionsThatRepeatIt() {
+    assertThatThrownBy(() -> Seeds.each(1, seed -> fail("lost")))
+        .hasMessageContainingAll("-Dsandrift.seed=" + Seeds.one() + " -Dsandrift.seeds=1", "lost");
+  }
+
+  /** Or else a test that is renamed would lose its seeds. */
+  @Test
+  void eachFailedSeedNamesATest() throws IOException {
+    List<String> names = new ArrayList<>();
+    try (Stream<Path> modules = Files.list(Path.of(".."))) {
+      for (Path tests :
+          modules.map(each -> each.resolve("src/test/java")).filter(Files::isDirectory).toList()) {
+        try (Stream<Path> files = Files.walk(tests)) {
+          files.forEach(file -> names.add(file.getFileName().toString()));
+        }
+      }
+    }
+
+    assertThat(Seeds.failed()).allMatch(line -> names.contains(line.test() + ".java"));
+  }
+}
