@@ -1,0 +1,161 @@
+# shellcheck shell=bash
+# What run and explore share. They source it in the project's root.
+
+logs=target/ci
+failed_seeds=load-monitor/src/test/resources/failed-seeds.txt
+
+refuse() { # MESSAGE
+  echo "$1; see $0 --help" >&2
+  exit 2
+}
+
+# ---- Jobs. Each has a process group, so that the servers of its tests end with it.
+
+declare -A job_ids=()
+
+start() { # NAME COMMAND...
+  set -m
+  "${@:2}" </dev/null &
+  job_ids[$1]=$!
+  set +m
+}
+
+is_running() { # NAME
+  kill -0 "${job_ids[$1]}" 2>/dev/null
+}
+
+# Waits for a job, and returns its status.
+finish() { # NAME
+  local status=0
+  wait "${job_ids[$1]}" 2>/dev/null || status=$?
+  unset "job_ids[$1]"
+  return "$status"
+}
+
+stop() { # NAME...
+  local name group
+  for name; do
+    group=-${job_ids[$name]}
+    kill -- "$group" 2>/dev/null || true
+    finish "$name" || true
+    for _ in {1..10}; do
+      kill -0 -- "$group" 2>/dev/null || continue 2
+      sleep 1
+    done
+    kill -KILL -- "$group" 2>/dev/null || true
+  done
+}
+trap 'stop "${!job_ids[@]}"' EXIT
+trap 'exit 130' INT TERM HUP
+
+# Like finish, but stops the job when $SECONDS reaches the deadline. That is no failure.
+finish_by() { # NAME DEADLINE
+  while is_running "$1" && ((SECONDS < $2)); do sleep 1; done
+  if is_running "$1"; then stop "$1"; else finish "$1"; fi
+}
+
+# ---- The programs that the tests drive.
+
+install_programs() {
+  local package missing=() as_root=() packages=(
+    openssl cryptsetup-bin libiscsi-bin qemu-utils qemu-block-extra qemu-system-common xfsprogs xz-utils zstd tgt
+    libperl-critic-perl libjson-perl libwww-perl python3-cryptography python3-zstandard chromium chromium-driver
+    prometheus shellcheck docker-compose gcc libc6-dev zookeeper fuse3 libfuse3-dev pkg-config e2fsprogs
+  )
+  # Debian's packages would conflict with a kubectl or a Node.js that was installed another way.
+  command -v kubectl >/dev/null || packages+=(kubernetes-client)
+  command -v npm >/dev/null || packages+=(nodejs npm)
+  for package in "${packages[@]}"; do
+    dpkg-query -W -f='${Status}' "$package" 2>/dev/null | grep -q 'install ok installed' || missing+=("$package")
+  done
+  if ((${#missing[@]})); then
+    echo "installing ${missing[*]}"
+    [ "$(id -u)" -eq 0 ] || as_root=(sudo)
+    "${as_root[@]}" apt-get update -qq
+    DEBIAN_FRONTEND=noninteractive "${as_root[@]}" apt-get install -y -qq --no-install-recommends "${missing[@]}" >/dev/null
+  fi
+  # Debian has neither the S3 servers for the tests of backups, nor Helm.
+  from_conda weed seaweedfs
+  from_conda minio minio-server
+  from_conda helm kubernetes-helm
+}
+
+from_conda() { # PROGRAM PACKAGE
+  command -v "$1" >/dev/null && return
+  command -v micromamba >/dev/null || { echo "put $1 of $2, or micromamba, on the PATH" >&2; exit 1; }
+  local prefix=${XDG_CACHE_HOME:-$HOME/.cache}/sandrift/$2
+  [ -x "$prefix/bin/$1" ] || micromamba create --quiet --yes --prefix "$prefix" --channel conda-forge "$2"
+  PATH=$PATH:$prefix/bin
+}
+
+# ---- Tests.
+
+export SANDRIFT_REQUIRE_TOOLS=1
+
+# Each line begins with the milliseconds since Maven's start.
+maven=(mvn --batch-mode --no-transfer-progress -Dtest.quiet=false -Dorg.slf4j.simpleLogger.{defaultLogLevel=info,showDateTime=true})
+
+forget_reports() {
+  rm -rf "$logs" ./*/target/{surefire,failsafe}-reports
+  mkdir -p "$logs"
+}
+
+# Sets "selection" to Maven's options for just these classes, each with or without #method.
+select_classes() { # CLASS...
+  local class sources source unit=None system=None modules=
+  for class; do
+    sources=$(find ./*/src/test/java -name "${class%%#*}.java")
+    [[ $sources && ${class%%#*} =~ (Test|IT)$ ]] || refuse "there is no test class '$class'"
+    if [[ ${class%%#*} == *IT ]]; then system+=,$class; else unit+=,$class; fi
+    for source in $sources; do modules+=,${source%%/src/*}; done
+  done
+  selection=(--projects "${modules#,}" --also-make "-Dtest=$unit" "-Dit.test=$system")
+}
+
+# Runs the whole selection, whatever fails, and builds no packages. Only the log tells what has failed.
+try_selection() { # OPTION...
+  "${maven[@]}" -Plong -Dassembly.skipAssembly -Dmaven.test.failure.ignore "${selection[@]}" "$@" verify 2>&1
+}
+
+ended_classes() { # LOG...
+  sed -nE 's/.*Tests run: .* -- in ([a-z0-9_]+\.)*([[:alnum:]_]+).*/\2/p' "$@" | sort -u
+}
+
+failed_classes() { # LOG...
+  sed -nE '/<<< (FAILURE|ERROR)!/p' "$@" | ended_classes -
+}
+
+reports_of() { # CLASS SUFFIX
+  find ./*/target -path '*-reports/*' \( -name "*.$1$2" -o -name "*.$1\$*$2" \) -exec cat {} +
+}
+
+# Prints a class's failures, and for each seed among them the command that repeats it.
+explain_failure() { # CLASS OPTION...
+  local class=$1 seeds seed option others=()
+  shift
+  echo "The end of what $class printed:"
+  reports_of "$class" -output.txt | tail -n 40
+  reports_of "$class" .txt | sed -E '/^\s+at (java|jdk|org|net)\./d' | sed -n 4,40p
+  seeds=$(seeds_in "$class" .txt)
+  [ "$seeds" ] || seeds=$(seeds_in "$class" -output.txt)
+  [ "$seeds" ] || echo "To repeat it: .ci/run $class $*"
+  for option; do [[ $option =~ ^-Dsandrift\.seeds?= ]] || others+=("$option"); done
+  for seed in $seeds; do
+    echo "To repeat it: .ci/run $class -Dsandrift.seed=$seed -Dsandrift.seeds=1 ${others[*]}"
+    echo "The line for $failed_seeds: $class $seed"
+  done
+}
+
+seeds_in() { # CLASS SUFFIX
+  reports_of "$1" "$2" | sed -nE 's/.*-Dsandrift\.seed=(-?[0-9]+).*/\1/p' | sort -nu | sed -n 1,5p
+}
+
+# Fails if Netty's leak detection has found a buffer lost.
+check_leaks() { # LOG
+  local leaks
+  leaks=$(grep -rs -A 20 'LEAK: ' "$1" ./*/target/*-reports --exclude='*.xml') || true
+  [ "$leaks" ] || return 0
+  sed -n 1,200p <<<"$leaks"
+  echo "buffers were leaked; the reports above say where each was made"
+  return 1
+}
