@@ -3,6 +3,7 @@ package io.sandrift.deploy.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.deploy.simulation.Trial.Fault;
+import io.sandrift.load.Seeds;
 import io.sandrift.volume.balance.Decision.Lever;
 import io.sandrift.volume.balance.Shift;
 import java.util.ArrayList;
@@ -15,10 +16,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * The planner never leaves data less safe than doing nothing would. {@code
- * -Dsandrift.planner.seeds} runs more seeds.
- */
+/** The planner never leaves data less safe than doing nothing would. */
 @Tag("D2")
 @Tag("D3")
 class PlannerHarmTest {
@@ -27,10 +25,22 @@ class PlannerHarmTest {
 
   @BeforeAll
   static void runEachSeedWithThePlannerOnAndOff() {
-    LongStream.range(0, Long.getLong("sandrift.planner.seeds", Trial.KINDS))
-        .forEach(seed -> trials.add(new Trial(seed)));
-    LongStream.range(0, trials.size() / 4)
-        .forEach(each -> trials.add(new Trial(4 * each, Trial.Trouble.LOCAL_VOLUMES)));
+    // The first seeds always run, since the last three tests vouch for what they reach.
+    LongStream.range(0, Trial.KINDS).forEach(PlannerHarmTest::addTrials);
+    Seeds.each(
+        Trial.KINDS,
+        seed -> {
+          if (seed < 0 || seed >= Trial.KINDS) {
+            addTrials(seed);
+          }
+        });
+  }
+
+  private static void addTrials(long seed) {
+    trials.add(new Trial(seed));
+    if (seed % 4 == 0) {
+      trials.add(new Trial(seed, Trial.Trouble.LOCAL_VOLUMES));
+    }
   }
 
   @AfterAll

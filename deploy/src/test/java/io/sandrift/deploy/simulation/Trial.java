@@ -2,6 +2,7 @@ package io.sandrift.deploy.simulation;
 
 import io.sandrift.deploy.simulation.ModelPartition.Copy;
 import io.sandrift.deploy.simulation.ModelVolume.Mix;
+import io.sandrift.load.Seeds;
 import io.sandrift.volume.balance.Decision;
 import io.sandrift.volume.balance.Decision.Lever;
 import io.sandrift.volume.balance.Mode;
@@ -301,7 +302,7 @@ final class Trial {
 
   @Override
   public String toString() {
-    return "seed %d: %s, then %s%s".formatted(seed, trouble, fault, faultInWords);
+    return "%s: %s, then %s%s".formatted(Seeds.options(seed), trouble, fault, faultInWords);
   }
 
   /** A finding, and the decisions that have led to it. */

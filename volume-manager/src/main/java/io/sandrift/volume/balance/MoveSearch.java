@@ -227,7 +227,7 @@ final class MoveSearch {
                 && (isCalm || to.load(0) < from.load(0) || copy.heat() == 0));
     if (!mayMove
         || !freesEnough(copy, from, to)
-        || to.fill(copy.bytes()) > from.fill(-copy.bytes() / 4)
+        || overshoots(copy, from, to)
         || !layout.suits(copy, from, to, Admission.toRelieve(from.fullness(0)))) {
       return 0;
     }
@@ -238,6 +238,15 @@ final class MoveSearch {
         + (evensHeat
             ? 2 + heatGain(copy, from, to) / (1 + heatGain(copy, from, to))
             : fitnessToMakeRoom(copy, from) + evened);
+  }
+
+  /**
+   * A move may leave its destination a little fuller than its source. But a written copy takes its
+   * growth along, so among filling disks that would only pass the shortage on.
+   */
+  private static boolean overshoots(Copy copy, Disk from, Disk to) {
+    boolean mayRunFull = copy.load().writes() > 0 && to.fill(copy.bytes()) > FULL;
+    return to.fill(copy.bytes()) > from.fill(mayRunFull ? -copy.bytes() : -copy.bytes() / 4);
   }
 
   /** Whether a disk has twice the load of one that has time. An even load never has that. */
