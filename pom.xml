@@ -80,7 +80,8 @@
     <!-- Set by JaCoCo before the tests run; empty so that they also run without it. -->
     <argLine/>
     <!-- Test classes that run side by side, each in a process of its own: much of their time they wait. -->
-    <test.forks>2</test.forks>
+    <test.forks>3</test.forks>
+    <it.forks>2</it.forks>
     <!-- Without the optimizing compiler, as Maven itself: on few cores it takes more than it gives. No test cuts the power of a ZooKeeper in its own process. -->
     <!-- Every buffer is watched for leaks. A report says where the buffer was made; targetRecords would add its last uses, at a stack trace each. -->
     <test.jvm.flags>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseParallelGC -XX:+EnableDynamicAgentLoading -Dio.netty.jfr.enabled=false -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0 -Djava.net.preferIPv4Stack=true -Dzookeeper.forceSync=no</test.jvm.flags>
@@ -489,7 +490,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <forkCount>${test.forks}</forkCount>
+            <forkCount>${it.forks}</forkCount>
             <!-- The same on all machines, so that no long test begins last by chance. -->
             <runOrder>alphabetical</runOrder>
             <excludedGroups>${it.excludedTags}</excludedGroups>
@@ -669,6 +670,7 @@
         <enforcer.skip>true</enforcer.skip>
         <maven.compiler.useIncrementalCompilation>false</maven.compiler.useIncrementalCompilation>
         <test.forks>1</test.forks>
+        <it.forks>1</it.forks>
       </properties>
       <build>
         <!-- Its own directory, or the next full build would take the users of a changed class for up to date. -->
@@ -780,6 +782,7 @@
                     <value>-Djava.net.preferIPv4Stack=true</value>
                     <value>-Djqwik.tries.default=10</value>
                     <value>-Djqwik.shrinking.default=OFF</value>
+                    <value>-Djqwik.database=</value>
                   </jvmArgs>
                 </configuration>
               </execution>
