@@ -135,6 +135,7 @@ explain_failure() { # CLASS OPTION...
   shift
   echo "The end of what $class printed:"
   reports_of "$class" -output.txt | tail -n 40
+  echo
   reports_of "$class" .txt | sed -E '/^\s+at (java|jdk|org|net)\./d' | sed -n 4,40p
   seeds=$(seeds_in "$class" .txt)
   [ "$seeds" ] || seeds=$(seeds_in "$class" -output.txt)

@@ -39,7 +39,9 @@ jobs:
         uses: actions/upload-artifact@v4
         with:
           name: test-reports
-          path: "*/target/*-reports/"
+          path: |
+            */target/*-reports/
+            target/ci/
 
   # .ci/run has Debian's docker-compose read the file; this is the one that most people have.
   compose:
