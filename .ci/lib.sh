@@ -96,8 +96,15 @@ export SANDRIFT_REQUIRE_TOOLS=1
 maven=(mvn --batch-mode --no-transfer-progress -Dtest.quiet=false -Dorg.slf4j.simpleLogger.{defaultLogLevel=info,showDateTime=true})
 
 forget_reports() {
-  rm -rf "$logs" ./*/target/{surefire,failsafe}-reports
+  rm -rf "$logs" ./*/target/{surefire,failsafe,checks/surefire}-reports
   mkdir -p "$logs"
+}
+
+# Names the test classes that take several seeds, and those whose source matches a further pattern.
+seeded_classes() { # [PATTERN]
+  grep -rlE --include='*Test.java' --include='*IT.java' \
+    "\bSeeds\.(each|stream)|@Seeded\(|Schedules\.assert${1:+|$1}" ./*/src/test/java |
+    sed -E 's,.*/(.*)\.java,\1,' | sort -u
 }
 
 # Sets "selection" to Maven's options for just these classes, each with or without #method.
@@ -154,7 +161,7 @@ seeds_in() { # CLASS SUFFIX
 # Fails if Netty's leak detection has found a buffer lost.
 check_leaks() { # LOG
   local leaks
-  leaks=$(grep -rs -A 20 'LEAK: ' "$1" ./*/target/*-reports --exclude='*.xml') || true
+  leaks=$(grep -rs -A 20 'LEAK: ' "$1" ./*/target/{,checks/}*-reports --exclude='*.xml') || true
   [ "$leaks" ] || return 0
   sed -n 1,200p <<<"$leaks"
   echo "buffers were leaked; the reports above say where each was made"
