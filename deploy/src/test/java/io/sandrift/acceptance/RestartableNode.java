@@ -78,7 +78,6 @@ public final class RestartableNode implements AutoCloseable {
             settings
                 .flag(ServerSettings.DATA_DIR, data.toString())
                 .flag(ServerSettings.SERVER_ID, id)
-                .flag(ServerSettings.VOLUME_CACHE_MODE, "auto")
                 .flag(ServerSettings.STORE_DISKS, disks().toString())
                 .flag(ServerSettings.PORTALS, portal)
                 .flag(ServerSettings.ADMIN_ADDRESS, admin)

@@ -176,10 +176,6 @@ public final class RunningCluster implements AutoCloseable {
       // New volumes are open to all initiators; tests of access lists override this with a
       // flag.
       builder.environment().put("SANDRIFT_ACCESS_OPEN", "true");
-      // Tests that need write-through ask for it.
-      builder.environment().put("SANDRIFT_VOLUME_CACHE_MODE", "auto");
-      // Tests that need more replicas ask for them.
-      builder.environment().put("SANDRIFT_VOLUME_REPLICAS", "1");
       builder.environment().putAll(environment);
       process = builder.start();
       Process started = process;

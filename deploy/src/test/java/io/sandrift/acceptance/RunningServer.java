@@ -89,8 +89,6 @@ public final class RunningServer implements AutoCloseable {
     // New volumes are open to all initiators; tests of access lists override this with a
     // flag.
     builder.environment().put("SANDRIFT_ACCESS_OPEN", "true");
-    // Tests that need write-through ask for it.
-    builder.environment().put("SANDRIFT_VOLUME_CACHE_MODE", "auto");
     RunningServer server = new RunningServer(builder.start());
     server.readLines();
     try {

@@ -55,7 +55,6 @@ final class BackupSite implements AutoCloseable {
                 .flag(ServerSettings.PORTALS, "127.0.0.1:0")
                 .flag(ServerSettings.ADMIN_ADDRESS, "127.0.0.1:0")
                 .flag(ServerSettings.ACCESS_OPEN, "true")
-                .flag(ServerSettings.VOLUME_CACHE_MODE, "auto")
                 .flag(ServerSettings.STORE_CAPACITY, capacity)
                 .conclude(),
             "test",
