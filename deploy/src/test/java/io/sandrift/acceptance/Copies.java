@@ -82,13 +82,15 @@ public final class Copies implements AutoCloseable {
     return volumes().stream().flatMap(volume -> map(volume).entries().stream()).toList();
   }
 
-  /** Whether every partition has all its copies in sync. */
+  /** Whether every partition has all its copies in sync, by a set newer than any server's end. */
   public boolean areWhole() {
-    return volumes().stream()
-        .allMatch(
-            volume ->
-                map(volume).entries().stream()
-                    .allMatch(entry -> entry.inSync().size() >= wanted.get(volume)));
+    return volumes().stream().allMatch(this::isWhole);
+  }
+
+  private boolean isWhole(String volume) {
+    PartitionMap map = map(volume);
+    return cluster.sets().isWhole(map)
+        && map.entries().stream().allMatch(entry -> entry.inSync().size() >= wanted.get(volume));
   }
 
   public void awaitUnregistered(Server server) {

@@ -44,7 +44,7 @@ public final class CuttableProxy implements AutoCloseable {
   public CuttableProxy(int target, InetAddress from) throws IOException {
     leadTo(target);
     this.from = from;
-    this.listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    this.listener = new ServerSocket(Ports.next(), 50, InetAddress.getLoopbackAddress());
     run("proxy-accept", this::accept);
   }
 

@@ -31,7 +31,8 @@ public enum Loss {
       case FULL_DISK -> cluster.disk(server).fill();
       case FAILED_DISK -> cluster.disk(server).fail();
       case HUNG_DISK -> cluster.disk(server).hang();
-      case ORDERLY_STOP -> assertThat(server.stop()).as("exit code of %s", server.id()).isZero();
+      case ORDERLY_STOP ->
+          assertThat(server.terminate()).as("exit code of %s", server.id()).isZero();
     }
   }
 

@@ -11,16 +11,12 @@ import io.sandrift.server.settings.Setting;
 import io.sandrift.server.settings.SettingsReader;
 import io.sandrift.volume.catalog.VolumeName;
 import java.io.IOException;
-import java.net.BindException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.core.ConditionTimeoutException;
 import org.awaitility.core.ThrowingRunnable;
 
@@ -30,14 +26,12 @@ import org.awaitility.core.ThrowingRunnable;
  */
 public final class RestartableNode implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofMinutes(1);
-  private static final AtomicInteger NEXT_PORT =
-      new AtomicInteger(10_000 + (int) (ProcessHandle.current().pid() % 90) * 100);
 
   public final Path data;
   private final String id;
   private final String zookeeper;
-  public final String admin = "127.0.0.1:" + freePort();
-  public final String portal = "127.0.0.1:" + freePort();
+  public final String admin = Ports.nextAddress();
+  public final String portal = Ports.nextAddress();
   private final SettingsReader settings = new SettingsReader();
   private Node node;
   private CompletableFuture<Running> started;
@@ -49,20 +43,6 @@ public final class RestartableNode implements AutoCloseable {
     this.data = data;
     this.id = id;
     this.zookeeper = zookeeper;
-  }
-
-  /** Below the ephemeral ports, which any socket may take while this server is down. */
-  public static int freePort() throws IOException {
-    for (int attempt = 1; ; attempt++) {
-      int port = NEXT_PORT.getAndIncrement();
-      try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-        return socket.getLocalPort();
-      } catch (BindException e) {
-        if (attempt == 100) {
-          throw e;
-        }
-      }
-    }
   }
 
   public RestartableNode with(Setting<?> setting, String value) {
@@ -84,7 +64,6 @@ public final class RestartableNode implements AutoCloseable {
                 .flag(ServerSettings.PEER_ADDRESS, "127.0.0.1:0")
                 .flag(ServerSettings.ACCESS_OPEN, "true")
                 .flag(ServerSettings.ZOOKEEPER_CONNECT, zookeeper)
-                .flag(ServerSettings.ZOOKEEPER_SESSION_TIMEOUT, "6s")
                 .conclude(),
             "test",
             volume -> {});
@@ -117,6 +96,53 @@ public final class RestartableNode implements AutoCloseable {
   public void start() throws Exception {
     launch();
     awaitStarted();
+  }
+
+  /** Starts servers side by side, and waits until each knows all. */
+  public static void startAll(RestartableNode... servers) throws Exception {
+    for (RestartableNode server : servers) {
+      server.launch();
+    }
+    for (RestartableNode server : servers) {
+      server.awaitStarted();
+    }
+    for (RestartableNode server : servers) {
+      server.waitFor(
+          () ->
+              assertThat(server.started.join().members().get())
+                  .hasSizeGreaterThanOrEqualTo(servers.length));
+    }
+  }
+
+  /**
+   * Stops this server, and returns once the others go on without it. After {@link #close} it can be
+   * back before they notice, and their sets from before the stop would pass for whole.
+   */
+  public void stop() {
+    close();
+    try (InSyncSets sets = new InSyncSets(zookeeper)) {
+      sets.awaitGone(id);
+    }
+  }
+
+  /** Stops servers side by side. */
+  public static void closeAll(RestartableNode... servers) {
+    Arrays.stream(servers)
+        .map(server -> CompletableFuture.runAsync(server::close, task -> new Thread(task).start()))
+        .toList()
+        .forEach(CompletableFuture::join);
+  }
+
+  /** Waits until a volume has all its copies in sync. */
+  public void awaitWhole(String volume) {
+    try (InSyncSets sets = new InSyncSets(zookeeper)) {
+      sets.awaitWhole(volume, admin);
+    }
+  }
+
+  /** Waits until each partition of a volume has a primary that serves it. */
+  public void awaitServed(String volume) {
+    eventually("volume show " + volume, "Online +yes");
   }
 
   public String run(String command) {

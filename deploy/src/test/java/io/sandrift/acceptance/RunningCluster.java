@@ -48,16 +48,19 @@ public final class RunningCluster implements AutoCloseable {
     private final String id;
     private final List<String> java;
     private final List<String> arguments;
+    private final @Nullable InSyncSets sets;
     private List<String> classes = ClassArchive.options();
     private final List<String> output = new ArrayList<>();
     private final Map<String, String> environment = new HashMap<>();
     private Process process;
-    private String portal = "127.0.0.1:0";
-    private String peer = "127.0.0.1:0";
-    private String admin = "127.0.0.1:0";
+    private String portal = Ports.nextAddress();
+    private String peer = Ports.nextAddress();
+    private String admin = Ports.nextAddress();
     private boolean isReady;
 
-    private Server(String id, List<String> java, List<String> arguments) {
+    private Server(
+        String id, List<String> java, List<String> arguments, @Nullable InSyncSets sets) {
+      this.sets = sets;
       this.id = id;
       this.java = java;
       this.arguments = arguments;
@@ -114,8 +117,21 @@ public final class RunningCluster implements AutoCloseable {
       }
     }
 
-    /** Stops the server with SIGTERM, and returns its exit code. */
+    /**
+     * Stops the server with SIGTERM, and returns its exit code once the others go on without it.
+     */
     public int stop() throws InterruptedException {
+      int exitCode = terminate();
+      if (sets != null) {
+        sets.awaitGone(id);
+      }
+      return exitCode;
+    }
+
+    /**
+     * As {@link #stop}, without waiting for the others: the sets of closed volumes keep a server.
+     */
+    public int terminate() throws InterruptedException {
       // Use the process handle, which leaves the output open for the last lines.
       process.toHandle().destroy();
       if (!process.waitFor(120, TimeUnit.SECONDS)) {
@@ -251,6 +267,9 @@ public final class RunningCluster implements AutoCloseable {
       if (process != null && process.isAlive()) {
         throw new IllegalStateException(id + " still runs");
       }
+      if (sets != null) {
+        sets.noteEnd(id);
+      }
       launch();
       awaitReady();
     }
@@ -258,6 +277,8 @@ public final class RunningCluster implements AutoCloseable {
 
   /** Null if the servers use an external ZooKeeper. */
   private final @Nullable TestingServer zookeeper;
+
+  private final @Nullable InSyncSets sets;
 
   private final Map<String, Server> servers = new LinkedHashMap<>();
   private final Map<String, CuttableProxy> proxies = new LinkedHashMap<>();
@@ -276,6 +297,7 @@ public final class RunningCluster implements AutoCloseable {
   private RunningCluster(
       @Nullable TestingServer zookeeper, Path directory, List<String> jvm, List<String> settings) {
     this.zookeeper = zookeeper;
+    this.sets = zookeeper == null ? null : new InSyncSets(zookeeper.getConnectString());
     this.directory = directory;
     this.jvm = jvm;
     this.settings = settings;
@@ -299,7 +321,7 @@ public final class RunningCluster implements AutoCloseable {
   public static RunningCluster startWith(
       List<String> jvm, int count, Path directory, String... settings) throws Exception {
     RunningCluster cluster =
-        new RunningCluster(new TestingServer(), directory, jvm, List.of(settings));
+        new RunningCluster(TestZooKeeper.start(), directory, jvm, List.of(settings));
     return cluster.launch(count);
   }
 
@@ -350,7 +372,7 @@ public final class RunningCluster implements AutoCloseable {
       String... settings)
       throws Exception {
     RunningCluster cluster =
-        new RunningCluster(new TestingServer(), directory, jvm, List.of(settings));
+        new RunningCluster(TestZooKeeper.start(), directory, jvm, List.of(settings));
     try {
       for (int i = 1; i <= count; i++) {
         CuttableProxy peers = new CuttableProxy(0);
@@ -376,7 +398,7 @@ public final class RunningCluster implements AutoCloseable {
 
   /** Creates a cluster without servers; {@link #launch} starts them. */
   public static RunningCluster empty(Path directory, String... settings) throws Exception {
-    return new RunningCluster(new TestingServer(), directory, List.of(), List.of(settings));
+    return new RunningCluster(TestZooKeeper.start(), directory, List.of(), List.of(settings));
   }
 
   /** Starts one more server, and doesn't wait for it: {@link #awaitReady} does. */
@@ -394,6 +416,11 @@ public final class RunningCluster implements AutoCloseable {
 
   /** Starts all again after {@link #killAll}, and waits until they are ready. */
   public void restartAll() throws Exception {
+    if (sets != null) {
+      for (Server server : servers()) {
+        sets.noteEnd(server.id());
+      }
+    }
     launchAll();
     awaitReady();
   }
@@ -501,7 +528,7 @@ public final class RunningCluster implements AutoCloseable {
     }
     arguments.addAll(settings);
     arguments.addAll(List.of(more));
-    Server server = new Server(id, command, arguments);
+    Server server = new Server(id, command, arguments, sets);
     servers.put(id, server);
     return server;
   }
@@ -530,9 +557,19 @@ public final class RunningCluster implements AutoCloseable {
   public void awaitOutput(String command, String pattern, Duration limit) {
     Awaitility.await()
         .atMost(limit)
+        .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(250))
         .untilAsserted(
             () -> assertThat(Sandrift.runHere(liveAdmin(), 0, command)).containsPattern(pattern));
+  }
+
+  /** Waits until a volume has all its copies in sync, by sets newer than any server's end. */
+  public void awaitWhole(String volume) {
+    sets().awaitWhole(volume, liveAdmin());
+  }
+
+  InSyncSets sets() {
+    return Objects.requireNonNull(sets, "the ZooKeeper isn't this cluster's");
   }
 
   /** Makes a volume of 64 partitions, and returns when it can be mounted at every server. */
@@ -623,6 +660,7 @@ public final class RunningCluster implements AutoCloseable {
       proxy.close();
     }
     if (zookeeper != null) {
+      sets().close();
       zookeeper.close();
     }
   }

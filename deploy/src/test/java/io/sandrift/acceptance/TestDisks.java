@@ -1,6 +1,7 @@
 package io.sandrift.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.client.BlockDevice;
@@ -49,9 +50,25 @@ public final class TestDisks {
     Tool.run(Duration.ofMinutes(1), "cp", "-a", from.toString(), to.toString()).expectSuccess();
   }
 
+  /**
+   * Waits until a disk has freed all that was moved off it.
+   *
+   * @param admin HOST:PORT of any server's admin API
+   */
+  public static void awaitEmpty(String admin, String id, String name) {
+    await(id + ":" + name + " is empty")
+        .atMost(Duration.ofMinutes(3))
+        .until(() -> usedBytes(admin, id, name), bytes -> bytes == 0);
+  }
+
   /** A disk whose server doesn't answer counts as full. */
   public static long usedBytes(RestartableNode server, String id, String name) throws IOException {
-    for (JsonNode disk : Json.MAPPER.readTree(server.run("disk list -o json")).path("disks")) {
+    return usedBytes(server.admin, id, name);
+  }
+
+  private static long usedBytes(String admin, String id, String name) throws IOException {
+    for (JsonNode disk :
+        Json.MAPPER.readTree(Sandrift.runHere(admin, 0, "disk list -o json")).path("disks")) {
       if (disk.path("server").asText().equals(id) && disk.path("name").asText().equals(name)) {
         boolean isKnown = !disk.path("state").asText().equals("unknown");
         return isKnown ? disk.path("usedBytes").asLong() : Long.MAX_VALUE;

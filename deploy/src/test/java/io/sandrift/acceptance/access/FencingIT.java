@@ -458,16 +458,7 @@ class FencingIT {
   private static void create(String volume, int copies, boolean isMultipath) throws Exception {
     cluster.awaitOutput("server list", "(?s)server-1.*server-2.*server-3", PATIENCE);
     cluster.createVolume(volume, PARTITIONS, copies, "multipath", isMultipath);
-    await()
-        .atMost(PATIENCE)
-        .until(
-            () -> map(volume).findValues("copies").stream().allMatch(all -> inSync(all) == copies));
-  }
-
-  private static long inSync(JsonNode copies) {
-    return copies.properties().stream()
-        .filter(copy -> copy.getValue().asText().equals("in-sync"))
-        .count();
+    cluster.awaitWhole(volume);
   }
 
   private static JsonNode map(String volume) throws Exception {

@@ -82,7 +82,6 @@ final class BackupSite implements AutoCloseable {
   void eventually(String command, String pattern) {
     await()
         .atMost(Duration.ofMinutes(1))
-        .pollInterval(Duration.ofMillis(300))
         .untilAsserted(() -> assertThat(run(command)).containsPattern(pattern));
   }
 

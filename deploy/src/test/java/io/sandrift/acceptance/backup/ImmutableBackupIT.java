@@ -8,13 +8,12 @@ import com.github.davidmoten.aws.lw.client.Client;
 import com.github.davidmoten.aws.lw.client.HttpMethod;
 import io.sandrift.acceptance.Browser;
 import io.sandrift.acceptance.Dashboard;
+import io.sandrift.acceptance.Ports;
 import io.sandrift.acceptance.Tool;
 import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.volume.backup.target.TargetLocation;
 import io.sandrift.volume.backup.target.VersionedStore;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,10 +47,7 @@ class ImmutableBackupIT {
   @BeforeAll
   static void start() throws Exception {
     Tool.require("minio", "(none; conda-forge has minio-server)");
-    String address;
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      address = "127.0.0.1:" + socket.getLocalPort();
-    }
+    String address = Ports.nextAddress();
     endpoint = "http://" + address;
     ProcessBuilder builder =
         new ProcessBuilder("minio", "server", "--quiet", "--address", address, files + "/minio")

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.github.davidmoten.aws.lw.client.Client;
 import com.github.davidmoten.aws.lw.client.HttpMethod;
+import io.sandrift.acceptance.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -31,7 +32,7 @@ final class RunningS3 implements AutoCloseable {
           .getBytes(UTF_8);
 
   private final Process process;
-  private final int port = freePort();
+  private final int port = Ports.next();
   private final ServerSocket proxy = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
   private final Random random = new Random(1);
   private final AtomicInteger faults = new AtomicInteger();
@@ -61,12 +62,12 @@ final class RunningS3 implements AutoCloseable {
                 "-s3.config=" + identities,
                 "-s3.port.iceberg=0",
                 "-s3.port=" + port,
-                "-s3.port.grpc=" + freePort(),
+                "-s3.port.grpc=" + Ports.next(),
                 "-s3.localSocket=" + directory.resolve("s3.sock"),
                 "-filer.localSocket=" + directory.resolve("filer.sock")));
     for (String part : List.of("master", "volume", "filer")) {
       command.addAll(
-          List.of("-" + part + ".port=" + freePort(), "-" + part + ".port.grpc=" + freePort()));
+          List.of("-" + part + ".port=" + Ports.next(), "-" + part + ".port.grpc=" + Ports.next()));
     }
     process =
         new ProcessBuilder(command)
@@ -97,12 +98,6 @@ final class RunningS3 implements AutoCloseable {
             connect(proxy.accept());
           }
         });
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
   }
 
   String endpoint() {

@@ -4,14 +4,13 @@ import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.acceptance.Ports;
 import io.sandrift.acceptance.Tool;
 import io.sandrift.load.ensemble.Ensemble;
 import io.sandrift.load.ensemble.Identity;
 import io.sandrift.load.ensemble.Tls;
 import java.io.IOException;
 import java.io.Reader;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -109,10 +108,7 @@ class DebianZooKeeperIT {
     assertThat(settings)
         .containsEntry("dataDir", root + "/var/lib/zookeeper")
         .containsEntry("admin.enableServer", "false");
-    int port;
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = free.getLocalPort();
-    }
+    int port = Ports.next();
     append("etc/zookeeper/conf/zoo.cfg", "%s=%d\n%1$sAddress=127.0.0.1\n".formatted(portKey, port));
     String script =
         """

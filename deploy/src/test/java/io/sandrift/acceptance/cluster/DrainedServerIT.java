@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.sandrift.acceptance.RestartableNode;
+import io.sandrift.acceptance.TestZooKeeper;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.DeletionMarks;
@@ -28,7 +29,7 @@ class DrainedServerIT {
 
   @Test
   void aDeletionIsRememberedUntilTheServerHasSeenIt() throws Exception {
-    try (TestingServer zookeeper = new TestingServer();
+    try (TestingServer zookeeper = TestZooKeeper.start();
         CuratorFramework client =
             CuratorFrameworkFactory.newClient(zookeeper.getConnectString(), new RetryOneTime(100));
         RestartableNode a = start("a", zookeeper)) {

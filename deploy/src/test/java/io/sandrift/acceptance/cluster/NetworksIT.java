@@ -5,14 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sandrift.acceptance.CuttableProxy;
+import io.sandrift.acceptance.Ports;
 import io.sandrift.acceptance.RunningCluster;
 import io.sandrift.acceptance.Sandrift;
 import io.sandrift.client.BlockDevice;
 import io.sandrift.client.DeviceUrl;
 import io.sandrift.client.Initiator;
 import io.sandrift.client.InitiatorOptions;
-import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -80,7 +79,7 @@ class NetworksIT {
   @Test
   @Tag("S7")
   void clientsAreToldTheAddressThatIsForwardedToAPortal() throws Exception {
-    int port = freePort();
+    int port = Ports.next();
     try (CuttableProxy forwarding = new CuttableProxy(port)) {
       String told = "127.0.0.1:" + forwarding.port();
       cluster.join(
@@ -143,12 +142,6 @@ class NetworksIT {
       }
     }
     return List.of();
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0)) {
-      return socket.getLocalPort();
-    }
   }
 
   /** Returns the portals of every server, as this server reports them. */

@@ -1,15 +1,14 @@
 package io.sandrift.acceptance.cluster;
 
 import io.sandrift.acceptance.ClassArchive;
+import io.sandrift.acceptance.Ports;
 import io.sandrift.acceptance.Tool;
 import io.sandrift.load.ensemble.Ensemble;
 import io.sandrift.load.ensemble.Identity;
 import io.sandrift.load.ensemble.Tls;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,8 +20,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
@@ -42,11 +41,6 @@ final class RunningEnsemble implements AutoCloseable {
   private static final Path FILES = Path.of("src/dist/ensemble");
   private static final Duration LIMIT = Duration.ofSeconds(90);
   private static final int ANSWER_MILLIS = 20_000;
-
-  /** Below the ephemeral range, so that no other program gets one of these ports meanwhile. */
-  private static final int FIRST_PORT = 20_000;
-
-  private static final int PORTS = 10_000;
 
   private final Path directory;
   private final Path pki;
@@ -93,7 +87,7 @@ final class RunningEnsemble implements AutoCloseable {
     close();
     members.clear();
     ports.clear();
-    List<Integer> all = freePorts(3 * MEMBERS);
+    List<Integer> all = Stream.generate(Ports::next).limit(3 * MEMBERS).toList();
     ports.addAll(all.subList(0, MEMBERS));
     List<String> peers = new ArrayList<>();
     for (int i = 0; i < MEMBERS; i++) {
@@ -151,33 +145,6 @@ final class RunningEnsemble implements AutoCloseable {
         .redirectErrorStream(true)
         .redirectOutput(home.resolve("log").toFile())
         .start();
-  }
-
-  private static List<Integer> freePorts(int count) throws IOException {
-    List<Integer> free = new ArrayList<>();
-    List<ServerSocket> held = new ArrayList<>();
-    Random random = new Random();
-    try {
-      for (int attempt = 0; free.size() < count && attempt < 100 * count; attempt++) {
-        try {
-          ServerSocket socket =
-              new ServerSocket(
-                  FIRST_PORT + random.nextInt(PORTS), 1, InetAddress.getByName("127.0.0.1"));
-          held.add(socket);
-          free.add(socket.getLocalPort());
-        } catch (IOException e) {
-          // The port is taken; try another.
-        }
-      }
-    } finally {
-      for (ServerSocket socket : held) {
-        socket.close();
-      }
-    }
-    if (free.size() < count) {
-      throw new AssertionError("no " + count + " ports from " + FIRST_PORT + " on are free");
-    }
-    return free;
   }
 
   /** The index of the member that reports being the leader. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sandrift.acceptance.Browser;
 import io.sandrift.acceptance.Dashboard;
 import io.sandrift.acceptance.RestartableNode;
+import io.sandrift.acceptance.TestZooKeeper;
 import io.sandrift.acceptance.Tool;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.volume.cli.ExitCode;
@@ -21,18 +22,13 @@ class ServerMaintenanceIT {
 
   @Test
   void aServersCopiesAreRebuiltOnlyOnceItsMaintenanceIsOver() throws Exception {
-    try (TestingServer zookeeper = new TestingServer();
+    try (TestingServer zookeeper = TestZooKeeper.start();
         RestartableNode a = node("a", zookeeper);
         RestartableNode b = node("b", zookeeper);
         RestartableNode c = node("c", zookeeper)) {
-      a.launch();
-      c.launch();
-      b.start();
-      a.awaitStarted();
-      c.awaitStarted();
-      a.eventually("server list", "(?sm)^a .*^b .*^c ");
+      RestartableNode.startAll(a, b, c);
       a.run("volume create db --size 6MiB --partitions 6 --replicas 2");
-      a.eventually("volume show db", "every partition has 2 copies in sync");
+      a.awaitWhole("db");
       a.run(ExitCode.USAGE, "server maintenance b --for 8d");
 
       assertThat(a.run("server maintenance b --for 4h"))
@@ -45,7 +41,7 @@ class ServerMaintenanceIT {
           .contains("together with the drained b")
           .doesNotContain("takes no data away");
       a.run("server maintenance c --end");
-      b.close();
+      b.stop();
 
       a.eventually("server list", "(?m)^b +gone +yes .*until");
       c.eventually("cluster status", "(?s)b isn't registered.*in maintenance.*not rebuilt");
@@ -53,7 +49,7 @@ class ServerMaintenanceIT {
 
       a.run("server maintenance b --for 1s");
 
-      a.eventually("volume show db", "every partition has 2 copies in sync");
+      a.awaitWhole("db");
       a.eventually("server list", "\\A(?s)(?!.*until)");
     }
   }
@@ -61,21 +57,18 @@ class ServerMaintenanceIT {
   @Test
   void theDashboardBeginsAMaintenanceAndEndsItAfterTheServerHasCaughtUp() throws Exception {
     Tool.require("chromedriver", "chromium-driver");
-    try (TestingServer zookeeper = new TestingServer();
+    try (TestingServer zookeeper = TestZooKeeper.start();
         RestartableNode a = node("a", zookeeper);
         RestartableNode b = node("b", zookeeper);
         Browser browser = Browser.start(directory)) {
-      a.launch();
-      b.start();
-      a.awaitStarted();
-      a.eventually("server list", "(?sm)^a .*^b ");
+      RestartableNode.startAll(a, b);
       a.run("volume create db --size 4MiB --partitions 4 --replicas 2");
       Dashboard dashboard = new Dashboard(browser, a.admin);
       dashboard.open("/servers/b");
 
       Dashboard.Done begun = dashboard.act("maintenance", "length=90m");
       assertThat(begun.command()).contains("sandrift server maintenance b --for 90m");
-      b.close();
+      b.stop();
       assertThat(a.qemu("db", "write -P 1 0 4M")).isTrue();
       dashboard.open("/servers");
       dashboard.awaitText("[data-key=b]", "It is in maintenance until");

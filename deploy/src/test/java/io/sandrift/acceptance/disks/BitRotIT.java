@@ -111,9 +111,8 @@ class BitRotIT {
           .untilAsserted(() -> assertThat(status()).contains("degraded", "once at byte " + offset));
 
       send("PATCH", "/v1/volumes/once", Map.of("replicas", 2));
-      Awaitility.await()
-          .atMost(Duration.ofMinutes(2))
-          .until(() -> copies.entries().stream().allMatch(entry -> entry.inSync().size() == 2));
+      cluster.awaitOutput("volume show once", "Copies +\\d/2", Duration.ofMinutes(1));
+      cluster.awaitWhole("once");
 
       assertMediumError(offset);
       assertThat(read("once", 0, offset)).isEqualTo(Arrays.copyOf(image, offset));

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.sandrift.acceptance.RestartableNode;
 import io.sandrift.acceptance.TestDisks;
+import io.sandrift.acceptance.TestZooKeeper;
 import io.sandrift.load.json.Json;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.volume.cli.ExitCode;
@@ -36,7 +37,7 @@ class DiskClassesIT {
 
       a.run("volume set db --disk-class hdd");
 
-      await().atMost(Duration.ofMinutes(2)).until(() -> TestDisks.usedBytes(a, "a", "fast") == 0);
+      TestDisks.awaitEmpty(a.admin, "a", "fast");
       assertThat(a.qemu("db", "read -P 7 0 4M")).isTrue();
       assertThat(a.run("balance status")).contains("another class of disk");
     }
@@ -74,7 +75,7 @@ class DiskClassesIT {
   @Tag("long")
   void neitherNewCopiesNorPlansGoToAServerWithoutTheVolumesClass(@TempDir Path directory)
       throws Exception {
-    try (TestingServer zookeeper = new TestingServer();
+    try (TestingServer zookeeper = TestZooKeeper.start();
         RestartableNode a =
             new RestartableNode(directory.resolve("a"), "a", zookeeper.getConnectString());
         RestartableNode b =

@@ -1,7 +1,6 @@
 package io.sandrift.acceptance.disks;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.sandrift.acceptance.CheckedLoad;
 import io.sandrift.acceptance.RestartableNode;
@@ -9,7 +8,6 @@ import io.sandrift.acceptance.TestDisks;
 import io.sandrift.volume.cli.ExitCode;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -153,7 +151,7 @@ class DisksIT {
   void aLostOnlyCopyReadsAsZerosOnlyAfterARecovery() throws Exception {
     TestDisks.add(a, "a", "d1");
     // Until the old copies are erased, a recovery would find those.
-    await().atMost(Duration.ofMinutes(1)).until(() -> TestDisks.usedBytes(a, "a", "data-dir") == 0);
+    TestDisks.awaitEmpty(a.admin, "a", "data-dir");
     a.close();
     TestDisks.unmount(a, "d1");
     a.start();

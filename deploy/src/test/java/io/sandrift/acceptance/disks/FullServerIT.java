@@ -36,7 +36,7 @@ class FullServerIT {
       cluster.join("server-2", "--store-capacity", CAPACITY / MIB + "MiB");
       cluster.createVolume(
           "db", Map.of("sizeBytes", 4 * CAPACITY, "partitions", 4, "replicas", 2, "minInSync", 2));
-      awaitVolume(cluster, "every partition has 2 copies in sync");
+      cluster.awaitWhole("db");
       try (BlockDevice device = initiator.open(DeviceUrl.parse(cluster.server(1).url("db")))) {
         device.write(0, filled(CAPACITY, 1));
 
@@ -61,7 +61,7 @@ class FullServerIT {
             .untilAsserted(() -> assertNoSpace(device, CAPACITY));
 
         device.unmap(0, CAPACITY);
-        awaitVolume(cluster, "every partition has 2 copies in sync");
+        cluster.awaitWhole("db");
         device.write(2 * CAPACITY, filled(4 * MIB, 4));
       }
     }

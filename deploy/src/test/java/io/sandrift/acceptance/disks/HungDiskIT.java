@@ -72,7 +72,7 @@ class HungDiskIT {
         System.out.printf("the host paused for %.1f s%n", (System.nanoTime() - began) / 1e9);
         disk.write(0, block(3));
         cluster.disk(hung).mend();
-        awaitCopies("db", 2);
+        cluster.running().awaitWhole("db");
       }
       ByteBuffer read = ByteBuffer.allocate(4096);
       disk.read(0, read);
@@ -88,7 +88,7 @@ class HungDiskIT {
     cluster.running().createVolume("wide", Map.of("sizeBytes", 16 << 20, "replicas", 2));
     try (Initiator initiator = new Initiator(TRUSTING);
         BlockDevice disk = initiator.open(DeviceUrl.parse(hung.url("single")))) {
-      awaitCopies("wide", 2);
+      cluster.running().awaitWhole("wide");
       warmUp(disk);
       int logged = hung.output().length();
       cluster.disk(hung).hang();
@@ -101,7 +101,7 @@ class HungDiskIT {
               () ->
                   assertThat(hung.output().substring(logged)).contains("its disk doesn't answer"));
       cluster.disk(hung).mend();
-      awaitCopies("wide", 2);
+      cluster.running().awaitWhole("wide");
     } finally {
       cluster.disk(hung).mend();
     }
@@ -112,7 +112,7 @@ class HungDiskIT {
     cluster
         .running()
         .createVolume(volume, Map.of("sizeBytes", 1 << 20, "partitions", 1, "replicas", replicas));
-    awaitCopies(volume, replicas);
+    cluster.running().awaitWhole(volume);
     awaitPreferredPrimary(volume);
     return cluster.copies().primaryOf(volume);
   }
@@ -127,10 +127,6 @@ class HungDiskIT {
   /** Otherwise the lead would return to the first replica in the middle of a test. */
   private static void awaitPreferredPrimary(String volume) {
     await().atMost(LIMIT).until(() -> cluster.copies().isLedByItsFirstReplica(volume));
-  }
-
-  private static void awaitCopies(String volume, int copies) throws Exception {
-    cluster.running().awaitOutput("volume show " + volume, "Copies +" + copies + "/", LIMIT);
   }
 
   private static void moveSession(String volume, Server to) throws Exception {

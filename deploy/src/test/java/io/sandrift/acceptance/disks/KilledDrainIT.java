@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.sandrift.acceptance.CheckedLoad;
 import io.sandrift.acceptance.RunningCluster;
 import io.sandrift.acceptance.Sandrift;
+import io.sandrift.acceptance.TestDisks;
 import io.sandrift.acceptance.Tool;
 import io.sandrift.client.DeviceUrl;
 import io.sandrift.client.Initiator;
@@ -126,8 +127,8 @@ class KilledDrainIT {
 
     cluster.awaitOutput("disk drain server-2:" + from, from + " .* drained", LIMIT);
 
-    cluster.awaitOutput("volume show v2", "every partition has 2 copies in sync", LIMIT);
-    cluster.awaitOutput("disk list -o json", "\"" + from + "\"[^}]*\"usedBytes\" *: *0\\b", LIMIT);
+    cluster.awaitWhole("v2");
+    TestDisks.awaitEmpty(cluster.liveAdmin(), "server-2", from);
     System.out.println("The drain has finished after a death at " + step);
   }
 

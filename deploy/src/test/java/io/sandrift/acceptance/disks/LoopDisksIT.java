@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.acceptance.RestartableNode;
 import io.sandrift.acceptance.TestDisks;
+import io.sandrift.acceptance.TestZooKeeper;
 import io.sandrift.acceptance.Tool;
 import io.sandrift.acceptance.VerifiedLoad;
 import io.sandrift.client.BlockDevice;
@@ -49,7 +50,7 @@ class LoopDisksIT {
   void startZooKeeper() throws Exception {
     Assumptions.assumeTrue(
         Files.isWritable(Path.of("/dev/loop-control")), "needs root and loop devices");
-    zookeeper = new TestingServer();
+    zookeeper = TestZooKeeper.start();
   }
 
   @AfterEach
@@ -71,7 +72,7 @@ class LoopDisksIT {
     RestartableNode a = troubleOneDisk("hung", "fsfreeze", "-f");
 
     run("fsfreeze", "-u", a.disks().resolve("d2"));
-    a.eventually("volume show db", "every partition has 2 copies in sync");
+    a.awaitWhole("db");
   }
 
   @Test
@@ -87,10 +88,10 @@ class LoopDisksIT {
     a.eventually("server list", "(?sm)^a .*^b ");
     a.run("disk drain a:d2");
     a.run("volume create other --size 4MiB --partitions 4 --replicas 2");
-    a.eventually("volume show other", "2 copies in sync");
+    a.awaitWhole("other");
     a.run("disk undrain a:d2");
     a.run("volume create db --size 4MiB --partitions 4 --replicas 2");
-    a.eventually("volume show db", "2 copies in sync");
+    a.awaitWhole("db");
     try (Initiator initiator = new Initiator(InitiatorOptions.DEFAULT);
         BlockDevice db = initiator.open(DeviceUrl.parse(a.url("db")));
         BlockDevice other = initiator.open(DeviceUrl.parse(a.url("other")));

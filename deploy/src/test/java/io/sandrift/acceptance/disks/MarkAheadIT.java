@@ -3,6 +3,7 @@ package io.sandrift.acceptance.disks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.sandrift.acceptance.Metrics;
 import io.sandrift.acceptance.RunningCluster;
 import io.sandrift.acceptance.RunningCluster.Server;
 import io.sandrift.acceptance.Sandrift;
@@ -57,19 +58,19 @@ class MarkAheadIT {
       // Closing clears the marks of the regions that were empty.
       await()
           .atMost(Duration.ofSeconds(90))
-          .until(() -> sum(cluster, usual, "sandrift_volumes_open") == 0);
+          .until(() -> Metrics.sum(usual.admin(), "sandrift_volumes_open") == 0);
 
       try (BlockDevice host = initiator.open(url)) {
         writeInEachRegion(host, 1);
-        double usualBefore = waits(cluster, usual);
-        double raisedBefore = waits(cluster, raised) + waits(cluster, withDisk);
+        long usualBefore = waits(usual);
+        long raisedBefore = waits(raised) + waits(withDisk);
 
         for (int piece = 2; piece < 6; piece++) {
           writeInEachRegion(host, piece);
         }
 
-        assertThat(waits(cluster, usual) - usualBefore).isGreaterThan(REGIONS);
-        assertThat(waits(cluster, raised) + waits(cluster, withDisk) - raisedBefore).isLessThan(10);
+        assertThat(waits(usual) - usualBefore).isGreaterThan(REGIONS);
+        assertThat(waits(raised) + waits(withDisk) - raisedBefore).isLessThan(10);
       }
     }
   }
@@ -82,17 +83,7 @@ class MarkAheadIT {
     }
   }
 
-  private static double waits(RunningCluster cluster, Server server) throws Exception {
-    return sum(cluster, server, "sandrift_disk_mark_waits_total");
-  }
-
-  private static double sum(RunningCluster cluster, Server server, String metric) throws Exception {
-    return cluster
-        .get(server, "/metrics")
-        .lines()
-        .filter(line -> line.matches(metric + "[{ ].*"))
-        .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
-        .reduce(Double::sum)
-        .orElseThrow();
+  private static long waits(Server server) throws Exception {
+    return Metrics.sum(server.admin(), "sandrift_disk_mark_waits_total");
   }
 }

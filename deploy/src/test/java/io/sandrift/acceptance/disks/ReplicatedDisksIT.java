@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.sandrift.acceptance.CheckedLoad;
 import io.sandrift.acceptance.RestartableNode;
 import io.sandrift.acceptance.TestDisks;
+import io.sandrift.acceptance.TestZooKeeper;
 import io.sandrift.load.json.Json;
 import io.sandrift.server.disks.DiskLabel;
 import io.sandrift.server.settings.ServerSettings;
@@ -38,24 +39,20 @@ class ReplicatedDisksIT {
 
   @BeforeEach
   void startWithData() throws Exception {
-    zookeeper = new TestingServer();
+    zookeeper = TestZooKeeper.start();
     a = new RestartableNode(directory.resolve("a"), "a", zookeeper.getConnectString());
     b = new RestartableNode(directory.resolve("b"), "b", zookeeper.getConnectString());
-    a.launch();
-    b.start();
-    a.awaitStarted();
-    a.eventually("server list", "(?sm)^a .*^b ");
+    RestartableNode.startAll(a, b);
     TestDisks.add(a, "a", "d1", "d2");
     TestDisks.add(b, "b", "d1", "d2");
     a.run("volume create db --size 8MiB --partitions 8 --replicas 2");
-    awaitTwoCopies();
+    a.awaitWhole("db");
     write(1);
   }
 
   @AfterEach
   void stop() throws IOException {
-    a.close();
-    b.close();
+    RestartableNode.closeAll(a, b);
     zookeeper.close();
   }
 
@@ -64,12 +61,12 @@ class ReplicatedDisksIT {
     try (CheckedLoad load = TestDisks.load(a, "db", 8 << 20)) {
       load.awaitRounds(1);
       a.run("disk drain a:d1");
-      awaitTwoCopies();
+      a.awaitWhole("db");
       TestDisks.unmount(b, "d2");
       a.eventually("disk list", "b +d2 .*missing");
       load.awaitRounds(20);
       a.eventually("disk remove b:d2", "d1");
-      awaitTwoCopies();
+      a.awaitWhole("db");
       load.verify();
     }
 
@@ -89,7 +86,7 @@ class ReplicatedDisksIT {
       assertThat(a.qemu("unused", "write -P 3 0 8M")).isTrue();
       TestDisks.mount(b, "d2");
       a.eventually("disk list", "b +d2 .* ok");
-      awaitTwoCopies();
+      a.awaitWhole("db");
       load.verify();
     }
 
@@ -103,13 +100,13 @@ class ReplicatedDisksIT {
     TestDisks.copy(b.disks().resolve("d2"), directory.resolve("backup"));
     startBoth();
     write(2);
-    stopB();
+    b.stop();
     Files.move(b.disks().resolve("d2"), directory.resolve("lost"));
     Files.move(directory.resolve("backup"), b.disks().resolve("d2"));
     b.start();
 
     a.eventually("cluster alerts", "DiskRestored.*b:d2");
-    awaitTwoCopies();
+    a.awaitWhole("db");
     a.close();
     b.awaitData("db", 2);
   }
@@ -118,12 +115,12 @@ class ReplicatedDisksIT {
   void theDisksOutliveTheSystemDisk() throws Exception {
     a.run("volume create single --size 4MiB --partitions 4 --replicas 1");
     assertThat(a.qemu("single", "write -P 7 0 4M")).isTrue();
-    stopB();
+    b.stop();
     Files.move(b.data, directory.resolve("lost"));
     b.start();
 
     a.awaitData("single", 7);
-    awaitTwoCopies();
+    a.awaitWhole("db");
     a.close();
     b.awaitData("db", 1);
   }
@@ -131,15 +128,15 @@ class ReplicatedDisksIT {
   @Test
   void theDisksOutliveASecondSystemDiskAfterTheFirstWasReplaced() throws Exception {
     String first = DiskLabel.read(b.disks().resolve("d1")).orElseThrow().dataId().toString();
-    stopB();
+    b.stop();
     Files.move(b.data, directory.resolve("lost"));
     b.with(ServerSettings.STORE_REPLACES, first).start();
-    awaitTwoCopies();
-    stopB();
+    a.awaitWhole("db");
+    b.stop();
     Files.move(b.data, directory.resolve("lost-again"));
     b.with(ServerSettings.STORE_REPLACES, "").start();
 
-    awaitTwoCopies();
+    a.awaitWhole("db");
     a.close();
     b.awaitData("db", 1);
   }
@@ -171,16 +168,16 @@ class ReplicatedDisksIT {
   @Test
   void aRecoveryOfTheCatalogBringsTheHomesBack() throws Exception {
     a.run("disk drain b:d1");
-    awaitTwoCopies();
+    a.awaitWhole("db");
     write(2);
-    replaceZooKeeper();
+    zookeeper = TestZooKeeper.replace(zookeeper);
     a.eventually("cluster status", "Health: failing(?s).*ZooKeeper is empty");
     a.eventually("cluster recover", "server +answers +2");
     a.run("cluster recover --yes");
 
     a.awaitData("db", 2);
     a.eventually("disk list", "b +d1 .*drained");
-    awaitTwoCopies();
+    a.awaitWhole("db");
     a.close();
     b.awaitData("db", 2);
   }
@@ -241,19 +238,20 @@ class ReplicatedDisksIT {
    * Moves a's replicas to d2 while b is off. Then a loses its catalogs, and b recovers and stops.
    */
   private void moveUnknownToAllCatalogs() throws Exception {
-    stopB();
+    b.stop();
     a.run("disk drain a:d1");
-    await().atMost(Duration.ofMinutes(1)).until(() -> TestDisks.usedBytes(a, "a", "d1") == 0);
+    TestDisks.awaitEmpty(a.admin, "a", "d1");
     a.close();
     Files.move(a.data, directory.resolve("lost"));
     for (String disk : List.of("d1", "d2")) {
       Files.deleteIfExists(a.disks().resolve(disk).resolve("sandrift/saved-catalog.v1"));
     }
-    replaceZooKeeper();
+    zookeeper = TestZooKeeper.replace(zookeeper);
     b.launch();
     b.eventually("cluster recover --is-off a --accept-loss --yes", "db");
     b.awaitStarted();
-    b.close();
+    b.awaitServed("db");
+    b.stop();
   }
 
   /** Moves single copies to a's disk d2 while b is off. Then a is lost, and b recovers alone. */
@@ -263,13 +261,13 @@ class ReplicatedDisksIT {
     a.run("volume create single --size 4MiB --partitions 4 --replicas 1");
     assertThat(a.qemu("single", "write -P 7 0 4M")).isTrue();
     a.run("disk undrain a:d2");
-    b.close();
+    b.stop();
     a.run("disk " + command + " a:" + from);
-    await()
-        .atMost(Duration.ofMinutes(1))
-        .until(() -> command.equals("remove") || TestDisks.usedBytes(a, "a", from) == 0);
+    if (command.equals("drain")) {
+      TestDisks.awaitEmpty(a.admin, "a", from);
+    }
     a.close();
-    replaceZooKeeper();
+    zookeeper = TestZooKeeper.replace(zookeeper);
     b.launch();
     b.eventually("cluster recover --is-off a --accept-loss --yes", "single");
     b.awaitStarted();
@@ -288,7 +286,7 @@ class ReplicatedDisksIT {
     a.run("volume create single --size 4MiB --partitions 4 --replicas 1");
     assertThat(a.qemu("single", "write -P 7 0 4M")).isTrue();
     String first = DiskLabel.read(b.disks().resolve("d1")).orElseThrow().dataId().toString();
-    stopB();
+    b.stop();
     Files.move(b.data, directory.resolve("lost"));
 
     b.with(ServerSettings.STORE_REPLACES, first).start();
@@ -298,9 +296,9 @@ class ReplicatedDisksIT {
 
   @Test
   void aMissingDiskIsAwaitedWithoutAnAlertDuringAMaintenance() throws Exception {
-    stopB();
+    b.stop();
     b.with(ServerSettings.REPLICATION_REBUILD_AFTER, "1s").start();
-    awaitTwoCopies();
+    a.awaitWhole("db");
     a.run("server maintenance b --for 1h --no-move-data");
     try (CheckedLoad load = TestDisks.load(a, "db", 8 << 20)) {
       TestDisks.unmount(b, "d2");
@@ -317,15 +315,9 @@ class ReplicatedDisksIT {
 
       a.run("server maintenance b --end");
       a.eventually("cluster alerts", "DiskMissing");
-      awaitTwoCopies();
+      a.awaitWhole("db");
       load.verify();
     }
-  }
-
-  private void replaceZooKeeper() throws Exception {
-    int port = zookeeper.getPort();
-    zookeeper.close();
-    zookeeper = new TestingServer(port);
   }
 
   private void assertCopiesAreEqual() throws IOException {
@@ -337,34 +329,10 @@ class ReplicatedDisksIT {
         .containsExactly("0", "0");
   }
 
-  /**
-   * Stops b, and waits until a goes on without it. A server in this process restarts faster than a
-   * notices, and {@link #awaitTwoCopies} would then see the sets from before the stop.
-   */
-  private void stopB() {
-    b.close();
-    await()
-        .atMost(Duration.ofMinutes(1))
-        .untilAsserted(
-            () ->
-                assertThat(
-                        Json.MAPPER
-                            .readTree(a.run("volume map db --partitions -o json"))
-                            .findValues("inSync"))
-                    .extracting(Object::toString)
-                    .containsOnly("[\"a\"]"));
-  }
-
   private void startBoth() throws Exception {
-    a.launch();
-    b.start();
-    a.awaitStarted();
+    RestartableNode.startAll(a, b);
     a.awaitData("db", 1);
-    awaitTwoCopies();
-  }
-
-  private void awaitTwoCopies() {
-    a.eventually("volume show db", "every partition has 2 copies in sync");
+    a.awaitWhole("db");
   }
 
   private void write(int pattern) throws Exception {

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sandrift.acceptance.MonitorProcess;
+import io.sandrift.acceptance.Ports;
 import io.sandrift.acceptance.RunningServer;
 import io.sandrift.acceptance.Sandrift;
 import io.sandrift.client.BlockDevice;
@@ -14,9 +15,6 @@ import io.sandrift.client.Initiator;
 import io.sandrift.client.InitiatorOptions;
 import io.sandrift.server.monitoring.metrics.Metric;
 import io.sandrift.server.monitoring.metrics.ServerMetrics;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -28,7 +26,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
@@ -65,7 +62,7 @@ class LoadIT {
     server = RunningServer.start(data.resolve("first"));
     Path second = data.resolve("second");
     RunningServer.start(second).close();
-    int zookeeper = freePort();
+    int zookeeper = Ports.next();
     monitor =
         MonitorProcess.start(
             "127.0.0.1:" + zookeeper,
@@ -95,19 +92,6 @@ class LoadIT {
         RunningServer second = onNode) {
       assertThat(first.isAlive()).isTrue();
     }
-  }
-
-  /** Finds a free port below the ephemeral range, so that no other program gets it meanwhile. */
-  private static int freePort() throws Exception {
-    for (int attempt = 0; attempt < 100; attempt++) {
-      int port = 20_000 + new Random().nextInt(10_000);
-      try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-        return socket.getLocalPort();
-      } catch (IOException e) {
-        // The port is taken; try another.
-      }
-    }
-    throw new AssertionError("no port from 20000 to 30000 is free");
   }
 
   @Test

@@ -1,14 +1,13 @@
 package io.sandrift.acceptance.distribution;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.sandrift.acceptance.RestartableNode;
 import io.sandrift.acceptance.TestDisks;
+import io.sandrift.acceptance.TestZooKeeper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.apache.curator.test.TestingServer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -33,7 +32,7 @@ class MovedPartitionsIT {
 
   @BeforeEach
   void startWithASingleCopyOnOneDisk() throws Exception {
-    zookeeper = new TestingServer();
+    zookeeper = TestZooKeeper.start();
     a = new RestartableNode(directory.resolve("a"), "a", zookeeper.getConnectString());
     b = new RestartableNode(directory.resolve("b"), "b", zookeeper.getConnectString());
     a.start();
@@ -41,13 +40,12 @@ class MovedPartitionsIT {
     a.run("volume create db --size 4MiB --partitions 2 --replicas 1");
     assertThat(a.qemu("db", "write -P 7 0 4M")).isTrue();
     b.start();
-    b.close();
+    b.stop();
   }
 
   @AfterEach
   void stop() throws IOException {
-    a.close();
-    b.close();
+    RestartableNode.closeAll(a, b);
     zookeeper.close();
   }
 
@@ -116,14 +114,12 @@ class MovedPartitionsIT {
   private void moveToANewDisk() throws Exception {
     a.run("disk add --directory " + Files.createDirectories(a.disks().resolve("d2")));
     a.run("disk drain a:d1");
-    await().atMost(Duration.ofMinutes(1)).until(() -> TestDisks.usedBytes(a, "a", "d1") == 0);
+    TestDisks.awaitEmpty(a.admin, "a", "d1");
   }
 
   private void recoverWithoutA() throws Exception {
     a.close();
-    int port = zookeeper.getPort();
-    zookeeper.close();
-    zookeeper = new TestingServer(port);
+    zookeeper = TestZooKeeper.replace(zookeeper);
     b.launch();
     b.eventually("cluster recover --is-off a --accept-loss --yes", "db");
     b.awaitStarted();

@@ -17,6 +17,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import org.awaitility.core.ConditionTimeoutException;
 import org.awaitility.core.ThrowingRunnable;
@@ -53,7 +54,7 @@ class ReplicaPlacementIT {
   @BeforeAll
   static void start() throws Exception {
     cluster = RunningCluster.start(3, directory, "--replication-rebuild-after", "1s");
-    cluster.createVolume("v", BYTES, PARTITIONS);
+    cluster.createVolume("v", Map.of("sizeBytes", BYTES, "partitions", PARTITIONS, "replicas", 1));
     Initiator initiator = new Initiator(InitiatorOptions.DEFAULT);
     load =
         new CheckedLoad(
@@ -104,19 +105,19 @@ class ReplicaPlacementIT {
     eventually(
         () -> assertThat(cluster.get(cluster.server(1), plan)).contains("' from server-3 to"));
     post(plan + "/pause", "{}");
-    awaitWhole(2, "server-1", "server-2", "server-3");
+    awaitPlacement(2, "server-1", "server-2", "server-3");
 
     send("PUT", plan + "/rate", "{\"bytesPerSecond\":0}");
     post(plan + "/resume", "{}");
     eventually(() -> assertThat(get(plan).path("state").asText()).isEqualTo("done"));
-    awaitWhole(2, "server-1", "server-2");
+    awaitPlacement(2, "server-1", "server-2");
   }
 
   @Test
   @Order(5)
   void theReplicasOfAServerThatStaysDownAreRebuiltElsewhere() throws Exception {
     cluster.server(2).stop();
-    awaitWhole(2, "server-1", "server-3");
+    awaitPlacement(2, "server-1", "server-3");
   }
 
   @Test
@@ -128,7 +129,7 @@ class ReplicaPlacementIT {
   private static void keep(int replicas) throws Exception {
     HttpResponse<String> answer = send("PATCH", "/v1/volumes/v", "{\"replicas\":" + replicas + "}");
     assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
-    awaitWhole(
+    awaitPlacement(
         replicas,
         cluster.servers().stream()
             .filter(RunningCluster.Server::isAlive)
@@ -140,7 +141,7 @@ class ReplicaPlacementIT {
    * Waits until each partition has the given number of replicas, all in sync, and exactly these
    * servers hold them.
    */
-  private static void awaitWhole(int replicas, String... servers) {
+  private static void awaitPlacement(int replicas, String... servers) {
     eventually(
         () -> {
           Set<String> holders = new HashSet<>();

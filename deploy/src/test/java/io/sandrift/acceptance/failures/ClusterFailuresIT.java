@@ -40,7 +40,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests three servers, of which one is killed, paused or cut off from ZooKeeper. Each test leaves
- * all servers healthy. Each unit of the volume is a partition of its own.
+ * all servers healthy. Each unit of the volume is a partition of its own, with one copy, so that no
+ * other server can take it over.
  */
 @Tag("S1")
 @Timeout(300)
@@ -73,7 +74,7 @@ class ClusterFailuresIT {
             "4s");
     // Round robin moves no session, and selects each server in turn; see openAt.
     cluster.sandrift("policy", "set", "default", "round-robin");
-    cluster.createVolume(VOLUME, 64L * UNIT);
+    cluster.createVolume(VOLUME, Map.of("sizeBytes", 64L * UNIT, "partitions", 64, "replicas", 1));
     try (CuratorFramework zookeeper = zookeeper()) {
       PartitionMap map = new PartitionMaps(zookeeper).find(new VolumeName(VOLUME)).orElseThrow();
       for (int unit = 0; unit < map.size(); unit++) {

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.sandrift.acceptance.Ports;
 import io.sandrift.acceptance.RestartableNode;
+import io.sandrift.acceptance.TestZooKeeper;
 import io.sandrift.acceptance.Tool;
 import io.sandrift.load.ensemble.Ensemble;
 import io.sandrift.load.ensemble.ZnodeTree;
@@ -24,7 +26,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.curator.framework.CuratorFramework;
-import org.apache.curator.test.InstanceSpec;
 import org.apache.curator.test.TestingServer;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.Watcher.Event.EventType;
@@ -45,22 +46,18 @@ class OldDataIT {
 
   @BeforeEach
   void startTwoServersWithData() throws Exception {
-    startZooKeeper(-1);
+    startZooKeeper(Ports.next());
     a = new RestartableNode(directory.resolve("a"), "a", zookeeper.getConnectString());
     b = new RestartableNode(directory.resolve("b"), "b", zookeeper.getConnectString());
-    a.launch();
-    b.start();
-    a.awaitStarted();
-    a.eventually("server list", "(?sm)^a .*^b ");
+    RestartableNode.startAll(a, b);
     a.run("volume create db --size 4MiB --partitions 4 --replicas 2");
-    awaitTwoCopies();
+    a.awaitWhole("db");
     write("db", 1);
   }
 
   @AfterEach
   void stop() throws IOException {
-    a.close();
-    b.close();
+    RestartableNode.closeAll(a, b);
     zookeeper.close();
   }
 
@@ -85,7 +82,7 @@ class OldDataIT {
     a.awaitData("db", 2);
     assertThat(a.run("volume recover single --from b --accept-loss --yes")).contains("stale");
     a.awaitData("single", 1);
-    awaitTwoCopies();
+    a.awaitWhole("db");
     a.close();
     b.awaitData("db", 2);
   }
@@ -143,7 +140,7 @@ class OldDataIT {
     a.eventually("cluster alerts", "DiskRestored.*copies of db count as empty.*merged since");
     a.eventually("volume map db --partitions", "b empty");
     a.run("volume recover db --from a --accept-loss --yes");
-    awaitTwoCopies();
+    a.awaitWhole("db");
     a.close();
     b.awaitData("db", 2);
   }
@@ -164,8 +161,8 @@ class OldDataIT {
 
   @Test
   void aStaleServerWaitsWithAnOldZooKeeperAndTheRecoveryKeepsTheNewestData() throws Exception {
-    a.close();
-    assertThat(b.qemu("db", "write -P 1 0 64k")).as("the write takes a out of the set").isTrue();
+    a.stop();
+    assertThat(b.qemu("db", "write -P 1 0 64k")).isTrue();
     b.close();
     backUpZooKeeper();
     a.start();
@@ -238,7 +235,7 @@ class OldDataIT {
     a.run("cluster recover --yes");
 
     a.awaitData("db", 2);
-    awaitTwoCopies();
+    a.awaitWhole("db");
     assertThat(a.run("user list")).contains("ann");
     a.run("volume create clone --from db:first --open");
     a.awaitData("clone", 1);
@@ -262,7 +259,7 @@ class OldDataIT {
     write("db", 2);
     b.start();
     a.eventually("cluster alerts", "DiskRestored.*given up");
-    awaitTwoCopies();
+    a.awaitWhole("db");
     a.close();
     b.awaitData("db", 2);
   }
@@ -299,27 +296,19 @@ class OldDataIT {
     }
   }
 
-  /**
-   * Returns with both copies in sync. Here b can restart before a has missed it, and then leaves
-   * the set only at the write. So the wait comes after the write.
-   */
+  /** Returns with both copies in sync. */
   private void backUpBAndWrite(int pattern) throws Exception {
-    b.close();
+    b.stop();
     backUp(b.data);
     b.start();
     write("db", pattern);
-    awaitTwoCopies();
+    a.awaitWhole("db");
   }
 
-  /** Only a write makes sure that a has left the set of every partition. */
   private void stopAfterBWentOnAlone() throws Exception {
-    a.close();
+    a.stop();
     await().atMost(Duration.ofMinutes(1)).until(() -> b.qemu("db", "write -P 2 0 4M"));
     b.close();
-  }
-
-  private void awaitTwoCopies() {
-    a.eventually("volume show db", "every partition has 2 copies in sync");
   }
 
   private void write(String volume, int pattern) throws Exception {
@@ -327,16 +316,7 @@ class OldDataIT {
   }
 
   private void startZooKeeper(int port) throws Exception {
-    zookeeper =
-        new TestingServer(
-            new InstanceSpec(
-                Files.createDirectories(directory.resolve("zookeeper")).toFile(),
-                port,
-                -1,
-                -1,
-                false,
-                -1),
-            true);
+    zookeeper = TestZooKeeper.startOn(directory.resolve("zookeeper"), port);
   }
 
   private void backUpZooKeeper() throws Exception {

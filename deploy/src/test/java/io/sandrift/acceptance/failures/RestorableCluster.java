@@ -4,28 +4,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.acceptance.InSyncSets;
+import io.sandrift.acceptance.Metrics;
+import io.sandrift.acceptance.Ports;
 import io.sandrift.acceptance.RestartableNode;
 import io.sandrift.acceptance.TestDisks;
+import io.sandrift.acceptance.TestZooKeeper;
 import io.sandrift.acceptance.Tool;
 import io.sandrift.client.BlockDevice;
 import io.sandrift.client.DeviceUrl;
 import io.sandrift.client.Initiator;
 import io.sandrift.client.InitiatorOptions;
-import io.sandrift.load.ensemble.Ensemble;
-import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.settings.ServerSettings;
-import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.partition.PartitionEntry;
-import io.sandrift.volume.partition.PartitionMaps;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,9 +29,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import org.apache.curator.framework.CuratorFramework;
-import org.apache.curator.test.InstanceSpec;
 import org.apache.curator.test.TestingServer;
 import org.awaitility.core.ConditionFactory;
 import picocli.CommandLine;
@@ -65,7 +58,7 @@ final class RestorableCluster implements AutoCloseable {
   }
 
   void open(boolean hasLeases) throws Exception {
-    startZooKeeper(RestartableNode.freePort());
+    startZooKeeper(Ports.next());
     for (String id : SERVERS) {
       nodes.add(
           new RestartableNode(directory.resolve(id), id, zookeeper.getConnectString())
@@ -123,13 +116,8 @@ final class RestorableCluster implements AutoCloseable {
 
   /** Waits until no data would be lost with one server, not even those in the trash. */
   void awaitAllInSync() {
-    try (CuratorFramework client = connect()) {
-      patiently()
-          .untilAsserted(
-              () ->
-                  assertThat(entries(client))
-                      .isNotEmpty()
-                      .allMatch(entry -> entry.inSync().containsAll(entry.replicas())));
+    try (InSyncSets sets = new InSyncSets(zookeeper.getConnectString())) {
+      sets.awaitAllWhole();
     }
   }
 
@@ -141,8 +129,8 @@ final class RestorableCluster implements AutoCloseable {
     for (int attempt = 1; ; attempt++) {
       awaitAllInSync();
       stop(id);
-      try (CuratorFramework client = connect()) {
-        if (entries(client).stream()
+      try (InSyncSets sets = new InSyncSets(zookeeper.getConnectString())) {
+        if (sets.entries().stream()
             .filter(PartitionEntry::isReplicated)
             .noneMatch(entry -> entry.inSync().equals(List.of(new ServerId(id))))) {
           return;
@@ -159,30 +147,8 @@ final class RestorableCluster implements AutoCloseable {
       patiently()
           .atMost(LIMIT.multipliedBy(3))
           .untilAsserted(
-              () -> assertThat(metrics(node)).containsPattern("(?m)^sandrift_volumes_open\\S* 0"));
+              () -> assertThat(Metrics.sum(node.admin, "sandrift_volumes_open")).isZero());
     }
-  }
-
-  private static String metrics(RestartableNode node) throws IOException {
-    try (InputStream in = URI.create("http://" + node.admin + "/metrics").toURL().openStream()) {
-      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-    }
-  }
-
-  private CuratorFramework connect() {
-    CuratorFramework client = Ensemble.at(zookeeper.getConnectString()).client(LIMIT);
-    client.start();
-    return client;
-  }
-
-  private static List<PartitionEntry> entries(CuratorFramework client) throws Exception {
-    List<PartitionEntry> entries = new ArrayList<>();
-    for (String lineage : client.getChildren().forPath(ZnodeTree.MAPS.path())) {
-      new PartitionMaps(client)
-          .find(new VolumeName("any"), VolumeId.parse(lineage))
-          .ifPresent(map -> entries.addAll(map.entries()));
-    }
-    return entries;
   }
 
   private void stop(String id) {
@@ -197,10 +163,7 @@ final class RestorableCluster implements AutoCloseable {
 
   void stopAll() throws IOException {
     running.clear();
-    nodes.stream()
-        .map(node -> CompletableFuture.runAsync(node::close, task -> new Thread(task).start()))
-        .toList()
-        .forEach(CompletableFuture::join);
+    RestartableNode.closeAll(nodes.toArray(RestartableNode[]::new));
     zookeeper.close();
   }
 
@@ -260,8 +223,7 @@ final class RestorableCluster implements AutoCloseable {
   }
 
   private void startZooKeeper(int port) throws Exception {
-    Path data = Files.createDirectories(directory.resolve("zookeeper"));
-    zookeeper = new TestingServer(new InstanceSpec(data.toFile(), port, -1, -1, false, -1), true);
+    zookeeper = TestZooKeeper.startOn(directory.resolve("zookeeper"), port);
   }
 
   private static void save(Path original) throws Exception {

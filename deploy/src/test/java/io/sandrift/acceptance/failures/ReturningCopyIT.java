@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.sandrift.acceptance.RestartableNode;
 import io.sandrift.acceptance.TestDisks;
+import io.sandrift.acceptance.TestZooKeeper;
 import io.sandrift.server.settings.ServerSettings;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,7 +24,7 @@ class ReturningCopyIT {
 
   @Test
   void aResyncThatCannotFitLeavesTheRoomToOtherVolumes() throws Exception {
-    try (TestingServer zookeeper = new TestingServer();
+    try (TestingServer zookeeper = TestZooKeeper.start();
         RestartableNode a =
             new RestartableNode(directory.resolve("a"), "a", zookeeper.getConnectString());
         RestartableNode b =
@@ -36,11 +37,11 @@ class ReturningCopyIT {
         a.run("volume create " + volume + " --size 32MiB --partitions 2 --replicas 2");
         assertThat(a.qemu(volume, "write -P 1 0 6M")).isTrue();
       }
-      b.close();
+      b.stop();
       assertThat(a.qemu("big", "write -P 2 0 32M")).isTrue();
       b.start();
       a.eventually("volume show big", "b has no room for them");
-      a.eventually("volume show small", "every partition has 2 copies in sync");
+      a.awaitWhole("small");
 
       // A resync runs until it is first checked, so it may still take the first room that is freed.
       boolean isKeptFree = false;
@@ -51,7 +52,7 @@ class ReturningCopyIT {
       assertThat(isKeptFree).isTrue();
 
       assertThat(a.qemu("big", "discard 8M 24M")).isTrue();
-      a.eventually("volume show big", "every partition has 2 copies in sync");
+      a.awaitWhole("big");
     }
   }
 

@@ -3,6 +3,7 @@ package io.sandrift.acceptance.failures;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.acceptance.RestartableNode;
+import io.sandrift.acceptance.TestZooKeeper;
 import java.nio.file.Path;
 import org.apache.curator.test.TestingServer;
 import org.junit.jupiter.api.Tag;
@@ -18,14 +19,11 @@ class ServerDownIT {
 
   @Test
   void aStoppedServerIsAnAlertUnlessItIsInMaintenanceOrRemoved() throws Exception {
-    try (TestingServer zookeeper = new TestingServer();
+    try (TestingServer zookeeper = TestZooKeeper.start();
         RestartableNode a = node("a", zookeeper);
         RestartableNode b = node("b", zookeeper);
         RestartableNode c = node("c", zookeeper)) {
-      a.start();
-      b.start();
-      c.start();
-      a.eventually("server list", "(?sm)^a .*^b .*^c ");
+      RestartableNode.startAll(a, b, c);
       a.run("server maintenance b --for 1h");
       b.close();
       c.close();

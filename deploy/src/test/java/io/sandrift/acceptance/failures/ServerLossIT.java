@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sandrift.acceptance.Copies;
 import io.sandrift.acceptance.FragileCluster;
 import io.sandrift.acceptance.Loss;
+import io.sandrift.acceptance.Metrics;
 import io.sandrift.acceptance.PieceMarks;
 import io.sandrift.acceptance.RawLogin;
 import io.sandrift.acceptance.RunningCluster;
@@ -210,14 +211,14 @@ class ServerLossIT {
             .mapToObj(piece -> piece * PIECE_BYTES)
             .toList();
     pair.server(2).kill();
-    long before = copiedBytes();
+    long before = Metrics.sum(pair.server(1).admin(), COPIED);
     overwriteCold(offsets, 4096);
 
     pair.server(2).restart();
     copiesOfPair.awaitWhole();
 
     long written = (long) offsets.size() * PIECE_BYTES;
-    long copied = copiedBytes() - before;
+    long copied = Metrics.sum(pair.server(1).admin(), COPIED) - before;
     System.out.printf(
         "copied %d bytes for pieces of %d, in a volume of %d%n", copied, written, COLD.length);
     assertThat(copied).isBetween(written, written * 3 / 2);
@@ -234,7 +235,7 @@ class ServerLossIT {
     RunningCluster running = cluster.running();
     running.createVolume(
         "fenced", Map.of("sizeBytes", 1 << 20, "partitions", 1, "replicas", 3, "multipath", true));
-    running.awaitOutput("volume show fenced", "Copies +3/3", Duration.ofMinutes(1));
+    running.awaitWhole("fenced");
     Server hung = cluster.copies().primaryOf("fenced");
     Server other = cluster.others(hung).get(0);
     try (RawLogin survivor = logIn(other, "survivor");
@@ -346,15 +347,5 @@ class ServerLossIT {
         device.write(offset, ByteBuffer.wrap(bytes));
       }
     }
-  }
-
-  private static long copiedBytes() throws Exception {
-    String line =
-        pair.get(pair.server(1), "/metrics")
-            .lines()
-            .filter(metric -> metric.startsWith(COPIED))
-            .findFirst()
-            .orElseThrow();
-    return (long) Double.parseDouble(line.substring(line.lastIndexOf(' ')));
   }
 }

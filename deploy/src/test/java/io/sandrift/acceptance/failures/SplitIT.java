@@ -37,7 +37,7 @@ class SplitIT {
 
     cluster.createVolume(
         "db", Map.of("sizeBytes", PARTITIONS << 20, "partitions", PARTITIONS, "replicas", 2));
-    awaitTwoCopies();
+    cluster.awaitWhole("db");
   }
 
   @AfterAll
@@ -74,12 +74,8 @@ class SplitIT {
       cluster.mendLink(1, 2);
     }
 
-    awaitTwoCopies();
+    cluster.awaitWhole("db");
     login(cluster.server(2)).close();
-  }
-
-  private static void awaitTwoCopies() {
-    cluster.awaitOutput("volume show db", "Copies +2/2", SOON);
   }
 
   private static RawLogin login(Server server) {

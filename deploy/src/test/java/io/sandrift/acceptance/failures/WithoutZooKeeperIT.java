@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.sandrift.acceptance.RawLogin;
 import io.sandrift.acceptance.RestartableNode;
 import io.sandrift.acceptance.TestDisks;
+import io.sandrift.acceptance.TestZooKeeper;
 import io.sandrift.acceptance.Tool;
 import io.sandrift.client.BlockDevice;
 import io.sandrift.client.DeviceUrl;
@@ -42,7 +43,7 @@ class WithoutZooKeeperIT {
 
   @BeforeEach
   void start() throws Exception {
-    zookeeper = new TestingServer();
+    zookeeper = TestZooKeeper.start();
     a = new RestartableNode(directory.resolve("a"), "a", zookeeper.getConnectString());
     a.with(ServerSettings.STORE_CAPACITY, "40MiB").start();
   }

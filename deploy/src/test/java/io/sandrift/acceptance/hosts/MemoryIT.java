@@ -3,6 +3,7 @@ package io.sandrift.acceptance.hosts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.sandrift.acceptance.Metrics;
 import io.sandrift.acceptance.RunningCluster;
 import io.sandrift.client.BlockDevice;
 import io.sandrift.client.DeviceUrl;
@@ -14,10 +15,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -56,7 +56,9 @@ class MemoryIT {
                 "-Dio.netty.tryReflectionSetAccessible=true"),
             2,
             directory);
-    cluster.createVolume(VOLUME, (long) DEPTH * LENGTH);
+    // With a second copy the requests would not pile up.
+    cluster.createVolume(
+        VOLUME, Map.of("sizeBytes", DEPTH * LENGTH, "partitions", 64, "replicas", 1));
     for (int i = 0; i < HOSTS; i++) {
       Initiator initiator = new Initiator(options(i));
       initiators.add(initiator);
@@ -108,6 +110,7 @@ class MemoryIT {
 
   private void whileTheOtherServerHangs(Request request) throws Exception {
     List<CompletableFuture<Void>> all = new ArrayList<>();
+    String admin = cluster.server(1).admin();
     cluster.server(2).pause();
     try {
       for (BlockDevice device : devices) {
@@ -118,13 +121,13 @@ class MemoryIT {
       }
       await()
           .atMost(Duration.ofSeconds(60))
-          .until(() -> metric("sandrift_data_in_flight_waits_total") > 0);
+          .until(() -> Metrics.sum(admin, "sandrift_data_in_flight_waits_total") > 0);
       // Longer than any host waits for the answer to a ping.
       await()
           .during(Duration.ofSeconds(7))
           .atMost(Duration.ofSeconds(60))
           .until(
-              () -> metric("sandrift_direct_buffers_bytes"),
+              () -> Metrics.sum(admin, "sandrift_direct_buffers_bytes"),
               bytes -> bytes > DIRECT_MEMORY / 8 && bytes < DIRECT_MEMORY);
     } finally {
       cluster.server(2).resume();
@@ -133,16 +136,9 @@ class MemoryIT {
     // The last answer may arrive before the server has been notified that it was sent.
     await()
         .atMost(Duration.ofSeconds(20))
-        .until(() -> metric("sandrift_data_in_flight_bytes"), bytes -> bytes == 0);
+        .until(() -> Metrics.sum(admin, "sandrift_data_in_flight_bytes"), bytes -> bytes == 0);
     String output = cluster.server(1).output();
     assertThat(output).doesNotContain("OutOf", "internal error");
     assertThat(output.split(" logged in to ", -1)).as("one login for each host").hasSize(HOSTS + 1);
-  }
-
-  private long metric(String name) throws Exception {
-    String page = cluster.get(cluster.server(1), "/metrics");
-    Matcher line = Pattern.compile("(?m)^" + name + " ([0-9.E+]+)$").matcher(page);
-    assertThat(line.find()).as("%s in %s", name, page).isTrue();
-    return (long) Double.parseDouble(line.group(1));
   }
 }

@@ -190,10 +190,7 @@ class AlertRulesIT {
     byte[] data = new byte[MIB];
     new Random(2).nextBytes(data);
     cluster.createVolume("split", Map.of("sizeBytes", MIB, "partitions", 1, "replicas", 2));
-    await()
-        .atMost(SOON)
-        .until(
-            () -> cluster.get(cluster.server(1), "/v1/volumes/split").contains("2 copies in sync"));
+    cluster.awaitWhole("split");
     try (BlockDevice volume = open("split")) {
       volume.write(0, ByteBuffer.wrap(data));
     }

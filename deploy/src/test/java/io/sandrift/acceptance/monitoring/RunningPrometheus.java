@@ -2,10 +2,9 @@ package io.sandrift.acceptance.monitoring;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.sandrift.acceptance.Ports;
 import io.sandrift.acceptance.Tool;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -48,9 +47,7 @@ final class RunningPrometheus implements AutoCloseable {
               - targets: %s
         """
             .formatted(new ObjectMapper().writeValueAsString(targets)));
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      address = "127.0.0.1:" + free.getLocalPort();
-    }
+    address = Ports.nextAddress();
     process =
         new ProcessBuilder(
                 "prometheus",

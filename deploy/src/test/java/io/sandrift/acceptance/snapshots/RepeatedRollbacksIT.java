@@ -58,12 +58,12 @@ class RepeatedRollbacksIT {
       cluster.server(2).kill();
       rounds(3);
       cluster.server(2).restart();
-      awaitWhole();
+      cluster.awaitWhole("db");
       rounds(64);
 
       Awaitility.await().atMost(DEADLINE).until(() -> lineage().branches().size() == 2);
       assertThat(lineage().points()).hasSize(1);
-      awaitWhole();
+      cluster.awaitWhole("db");
       assertDataAt(1);
       cluster.server(1).stop();
       assertDataAt(2);
@@ -105,10 +105,6 @@ class RepeatedRollbacksIT {
         .atMost(DEADLINE)
         .ignoreExceptions()
         .until(() -> host.open(DeviceUrl.parse(cluster.server(server).url("db"))), open -> true);
-  }
-
-  private void awaitWhole() {
-    Awaitility.await().atMost(DEADLINE).until(() -> run("volume show db").contains("whole"));
   }
 
   private Lineage lineage() throws Exception {

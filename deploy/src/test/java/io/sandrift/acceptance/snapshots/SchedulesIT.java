@@ -124,7 +124,7 @@ class SchedulesIT {
   @Test
   @Order(8)
   void anotherServerGoesOnWhenTheFirstHasStopped() throws Exception {
-    eventually("volume show db", "Copies +2/2");
+    cluster.awaitWhole("db");
     cluster.server(1).stop();
     run(0, "snapshot schedule db --every 1w --keep 4");
     eventually("snapshot list db", "auto-1w-");

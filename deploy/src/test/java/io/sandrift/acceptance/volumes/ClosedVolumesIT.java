@@ -97,7 +97,7 @@ class ClosedVolumesIT {
   void aDrainMovesUnreplicatedPartitions() throws Exception {
     run("server drain server-2 --move-data");
     eventually("server drain server-2 --no-move-data", "its stop takes no data away");
-    cluster.server(2).stop();
+    cluster.server(2).terminate();
 
     assertThat(read(1, "once")).isEqualTo(image(2));
     cluster.server(2).restart();
@@ -121,7 +121,7 @@ class ClosedVolumesIT {
   @Order(4)
   void aStaleCopyIsServedOnceTheLossIsAccepted() throws Exception {
     write(2, "twice", image(3));
-    cluster.server(2).stop();
+    cluster.server(2).terminate();
     cluster.server(1).restart();
     eventually("volume show twice", "State +unreachable: 2 of 2");
     awaitAllClosed();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.sandrift.acceptance.RestartableNode;
+import io.sandrift.acceptance.TestZooKeeper;
 import io.sandrift.load.ensemble.Ensemble;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.VolumeName;
@@ -41,23 +42,16 @@ class NewVolumesIT {
 
   @BeforeEach
   void start() throws Exception {
-    zookeeper = new TestingServer();
+    zookeeper = TestZooKeeper.start();
     a = new RestartableNode(directory.resolve("a"), "a", zookeeper.getConnectString());
     b = new RestartableNode(directory.resolve("b"), "b", zookeeper.getConnectString());
     c = new RestartableNode(directory.resolve("c"), "c", zookeeper.getConnectString());
-    a.launch();
-    b.launch();
-    c.start();
-    a.awaitStarted();
-    b.awaitStarted();
-    for (RestartableNode server : List.of(a, b, c)) {
-      server.eventually("server list", "(?sm)^a .*^b .*^c ");
-    }
+    RestartableNode.startAll(a, b, c);
   }
 
   @AfterEach
   void stop() throws IOException {
-    List.of(a, b, c).parallelStream().forEach(RestartableNode::close);
+    RestartableNode.closeAll(a, b, c);
     zookeeper.close();
   }
 
@@ -135,9 +129,7 @@ class NewVolumesIT {
     // Opening a volume makes its servers save the catalog.
     create("used");
     write("used");
-    int port = zookeeper.getPort();
-    zookeeper.close();
-    zookeeper = new TestingServer(port);
+    zookeeper = TestZooKeeper.replace(zookeeper);
 
     for (RestartableNode server : List.of(a, b, c)) {
       server.eventually("cluster status", "ZooKeeper is empty");
@@ -145,7 +137,7 @@ class NewVolumesIT {
     a.eventually("cluster recover", "server +answers +3");
     a.run("cluster recover --yes");
     a.awaitData("used", 1);
-    a.eventually("volume show db", "every partition has 2 copies in sync");
+    a.awaitWhole("db");
     write("db");
 
     assertThat(map("db").entries()).allMatch(entry -> entry.inSync().size() == 2);

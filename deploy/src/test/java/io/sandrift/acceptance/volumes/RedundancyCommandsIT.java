@@ -37,7 +37,7 @@ class RedundancyCommandsIT {
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = RunningCluster.start(3, directory, "--volume-replicas", "auto");
+    cluster = RunningCluster.start(3, directory);
   }
 
   @AfterAll

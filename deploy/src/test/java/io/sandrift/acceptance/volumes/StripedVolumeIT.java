@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.sandrift.acceptance.Metrics;
 import io.sandrift.acceptance.RunningCluster;
 import io.sandrift.client.BlockDevice;
 import io.sandrift.client.DeviceUrl;
@@ -16,8 +17,6 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -31,8 +30,6 @@ class StripedVolumeIT {
 
   private static final int UNIT = 1 << 20;
   private static final ObjectMapper JSON = new ObjectMapper();
-  private static final Pattern SYNCS =
-      Pattern.compile("(?m)^sandrift_store_flushes_total(?:\\{[^}]*})? (\\S+)$");
 
   @TempDir static Path directory;
   private static RunningCluster cluster;
@@ -116,9 +113,10 @@ class StripedVolumeIT {
   @Test
   @Tag("S12")
   void aFlushThroughAnyServerSyncsOnlyThePrimariesThatHaveWrites() throws Exception {
+    cluster.createVolume("cached", 6, 1, "cacheMode", "write-back");
     try (Initiator initiator = new Initiator(InitiatorOptions.DEFAULT);
-        BlockDevice writer = open(initiator, 1);
-        BlockDevice flusher = open(initiator, 2)) {
+        BlockDevice writer = initiator.open(DeviceUrl.parse(cluster.server(1).url("cached")));
+        BlockDevice flusher = initiator.open(DeviceUrl.parse(cluster.server(2).url("cached")))) {
       // The first write is durable, and has the server mark its cache as used.
       writer.write(0, ByteBuffer.wrap(new byte[4096]));
       flusher.flush();
@@ -127,7 +125,7 @@ class StripedVolumeIT {
       flusher.flush();
       Map<String, Integer> after = syncs();
       String owner =
-          JSON.readTree(cluster.get(cluster.server(1), "/v1/volumes/striped/map"))
+          JSON.readTree(cluster.get(cluster.server(1), "/v1/volumes/cached/map"))
               .at("/partitions/0/server")
               .asText();
       after.replaceAll((server, syncs) -> syncs - before.get(server));
@@ -140,9 +138,7 @@ class StripedVolumeIT {
   private static Map<String, Integer> syncs() throws Exception {
     Map<String, Integer> syncs = new TreeMap<>();
     for (RunningCluster.Server server : cluster.servers()) {
-      Matcher line = SYNCS.matcher(cluster.get(server, "/metrics"));
-      assertThat(line.find()).isTrue();
-      syncs.put(server.id(), (int) Double.parseDouble(line.group(1)));
+      syncs.put(server.id(), (int) Metrics.sum(server.admin(), "sandrift_store_flushes_total"));
     }
     return syncs;
   }

@@ -1,8 +1,7 @@
 package io.sandrift.acceptance.volumes;
 
+import io.sandrift.acceptance.Ports;
 import io.sandrift.acceptance.Tool;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,7 +30,7 @@ final class Tgt implements AutoCloseable {
     Files.createDirectories(Path.of("/var/run/tgtd"));
     // Another program may take the free port in the meantime; then the next port is tried.
     for (int attempt = 1; ; attempt++) {
-      int port = freePort();
+      int port = Ports.next();
       String control = Long.toString(1000 + (ProcessHandle.current().pid() * 7 + attempt) % 30000);
       Process process =
           new ProcessBuilder("tgtd", "-f", "-C", control, "--iscsi", "portal=127.0.0.1:" + port)
@@ -94,12 +93,6 @@ final class Tgt implements AutoCloseable {
   /** The URL of a disk, from 1 on. */
   String url(int disk) {
     return "iscsi://127.0.0.1:" + port + "/" + TARGET + "/" + disk;
-  }
-
-  private static int freePort() throws Exception {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
   }
 
   @Override
