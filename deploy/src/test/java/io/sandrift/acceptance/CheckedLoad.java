@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.client.BlockDevice;
 import io.sandrift.client.Initiator;
+import io.sandrift.load.Seeds;
 import java.nio.ByteBuffer;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -25,7 +26,7 @@ public final class CheckedLoad implements AutoCloseable {
   private final Initiator initiator;
   private final BlockDevice device;
   private final long spread;
-  private final long seed = Long.getLong("sandrift.seed", System.nanoTime());
+  private final long seed = Seeds.one();
 
   /**
    * The last version written to each place; 0 for zeros. Only the thread uses it until the thread
@@ -43,7 +44,6 @@ public final class CheckedLoad implements AutoCloseable {
     this.initiator = initiator;
     this.device = device;
     this.spread = bytes / PLACES / BLOCK * BLOCK;
-    System.out.println("CheckedLoad: -Dsandrift.seed=" + seed);
     thread.setDaemon(true);
     thread.start();
   }

@@ -26,8 +26,10 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFramework;
@@ -49,6 +51,7 @@ public final class Copies implements AutoCloseable {
   private final RunningCluster cluster;
   private final CuratorFramework zookeeper;
   private final Map<String, Integer> wanted = new HashMap<>();
+  private final Set<String> writeBack = new HashSet<>();
 
   public Copies(RunningCluster cluster) {
     this.cluster = cluster;
@@ -71,6 +74,29 @@ public final class Copies implements AutoCloseable {
             "replicas",
             replicas));
     wanted.put(name, replicas);
+  }
+
+  /** Makes "twice" with two copies in the default mode, and "thrice" with three in write-back. */
+  public void createOneOfEachMode() throws Exception {
+    createVolume("twice", 2);
+    createVolume("thrice", 3);
+    setWriteBack("thrice");
+  }
+
+  /** Returns when all servers know of the change. */
+  public void setWriteBack(String volume) {
+    CacheModes.set(cluster.liveAdmin(), volume, CacheModes.WRITE_BACK);
+    for (Server server : cluster.servers()) {
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(1))
+          .until(
+              () -> cluster.get(server, "/v1/volumes/" + volume).contains(CacheModes.WRITE_BACK));
+    }
+    writeBack.add(volume);
+  }
+
+  public boolean isWriteBack(String volume) {
+    return writeBack.contains(volume);
   }
 
   public List<String> volumes() {

@@ -120,8 +120,13 @@ public final class RestartableNode implements AutoCloseable {
    */
   public void stop() {
     close();
+    awaitGone(this);
+  }
+
+  /** Waits until the running servers have taken one that is off out of their sets. */
+  public void awaitGone(RestartableNode off) {
     try (InSyncSets sets = new InSyncSets(zookeeper)) {
-      sets.awaitGone(id);
+      sets.awaitGone(off.id);
     }
   }
 
@@ -138,11 +143,6 @@ public final class RestartableNode implements AutoCloseable {
     try (InSyncSets sets = new InSyncSets(zookeeper)) {
       sets.awaitWhole(volume, admin);
     }
-  }
-
-  /** Waits until each partition of a volume has a primary that serves it. */
-  public void awaitServed(String volume) {
-    eventually("volume show " + volume, "Online +yes");
   }
 
   public String run(String command) {

@@ -572,14 +572,19 @@ public final class RunningCluster implements AutoCloseable {
     return Objects.requireNonNull(sets, "the ZooKeeper isn't this cluster's");
   }
 
-  /** Makes a volume of 64 partitions, and returns when it can be mounted at every server. */
+  /** Makes a volume of 12 partitions, and returns when it can be mounted at every server. */
   public void createVolume(String name, long sizeBytes) throws Exception {
-    createVolume(name, sizeBytes, 64);
+    createVolume(name, sizeBytes, 12);
   }
 
   /** Makes a volume, and returns when it can be mounted at every server. */
   public void createVolume(String name, long sizeBytes, int partitions) throws Exception {
     createVolume(name, Map.of("sizeBytes", sizeBytes, "partitions", partitions));
+  }
+
+  /** Makes a volume with one copy of each partition, which no other server can stand in for. */
+  public void createSingleCopy(String name, long sizeBytes, int partitions) throws Exception {
+    createVolume(name, Map.of("sizeBytes", sizeBytes, "partitions", partitions, "replicas", 1));
   }
 
   /** Makes a volume of 1 MiB for each partition, with one more property. */

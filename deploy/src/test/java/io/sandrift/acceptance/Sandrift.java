@@ -1,6 +1,7 @@
 package io.sandrift.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -17,7 +18,7 @@ public final class Sandrift {
 
   private Sandrift() {}
 
-  /** Runs a command to its end. */
+  /** Runs a command to its end, as a process. */
   public static Tool.Result run(String... arguments) throws Exception {
     return Tool.run(DEADLINE, command(arguments).toArray(new String[0]));
   }
@@ -31,16 +32,27 @@ public final class Sandrift {
   public static String runHere(String admin, int exitCode, List<String> arguments) {
     List<String> all = new ArrayList<>(arguments);
     all.addAll(List.of("--admin", admin));
+    Tool.Result result = execute(all.toArray(new String[0]));
+    assertThat(result.exitCode())
+        .as("%s:%n%s", String.join(" ", arguments), result.output())
+        .isEqualTo(exitCode);
+    return result.output();
+  }
+
+  /** As {@link #run}, in this process. For tests that aren't about the command's own process. */
+  public static Tool.Result call(String... arguments) {
+    return assertTimeoutPreemptively(DEADLINE, () -> execute(arguments));
+  }
+
+  private static Tool.Result execute(String... arguments) {
     StringWriter said = new StringWriter();
     PrintWriter both = new PrintWriter(said);
-    int ended =
-        io.sandrift.deploy.Sandrift.commandLineFor(all.get(0), Map.of())
+    int exitCode =
+        io.sandrift.deploy.Sandrift.commandLineFor(arguments[0], Map.of())
             .setOut(both)
             .setErr(both)
-            .execute(all.toArray(new String[0]));
-
-    assertThat(ended).as("%s:%n%s", String.join(" ", arguments), said).isEqualTo(exitCode);
-    return said.toString();
+            .execute(arguments);
+    return new Tool.Result(exitCode, said.toString());
   }
 
   /** Starts a command; what it prints is thrown away. */

@@ -86,6 +86,8 @@ class AdminApiIT {
               List.of("alive", "alive")::equals);
     }
     volume("api", "standard", true);
+    // One of the two servers is to be removed.
+    cluster.sandrift("volume", "replicas", "api", "1");
   }
 
   @AfterAll

@@ -415,7 +415,7 @@ class FencingIT {
 
   private static void restart(Server server) throws Exception {
     server.resume();
-    server.stop();
+    server.terminate();
     server.restart();
     cluster.awaitOutput("server list", "(?m)^" + server.id() + " +alive", PATIENCE);
   }

@@ -106,15 +106,18 @@ class BackupIT {
             "--overwrite");
     assertThat(process.waitFor(90, TimeUnit.SECONDS)).isTrue();
     assertThat(process.exitValue()).isEqualTo(1);
-    Path after = files.resolve("after");
-    run(null, after, "export", "db", "--to", "-");
+    Path after = files.resolve("after-" + from);
+    Sandrift.runHere(
+        server.admin(),
+        0,
+        "volume export db --to " + after + " --state-dir " + files.resolve("state"));
     assertThat(Files.mismatch(after, original)).isEqualTo(-1);
   }
 
   @Test
   void theVolumeStaysClosedToOthersMeanwhile() throws Exception {
     run(null, files.resolve("copy"), "export", "db", "--to", "-");
-    Tool.Result stranger = Sandrift.run("client", "info", server.url("db"));
+    Tool.Result stranger = Sandrift.call("client", "info", server.url("db"));
     assertThat(stranger.exitCode()).isEqualTo(5);
     assertThat(stranger.output()).contains("isn't open to");
     Awaitility.await("the log says who was refused what")
@@ -127,18 +130,18 @@ class BackupIT {
                         "(?s).*login of iqn.2026-11.io.sandrift:client to"
                             + " iqn.2026-11.io.sandrift:db from [^ ]+ failed.*"));
     assertThat(
-            Sandrift.run("access", "list", "db", "--admin", server.admin())
+            Sandrift.call("access", "list", "db", "--admin", server.admin())
                 .expectSuccess()
                 .output())
         .doesNotContain("Allow")
         .doesNotContain("CHAP");
-    assertThat(Sandrift.run("audit", "--admin", server.admin()).expectSuccess().output())
+    assertThat(Sandrift.call("audit", "--admin", server.admin()).expectSuccess().output())
         .contains("Issue a pass to copy a volume (db)")
         .doesNotContain("POST /v1/");
   }
 
   private static void create(String volume) throws Exception {
-    Sandrift.run("volume", "create", volume, "--size", SIZE_MIB + "MiB", "--admin", server.admin())
+    Sandrift.call("volume", "create", volume, "--size", SIZE_MIB + "MiB", "--admin", server.admin())
         .expectSuccess();
   }
 

@@ -102,7 +102,9 @@ class SnapshotBackupIT {
   @Tag("main-path")
   void aChainRestoresEachDayThinly() throws Exception {
     succeed("volume import chain --from ./sunday");
-    assertThat(get("/v1/volumes/chain").path("allocatedBytes").asLong()).isEqualTo(4 * MIB);
+    assertThat(get("/v1/volumes/chain").path("allocatedBytes").asLong())
+        .as("in two copies")
+        .isEqualTo(2 * 4 * MIB);
     assertHolds("chain", sunday);
     succeed("volume import chain --from ./monday --verify");
     assertHolds("chain", monday);
@@ -283,7 +285,7 @@ class SnapshotBackupIT {
   @Test
   @Order(Integer.MAX_VALUE)
   void aChainIsRestoredWhileAServerIsDown() throws Exception {
-    cluster.server(2).stop();
+    cluster.server(2).terminate();
     succeed("volume create lone --size 16MiB --replicas 1");
     succeed("volume import lone --from ./sunday");
     awaitUnused("lone");

@@ -70,7 +70,7 @@ class ClusterDemoIT {
   @Tag("S7")
   @Tag("main-path")
   void theGroupPortalRedirectsByThePolicyAndNeverServesOrRelays() throws Exception {
-    Sandrift.run("policy", "set", "default", "round-robin", "--link", "relay", "--admin", admin())
+    Sandrift.call("policy", "set", "default", "round-robin", "--link", "relay", "--admin", admin())
         .expectSuccess();
     List<String> own = printed("pid \\d+  portal (\\S+),");
     Set<String> reached = new HashSet<>();
@@ -93,7 +93,7 @@ class ClusterDemoIT {
   void thePrintedAddressesOutliveTheServerThatHoldsPortalAndSession() throws Exception {
     await()
         .atMost(DEADLINE)
-        .until(() -> Sandrift.run("volume", "list", "--admin", admin()).output().contains("2/2"));
+        .until(() -> Sandrift.call("volume", "list", "--admin", admin()).output().contains("2/2"));
     String holder = holder();
     byte[] written = new byte[16 << 20];
     new Random(1).nextBytes(written);
@@ -165,7 +165,7 @@ class ClusterDemoIT {
   }
 
   private static String holder() throws Exception {
-    String status = Sandrift.run("cluster", "status", "--admin", admin()).expectSuccess().output();
+    String status = Sandrift.call("cluster", "status", "--admin", admin()).expectSuccess().output();
     return status
         .lines()
         .filter(line -> line.contains("group portal " + demo.portal()))

@@ -92,7 +92,7 @@ class NetworksIT {
           "forwarded");
       cluster.sandrift(
           "volume", "create", "beyond", "--size", "1MiB", "--service-class", "forwarded", "--open");
-      String listed = Sandrift.run("client", "ls", told).expectSuccess().output();
+      String listed = Sandrift.call("client", "ls", told).expectSuccess().output();
       assertThat(listed).contains("beyond", told).doesNotContain(":" + port);
       String reached = portals(cluster.server(1)).get(0).get(0);
       Awaitility.await()
@@ -133,7 +133,7 @@ class NetworksIT {
 
   /** Returns the addresses and tags that a portal's discovery lists for that test's volume. */
   private static List<String> paths(String portal) throws Exception {
-    String found = Sandrift.run("client", "ls", portal, "-o", "json").expectSuccess().output();
+    String found = Sandrift.call("client", "ls", portal, "-o", "json").expectSuccess().output();
     for (JsonNode target : JSON.readTree(found).path("targets")) {
       if (target.path("name").asText().endsWith(":paths")) {
         List<String> paths = new ArrayList<>();

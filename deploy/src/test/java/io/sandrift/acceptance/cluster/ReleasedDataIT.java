@@ -62,7 +62,7 @@ class ReleasedDataIT {
     JsonNode policy =
         new ObjectMapper()
             .readTree(
-                Sandrift.run("policy", "show", "gold", "-o", "json", "--admin", server.admin())
+                Sandrift.call("policy", "show", "gold", "-o", "json", "--admin", server.admin())
                     .expectSuccess()
                     .output());
     assertThat(policy.path("policy").asText()).isEqualTo("intake");

@@ -11,6 +11,7 @@ import io.sandrift.client.BlockDevice;
 import io.sandrift.client.DeviceUrl;
 import io.sandrift.client.Initiator;
 import io.sandrift.client.InitiatorOptions;
+import io.sandrift.load.Seeds;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.awaitility.Awaitility;
@@ -41,8 +42,7 @@ class RollingRestartIT {
   @Tag("S8")
   @Tag("S12")
   void serversAreRestartedOneAfterTheOtherAndTheClientNoticesNothing() throws Exception {
-    long seed = System.nanoTime();
-    System.out.println("RollingRestartIT: seed " + seed);
+    long seed = Seeds.one();
     try (RunningCluster cluster = RunningCluster.start(3, directory, "--peer-patience", "4m")) {
       cluster.createVolume("upgraded", 64L << 20);
       try (Initiator initiator = new Initiator(patient());

@@ -89,7 +89,7 @@ class RollingUpgradeIT {
         awaitPlan(cluster, newer, "has an older version than server " + newer.id());
 
         cluster.sandrift("server", "drain", older.id(), "--no-move-data", "--timeout", "180");
-        assertThat(older.stop()).isZero();
+        assertThat(older.terminate()).isZero();
         assertThat(migratedMaps(cluster)).isEmpty();
         older.restartFrom(current);
         Awaitility.await().atMost(PATIENCE).until(() -> migratedMaps(cluster).size() == 2);
@@ -155,7 +155,7 @@ class RollingUpgradeIT {
           VerifiedLoad load = VerifiedLoad.start(device, 1)) {
         for (Server server : servers) {
           awaitMore(load);
-          assertThat(server.stop()).isZero();
+          assertThat(server.terminate()).isZero();
           server.restartFrom(ClassArchive.options());
           awaitMore(load);
           cluster.sandrift("volume", "list");
@@ -182,7 +182,7 @@ class RollingUpgradeIT {
           BlockDevice device = initiator.open(DeviceUrl.parse(older.url("mixed-0")));
           VerifiedLoad load = VerifiedLoad.start(device, 1)) {
         awaitMore(load);
-        assertThat(older.stop()).isZero();
+        assertThat(older.terminate()).isZero();
         older.restartFrom(ClassArchive.options());
         awaitMore(load);
       }

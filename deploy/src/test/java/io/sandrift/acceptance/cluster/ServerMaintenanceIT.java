@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sandrift.acceptance.Browser;
 import io.sandrift.acceptance.Dashboard;
 import io.sandrift.acceptance.RestartableNode;
+import io.sandrift.acceptance.SideBySide;
 import io.sandrift.acceptance.TestZooKeeper;
 import io.sandrift.acceptance.Tool;
 import io.sandrift.server.settings.ServerSettings;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("S12")
 @Tag("long")
+@SideBySide
 class ServerMaintenanceIT {
   @TempDir private Path directory;
 

@@ -73,7 +73,8 @@ class DashboardIT {
     cluster = RunningCluster.start(2, directory);
     // A policy that moves no session by itself.
     Sandrift.runHere(cluster.server(1).admin(), 0, "policy set default least-loaded");
-    cluster.createVolume("shown", 64L << 20);
+    // The plan of a drain is to name a volume that it takes away.
+    cluster.createSingleCopy("shown", 64L << 20, 64);
     cluster.join("server-3", "--admin-require-token");
     initiator = new Initiator(InitiatorOptions.DEFAULT);
     device = initiator.open(DeviceUrl.parse(cluster.server(1).url("shown")));
@@ -166,7 +167,7 @@ class DashboardIT {
     doBoth("limit-volume", "maxIops=");
     assertThat(doBoth("grow", "wanted=+512M").outcome()).contains("Size 512 MiB 1 GiB");
     doBoth("class", "serviceClass=silver");
-    doBoth("cache-mode", "cacheMode=write-through");
+    doBoth("cache-mode", "cacheMode=write-back");
     doBoth("disk-class", "diskClass=" + get("/v1/disks").at("/classes/0/diskClass").asText());
     dashboard.awaitText("main", "partition copies, at server-");
 
@@ -379,7 +380,7 @@ class DashboardIT {
   @Test
   void aServerThatIsGoneHasNoPressureAndCannotBeDrained() throws Exception {
     dashboard.open("/servers");
-    cluster.server(2).stop();
+    cluster.server(2).terminate();
     try {
       dashboard.awaitText("#live", "reconnecting");
       browser.click("#troubles a[href*='" + cluster.server(1).admin() + "']");

@@ -116,7 +116,7 @@ class BitRotIT {
 
       assertMediumError(offset);
       assertThat(read("once", 0, offset)).isEqualTo(Arrays.copyOf(image, offset));
-      Tool.Result scrub = Sandrift.run("store", "scrub", "--admin", cluster.server(1).admin());
+      Tool.Result scrub = Sandrift.call("store", "scrub", "--admin", cluster.server(1).admin());
       assertThat(scrub.exitCode()).isOne();
       assertDescribed("/v1/scrub");
       assertDescribed("/v1/cluster");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.sandrift.acceptance.RestartableNode;
+import io.sandrift.acceptance.SideBySide;
 import io.sandrift.acceptance.TestDisks;
 import io.sandrift.acceptance.TestZooKeeper;
 import io.sandrift.load.json.Json;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("D3")
+@SideBySide
 class DiskClassesIT {
   @Test
   void dataMoveToTheClassThatTheirVolumeIsGivenLater(@TempDir Path directory) throws Exception {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.acceptance.CheckedLoad;
 import io.sandrift.acceptance.RestartableNode;
+import io.sandrift.acceptance.SideBySide;
 import io.sandrift.acceptance.TestDisks;
 import io.sandrift.volume.cli.ExitCode;
 import java.nio.file.Files;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** One server with several disks, and so with single copies. */
 @Tag("S12")
+@SideBySide
 class DisksIT {
   @TempDir private Path directory;
   private RestartableNode a;

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.sandrift.acceptance.CacheModes;
 import io.sandrift.acceptance.FragileCluster;
 import io.sandrift.acceptance.RunningCluster.Server;
 import io.sandrift.client.BlockDevice;
@@ -107,11 +108,9 @@ class HungDiskIT {
     }
   }
 
-  /** Returns the primary of the volume's only partition. */
+  /** Returns the primary of the volume's only partition. Event loops make its cached writes. */
   private static Server create(String volume, int replicas) throws Exception {
-    cluster
-        .running()
-        .createVolume(volume, Map.of("sizeBytes", 1 << 20, "partitions", 1, "replicas", replicas));
+    cluster.running().createVolume(volume, 1, replicas, "cacheMode", CacheModes.WRITE_BACK);
     cluster.running().awaitWhole(volume);
     awaitPreferredPrimary(volume);
     return cluster.copies().primaryOf(volume);

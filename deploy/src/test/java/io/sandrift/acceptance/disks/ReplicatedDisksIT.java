@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.sandrift.acceptance.CheckedLoad;
+import io.sandrift.acceptance.CuttableProxy;
 import io.sandrift.acceptance.RestartableNode;
+import io.sandrift.acceptance.SideBySide;
 import io.sandrift.acceptance.TestDisks;
 import io.sandrift.acceptance.TestZooKeeper;
 import io.sandrift.load.json.Json;
@@ -27,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Two servers with two disks each, and a volume with two copies. */
 @Tag("S12")
 @Tag("long")
+@SideBySide
 class ReplicatedDisksIT {
   private static final String RECOVER_SINGLE = "volume recover single --from a --accept-loss --yes";
   private static final String RECOVER_DB =
@@ -34,6 +37,7 @@ class ReplicatedDisksIT {
 
   @TempDir private Path directory;
   private TestingServer zookeeper;
+  private CuttableProxy wayOfB;
   private RestartableNode a;
   private RestartableNode b;
 
@@ -41,18 +45,20 @@ class ReplicatedDisksIT {
   void startWithData() throws Exception {
     zookeeper = TestZooKeeper.start();
     a = new RestartableNode(directory.resolve("a"), "a", zookeeper.getConnectString());
-    b = new RestartableNode(directory.resolve("b"), "b", zookeeper.getConnectString());
+    wayOfB = new CuttableProxy(zookeeper.getPort());
+    b = new RestartableNode(directory.resolve("b"), "b", "127.0.0.1:" + wayOfB.port());
     RestartableNode.startAll(a, b);
     TestDisks.add(a, "a", "d1", "d2");
     TestDisks.add(b, "b", "d1", "d2");
     a.run("volume create db --size 8MiB --partitions 8 --replicas 2");
-    a.awaitWhole("db");
     write(1);
+    a.awaitWhole("db");
   }
 
   @AfterEach
   void stop() throws IOException {
     RestartableNode.closeAll(a, b);
+    wayOfB.close();
     zookeeper.close();
   }
 
@@ -235,10 +241,16 @@ class ReplicatedDisksIT {
   }
 
   /**
-   * Moves a's replicas to d2 while b is off. Then a loses its catalogs, and b recovers and stops.
+   * Moves a's replicas to d2 while b is off. Then a loses its catalogs, and b recovers, leads all
+   * partitions, and stops.
    */
   private void moveUnknownToAllCatalogs() throws Exception {
-    b.stop();
+    // During a slow stop, b would save that a went on alone, and then lead nothing after its
+    // recovery.
+    wayOfB.cut();
+    b.close();
+    wayOfB.mend();
+    a.awaitGone(b);
     a.run("disk drain a:d1");
     TestDisks.awaitEmpty(a.admin, "a", "d1");
     a.close();
@@ -250,7 +262,9 @@ class ReplicatedDisksIT {
     b.launch();
     b.eventually("cluster recover --is-off a --accept-loss --yes", "db");
     b.awaitStarted();
-    b.awaitServed("db");
+    b.awaitGone(a);
+    b.eventually("volume show db", "Copies +1/2\\s+State +degraded");
+
     b.stop();
   }
 

@@ -83,6 +83,9 @@ class AdmissionIT {
   @Test
   void theCacheModeReachesTheModePage() throws Exception {
     try (RawLogin host = RawLogin.to(server.portal, create("cached"), HOST)) {
+      await().until(() -> cachingFlags(host) == 0);
+
+      server.run("volume set cached --cache-mode write-back");
       await().until(() -> cachingFlags(host) == 0x04);
 
       server.run("volume set cached --cache-mode write-through");

@@ -15,6 +15,7 @@ import io.sandrift.client.DeviceUrl;
 import io.sandrift.client.Initiator;
 import io.sandrift.client.InitiatorOptions;
 import io.sandrift.iscsi.text.IscsiName;
+import io.sandrift.load.Seeds;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -195,8 +196,7 @@ class ClientDistributionIT {
   void anEstablishedSessionMovesWithoutAnErrorOrAStaleBlock(String kind) throws Exception {
     String volume = "moving-" + kind.replaceAll("[^a-z]", "");
     volume(volume, "moving", "round-robin", "redirect");
-    long seed = System.nanoTime();
-    System.out.println("ClientDistributionIT: seed " + seed);
+    long seed = Seeds.one();
     try (Clients clients = new Clients(volume, kind)) {
       BlockDevice device = clients.open(cluster.server(1));
       JsonNode session = sessions(volume, 1).get(0);
@@ -575,7 +575,7 @@ class ClientDistributionIT {
     Server holder = server(intake.path("server").asText());
     Server other =
         cluster.servers().stream().filter(each -> each != holder).findFirst().orElseThrow();
-    assertThat(other.stop()).isZero();
+    assertThat(other.terminate()).isZero();
     other.restart();
     // Wait until the restarted server takes part, and has received the intake's samples.
     Awaitility.await()
@@ -588,7 +588,7 @@ class ClientDistributionIT {
         .ignoreExceptions()
         .until(() -> confirmedIntake("steady", cluster.servers(), 0).equals(intake));
     long stopped = System.nanoTime();
-    assertThat(holder.stop()).isZero();
+    assertThat(holder.terminate()).isZero();
     List<Server> left = cluster.servers().stream().filter(each -> each != holder).toList();
     JsonNode next = confirmedIntake("steady", left, intake.path("epoch").asLong());
     assertThat(next.path("server").asText()).isNotEqualTo(holder.id());
@@ -651,7 +651,7 @@ class ClientDistributionIT {
             .forEach(newcomers::add);
       }
       assertThat(servers(newcomers)).containsExactly(next.path("server").asText());
-      // The dead server's data return only with the server, so the clients wait until then.
+
       dying.restart();
       for (BlockDevice device : gold.devices) {
         awaitReadable(device);
@@ -774,7 +774,11 @@ class ClientDistributionIT {
         cluster.server(1),
         "POST",
         "/v1/volumes",
-        "{\"name\":\"" + name + "\",\"sizeBytes\":67108864,\"serviceClass\":\"" + service + "\"}");
+        "{\"name\":\""
+            + name
+            + "\",\"sizeBytes\":67108864,\"partitions\":6,\"serviceClass\":\""
+            + service
+            + "\"}");
     for (Server server : cluster.servers()) {
       Awaitility.await()
           .atMost(PATIENCE)

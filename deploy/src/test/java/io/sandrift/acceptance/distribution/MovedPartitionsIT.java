@@ -3,6 +3,7 @@ package io.sandrift.acceptance.distribution;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.acceptance.RestartableNode;
+import io.sandrift.acceptance.SideBySide;
 import io.sandrift.acceptance.TestDisks;
 import io.sandrift.acceptance.TestZooKeeper;
 import java.io.IOException;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("S12")
 @Tag("long")
+@SideBySide
 class MovedPartitionsIT {
 
   private static final String RECOVER = "volume recover db --from a --accept-loss --yes";

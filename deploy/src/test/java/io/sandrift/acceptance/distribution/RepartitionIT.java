@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.IntNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.acceptance.CacheModes;
 import io.sandrift.acceptance.CheckedLoad;
 import io.sandrift.acceptance.RunningCluster;
 import io.sandrift.acceptance.VerifiedLoad;
@@ -45,8 +46,8 @@ class RepartitionIT {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Duration PATIENCE = Duration.ofMinutes(3);
   private static final long MIB = 1 << 20;
-  private static final int FEW_PARTITIONS = 8;
-  private static final long FEW_BYTES = 32 * MIB;
+  private static final int FEW_PARTITIONS = 4;
+  private static final long FEW_BYTES = 8 * MIB;
   private static final int HOT_DEPTH = 8;
 
   private static final InitiatorOptions PATIENT =
@@ -71,6 +72,7 @@ class RepartitionIT {
 
   @TempDir Path directory;
   private final HttpClient http = HttpClient.newHttpClient();
+  private int moves;
 
   /**
    * One cluster, as an operator would use it. The server that joins has the first id, and so is the
@@ -83,13 +85,14 @@ class RepartitionIT {
         RunningCluster.start(
             2, directory, "--load-knee", "1", "--repartition-auto-rebalance-interval", "1s")) {
       cluster.sandrift("policy", "set", "default", "round-robin");
-      cluster.createVolume("v", 64 * MIB);
-      try (CheckedLoad load = load(cluster, 64 * MIB)) {
+      // With two copies on two servers, no hot partition could move.
+      cluster.createSingleCopy("v", 24 * MIB, 24);
+      try (CheckedLoad load = load(cluster, 24 * MIB)) {
         load.awaitRounds(1);
         cluster.join("server-0", "--repartition-auto-rebalance", "true");
         String added = awaitPlan(cluster, "auto-rebalance");
         awaitState(cluster, added, "done");
-        awaitPartitions(cluster, "server-0", 20, 22);
+        awaitPartitions(cluster, "server-0", 7, 9);
         JsonNode plan = JSON.readTree(body(cluster.server(1), plans(added))).path("plan");
         assertThat(plan.path("bytes").asLong())
             .isPositive()
@@ -101,13 +104,13 @@ class RepartitionIT {
         awaitState(cluster, paused, "paused");
         post(cluster, plans(paused) + "/cancel", "{}");
         awaitState(cluster, paused, "cancelled");
-        awaitPartitions(cluster, "server-0", 20, 22);
+        awaitPartitions(cluster, "server-0", 7, 9);
 
         String undone = post(cluster, plans(added) + "/undo", "{}").path("id").asText();
         awaitState(cluster, undone, "done");
         awaitPartitions(cluster, "server-0", 0, 0);
         awaitState(cluster, run(cluster, "{\"add\":[\"server-0\"]}"), "done");
-        awaitPartitions(cluster, "server-0", 20, 22);
+        awaitPartitions(cluster, "server-0", 7, 9);
 
         removeAServerThatAClientUses(cluster);
         load.awaitRounds(1);
@@ -118,7 +121,7 @@ class RepartitionIT {
   }
 
   private void removeAServerThatAClientUses(RunningCluster cluster) throws Exception {
-    cluster.createVolume("w", 16 * MIB);
+    cluster.createVolume("w", 16 * MIB, 6);
     RunningCluster.Server leaving = server(cluster, "server-0");
     try (Initiator initiator = new Initiator(PATIENT);
         BlockDevice device =
@@ -223,7 +226,7 @@ class RepartitionIT {
         RunningCluster.startWith(
             List.of("-Dsandrift.fault.file=" + fault), 2, directory, "--peer-patience", "60s")) {
       // Few partitions suffice, because only the partition that is being moved matters.
-      cluster.createVolume("v", FEW_BYTES, FEW_PARTITIONS);
+      cluster.createSingleCopy("v", FEW_BYTES, FEW_PARTITIONS);
       try (CheckedLoad load = load(cluster, FEW_BYTES)) {
         load.awaitRounds(1);
         String source = "server-1";
@@ -252,6 +255,7 @@ class RepartitionIT {
       throws Exception {
     RunningCluster.Server dying = server(cluster, victim);
     RunningCluster.Server asked = server(cluster, other(victim));
+    CacheModes.set(asked.admin(), "v", CacheModes.inTurn(moves++ / 2));
     String plan =
         run(asked, "{\"remove\":[\"" + source + "\"]}", () -> arm(fault, victim + " " + step));
     await().atMost(PATIENCE).until(() -> !dying.isAlive());

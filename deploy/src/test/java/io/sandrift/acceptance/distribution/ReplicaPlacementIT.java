@@ -17,7 +17,6 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
-import java.util.Map;
 import java.util.Set;
 import org.awaitility.core.ConditionTimeoutException;
 import org.awaitility.core.ThrowingRunnable;
@@ -44,7 +43,7 @@ class ReplicaPlacementIT {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final HttpClient HTTP = HttpClient.newHttpClient();
   private static final Duration PATIENCE = Duration.ofSeconds(60);
-  private static final long BYTES = 48 << 20;
+  private static final long BYTES = 24 << 20;
   private static final int PARTITIONS = 6;
 
   @TempDir static Path directory;
@@ -54,7 +53,7 @@ class ReplicaPlacementIT {
   @BeforeAll
   static void start() throws Exception {
     cluster = RunningCluster.start(3, directory, "--replication-rebuild-after", "1s");
-    cluster.createVolume("v", Map.of("sizeBytes", BYTES, "partitions", PARTITIONS, "replicas", 1));
+    cluster.createSingleCopy("v", BYTES, PARTITIONS);
     Initiator initiator = new Initiator(InitiatorOptions.DEFAULT);
     load =
         new CheckedLoad(

@@ -4,6 +4,7 @@ import static io.sandrift.acceptance.RawLogin.keys;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sandrift.acceptance.CacheModes;
 import io.sandrift.acceptance.RawLogin;
 import io.sandrift.acceptance.RunningCluster;
 import io.sandrift.acceptance.Sandrift;
@@ -37,6 +38,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests three servers, of which one is killed, paused or cut off from ZooKeeper. Each test leaves
@@ -74,7 +77,7 @@ class ClusterFailuresIT {
             "4s");
     // Round robin moves no session, and selects each server in turn; see openAt.
     cluster.sandrift("policy", "set", "default", "round-robin");
-    cluster.createVolume(VOLUME, Map.of("sizeBytes", 64L * UNIT, "partitions", 64, "replicas", 1));
+    cluster.createSingleCopy(VOLUME, 12L * UNIT, 12);
     try (CuratorFramework zookeeper = zookeeper()) {
       PartitionMap map = new PartitionMaps(zookeeper).find(new VolumeName(VOLUME)).orElseThrow();
       for (int unit = 0; unit < map.size(); unit++) {
@@ -153,9 +156,12 @@ class ClusterFailuresIT {
     }
   }
 
-  @Test
+  @ParameterizedTest
+  @ValueSource(strings = {CacheModes.WRITE_THROUGH, CacheModes.WRITE_BACK})
   @Tag("S12")
-  void aKilledServerComesBackWithItsAcknowledgedWritesAndTheOthersNeedNoRestart() throws Exception {
+  void aKilledServerComesBackWithItsAcknowledgedWritesAndTheOthersNeedNoRestart(String mode)
+      throws Exception {
+    CacheModes.set(cluster.liveAdmin(), VOLUME, mode);
     try (Initiator initiator = new Initiator(InitiatorOptions.DEFAULT);
         BlockDevice device = openAt(initiator, 1)) {
       writeAll(device, 4);
@@ -169,6 +175,8 @@ class ClusterFailuresIT {
       for (int server = 1; server <= 3; server++) {
         expect(device, server, 6);
       }
+    } finally {
+      CacheModes.set(cluster.liveAdmin(), VOLUME, CacheModes.WRITE_THROUGH);
     }
   }
 
@@ -298,7 +306,7 @@ class ClusterFailuresIT {
   @Test
   @Tag("S12")
   void aVolumeThatIsMadeAtAnyServerIsServedByAll() throws Exception {
-    Sandrift.run(
+    Sandrift.call(
             "volume", "create", "late", "--size", "16MiB", "--admin", cluster.server(3).admin())
         .expectSuccess();
     try (Initiator initiator = new Initiator(InitiatorOptions.DEFAULT)) {

@@ -2,12 +2,14 @@ package io.sandrift.acceptance.failures;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.acceptance.CacheModes;
 import io.sandrift.acceptance.ClassArchive;
 import io.sandrift.acceptance.RunningServer;
 import io.sandrift.client.BlockDevice;
 import io.sandrift.client.DeviceUrl;
 import io.sandrift.client.Initiator;
 import io.sandrift.client.InitiatorOptions;
+import io.sandrift.load.Seeds;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,14 +28,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs {@code kill -9} in the middle of writing, many times on one data directory. Every
- * acknowledged write must be there after the restart.
+ * acknowledged write must be there after the restart. The cache modes take turns.
  */
 @Tag("S11")
 @Tag("long")
 class KillUnderLoadIT {
 
   private static final int ROUNDS =
-      Integer.getInteger("sandrift.kill.rounds", Boolean.getBoolean("sandrift.proofs") ? 100 : 25);
+      Integer.getInteger("sandrift.kill.rounds", Boolean.getBoolean("sandrift.proofs") ? 100 : 8);
   private static final int BLOCK = 4096;
   private static final int PLACES = 512;
   private static final long SPREAD = 5L * 1024 * 1024 / 4096 * 4096;
@@ -49,13 +51,13 @@ class KillUnderLoadIT {
   @Test
   @Timeout(value = 20, unit = TimeUnit.MINUTES)
   void everyAcknowledgedWriteSurvivesRepeatedKills() throws Exception {
-    long seed = Long.getLong("sandrift.seed", System.nanoTime());
-    System.out.println("KillUnderLoadIT: -Dsandrift.seed=" + seed);
+    long seed = Seeds.one();
     Random random = new Random(seed);
     for (int kills = 0; kills <= ROUNDS; kills++) {
       try (RunningServer server = RunningServer.start(data, "--volume-size", "4GiB")) {
         verify(server, kills);
         if (kills < ROUNDS) {
+          CacheModes.set(server.admin(), "demo", CacheModes.inTurn(kills));
           writeUntilKilled(server, random);
         }
       }

@@ -32,6 +32,7 @@ final class LoadSession {
   private final Server home;
   private final Sectors sectors;
   private final BlockDevice device;
+  private final boolean isWriteBack;
   private final Random random;
   private final TreeMap<Long, Request> underWay = new TreeMap<>();
   private long begun;
@@ -40,7 +41,8 @@ final class LoadSession {
   private long measuredFrom = System.nanoTime();
   private @Nullable AssertionError failure;
 
-  LoadSession(Server home, Sectors sectors, BlockDevice device, long seed) {
+  LoadSession(Server home, Sectors sectors, BlockDevice device, boolean isWriteBack, long seed) {
+    this.isWriteBack = isWriteBack;
     this.home = home;
     this.sectors = sectors;
     this.device = device;
@@ -57,6 +59,10 @@ final class LoadSession {
 
   BlockDevice device() {
     return device;
+  }
+
+  boolean isWriteBack() {
+    return isWriteBack;
   }
 
   boolean isAt(Server server) {
@@ -105,7 +111,7 @@ final class LoadSession {
           isDurable
               ? device.writeDurablyAsync(bytes(first), change.data())
               : device.writeAsync(bytes(first), change.data()),
-          () -> sectors.endChange(change, isDurable));
+          () -> sectors.endChange(change, isDurable || !isWriteBack));
     }
   }
 
@@ -120,7 +126,7 @@ final class LoadSession {
       follow(
           "unmap" + at(first, count),
           device.unmapAsync(bytes(first), bytes(count)),
-          () -> sectors.endChange(change, false));
+          () -> sectors.endChange(change, !isWriteBack));
     }
   }
 

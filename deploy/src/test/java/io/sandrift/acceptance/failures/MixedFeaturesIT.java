@@ -2,6 +2,7 @@ package io.sandrift.acceptance.failures;
 
 import io.sandrift.acceptance.Sandrift;
 import io.sandrift.acceptance.Tool;
+import io.sandrift.load.Seeds;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -11,7 +12,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,17 +20,11 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Mixes all features with restarts, old disks and an old catalog, and compares every byte with a
  * model. A seed chooses the steps, but not the servers' timing. A failure prints both.
- *
- * <pre>
- * -Dsandrift.mixed.seed=N      the first seed
- * -Dsandrift.mixed.seeds=200   how many to try
- * </pre>
  */
 @Tag("S12")
 @Tag("long")
 class MixedFeaturesIT {
-  private static final long FIRST = Long.getLong("sandrift.mixed.seed", 0);
-  private static final int SEEDS = Integer.getInteger("sandrift.mixed.seeds", 4);
+  private static final int SEEDS = 4;
 
   /** A cluster often waits for a lease to end, so several run side by side. */
   private static final int CLUSTERS = 4;
@@ -40,9 +34,7 @@ class MixedFeaturesIT {
   @Test
   void everyByteIsAsTheModelSays() throws Exception {
     List<Callable<String>> runs =
-        LongStream.range(FIRST, FIRST + SEEDS)
-            .mapToObj(seed -> (Callable<String>) () -> failureOf(seed))
-            .toList();
+        Seeds.stream(SEEDS).mapToObj(seed -> (Callable<String>) () -> failureOf(seed)).toList();
     List<String> failures = new ArrayList<>();
     ExecutorService threads = Executors.newFixedThreadPool(CLUSTERS);
     try {
@@ -67,7 +59,7 @@ class MixedFeaturesIT {
       return null;
     } catch (Exception | AssertionError e) {
       e.printStackTrace();
-      String failure = "-Dsandrift.mixed.seed=%d fails: %s%n%s".formatted(seed, e, steps.story());
+      String failure = "%s fails: %s%n%s".formatted(Seeds.options(seed), e, steps.story());
       System.out.println(failure);
       return failure;
     } finally {

@@ -54,6 +54,7 @@ final class MixedLoad implements AutoCloseable {
   private long requestsOfClosed;
   private boolean isRunning;
   private boolean maySync = true;
+  private boolean isOnlyWriteBack;
 
   MixedLoad(FragileCluster cluster, long seed) {
     this.cluster = cluster;
@@ -83,13 +84,15 @@ final class MixedLoad implements AutoCloseable {
   /** Logs in until it is that server's turn. */
   private LoadSession open(Server server, Sectors volume) {
     long seed = random.nextLong();
+    boolean isWriteBack = cluster.copies().isWriteBack(volume.volume());
     DeviceUrl url = cluster.group().url(volume.volume());
     return Awaitility.await("a session at " + server.id())
         .atMost(PATIENCE)
         .pollInterval(Duration.ofMillis(20))
         .ignoreExceptionsInstanceOf(IOException.class)
         .until(
-            () -> new LoadSession(server, volume, initiator.open(url), seed), this::keepIfAtHome);
+            () -> new LoadSession(server, volume, initiator.open(url), isWriteBack, seed),
+            this::keepIfAtHome);
   }
 
   private boolean keepIfAtHome(LoadSession session) {
@@ -102,7 +105,7 @@ final class MixedLoad implements AutoCloseable {
 
   private synchronized void step() {
     if (isRunning) {
-      sessions.forEach(session -> session.step(maySync));
+      active().forEach(session -> session.step(maySync));
     }
   }
 
@@ -113,6 +116,16 @@ final class MixedLoad implements AutoCloseable {
   /** No flush and no FUA from now on. */
   synchronized void stopSyncing() {
     maySync = false;
+  }
+
+  /** Lets the write-through volumes rest from now on, and returns the sessions that go on. */
+  synchronized List<LoadSession> keepOnlyWriteBack() {
+    isOnlyWriteBack = true;
+    return active();
+  }
+
+  private List<LoadSession> active() {
+    return sessions.stream().filter(session -> !isOnlyWriteBack || session.isWriteBack()).toList();
   }
 
   /** Starts no more requests, and waits for the requests in flight. */

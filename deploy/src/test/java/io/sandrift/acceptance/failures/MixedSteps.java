@@ -4,6 +4,7 @@ import static io.sandrift.acceptance.failures.RestorableCluster.SERVERS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.acceptance.CacheModes;
 import io.sandrift.client.BlockDevice;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -114,7 +115,9 @@ final class MixedSteps {
       int replicas = replicas();
       run(
           "volume create %s --size 2MiB --partitions 4 --stripe-unit 256KiB --replicas %d --open"
-              .formatted(name, replicas));
+                  .formatted(name, replicas)
+              + " --cache-mode "
+              + CacheModes.inTurn(seed / 2 + volumes.size()));
       write(add(name, replicas, new byte[BYTES]));
     }
   }

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.sandrift.acceptance.Ports;
 import io.sandrift.acceptance.RestartableNode;
+import io.sandrift.acceptance.SideBySide;
 import io.sandrift.acceptance.TestZooKeeper;
 import io.sandrift.acceptance.Tool;
 import io.sandrift.load.ensemble.Ensemble;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Two servers, whose data directories or ZooKeeper are put back from a backup, or lost. */
 @Tag("S12")
 @Tag("long")
+@SideBySide
 class OldDataIT {
   @TempDir private Path directory;
   private TestingServer zookeeper;
@@ -51,8 +53,8 @@ class OldDataIT {
     b = new RestartableNode(directory.resolve("b"), "b", zookeeper.getConnectString());
     RestartableNode.startAll(a, b);
     a.run("volume create db --size 4MiB --partitions 4 --replicas 2");
-    a.awaitWhole("db");
     write("db", 1);
+    a.awaitWhole("db");
   }
 
   @AfterEach

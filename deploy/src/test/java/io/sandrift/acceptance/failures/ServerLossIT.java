@@ -18,6 +18,7 @@ import io.sandrift.client.BlockDevice;
 import io.sandrift.client.DeviceUrl;
 import io.sandrift.client.Initiator;
 import io.sandrift.client.InitiatorOptions;
+import io.sandrift.load.Seeds;
 import io.sandrift.volume.catalog.VolumeName;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -47,7 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
  * printed, not asserted. The servers' logs are left in {@code target/server-loss}.
  *
  * <pre>
- * -Dsandrift.losses=200            how many; 10 by default
+ * -Dsandrift.losses=200            how many; one of each kind by default
  * -Dsandrift.seed=N                the losses of an earlier run
  * -Dsandrift.kinds=KILL,SIGSTOP    only these of {@link Loss}
  * -Dsandrift.patience=20           seconds that a step may take; 90 by default
@@ -59,8 +60,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class ServerLossIT {
 
-  private static final long SEED = Long.getLong("sandrift.seed", System.nanoTime());
-  private static final int LOSSES = Integer.getInteger("sandrift.losses", 10);
+  private static final long SEED = Seeds.one();
+  private static final int LOSSES = Integer.getInteger("sandrift.losses", Loss.values().length);
   private static final Path LOGS = Path.of("target", "server-loss");
   private static final int PIECE_BYTES = 64 << 10;
   private static final String COPIED = "sandrift_replica_copied_bytes_total";
@@ -79,14 +80,12 @@ class ServerLossIT {
 
   @BeforeAll
   static void start() throws Exception {
-    System.out.println("ServerLossIT: -Dsandrift.seed=" + SEED);
     pair = RunningCluster.startWith(FragileCluster.LOG_ROLES, 2, directory.resolve("pair"));
     copiesOfPair = new Copies(pair);
     copiesOfPair.createVolume("cold", 2);
     cluster = FragileCluster.start(directory.resolve("three"));
     cluster.running().sandrift("policy", "set", "default", "round-robin");
-    cluster.copies().createVolume("twice", 2);
-    cluster.copies().createVolume("thrice", 3);
+    cluster.copies().createOneOfEachMode();
     copiesOfPair.awaitWhole();
     overwriteCold(List.of(0), COLD.length);
   }
@@ -124,9 +123,7 @@ class ServerLossIT {
           reader.read((long) (i % 6) << 20, read);
           assertThat(read.array()).isEqualTo(written);
         }
-        Sandrift.run(
-                "snapshot", "create", "local:round-" + round, "--admin", running.server(1).admin())
-            .expectSuccess();
+        running.sandrift("snapshot", "create", "local:round-" + round);
       }
 
       assertThat(largestLocalShare("local")).as("a third are its primaries").isGreaterThan(0.6);
@@ -158,6 +155,8 @@ class ServerLossIT {
       load.stopSyncing();
       load.sessions().forEach(LoadSession::flush);
       load.awaitRequests(load.sessions(), 10);
+      // The syncs of durable writes would leave the power cut nothing to take.
+      load.awaitRequests(load.keepOnlyWriteBack(), 10);
 
       cluster.running().killAll();
       load.losePower();
@@ -287,7 +286,7 @@ class ServerLossIT {
     running.server(3).kill();
 
     String create = "volume create just-after --size 1GiB --replicas 2 --admin ";
-    Sandrift.run((create + running.server(1).admin()).split(" ")).expectSuccess();
+    Sandrift.call((create + running.server(1).admin()).split(" ")).expectSuccess();
 
     running.awaitOutput("volume show just-after", "Copies +2/2", Duration.ofSeconds(30));
   }

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.sandrift.acceptance.RawLogin;
 import io.sandrift.acceptance.RestartableNode;
+import io.sandrift.acceptance.SideBySide;
 import io.sandrift.acceptance.TestDisks;
 import io.sandrift.acceptance.TestZooKeeper;
 import io.sandrift.acceptance.Tool;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** One server whose ZooKeeper goes away. */
 @Tag("S12")
 @Tag("long")
+@SideBySide
 class WithoutZooKeeperIT {
 
   private static final int MIB = 1 << 20;

@@ -46,7 +46,7 @@ class ClientIT {
 
   @Test
   void infoReportsSizeAndThinProvisioning() throws Exception {
-    assertThat(Sandrift.run("client", "info", server.url(), "-o", "json").expectSuccess().output())
+    assertThat(Sandrift.call("client", "info", server.url(), "-o", "json").expectSuccess().output())
         .contains("\"sizeBytes\" : 1073741824")
         .contains("\"thin\" : true");
   }
@@ -64,7 +64,7 @@ class ClientIT {
 
   @Test
   void digestsAreUsedWhenTheyAreAskedFor() throws Exception {
-    assertThat(Sandrift.run("client", "info", server.url(), "--digests").expectSuccess().output())
+    assertThat(Sandrift.call("client", "info", server.url(), "--digests").expectSuccess().output())
         .contains("header CRC32C, data CRC32C");
   }
 
@@ -72,15 +72,15 @@ class ClientIT {
   @Tag("I11")
   void aDeadPortalInTheListIsSkipped() throws Exception {
     String url = server.url().replace("iscsi://", "iscsi://127.0.0.1:1,");
-    assertThat(Sandrift.run("client", "info", url).expectSuccess().output())
+    assertThat(Sandrift.call("client", "info", url).expectSuccess().output())
         .contains(server.portal());
   }
 
   @Test
   void anUnknownTargetIsReportedAsMissing() throws Exception {
-    Tool.Result result = Sandrift.run("client", "info", server.url() + "x/0");
+    Tool.Result result = Sandrift.call("client", "info", server.url() + "x/0");
     assertThat(result.exitCode()).isEqualTo(2);
-    result = Sandrift.run("client", "info", server.url("nothing"));
+    result = Sandrift.call("client", "info", server.url("nothing"));
     assertThat(result.exitCode()).isEqualTo(5);
     assertThat(result.output()).contains("there is no target");
   }

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.sandrift.acceptance.Metrics;
 import io.sandrift.acceptance.RunningCluster;
+import io.sandrift.acceptance.SideBySide;
 import io.sandrift.client.BlockDevice;
 import io.sandrift.client.DeviceUrl;
 import io.sandrift.client.Initiator;
@@ -15,7 +16,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("S1")
 @Timeout(300)
 @Tag("long")
+@SideBySide
 class MemoryIT {
 
   private static final String VOLUME = "memory";
@@ -57,8 +58,7 @@ class MemoryIT {
             2,
             directory);
     // With a second copy the requests would not pile up.
-    cluster.createVolume(
-        VOLUME, Map.of("sizeBytes", DEPTH * LENGTH, "partitions", 64, "replicas", 1));
+    cluster.createSingleCopy(VOLUME, DEPTH * LENGTH, 64);
     for (int i = 0; i < HOSTS; i++) {
       Initiator initiator = new Initiator(options(i));
       initiators.add(initiator);

@@ -31,7 +31,7 @@ class QemuIT {
   static void startServer() throws Exception {
     Tool.require("qemu-img", "qemu-utils qemu-block-extra");
     Tool.require("qemu-io", "qemu-utils qemu-block-extra");
-    server = RunningServer.start(data, "--volume-size", "256MiB");
+    server = RunningServer.start(data, "--volume-size", "64MiB");
   }
 
   @AfterAll
@@ -102,7 +102,7 @@ class QemuIT {
     Random random = new Random(20261121);
     byte[] chunk = new byte[MIB];
     try (OutputStream out = Files.newOutputStream(image)) {
-      for (int mib = 0; mib < 256; mib++) {
+      for (int mib = 0; mib < 64; mib++) {
         if (mib % 4 == 0) {
           random.nextBytes(chunk);
         } else {

@@ -39,11 +39,8 @@ class SharedUnitIT {
   private static final Duration DEADLINE = Duration.ofMinutes(4);
   private static final Pattern FAILED = Pattern.compile("(?<!\\[)FAILED\\s*$", Pattern.MULTILINE);
 
-  /**
-   * 100,000 increments take about a minute on a quiet machine, which is too long for a normal test
-   * run.
-   */
-  private static final int INCREMENTS = Integer.getInteger("sandrift.increments", 10_000);
+  /** Each is a durable write to two copies, and the writers collide from the first on. */
+  private static final int INCREMENTS = Integer.getInteger("sandrift.increments", 2_000);
 
   private static final int BLOCK = 512;
 

@@ -242,7 +242,8 @@ class AlertRulesIT {
   void aDiskHangsDuringAFlush() throws Exception {
     awaitSilence(HUNG);
     awaitSilence(AFTER_A_HANG);
-    try (BlockDevice volume = single("hung", MIB)) {
+    cluster.createVolume("hung", 1, 1, "cacheMode", "write-back");
+    try (BlockDevice volume = open("hung")) {
       // Writes are durable until the server has marked its cache as used.
       for (int at = 0; at < MIB; at += MIB / 16) {
         volume.write(at, ByteBuffer.wrap(DATA, 0, MIB / 16));
@@ -308,9 +309,7 @@ class AlertRulesIT {
     single("only", MIB).close();
     cluster.createVolume(
         "strict", Map.of("sizeBytes", MIB, "partitions", 16, "replicas", 2, "minInSync", 2));
-    await()
-        .atMost(SOON)
-        .until(() -> cluster.get(cluster.server(1), "/v1/volumes/strict").contains("\"whole\""));
+    cluster.awaitWhole("strict");
     awaitSilence(SERVER_LOST);
     Server lost = holderOf("only");
     lost.kill();
@@ -347,7 +346,7 @@ class AlertRulesIT {
     run("volume delete gone --yes --force");
     single("later", MIB).close();
     for (Server server : cluster.servers()) {
-      server.stop();
+      server.terminate();
     }
     cluster.zookeeper().stop();
     FaultyDisk.delete(live);
@@ -367,7 +366,7 @@ class AlertRulesIT {
 
   /** Creates a volume whose only copy is at one server, and mounts it. */
   private static BlockDevice single(String name, int sizeBytes) throws Exception {
-    cluster.createVolume(name, sizeBytes, 1);
+    cluster.createSingleCopy(name, sizeBytes, 1);
     return open(name);
   }
 

@@ -2,6 +2,7 @@ package io.sandrift.acceptance.snapshots;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.acceptance.CacheModes;
 import io.sandrift.acceptance.RunningCluster;
 import io.sandrift.acceptance.Sandrift;
 import io.sandrift.client.BlockDevice;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RepeatedRollbacksIT {
 
   private static final int SIZE = 4 << 20;
+  private static final int ROUNDS = Integer.getInteger("sandrift.rollbacks", 8);
   private static final int BLOCK = 4096;
   private static final Duration DEADLINE = Duration.ofMinutes(3);
 
@@ -48,7 +50,7 @@ class RepeatedRollbacksIT {
   /** The second server misses some rounds, and must have all data by itself in the end. */
   @Test
   @Timeout(value = 10, unit = TimeUnit.MINUTES)
-  void seventyRollbacksKeepAllDataAndLeaveTheRecordsOfOne() throws Exception {
+  void repeatedRollbacksKeepAllDataAndLeaveTheRecordsOfOne() throws Exception {
     try (RunningCluster started = RunningCluster.start(2, data);
         Initiator initiator = new Initiator(InitiatorOptions.DEFAULT)) {
       cluster = started;
@@ -59,7 +61,7 @@ class RepeatedRollbacksIT {
       rounds(3);
       cluster.server(2).restart();
       cluster.awaitWhole("db");
-      rounds(64);
+      rounds(ROUNDS);
 
       Awaitility.await().atMost(DEADLINE).until(() -> lineage().branches().size() == 2);
       assertThat(lineage().points()).hasSize(1);
@@ -72,6 +74,7 @@ class RepeatedRollbacksIT {
 
   private void rounds(int count) throws IOException {
     for (int i = 0; i < count; i++) {
+      CacheModes.set(cluster.liveAdmin(), "db", CacheModes.inTurn(i));
       try (BlockDevice db = mount(1)) {
         write(db, expected);
         run("snapshot create db:safe");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.sandrift.acceptance.CacheModes;
 import io.sandrift.acceptance.FaultyDisk;
 import io.sandrift.acceptance.OpenApiCheck;
 import io.sandrift.acceptance.RunningCluster;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What an administrator does with snapshots, at two servers; then one of them fails. */
 @Tag("S11")
@@ -157,10 +159,12 @@ class SnapshotCommandsIT {
     }
   }
 
-  @Test
+  @ParameterizedTest
+  @ValueSource(strings = {CacheModes.WRITE_THROUGH, CacheModes.WRITE_BACK})
   @Order(4)
   @Tag("main-path")
-  void aRollbackIsUndoneByTheSnapshotThatItNames() throws Exception {
+  void aRollbackIsUndoneByTheSnapshotThatItNames(String mode) throws Exception {
+    CacheModes.set(cluster.liveAdmin(), "db", mode);
     write("db", MIB, MIB, 3);
     JsonNode answer = json("snapshot rollback db:monday --force");
     assertDescribed("post", "/v1/snapshots/{snapshot}/rollback", answer);

@@ -9,6 +9,7 @@ import io.sandrift.acceptance.RunningCluster.Server;
 import io.sandrift.client.BlockDevice;
 import io.sandrift.client.Initiator;
 import io.sandrift.client.InitiatorOptions;
+import io.sandrift.load.Seeds;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.partition.PartitionEntry;
 import java.io.IOException;
@@ -50,7 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class SnapshotFaultsIT {
 
-  private static final long SEED = Long.getLong("sandrift.seed", System.nanoTime());
+  private static final long SEED = Seeds.one();
   private static final int LOSSES = Integer.getInteger("sandrift.losses", 3);
   private static final List<Loss> KINDS =
       List.of(
@@ -76,10 +77,8 @@ class SnapshotFaultsIT {
 
   @BeforeAll
   static void start() throws Exception {
-    System.out.println("SnapshotFaultsIT: -Dsandrift.seed=" + SEED);
     cluster = FragileCluster.start(directory);
-    cluster.copies().createVolume("twice", 2);
-    cluster.copies().createVolume("thrice", 3);
+    cluster.copies().createOneOfEachMode();
     cluster.copies().awaitWhole();
     Duration second = Duration.ofSeconds(1);
     initiator =
@@ -148,6 +147,8 @@ class SnapshotFaultsIT {
   @Test
   @Order(3)
   void aSnapshotThatWasAnsweredSurvivesAPowerCutOfAll() throws Exception {
+    // Durable writes after the snapshot would sync it, even if it had not been synced.
+    cluster.copies().setWriteBack("twice");
     cluster.copies().awaitWhole();
     for (Server server : cluster.servers()) {
       cluster.disk(server).cacheWrites();

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.sandrift.acceptance.CacheModes;
 import io.sandrift.acceptance.GroupAddress;
 import io.sandrift.acceptance.RawLogin;
 import io.sandrift.acceptance.RunningCluster;
@@ -36,6 +37,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Published snapshots, clones and rollbacks as initiators see them, through two servers that take
@@ -66,7 +69,7 @@ class SnapshotTargetsIT {
     group = new GroupAddress(directory);
     cluster = RunningCluster.startCuttable(List.of(), group::environment, 2, directory);
     send("PUT", "/policies/default", Map.of("policy", "round-robin", "link", "redirect"));
-    cluster.createVolume("db", BYTES);
+    cluster.createVolume("db", BYTES, 8);
     qemuIo("db", "write -P 1 0 16m");
     takeAndPublish("db:monday");
     qemuIo("db", "write -P 2 0 16m");
@@ -153,12 +156,15 @@ class SnapshotTargetsIT {
     }
   }
 
-  @Test
+  @ParameterizedTest
+  @ValueSource(strings = {CacheModes.WRITE_THROUGH, CacheModes.WRITE_BACK})
   @Tag("main-path")
-  void aCloneIsWrittenAtOnceThroughAnotherServerAndChangesNothingElse() throws Exception {
-    send("POST", "/volumes", Map.of("name", "test", "from", "db:monday"));
+  void aCloneIsWrittenAtOnceThroughAnotherServerAndChangesNothingElse(String mode)
+      throws Exception {
+    String clone = "test-" + mode;
+    send("POST", "/volumes", Map.of("name", clone, "from", "db:monday", "cacheMode", mode));
 
-    qemuIo("test", "write -P 3 0 8m", "read -P 3 0 8m", "read -P 1 8m 8m");
+    qemuIo(clone, "write -P 3 0 8m", "read -P 3 0 8m", "read -P 1 8m 8m");
 
     qemuIo("db", "read -P 2 0 16m");
     run("qemu-io", "-r", "-f", "raw", "-c", "read -P 1 0 16m", url("db:monday"));
@@ -204,15 +210,17 @@ class SnapshotTargetsIT {
     }
   }
 
-  @Test
-  void aVolumeThatWasRolledBackIsReadAndCopiedWithinAsItWas() throws Exception {
-    send("POST", "/volumes", Map.of("name", "copied", "from", "db:monday"));
-    send("POST", "/snapshots", Map.of("names", List.of("copied:past")));
-    qemuIo("copied", "write -P 4 0 8m");
+  @ParameterizedTest
+  @ValueSource(strings = {CacheModes.WRITE_THROUGH, CacheModes.WRITE_BACK})
+  void aVolumeThatWasRolledBackIsReadAndCopiedWithinAsItWas(String mode) throws Exception {
+    String clone = "copied-" + mode;
+    send("POST", "/volumes", Map.of("name", clone, "from", "db:monday", "cacheMode", mode));
+    send("POST", "/snapshots", Map.of("names", List.of(clone + ":past")));
+    qemuIo(clone, "write -P 4 0 8m");
 
-    send("POST", "/snapshots/copied:past/rollback?force=true", Map.of());
+    send("POST", "/snapshots/" + clone + ":past/rollback?force=true", Map.of());
 
-    qemuIo("copied", "read -P 1 0 16m");
+    qemuIo(clone, "read -P 1 0 16m");
     // A copy command is BUSY until the server has reopened its internal nexus.
     await()
         .atMost(PATIENCE)
@@ -225,7 +233,7 @@ class SnapshotTargetsIT {
                             "-V",
                             "-t",
                             "SCSI.ExtendedCopy.Simple",
-                            url("copied")))
+                            url(clone)))
                     .doesNotContain("[SKIPPED]")
                     .containsPattern("tests +1 +1 +1 +0"));
   }

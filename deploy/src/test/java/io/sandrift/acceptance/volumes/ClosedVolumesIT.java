@@ -2,6 +2,7 @@ package io.sandrift.acceptance.volumes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.acceptance.Metrics;
 import io.sandrift.acceptance.Rot;
 import io.sandrift.acceptance.RunningCluster;
 import io.sandrift.acceptance.RunningCluster.Server;
@@ -63,9 +64,7 @@ class ClosedVolumesIT {
         Awaitility.await()
             .atMost(SOON)
             .untilAsserted(
-                () ->
-                    assertThat(cluster.get(server, "/metrics"))
-                        .containsPattern("(?m)^sandrift_volumes_open\\S* 0"));
+                () -> assertThat(Metrics.sum(server.admin(), "sandrift_volumes_open")).isZero());
       }
     }
   }

@@ -197,11 +197,24 @@ class QosIT {
     awaitCause("network", "server-1 and server-2");
   }
 
-  /** Full of data, in a class of its name, with a partition at each server. */
+  /**
+   * Full of data, in a class of its name, with a partition at each server and no second copy to
+   * read.
+   */
   private static void volume(String name) throws Exception {
     cluster.createVolume(
         name,
-        Map.of("sizeBytes", 2 * MIB, "partitions", 2, "multipath", true, "serviceClass", name));
+        Map.of(
+            "sizeBytes",
+            2 * MIB,
+            "partitions",
+            2,
+            "replicas",
+            1,
+            "multipath",
+            true,
+            "serviceClass",
+            name));
     byte[] data = new byte[MIB];
     Arrays.fill(data, (byte) 1);
     try (BlockDevice device = open(name, 1)) {

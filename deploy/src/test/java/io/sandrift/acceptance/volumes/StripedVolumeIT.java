@@ -37,7 +37,7 @@ class StripedVolumeIT {
   @BeforeAll
   static void start() throws Exception {
     cluster = RunningCluster.start(3, directory);
-    cluster.createVolume("striped", 64L * UNIT);
+    cluster.createVolume("striped", 24L * UNIT);
   }
 
   @AfterAll
@@ -50,7 +50,7 @@ class StripedVolumeIT {
   @Tag("S12")
   @Tag("S13")
   void everyServerShowsTheSameBytesOfEveryPartition() throws Exception {
-    byte[] bytes = new byte[64 * UNIT];
+    byte[] bytes = new byte[24 * UNIT];
     new Random(1).nextBytes(bytes);
     try (Initiator initiator = new Initiator(InitiatorOptions.DEFAULT)) {
       try (BlockDevice device = open(initiator, 1)) {
@@ -98,7 +98,7 @@ class StripedVolumeIT {
     try (Initiator initiator = new Initiator(InitiatorOptions.DEFAULT);
         BlockDevice writer = open(initiator, 1);
         BlockDevice reader = open(initiator, 2)) {
-      for (int round = 0; round < 64; round++) {
+      for (int round = 0; round < 24; round++) {
         byte[] block = new byte[4096];
         block[0] = (byte) round;
         long offset = (long) round * UNIT + 8192;

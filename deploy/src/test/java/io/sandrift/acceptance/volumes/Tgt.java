@@ -28,7 +28,7 @@ final class Tgt implements AutoCloseable {
   /** Starts tgt; disk number n, from 1 on, is the n-th file. */
   static Tgt start(Path directory, List<Path> disks) throws Exception {
     Files.createDirectories(Path.of("/var/run/tgtd"));
-    // Another program may take the free port in the meantime; then the next port is tried.
+    // Another tgtd may have the control number; then the next one is tried.
     for (int attempt = 1; ; attempt++) {
       int port = Ports.next();
       String control = Long.toString(1000 + (ProcessHandle.current().pid() * 7 + attempt) % 30000);
@@ -97,10 +97,8 @@ final class Tgt implements AutoCloseable {
 
   @Override
   public void close() throws Exception {
-    process.destroy();
-    if (!process.waitFor(5, TimeUnit.SECONDS)) {
-      process.destroyForcibly().waitFor(10, TimeUnit.SECONDS);
-    }
+    // tgtd ignores SIGTERM while it has a target.
+    process.destroyForcibly().waitFor(10, TimeUnit.SECONDS);
     Files.deleteIfExists(Path.of("/var/run/tgtd/socket." + control));
     Files.deleteIfExists(Path.of("/var/run/tgtd/socket." + control + ".lock"));
   }

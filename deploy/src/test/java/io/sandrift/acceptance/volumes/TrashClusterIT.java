@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.sandrift.acceptance.RunningCluster;
 import io.sandrift.acceptance.Sandrift;
+import io.sandrift.acceptance.SideBySide;
 import io.sandrift.client.BlockDevice;
 import io.sandrift.client.DeviceUrl;
 import io.sandrift.client.Initiator;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The trash and independent clones while servers are away. */
 @Tag("S11")
 @Tag("long")
+@SideBySide
 class TrashClusterIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final int MIB = 1 << 20;
@@ -35,7 +37,7 @@ class TrashClusterIT {
       throws Exception {
     try (RunningCluster cluster =
         RunningCluster.start(2, data, "--zookeeper-session-timeout", "4s")) {
-      cluster.createVolume("db", Map.of("sizeBytes", 8 * MIB, "partitions", 32));
+      cluster.createSingleCopy("db", 8 * MIB, 32);
       run(cluster, 0, "volume delete db --yes");
       cluster.killAll();
       cluster.zookeeper().restart();

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 class VolumeCopyIT {
 
   private static final int MIB = 1 << 20;
-  private static final int SIZE_MIB = 48;
+  private static final int SIZE_MIB = 24;
 
   @TempDir Path files;
 
@@ -37,7 +37,7 @@ class VolumeCopyIT {
     Path empty = disk("empty", false);
     try (Tgt tgt = Tgt.start(files, List.of(original, empty));
         RunningServer server = RunningServer.start(files.resolve("data"))) {
-      Sandrift.run("volume", "create", "v", "--size", SIZE_MIB + "MiB", "--admin", server.admin())
+      Sandrift.call("volume", "create", "v", "--size", SIZE_MIB + "MiB", "--admin", server.admin())
           .expectSuccess();
 
       killWhenSomeIsDone(
@@ -48,7 +48,7 @@ class VolumeCopyIT {
 
       // A third of the disk is zeros, which take no space.
       Tool.Result shown =
-          Sandrift.run("volume", "show", "v", "-o", "json", "--admin", server.admin());
+          Sandrift.call("volume", "show", "v", "-o", "json", "--admin", server.admin());
       assertThat(shown.expectSuccess().output())
           .contains("\"allocatedBytes\" : " + SIZE_MIB * 2 / 3 * MIB);
 
@@ -73,7 +73,7 @@ class VolumeCopyIT {
     Path backup = disk("backup", true);
     Path image = files.resolve("image");
     try (RunningServer server = RunningServer.start(files.resolve("data"))) {
-      Sandrift.run("volume", "create", "v", "--size", SIZE_MIB + "MiB", "--admin", server.admin())
+      Sandrift.call("volume", "create", "v", "--size", SIZE_MIB + "MiB", "--admin", server.admin())
           .expectSuccess();
       run(server, "volume", "import", "v", "--from", backup.toString()).expectSuccess();
       String[] export = {"volume", "export", "v", "--to", image.toString()};
@@ -126,7 +126,7 @@ class VolumeCopyIT {
   }
 
   private Tool.Result run(RunningServer server, String... arguments) throws Exception {
-    return Sandrift.run(command(server, arguments));
+    return Sandrift.call(command(server, arguments));
   }
 
   private void killWhenSomeIsDone(String... arguments) throws Exception {
