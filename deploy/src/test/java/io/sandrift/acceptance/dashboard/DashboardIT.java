@@ -186,7 +186,7 @@ class DashboardIT {
     doBoth("delete-snapshot");
 
     dashboard.open("/volumes/clicked/replicas");
-    doBoth("replicas", "replicas=2");
+    doBoth("replicas", "replicas=3");
     doBoth("delete-volume", "typed=clicked", "withSnapshots=true");
 
     dashboard.open("/history?volume=clicked");
