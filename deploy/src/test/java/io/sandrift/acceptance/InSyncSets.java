@@ -98,8 +98,14 @@ public final class InSyncSets implements AutoCloseable {
     return true;
   }
 
-  /** The partitions of all volumes that have had replicas. */
-  public List<PartitionEntry> entries() throws Exception {
+  /** Whether a server is alone in the set of a partition that has other replicas. */
+  boolean hasALastCopy(String server) throws Exception {
+    return entries().stream()
+        .filter(PartitionEntry::isReplicated)
+        .anyMatch(entry -> entry.inSync().equals(List.of(new ServerId(server))));
+  }
+
+  private List<PartitionEntry> entries() throws Exception {
     return maps().stream().flatMap(map -> map.entries().stream()).toList();
   }
 

@@ -123,6 +123,31 @@ public final class RestartableNode implements AutoCloseable {
     awaitGone(this);
   }
 
+  /** As {@link #stop}, at a moment when the others have all of this server's replicated data. */
+  public void stopSpare() throws Exception {
+    stopSpare(this::stop);
+  }
+
+  /**
+   * The same with another way to stop. A disk's drain, or a busy machine, may take another copy out
+   * of its set at any time. Then this server starts again, and lets that copy catch up first.
+   */
+  public void stopSpare(Runnable stop) throws Exception {
+    for (int attempt = 1; ; attempt++) {
+      try (InSyncSets before = new InSyncSets(zookeeper)) {
+        before.awaitAllWhole();
+      }
+      stop.run();
+      try (InSyncSets after = new InSyncSets(zookeeper)) {
+        if (!after.hasALastCopy(id)) {
+          return;
+        }
+      }
+      assertThat(attempt).as("the stops that left %s alone in a set", id).isLessThan(5);
+      start();
+    }
+  }
+
   /** Waits until the running servers have taken one that is off out of their sets. */
   public void awaitGone(RestartableNode off) {
     try (InSyncSets sets = new InSyncSets(zookeeper)) {

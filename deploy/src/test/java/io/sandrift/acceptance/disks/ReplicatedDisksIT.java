@@ -106,14 +106,14 @@ class ReplicatedDisksIT {
     TestDisks.copy(b.disks().resolve("d2"), directory.resolve("backup"));
     startBoth();
     write(2);
-    b.stop();
+    b.stopSpare();
     Files.move(b.disks().resolve("d2"), directory.resolve("lost"));
     Files.move(directory.resolve("backup"), b.disks().resolve("d2"));
     b.start();
 
     a.eventually("cluster alerts", "DiskRestored.*b:d2");
     a.awaitWhole("db");
-    a.close();
+    a.stopSpare();
     b.awaitData("db", 2);
   }
 
@@ -121,29 +121,29 @@ class ReplicatedDisksIT {
   void theDisksOutliveTheSystemDisk() throws Exception {
     a.run("volume create single --size 4MiB --partitions 4 --replicas 1");
     assertThat(a.qemu("single", "write -P 7 0 4M")).isTrue();
-    b.stop();
+    b.stopSpare();
     Files.move(b.data, directory.resolve("lost"));
     b.start();
 
     a.awaitData("single", 7);
     a.awaitWhole("db");
-    a.close();
+    a.stopSpare();
     b.awaitData("db", 1);
   }
 
   @Test
   void theDisksOutliveASecondSystemDiskAfterTheFirstWasReplaced() throws Exception {
     String first = DiskLabel.read(b.disks().resolve("d1")).orElseThrow().dataId().toString();
-    b.stop();
+    b.stopSpare();
     Files.move(b.data, directory.resolve("lost"));
     b.with(ServerSettings.STORE_REPLACES, first).start();
     a.awaitWhole("db");
-    b.stop();
+    b.stopSpare();
     Files.move(b.data, directory.resolve("lost-again"));
     b.with(ServerSettings.STORE_REPLACES, "").start();
 
     a.awaitWhole("db");
-    a.close();
+    a.stopSpare();
     b.awaitData("db", 1);
   }
 
@@ -184,7 +184,7 @@ class ReplicatedDisksIT {
     a.awaitData("db", 2);
     a.eventually("disk list", "b +d1 .*drained");
     a.awaitWhole("db");
-    a.close();
+    a.stopSpare();
     b.awaitData("db", 2);
   }
 
@@ -247,10 +247,13 @@ class ReplicatedDisksIT {
   private void moveUnknownToAllCatalogs() throws Exception {
     // During a slow stop, b would save that a went on alone, and then lead nothing after its
     // recovery.
-    wayOfB.cut();
-    b.close();
-    wayOfB.mend();
-    a.awaitGone(b);
+    b.stopSpare(
+        () -> {
+          wayOfB.cut();
+          b.close();
+          wayOfB.mend();
+          a.awaitGone(b);
+        });
     a.run("disk drain a:d1");
     TestDisks.awaitEmpty(a.admin, "a", "d1");
     a.close();
@@ -300,7 +303,7 @@ class ReplicatedDisksIT {
     a.run("volume create single --size 4MiB --partitions 4 --replicas 1");
     assertThat(a.qemu("single", "write -P 7 0 4M")).isTrue();
     String first = DiskLabel.read(b.disks().resolve("d1")).orElseThrow().dataId().toString();
-    b.stop();
+    b.stopSpare();
     Files.move(b.data, directory.resolve("lost"));
 
     b.with(ServerSettings.STORE_REPLACES, first).start();
@@ -310,7 +313,7 @@ class ReplicatedDisksIT {
 
   @Test
   void aMissingDiskIsAwaitedWithoutAnAlertDuringAMaintenance() throws Exception {
-    b.stop();
+    b.stopSpare();
     b.with(ServerSettings.REPLICATION_REBUILD_AFTER, "1s").start();
     a.awaitWhole("db");
     a.run("server maintenance b --for 1h --no-move-data");

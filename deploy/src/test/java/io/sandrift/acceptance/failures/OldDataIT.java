@@ -85,7 +85,7 @@ class OldDataIT {
     assertThat(a.run("volume recover single --from b --accept-loss --yes")).contains("stale");
     a.awaitData("single", 1);
     a.awaitWhole("db");
-    a.close();
+    a.stopSpare();
     b.awaitData("db", 2);
   }
 
@@ -143,7 +143,7 @@ class OldDataIT {
     a.eventually("volume map db --partitions", "b empty");
     a.run("volume recover db --from a --accept-loss --yes");
     a.awaitWhole("db");
-    a.close();
+    a.stopSpare();
     b.awaitData("db", 2);
   }
 
@@ -157,13 +157,13 @@ class OldDataIT {
     }
 
     assertThat(a.run("volume show db")).contains("every partition has 2 copies in sync");
-    a.close();
+    a.stopSpare();
     b.awaitData("db", 1);
   }
 
   @Test
   void aStaleServerWaitsWithAnOldZooKeeperAndTheRecoveryKeepsTheNewestData() throws Exception {
-    a.stop();
+    a.stopSpare();
     assertThat(b.qemu("db", "write -P 1 0 64k")).isTrue();
     b.close();
     backUpZooKeeper();
@@ -262,7 +262,7 @@ class OldDataIT {
     b.start();
     a.eventually("cluster alerts", "DiskRestored.*given up");
     a.awaitWhole("db");
-    a.close();
+    a.stopSpare();
     b.awaitData("db", 2);
   }
 
@@ -300,7 +300,7 @@ class OldDataIT {
 
   /** Returns with both copies in sync. */
   private void backUpBAndWrite(int pattern) throws Exception {
-    b.stop();
+    b.stopSpare();
     backUp(b.data);
     b.start();
     write("db", pattern);
@@ -308,7 +308,7 @@ class OldDataIT {
   }
 
   private void stopAfterBWentOnAlone() throws Exception {
-    a.stop();
+    a.stopSpare();
     await().atMost(Duration.ofMinutes(1)).until(() -> b.qemu("db", "write -P 2 0 4M"));
     b.close();
   }

@@ -16,9 +16,7 @@ import io.sandrift.client.DeviceUrl;
 import io.sandrift.client.Initiator;
 import io.sandrift.client.InitiatorOptions;
 import io.sandrift.load.json.Json;
-import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.settings.ServerSettings;
-import io.sandrift.volume.partition.PartitionEntry;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -121,24 +119,10 @@ final class RestorableCluster implements AutoCloseable {
     }
   }
 
-  /**
-   * Stops a server at a moment when the others have all of its replicated data. A disk's drain, or
-   * a busy machine, may take another copy out of its set at any time.
-   */
+  /** Stops a server whose data the others have. They don't miss it while the volumes are closed. */
   void stopSpare(String id) throws Exception {
-    for (int attempt = 1; ; attempt++) {
-      awaitAllInSync();
-      stop(id);
-      try (InSyncSets sets = new InSyncSets(zookeeper.getConnectString())) {
-        if (sets.entries().stream()
-            .filter(PartitionEntry::isReplicated)
-            .noneMatch(entry -> entry.inSync().equals(List.of(new ServerId(id))))) {
-          return;
-        }
-      }
-      assertThat(attempt).as("the stops that left %s alone in a set", id).isLessThan(5);
-      start(id);
-    }
+    running.remove(node(id));
+    node(id).stopSpare(node(id)::close);
   }
 
   /** A server that stops then stays in its sets, since it has nothing to hand over. */
@@ -149,11 +133,6 @@ final class RestorableCluster implements AutoCloseable {
           .untilAsserted(
               () -> assertThat(Metrics.sum(node.admin, "sandrift_volumes_open")).isZero());
     }
-  }
-
-  private void stop(String id) {
-    running.remove(node(id));
-    node(id).close();
   }
 
   void start(String id) throws Exception {

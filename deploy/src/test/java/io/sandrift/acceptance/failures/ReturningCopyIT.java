@@ -37,7 +37,7 @@ class ReturningCopyIT {
         a.run("volume create " + volume + " --size 32MiB --partitions 2 --replicas 2");
         assertThat(a.qemu(volume, "write -P 1 0 6M")).isTrue();
       }
-      b.stop();
+      b.stopSpare();
       assertThat(a.qemu("big", "write -P 2 0 32M")).isTrue();
       b.start();
       a.eventually("volume show big", "b has no room for them");
