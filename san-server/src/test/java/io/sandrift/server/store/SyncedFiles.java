@@ -5,6 +5,8 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -43,9 +45,12 @@ final class SyncedFiles extends AbstractEventListener {
 
   @Override
   public synchronized void onFileWriteFinish(FileOperationInfo info) {
+    // RocksDB reads two clocks for a start and a duration. If its thread is preempted between them,
+    // their sum lies after the beginning of the next sync.
+    long now = ChronoUnit.NANOS.between(Instant.EPOCH, Instant.now());
     writes
         .computeIfAbsent(nameOf(info), missing -> new ArrayList<>())
-        .add(new Write(info.getStartTimestamp() + info.getDuration(), info.getLength()));
+        .add(new Write(now, info.getLength()));
     synced.putIfAbsent(nameOf(info), 0L);
   }
 
