@@ -13,7 +13,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /** A disk on a session of Sandrift's own initiator engine. Safe for all threads. */
 final class IscsiBlockDevice implements BlockDevice {
@@ -27,6 +29,8 @@ final class IscsiBlockDevice implements BlockDevice {
   /** The command's field for the number of blocks has eight bits. */
   private static final int MAX_COMPARE_BLOCKS = 255;
 
+  private static final int MEDIUM_ERROR = 0x03;
+  private static final int ILLEGAL_REQUEST = 0x05;
   private static final int MISCOMPARE = 0x0e;
   private static final int UNMAP_HEADER_BYTES = 8;
   private static final int UNMAP_DESCRIPTOR_BYTES = 16;
@@ -42,7 +46,10 @@ final class IscsiBlockDevice implements BlockDevice {
   /** Whether a change has ever been sent that may be cached. */
   private volatile boolean hasChanged;
 
-  /** The flushes that no caller asked for. The caller's next flush reports their failure. */
+  /** Whether the capacity is to be read again, once a flush has been decided. */
+  private final AtomicBoolean isSizeInDoubt = new AtomicBoolean();
+
+  /** The flushes that no caller asked for. The caller's next flush reports a loss that they met. */
   private final AtomicReference<CompletableFuture<Void>> ownFlushes =
       new AtomicReference<>(completedFuture(null));
 
@@ -63,9 +70,23 @@ final class IscsiBlockDevice implements BlockDevice {
    * it of lost writes. So a flush asks for those first.
    */
   private void flushAndMeasure() {
-    CompletableFuture<Void> flushed = hasChanged ? synchronizeCache() : completedFuture(null);
+    if (!hasChanged) {
+      measureAnew();
+      return;
+    }
+    isSizeInDoubt.set(true);
+    CompletableFuture<?> flushed =
+        synchronizeCache()
+            .exceptionallyCompose(
+                failure ->
+                    hasSenseKey(failure, MEDIUM_ERROR)
+                        ? CompletableFuture.failedFuture(failure)
+                        : completedFuture(null));
     ownFlushes.updateAndGet(earlier -> CompletableFuture.allOf(earlier, flushed));
-    flushed.whenComplete((done, failure) -> measureAnew());
+  }
+
+  private static boolean hasSenseKey(@Nullable Throwable failure, int key) {
+    return failure instanceof ScsiException refusal && refusal.senseKey() == key;
   }
 
   /** Reads the capacity again, after the target has reported a change. */
@@ -191,7 +212,7 @@ final class IscsiBlockDevice implements BlockDevice {
     CompletableFuture<Boolean> outcome = new CompletableFuture<>();
     request.outcome.whenComplete(
         (done, failure) -> {
-          if (failure instanceof ScsiException refusal && refusal.senseKey() == MISCOMPARE) {
+          if (hasSenseKey(failure, MISCOMPARE)) {
             outcome.complete(false);
           } else if (failure != null) {
             outcome.completeExceptionally(failure);
@@ -240,16 +261,27 @@ final class IscsiBlockDevice implements BlockDevice {
 
   @Override
   public CompletableFuture<Void> flushAsync() {
-    CompletableFuture<Void> flushed = synchronizeCache();
+    CompletableFuture<Void> earlier = ownFlushes.get();
+    CompletableFuture<?> flushed = synchronizeCache();
     return flushed
         .handle((done, failure) -> ownFlushes.getAndSet(completedFuture(null)))
-        .thenCompose(own -> CompletableFuture.allOf(own, flushed));
+        .thenCompose(own -> CompletableFuture.allOf(earlier, own, flushed));
   }
 
-  private CompletableFuture<Void> synchronizeCache() {
+  private CompletableFuture<Integer> synchronizeCache() {
     ScsiRequest request = ScsiRequest.plain(Cdb.synchronizeCache(), deadline(options));
+    request.outcome.whenComplete(
+        (done, failure) -> {
+          boolean isDecided =
+              failure == null
+                  || hasSenseKey(failure, MEDIUM_ERROR)
+                  || hasSenseKey(failure, ILLEGAL_REQUEST);
+          if (isDecided && isSizeInDoubt.getAndSet(false)) {
+            measureAnew();
+          }
+        });
     session.submit(request);
-    return request.outcome.thenAccept(nothing -> {});
+    return request.outcome;
   }
 
   @Override

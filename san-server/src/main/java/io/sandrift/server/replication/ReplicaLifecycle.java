@@ -307,7 +307,7 @@ final class ReplicaLifecycle {
   private void grow(PartitionEntry grown, LineageStorage store) {
     PartitionLedger ledger = store.ledger().partition(number);
     isBusy = true;
-    ReplicaRecord record = new ReplicaRecord(grown.epoch(), grown.epoch(), false);
+
     Runnable change =
         () -> {
           FaultPoint.reach(context.self(), "growing");
@@ -315,13 +315,19 @@ final class ReplicaLifecycle {
         };
     grownEpoch = grown.epoch();
     Runnable save =
-        () -> store.syncs().ask(isDone -> ledger.save(record, () -> context.loop().soon(change)));
-    store.ledger().whenDirty(isDirty -> context.loop().soon(isDirty ? save : this::resume));
+        () -> {
+          boolean isUnsure = !store.home().disk().store().isHealthy();
+          ReplicaRecord record = new ReplicaRecord(grown.epoch(), grown.epoch(), isUnsure);
+          ledger.save(record, () -> context.loop().soon(change));
+        };
+    Runnable sync = () -> store.syncs().ask(isDone -> save.run());
+    store.ledger().whenDirty(isDirty -> context.loop().soon(isDirty ? sync : this::resume));
   }
 
   /** Whether ZooKeeper may call the partition replicated while its gate still takes writes. */
   boolean isGrowing() {
-    return partition == null && entry.epoch() <= grownEpoch;
+    return partition == null
+        && (entry.epoch() < grownEpoch || (entry.epoch() == grownEpoch && entry.isReplicated()));
   }
 
   void handOver(ServerId to) {

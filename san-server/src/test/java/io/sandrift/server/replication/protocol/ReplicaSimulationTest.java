@@ -1,6 +1,5 @@
 package io.sandrift.server.replication.protocol;
 
-
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

@@ -30,6 +30,9 @@ final class SimulatedServer implements ReplicaEnvironment {
 
   int idleSyncs;
 
+  /** Whether a single copy here takes writes that no replica sees. */
+  boolean isBypassed;
+
   /** Until this time the volume is closed here, and has no replicas. */
   long opensAt;
 
@@ -126,7 +129,7 @@ final class SimulatedServer implements ReplicaEnvironment {
   }
 
   IdleSync newIdleSync(PartitionId partition) {
-    return new IdleSync(new SimulatedIdleSync(world, this, copy(partition)), () -> false);
+    return new IdleSync(new SimulatedIdleSync(world, this, copy(partition)), () -> isBypassed);
   }
 
   boolean isUp() {

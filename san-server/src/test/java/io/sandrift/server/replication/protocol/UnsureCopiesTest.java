@@ -37,6 +37,15 @@ class UnsureCopiesTest {
   }
 
   @Test
+  void noCopyBecomesCleanWhileWritesBypassTheReplicas() {
+    scene.a.isBypassed = true;
+
+    aCopyIsIdleBeforeAPowerCut(scene);
+
+    assertThat(scene.disk(scene.a).record().isUnsure()).isTrue();
+  }
+
+  @Test
   void anUnsureCopyLeadsAfterTheWaitAndCountsALoss() {
     scene.write(scene.a);
     cutBoth(scene);
