@@ -501,6 +501,11 @@
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables>
               <sandrift.version>${project.version}</sandrift.version>
+              <!-- For the classes with @SideBySide. -->
+              <junit.jupiter.execution.parallel.enabled>true</junit.jupiter.execution.parallel.enabled>
+              <junit.jupiter.execution.parallel.config.strategy>fixed</junit.jupiter.execution.parallel.config.strategy>
+              <junit.jupiter.execution.parallel.config.fixed.parallelism>3</junit.jupiter.execution.parallel.config.fixed.parallelism>
+              <junit.jupiter.execution.parallel.config.fixed.max-pool-size>3</junit.jupiter.execution.parallel.config.fixed.max-pool-size>
             </systemPropertyVariables>
           </configuration>
           <executions>

@@ -60,7 +60,7 @@ install_programs() {
   local package missing=() as_root=() packages=(
     openssl cryptsetup-bin libiscsi-bin qemu-utils qemu-block-extra qemu-system-common xfsprogs xz-utils zstd tgt
     libperl-critic-perl libjson-perl libwww-perl python3-cryptography python3-zstandard chromium chromium-driver
-    prometheus shellcheck docker-compose gcc libc6-dev zookeeper fuse3 libfuse3-dev pkg-config e2fsprogs
+    prometheus shellcheck docker-compose gcc libc6-dev zookeeper iproute2 e2fsprogs
   )
   # Debian's packages would conflict with a kubectl or a Node.js that was installed another way.
   command -v kubectl >/dev/null || packages+=(kubernetes-client)
@@ -74,10 +74,11 @@ install_programs() {
     "${as_root[@]}" apt-get update -qq
     DEBIAN_FRONTEND=noninteractive "${as_root[@]}" apt-get install -y -qq --no-install-recommends "${missing[@]}" >/dev/null
   fi
-  # Debian has neither the S3 servers for the tests of backups, nor Helm.
+  # Debian has neither the S3 servers for the tests of backups, nor Helm and Ruff.
   from_conda weed seaweedfs
   from_conda minio minio-server
   from_conda helm kubernetes-helm
+  from_conda ruff ruff
 }
 
 from_conda() { # PROGRAM PACKAGE

@@ -26,6 +26,10 @@ libc = ctypes.CDLL(None, use_errno=True)
 if libc.unshare(CLONE_NEWNS | CLONE_NEWNET):
     sys.exit("run this as root: it mounts file systems")
 subprocess.run(["mount", "--make-rprivate", "/"], check=True)
+# Our copy of another test's mount would keep its file system alive after that test has unmounted it.
+for mount in reversed(Path("/proc/mounts").read_text().splitlines()):
+    if "/junit" in (mount_point := mount.split()[1]):
+        subprocess.run(["umount", "--lazy", "--no-canonicalize", mount_point], check=False)
 subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
 signal.signal(signal.SIGTERM, lambda *_: sys.exit("stopped"))
 

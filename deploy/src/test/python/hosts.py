@@ -26,13 +26,15 @@ class Disk:
 
     def __init__(self, target, gives_up):
         self.target, self.gives_up, self.isid = target, gives_up, next(scsi.isids)
-        self.host, self.lock = None, threading.Lock()
+        self.host, self.lock, self.repeats = None, threading.Lock(), 0
 
     def close(self):
         self.host and self.host.close()
 
     def run(self, command):
+        last = time.monotonic() + scsi.PATIENCE
         while not self.gives_up():
+            assert time.monotonic() < last, f"{self.target} decides no command"
             try:
                 with self.lock:
                     if not (self.host and self.host.is_open or self.gives_up()):
@@ -47,6 +49,7 @@ class Disk:
                 counts[error] += 1
             except OSError:
                 pass
+            self.repeats += 1
             time.sleep(0.5)
         raise Over
 
@@ -137,8 +140,12 @@ class Volume:
                 self.cutting[cell.at].doubts.append(Doubt(dict(enumerate(tokens, first))))
             self.unflushed += doubts if self.is_cached else []
             notices = counts["notices of lost writes"]
+        repeats = self.disk.repeats
         error = self.disk.run(command)[0]
         log(f"{text}: {error or 'good'}")
+        if (kind, error) == ("compare", "sense e/1d00") and self.disk.repeats > repeats:
+            counts["miscompares"] += 1  # a repeated one finds its own write
+            return
         if error:
             return self.refused(kind, error)
         with model:
@@ -170,8 +177,6 @@ class Volume:
                 counts["notices of lost writes"] += 1
                 for _, doubt in self.unflushed:
                     doubt.answered = NEVER
-        elif (kind, error) == ("compare", "sense e/1d00"):
-            counts["miscompares"] += 1  # a repeated one finds its own write
         else:
             fail(f"{self.name}: {kind} ends with {error}")
 

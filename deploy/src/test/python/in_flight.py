@@ -28,7 +28,7 @@ def place(name, servers):
         return name, target, sets.index(set(servers))
 
 
-def try_commands(kind, servers, cut):
+def try_commands(kind, servers, cut, further_errors=()):
     # A server that has just returned may get no partitions.
     names = (f"{kind}-{attempt}" for attempt in itertools.count())
     name, target, partition = until(lambda: place(next(names), servers), 60, "a placement")
@@ -70,6 +70,7 @@ def try_commands(kind, servers, cut):
     errors = [answer.result(180)[0] for answer in answers]
     print(f"{name}: the commands end with {[error or 'GOOD' for error in errors]}", flush=True)
     for at, (command, data), error in zip(places, changes, errors):
+        assert error in (None, "BUSY", *further_errors) or error.startswith(("sense a/", "sense b/")), error
         assert error or has(at, data), f"{name}: command {command.cdb[0]:#x} is acknowledged and lost"
 
 
@@ -92,6 +93,6 @@ with cleaning_up():
     boot("abc")
     do("POST", "disks", {"server": "b", "paths": [added.path]})
     do("POST", "disks/b/data-dir/drain", {})
-    try_commands("remounted", "b", lambda: remount(added))
+    try_commands("remounted", "b", lambda: remount(added), ["sense 3/0c00"])  # the drive fails the flush
     try_commands("single", "c", lambda: reboot("c"))
     try_commands("mirrored", "bc", lambda: reboot("bc"))

@@ -16,6 +16,7 @@ NOP_IN, SCSI_RESPONSE, DATA_IN, R2T, ASYNC_MESSAGE = 0x20, 0x21, 0x25, 0x31, 0x3
 CHECK_CONDITION, UNIT_ATTENTION = 2, 6
 NO_TAG, SEGMENT = b"\xff" * 4, 256 * KiB
 WRITES_LOST = "sense 3/1400"
+PATIENCE = 240  # seconds for a command, even across a power cut
 isids = itertools.count(1)
 
 
@@ -141,7 +142,7 @@ class Session:
             fields = bytes(8) + tag + length + tag + bytes(4) + command.cdb
             self.send(SCSI_COMMAND, flags, fields, command.data[:SEGMENT])
         while True:
-            header, data = answers.get()
+            header, data = answers.get(timeout=PATIENCE)
             if header is None:
                 raise ConnectionError("the session has ended")
             if header[0] == R2T:

@@ -94,7 +94,7 @@ def cut(*machines, hosts_stay=False, **how):
 def flow(writes):
     """Waits until the hosts, if they live, have written so often."""
     goal = counts["write"] + writes
-    until(lambda: resting.is_set() or counts["write"] > goal, 30)
+    until(lambda: resting.is_set() or counts["write"] > goal, 180, f"{writes} writes")
 
 
 def cut_after_lone_commands(rewrites):
@@ -146,17 +146,21 @@ def strike(fault):
     flow(100)
 
 
+def scrub_all():
+    """Whether a scrub has compared all partitions; it skips those that move."""
+    log(text := json.dumps(scrub()))
+    if re.search(r'"(foundBlocks|damagedBlocks|differingBytes)": [1-9]', text):
+        fail("the scrub says " + text)
+    return not re.search(r'"skippedPartitions": [1-9]', text)
+
+
 def check():
     if not until(lambda: all(is_whole(volume.name) for volume in volumes), 180):
         fail(f"not whole: {do('GET', 'cluster').get('problems')}")
         raise SystemExit(1)
     for volume in volumes:
         volume.check()
-    for state in scrub():
-        log(text := json.dumps(state))
-        counts["partitions not compared"] += sum(map(int, re.findall(r'"skippedPartitions": (\d+)', text)))
-        if re.search(r'"(foundBlocks|damagedBlocks|differingBytes)": [1-9]', text):
-            fail("the scrub says " + text)
+    until(scrub_all, 180, "a scrub of all partitions")
     if false := [
         a
         for a in alerts()
@@ -212,6 +216,9 @@ def play_round(fault, seconds):
         threads += [in_thread(volume.work, zones) for _ in range(rng.choice([2, 8]))]
         in_use.append(zones)
     flow(200)
+    if not counts["snapshots"]:
+        volumes[0].snapshot()
+        assert counts["snapshots"], "a healthy cluster has refused a snapshot"
     threads.append(in_thread(administer, time.time() + seconds))
     time.sleep(seconds)
     for volume, zones in zip(volumes, in_use):

@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -250,15 +249,16 @@ class PowerCutIT {
             outcome -> !outcome.equals("08") && !outcome.startsWith("29"));
   }
 
+  static String idOf(RunningCluster cluster, Server server, String volume) throws Exception {
+    return new ObjectMapper()
+        .readTree(cluster.get(server, "/v1/volumes/" + volume))
+        .required("id")
+        .asText();
+  }
+
   /** Waits until the server's ledger says that the volume is clean. */
   static void awaitClean(RunningCluster cluster, Server server, String volume) throws Exception {
-    UUID id =
-        UUID.fromString(
-            new ObjectMapper()
-                .readTree(cluster.get(server, "/v1/volumes/" + volume))
-                .required("id")
-                .asText());
-    String cleanRow = id.toString().replace("-", "") + "00000001" + "01";
+    String cleanRow = idOf(cluster, server, volume).replace("-", "") + "00000001" + "01";
     Path flags = cluster.dataOf(server).resolve("store/ledger/clean.b");
     Awaitility.await()
         .atMost(SOON)

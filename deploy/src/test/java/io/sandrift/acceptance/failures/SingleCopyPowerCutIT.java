@@ -10,12 +10,16 @@ import io.sandrift.client.DeviceUrl;
 import io.sandrift.client.Initiator;
 import io.sandrift.client.InitiatorOptions;
 import io.sandrift.client.ScsiException;
+import io.sandrift.load.ensemble.ZnodeTree;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.retry.RetryOneTime;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -85,7 +89,19 @@ class SingleCopyPowerCutIT {
   /** The first writes are durable, until the volume is marked as cached. */
   private static BlockDevice written(String volume) throws Exception {
     BlockDevice disk = initiator.open(DeviceUrl.parse(server.url(volume)));
-    for (int i = 0; i < 200; i++) {
+    disk.write(0, ByteBuffer.allocate(4096));
+    String marks =
+        ZnodeTree.CACHED.path() + "/" + PowerCutIT.idOf(cluster, server, volume) + "/servers";
+    try (CuratorFramework zookeeper =
+        CuratorFrameworkFactory.newClient(
+            cluster.zookeeper().getConnectString(), new RetryOneTime(100))) {
+      zookeeper.start();
+      Awaitility.await()
+          .atMost(SOON)
+          .ignoreExceptions()
+          .until(() -> !zookeeper.getChildren().forPath(marks).isEmpty());
+    }
+    for (int i = 0; i < 20; i++) {
       disk.write(0, ByteBuffer.allocate(4096));
     }
     return disk;

@@ -35,12 +35,15 @@ class VolatileDrivesIT {
 
   @BeforeAll
   static void requireDrives() throws Exception {
-    assumeTrue(
+    boolean isPossible =
         Files.isWritable(Path.of("/dev/fuse"))
             && Files.isWritable(Path.of("/dev/loop-control"))
             && Tool.run(Duration.ofMinutes(1), "unshare", "--mount", "--net", "true").exitCode()
-                == 0,
-        "needs root, FUSE and loop devices");
+                == 0;
+    if (!isPossible) {
+      System.err.println("SKIPPED: power cuts need root, FUSE and loop devices");
+    }
+    assumeTrue(isPossible);
     Tool.require("python3", "python3");
     Tool.require("gcc", "gcc libc6-dev");
     Tool.require("ip", "iproute2");
