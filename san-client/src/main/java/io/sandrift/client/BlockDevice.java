@@ -49,8 +49,8 @@ public interface BlockDevice extends AutoCloseable {
    * there (COMPARE AND WRITE). Of several callers that expect the same data, one succeeds. Both
    * buffers have the same length; a device may accept only a few blocks at once.
    *
-   * <p>If the session was lost and the command was sent again, false can also mean that the first
-   * attempt succeeded.
+   * <p>The command is sent again if the session was lost, or the target aborted it, as after a
+   * power cut. Then false can also mean that the first attempt succeeded.
    *
    * @return whether the replacement was written
    */

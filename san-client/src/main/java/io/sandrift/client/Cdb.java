@@ -29,6 +29,16 @@ final class Cdb {
         .array();
   }
 
+  /** MODE SENSE(10) of all pages. They follow 8 bytes of header, and a long block descriptor. */
+  static byte[] modeSense(int allocationLength) {
+    return ByteBuffer.allocate(16)
+        .put((byte) 0x5a)
+        .put((byte) 0x10)
+        .put((byte) 0x3f)
+        .putShort(7, (short) allocationLength)
+        .array();
+  }
+
   /** GET LBA STATUS. */
   static byte[] getLbaStatus(long lba, int allocationLength) {
     return ByteBuffer.allocate(16)

@@ -1,7 +1,5 @@
 package io.sandrift.client;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
 import io.sandrift.iscsi.text.SessionParameters;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -13,9 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
-import org.jspecify.annotations.Nullable;
+import java.util.function.ToLongFunction;
 
 /** A disk on a session of Sandrift's own initiator engine. Safe for all threads. */
 final class IscsiBlockDevice implements BlockDevice {
@@ -29,8 +25,6 @@ final class IscsiBlockDevice implements BlockDevice {
   /** The command's field for the number of blocks has eight bits. */
   private static final int MAX_COMPARE_BLOCKS = 255;
 
-  private static final int MEDIUM_ERROR = 0x03;
-  private static final int ILLEGAL_REQUEST = 0x05;
   private static final int MISCOMPARE = 0x0e;
   private static final int UNMAP_HEADER_BYTES = 8;
   private static final int UNMAP_DESCRIPTOR_BYTES = 16;
@@ -43,16 +37,6 @@ final class IscsiBlockDevice implements BlockDevice {
 
   private final int commandBytes;
 
-  /** Whether a change has ever been sent that may be cached. */
-  private volatile boolean hasChanged;
-
-  /** Whether the capacity is to be read again, once a flush has been decided. */
-  private final AtomicBoolean isSizeInDoubt = new AtomicBoolean();
-
-  /** The flushes that no caller asked for. The caller's next flush reports a loss that they met. */
-  private final AtomicReference<CompletableFuture<Void>> ownFlushes =
-      new AtomicReference<>(completedFuture(null));
-
   private IscsiBlockDevice(InitiatorSession session, InitiatorOptions options, DeviceInfo info) {
     this.session = session;
     this.options = options;
@@ -62,42 +46,31 @@ final class IscsiBlockDevice implements BlockDevice {
             ? COMMAND_BYTES
             : Math.min(COMMAND_BYTES, info.maxTransferBytes());
     this.commandBytes = (int) Math.max(info.blockBytes(), most - most % info.blockBytes());
-    session.onCapacityChange(this::flushAndMeasure);
+    session.onCapacityChange(this::measureAnew);
   }
 
   /**
-   * Sandrift takes a host that reads the capacity for one that has restarted, and then doesn't tell
-   * it of lost writes. So a flush asks for those first.
+   * Reads the size again, after the target has reported a change or a reconnect. Sandrift takes a
+   * host that sends READ CAPACITY for one that has restarted, and then doesn't tell it of lost
+   * writes. So it is asked by MODE SENSE, whose block descriptor other targets may leave out.
    */
-  private void flushAndMeasure() {
-    if (!hasChanged) {
-      measureAnew();
-      return;
-    }
-    isSizeInDoubt.set(true);
-    CompletableFuture<?> flushed =
-        synchronizeCache()
-            .exceptionallyCompose(
-                failure ->
-                    hasSenseKey(failure, MEDIUM_ERROR)
-                        ? CompletableFuture.failedFuture(failure)
-                        : completedFuture(null));
-    ownFlushes.updateAndGet(earlier -> CompletableFuture.allOf(earlier, flushed));
-  }
-
-  private static boolean hasSenseKey(@Nullable Throwable failure, int key) {
-    return failure instanceof ScsiException refusal && refusal.senseKey() == key;
-  }
-
-  /** Reads the capacity again, after the target has reported a change. */
   private void measureAnew() {
-    ByteBuffer capacity = ByteBuffer.allocate(32);
-    ScsiRequest request = ScsiRequest.reading(Cdb.readCapacity(32), capacity, deadline(options));
+    if (info.vendor().equals("SANDRIFT")) {
+      measure(Cdb.modeSense(24), 24, header -> header.getLong(8), 20);
+    } else {
+      measure(Cdb.readCapacity(32), 32, capacity -> capacity.getLong(0) + 1, 8);
+    }
+  }
+
+  private void measure(
+      byte[] cdb, int length, ToLongFunction<ByteBuffer> blocks, int blockLengthOffset) {
+    ByteBuffer answer = ByteBuffer.allocate(length);
+    ScsiRequest request = ScsiRequest.reading(cdb, answer, deadline(options));
     session.submit(request);
-    request.outcome.thenAccept(
-        received -> {
-          if (received >= 12 && capacity.getInt(8) == info.blockBytes()) {
-            info = info.withSize((capacity.getLong(0) + 1) * info.blockBytes());
+    request.outcome.thenRun(
+        () -> {
+          if (answer.getInt(blockLengthOffset) == info.blockBytes()) {
+            info = info.withSize(blocks.applyAsLong(answer) * info.blockBytes());
           }
         });
   }
@@ -177,7 +150,6 @@ final class IscsiBlockDevice implements BlockDevice {
 
   @Override
   public CompletableFuture<Void> writeAsync(long offset, ByteBuffer source) {
-    hasChanged = true;
     return transfer(offset, source, Kind.WRITE);
   }
 
@@ -202,7 +174,6 @@ final class IscsiBlockDevice implements BlockDevice {
               + MAX_COMPARE_BLOCKS
               + " blocks");
     }
-    hasChanged = true;
     ByteBuffer both = ByteBuffer.allocate(2 * length);
     both.put(expected.duplicate()).put(replacement.duplicate()).flip();
     ScsiRequest request =
@@ -212,7 +183,7 @@ final class IscsiBlockDevice implements BlockDevice {
     CompletableFuture<Boolean> outcome = new CompletableFuture<>();
     request.outcome.whenComplete(
         (done, failure) -> {
-          if (hasSenseKey(failure, MISCOMPARE)) {
+          if (failure instanceof ScsiException refusal && refusal.senseKey() == MISCOMPARE) {
             outcome.complete(false);
           } else if (failure != null) {
             outcome.completeExceptionally(failure);
@@ -261,33 +232,14 @@ final class IscsiBlockDevice implements BlockDevice {
 
   @Override
   public CompletableFuture<Void> flushAsync() {
-    CompletableFuture<Void> earlier = ownFlushes.get();
-    CompletableFuture<?> flushed = synchronizeCache();
-    return flushed
-        .handle((done, failure) -> ownFlushes.getAndSet(completedFuture(null)))
-        .thenCompose(own -> CompletableFuture.allOf(earlier, own, flushed));
-  }
-
-  private CompletableFuture<Integer> synchronizeCache() {
     ScsiRequest request = ScsiRequest.plain(Cdb.synchronizeCache(), deadline(options));
-    request.outcome.whenComplete(
-        (done, failure) -> {
-          boolean isDecided =
-              failure == null
-                  || hasSenseKey(failure, MEDIUM_ERROR)
-                  || hasSenseKey(failure, ILLEGAL_REQUEST);
-          if (isDecided && isSizeInDoubt.getAndSet(false)) {
-            measureAnew();
-          }
-        });
     session.submit(request);
-    return request.outcome;
+    return request.outcome.thenAccept(nothing -> {});
   }
 
   @Override
   public CompletableFuture<Void> unmapAsync(long offset, long length) {
     check(offset, length);
-    hasChanged = true;
     CompletableFuture<Void> all = new CompletableFuture<>();
     unmapParts(offset / info.blockBytes(), length / info.blockBytes(), all);
     return all;
