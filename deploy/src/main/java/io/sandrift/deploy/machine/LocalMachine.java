@@ -270,22 +270,25 @@ final class LocalMachine {
     }
   }
 
-  /**
-   * Restarts the member, and waits until it serves. The roster would still show the old process as
-   * running.
-   */
+  /** Restarts the member, and waits until it serves, and the new process shows as running. */
   void restartMember(Machine self) throws IOException, SetupException {
     tell("Restarting ZooKeeper.");
     services.restart(Service.ZOOKEEPER);
     try (CuratorFramework here =
         ZooKeeperAccess.ofMachine(directory, self, List::of).client(SESSION)) {
       here.start();
+      RosterZnodes znodes = new RosterZnodes(here);
       await(
           Service.ZOOKEEPER,
-          () ->
-              here.getZookeeperClient().isConnected()
-                  ? new RosterZnodes(here).read().filter(now -> now.runs(self))
-                  : Optional.empty());
+          () -> {
+            if (!here.getZookeeperClient().isConnected()) {
+              return Optional.empty();
+            }
+            // The old process shows as running until its session expires.
+            znodes.withdraw(self.number());
+            return Optional.of(self);
+          });
+      await(Service.ZOOKEEPER, () -> znodes.read().filter(now -> now.runs(self)));
     }
   }
 

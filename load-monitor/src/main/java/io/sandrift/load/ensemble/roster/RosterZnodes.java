@@ -113,6 +113,11 @@ public final class RosterZnodes {
         });
   }
 
+  /** Shows a member as down. One that runs announces itself again within a second. */
+  public void withdraw(int number) {
+    asking(() -> zookeeper.delete().quietly().forPath(RUNNING + "/" + number));
+  }
+
   /**
    * Replaces the configuration. ZooKeeper 3.9 takes only whole lists of members without a plain
    * client port.
