@@ -43,8 +43,11 @@ import io.sandrift.volume.cli.volume.VolumeCommand;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
@@ -76,84 +79,85 @@ public final class Sandrift {
 
   /** Enough of the command line for this first word. Building all takes most of a second. */
   public static CommandLine commandLineFor(String command, Map<String, String> environment) {
-    return switch (command) {
-      case "server" -> withOnly(server(environment));
-      case "zookeeper" -> withOnly(MachineCommands.zookeeper(environment));
-      case "cluster" -> withOnly(MachineCommands.cluster(environment));
-      case "host" -> withOnly(HostCommand.commandLine());
-      case "volume" -> withOnly(volume());
-      case "snapshot" -> withOnly(new SnapshotCommand());
-      case "backup" -> withOnly(new BackupCommand());
-      case "disk" -> withOnly(DiskCommands.commandLine(environment));
-      case "balance" -> withOnly(new BalanceCommand());
-      case "repartition" -> withOnly(new RepartitionCommand());
-      case "session" -> withOnly(new SessionCommand());
-      case "client" -> withOnly(new ClientCommand());
-      case "demo" -> withOnly(DemoCommand.commandLine(version()));
-      default -> commandLine(environment);
-    };
-  }
-
-  private static CommandLine withOnly(Object command) {
-    return configured(new CommandLine(new Sandrift()).addSubcommand(command));
+    return groups(environment).stream()
+        .flatMap(group -> group.commands().stream())
+        .filter(each -> command.equals(each.name()))
+        .findFirst()
+        .map(only -> configured(new CommandLine(new Sandrift()).addSubcommand(only.maker().get())))
+        .orElseGet(() -> commandLine(environment));
   }
 
   /** The whole command line. */
   public static CommandLine commandLine(Map<String, String> environment) {
     CommandLine line = new CommandLine(new Sandrift());
-    SharedHelp.addGroup(
-        line,
-        "Daily work",
-        new ClusterStatusCommand(),
-        volume(),
-        new SnapshotCommand(),
-        new BackupCommand(),
-        new TrashCommand());
-    SharedHelp.addGroup(
-        line,
-        "Hosts",
-        HostCommand.commandLine(),
-        new AccessCommand(),
-        new AttachmentCommand(),
-        new SessionCommand(),
-        new ClientCommand());
-    SharedHelp.addGroup(
-        line,
-        "The cluster",
-        MachineCommands.cluster(environment),
-        server(environment),
-        DiskCommands.commandLine(environment),
-        new StoreCommand(),
-        new UserCommand(),
-        new NotifyCommand());
-    SharedHelp.addGroup(
-        line,
-        "Load and balance",
-        new LoadCommand(),
-        new TopCommand(),
-        new BalanceCommand(),
-        new PolicyCommand(),
-        new RepartitionCommand());
-    SharedHelp.addGroup(
-        line,
-        "Finding out what happened",
-        new OperationCommand(),
-        new AuditCommand(),
-        new SupportBundleCommand());
-    SharedHelp.addGroup(
-        line,
-        "Getting started",
-        DemoCommand.commandLine(version()),
-        new CompletionCommand(),
-        new HelpCommand());
-    SharedHelp.addGroup(
-        line,
-        "Rarely run by hand",
-        new MonitorCommand(environment),
-        MachineCommands.zookeeper(environment),
-        CsiCommand.commandLine(version()),
-        new SimulateCommand());
+    for (Group group : groups(environment)) {
+      SharedHelp.addGroup(
+          line,
+          group.heading(),
+          group.commands().stream().map(each -> each.maker().get()).toArray());
+    }
     return configured(line);
+  }
+
+  /** Commands that the help lists under one heading. */
+  private record Group(String heading, List<Subcommand> commands) {
+    Group(String heading, Subcommand... commands) {
+      this(heading, List.of(commands));
+    }
+  }
+
+  /**
+   * @param name null for a command that describes the others, and so is never built alone
+   */
+  private record Subcommand(@Nullable String name, Supplier<Object> maker) {}
+
+  private static List<Group> groups(Map<String, String> environment) {
+    return List.of(
+        new Group(
+            "Daily work",
+            new Subcommand("status", ClusterStatusCommand::new),
+            new Subcommand("volume", Sandrift::volume),
+            new Subcommand("snapshot", SnapshotCommand::new),
+            new Subcommand("backup", BackupCommand::new),
+            new Subcommand("trash", TrashCommand::new)),
+        new Group(
+            "Hosts",
+            new Subcommand("host", HostCommand::commandLine),
+            new Subcommand("access", AccessCommand::new),
+            new Subcommand("attachment", AttachmentCommand::new),
+            new Subcommand("session", SessionCommand::new),
+            new Subcommand("client", ClientCommand::new)),
+        new Group(
+            "The cluster",
+            new Subcommand("cluster", () -> MachineCommands.cluster(environment)),
+            new Subcommand("server", () -> server(environment)),
+            new Subcommand("disk", () -> DiskCommands.commandLine(environment)),
+            new Subcommand("store", StoreCommand::new),
+            new Subcommand("user", UserCommand::new),
+            new Subcommand("notify", NotifyCommand::new)),
+        new Group(
+            "Load and balance",
+            new Subcommand("load", LoadCommand::new),
+            new Subcommand("top", TopCommand::new),
+            new Subcommand("balance", BalanceCommand::new),
+            new Subcommand("policy", PolicyCommand::new),
+            new Subcommand("repartition", RepartitionCommand::new)),
+        new Group(
+            "Finding out what happened",
+            new Subcommand("operation", OperationCommand::new),
+            new Subcommand("audit", AuditCommand::new),
+            new Subcommand("support-bundle", SupportBundleCommand::new)),
+        new Group(
+            "Getting started",
+            new Subcommand("demo", () -> DemoCommand.commandLine(version())),
+            new Subcommand(null, CompletionCommand::new),
+            new Subcommand(null, HelpCommand::new)),
+        new Group(
+            "Rarely run by hand",
+            new Subcommand("monitor", () -> new MonitorCommand(environment)),
+            new Subcommand("zookeeper", () -> MachineCommands.zookeeper(environment)),
+            new Subcommand("csi", () -> CsiCommand.commandLine(version())),
+            new Subcommand("simulate", SimulateCommand::new)));
   }
 
   private static CommandLine volume() {

@@ -6,6 +6,8 @@ import io.sandrift.deploy.Sandrift;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
@@ -13,6 +15,18 @@ import picocli.CommandLine;
 class CommandLineHelpTest {
 
   private static final CommandLine SANDRIFT = Sandrift.commandLine(Map.of());
+
+  @Test
+  void eachCommandIsBuiltAloneUnlessItDescribesTheOthers() {
+    assertThat(SANDRIFT.getSubcommands().keySet())
+        .filteredOn(
+            name ->
+                !Sandrift.commandLineFor(name, Map.of())
+                    .getSubcommands()
+                    .keySet()
+                    .equals(Set.of(name)))
+        .containsExactlyInAnyOrder("completion", "help");
+  }
 
   @ParameterizedTest
   @CsvSource(
