@@ -36,8 +36,7 @@ signal.signal(signal.SIGTERM, lambda *_: sys.exit("stopped"))
 tmp = os.path.realpath(tempfile.mkdtemp(prefix="power-cuts-"))
 processes = {}  # by machine
 boots = {}  # how often each machine has lost power
-settings = []  # of all servers
-environment = dict(os.environ)
+settings, variables = [], {}  # of all servers
 
 
 def until(test, seconds, what=None):
@@ -49,7 +48,7 @@ def until(test, seconds, what=None):
                 return found
         except (OSError, KeyError):
             pass
-        time.sleep(0.1)
+        time.sleep(0.25)
     if what:
         raise TimeoutError(f"{seconds} s were not enough for {what}")
 
@@ -59,10 +58,10 @@ def port(first, server):
 
 
 def spawn(machine, *arguments):
-    boot = {"SANDRIFT_BOOT_ID": f"boot{boots.get(machine, 0)}"}
+    own = {} if machine == "zk" else variables | {"SANDRIFT_BOOT_ID": f"boot{boots.get(machine, 0)}"}
     with open(f"{tmp}/{machine}.log", "a") as log:
         processes[machine] = subprocess.Popen(
-            [*JAVA, *arguments], stdin=subprocess.DEVNULL, stdout=log, stderr=log, env=environment | boot
+            [*JAVA, *arguments], stdin=subprocess.DEVNULL, stdout=log, stderr=log, env=os.environ | own
         )
 
 

@@ -7,7 +7,7 @@ durable write must be there, snapshots must be unchanged, and a scrub must find 
 The seed decides the choices, but not the timing.
 
     python3 power_cuts.py --seed 7 --file-system ext4 all one
-    python3 power_cuts.py --skip-syncs '*/extents-*' rewritten    # a control, which must fail
+    python3 power_cuts.py --skip-syncs '*' rewritten    # a control, which must fail
 """
 
 import argparse
@@ -19,6 +19,7 @@ import struct
 import threading
 import time
 import traceback
+from pathlib import Path
 
 import initiator as scsi
 from cluster import (
@@ -28,7 +29,6 @@ from cluster import (
     alerts,
     boot,
     do,
-    environment,
     is_whole,
     kill,
     reap,
@@ -36,6 +36,7 @@ from cluster import (
     settings,
     tmp,
     until,
+    variables,
 )
 from drives import Drive, built, cleaning_up, power_cut, run
 from hosts import ZONES, Disk, Over, Volume, clock, order, resting, troubled
@@ -48,9 +49,10 @@ parser.add_argument("--seed", type=int, default=0)
 parser.add_argument("--work", default="8,8,75", help="seconds before each fault; marks are cleared after 60")
 parser.add_argument("--file-system", choices=["xfs", "ext4"], default="xfs")
 parser.add_argument("--sector", type=int, choices=[512, 4096], default=4096, help="what a drive writes whole")
-parser.add_argument("--skip-syncs", metavar="PATTERN", help="see skip-syncs.c")
+parser.add_argument("--skip-syncs", metavar="PATTERN", help="the servers skip these files' syncs in lone commands")
 args = parser.parse_args()
 rng = random.Random(args.seed)
+skipping = Path(tmp, "skipping")  # see skip-syncs.c
 
 
 def administer(rng, fault_at):
@@ -103,14 +105,21 @@ def cut_after_lone_commands(rewrites):
     for lock in locks:
         lock.acquire()
     volume = own.choice([volume for volume in volumes if not volume.is_cached])
-    identity = volume.disk.run(scsi.IDENTIFY)[1]
-    for zone, cells, _ in own.sample(volume.zones, 12) * 2:
-        if rewrites:
-            new = [struct.pack(">II", next(clock), 0)] * 8
-            volume.change("write", scsi.write(cells[0].at, spelled(new)), (cells[0], 0, new))
-        else:
-            volume.command(own, zone, cells, identity)
+    identity, zones = volume.disk.run(scsi.IDENTIFY)[1], own.sample(volume.zones, 12)
+
+    def change_each():
+        for zone, cells, _ in zones:
+            if rewrites:
+                new = [struct.pack(">II", next(clock), 0)] * 8
+                volume.change("write", scsi.write(cells[0].at, spelled(new)), (cells[0], 0, new))
+            else:
+                volume.command(own, zone, cells, identity)
+
+    change_each()
+    skipping.touch()
+    change_each()
     cut(*SERVERS, "zk", percent=0 if rewrites else 20, hold=0)
+    skipping.unlink()
     resting.set()
     for lock in locks:
         lock.release()
@@ -185,7 +194,8 @@ def in_thread(work, *arguments):
 
 def set_up():
     if args.skip_syncs:
-        environment.update(LD_PRELOAD=built("skip-syncs", "-shared", "-fPIC"), SKIP_SYNCS=args.skip_syncs)
+        library = built("skip-syncs", "-shared", "-fPIC")
+        variables.update(LD_PRELOAD=library, SKIP_SYNCS=args.skip_syncs, SKIP_SYNCS_IF=str(skipping))
     for machine in [*SERVERS, "zk"]:
         Drive(machine, machine, args.file_system)
     # The default of leases depends on the machine.
