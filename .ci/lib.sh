@@ -77,16 +77,24 @@ install_programs() {
   # Debian has neither the S3 servers for the tests of backups, nor Helm and Ruff.
   from_conda weed seaweedfs
   from_conda minio minio-server
-  from_conda helm kubernetes-helm
-  from_conda ruff ruff
+  # A linter's findings change with its version.
+  from_conda helm kubernetes-helm=4.2.0
+  from_conda ruff ruff=0.16.9
 }
 
-from_conda() { # PROGRAM PACKAGE
-  command -v "$1" >/dev/null && return
-  command -v micromamba >/dev/null || { echo "put $1 of $2, or micromamba, on the PATH" >&2; exit 1; }
-  local prefix=${XDG_CACHE_HOME:-$HOME/.cache}/sandrift/$2
+# Without micromamba, it takes any version that is on the PATH.
+from_conda() { # PROGRAM PACKAGE[=VERSION]
+  if ! command -v micromamba >/dev/null; then
+    command -v "$1" >/dev/null && return
+    echo "put $1 of $2, or micromamba, on the PATH" >&2
+    exit 1
+  fi
+  local prefix=${XDG_CACHE_HOME:-$HOME/.cache}/sandrift/${2/=/-}
   [ -x "$prefix/bin/$1" ] || micromamba create --quiet --yes --prefix "$prefix" --channel conda-forge "$2"
-  PATH=$PATH:$prefix/bin
+  # The package's other programs, such as its openssl, must not hide the system's.
+  mkdir -p "$prefix/only"
+  ln -sf "../bin/$1" "$prefix/only/"
+  PATH=$prefix/only:$PATH
 }
 
 # ---- Tests.
@@ -127,6 +135,21 @@ try_selection() { # OPTION...
 
 ended_classes() { # LOG...
   sed -nE 's/.*Tests run: .* -- in ([a-z0-9_]+\.)*([[:alnum:]_]+).*/\2/p' "$@" | sort -u
+}
+
+# Names those of the classes of which no test has run, as when all were skipped.
+idle_classes() { # LOG CLASS...
+  local classes=("${@:2}")
+  comm -23 <(printf '%s\n' "${classes[@]%%#*}" | sort -u) \
+    <(sed -E '/Tests run: ([0-9]+), .*Skipped: \1,/d' "$1" | ended_classes -) | xargs
+}
+
+require_ran() { # LOG CLASS...
+  local idle
+  idle=$(idle_classes "$@")
+  [ "$idle" ] || return 0
+  echo "no test has run in: $idle. Check each name, and what the class needs, such as root"
+  return 1
 }
 
 failed_classes() { # LOG...
