@@ -50,6 +50,8 @@
               <skip>false</skip>
               <includes>
                 <include>**/FreshZooKeeper*</include>
+                <include>**/TestZooKeeper*</include>
+                <include>io/sandrift/load/Ports.class</include>
                 <include>**/QuickPolling*</include>
                 <include>io/sandrift/load/Seeds.class</include>
                 <include>io/sandrift/load/Seeds$*</include>

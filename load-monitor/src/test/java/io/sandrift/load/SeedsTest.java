@@ -1,5 +1,6 @@
 package io.sandrift.load;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
@@ -7,8 +8,8 @@ import static org.assertj.core.api.Assertions.fail;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
@@ -28,19 +29,24 @@ class SeedsTest {
         .hasMessageContainingAll("-Dsandrift.seed=" + Seeds.one() + " -Dsandrift.seeds=1", "lost");
   }
 
-  /** Or else a test that is renamed would lose its seeds. */
+  /** Or else a test that is renamed, or that asks for one seed only, would lose its seeds. */
   @Test
-  void eachFailedSeedNamesATest() throws IOException {
-    List<String> names = new ArrayList<>();
+  void eachFailedSeedNamesATestThatTriesIt() throws IOException {
+    Map<String, Path> sources = new HashMap<>();
     try (Stream<Path> modules = Files.list(Path.of(".."))) {
       for (Path tests :
           modules.map(each -> each.resolve("src/test/java")).filter(Files::isDirectory).toList()) {
         try (Stream<Path> files = Files.walk(tests)) {
-          files.forEach(file -> names.add(file.getFileName().toString()));
+          files.forEach(file -> sources.put(file.getFileName().toString(), file));
         }
       }
     }
 
-    assertThat(Seeds.failed()).allMatch(line -> names.contains(line.test() + ".java"));
+    for (Seeds.Failed line : Seeds.failed()) {
+      assertThat(sources.get(line.test() + ".java"))
+          .as(line.test())
+          .content(UTF_8)
+          .containsPattern("Seeds\\.(each|stream)|@Seeded|@Property|Schedules\\.assert");
+    }
   }
 }

@@ -25,7 +25,7 @@ class ConnectionGateTest {
     AtomicInteger checks = new AtomicInteger();
     AtomicBoolean isCurrent = new AtomicBoolean();
     AtomicBoolean wasReached = new AtomicBoolean();
-    try (TestingServer server = new TestingServer();
+    try (TestingServer server = TestZooKeeper.start();
         CuratorFramework client =
             new Ensemble(server.getConnectString(), null, user, false).client(LIMIT, gate)) {
       client.start();

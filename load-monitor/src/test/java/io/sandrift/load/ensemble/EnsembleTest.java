@@ -43,7 +43,7 @@ class EnsembleTest {
 
   @BeforeEach
   void start() throws Exception {
-    server = new TestingServer();
+    server = TestZooKeeper.start();
   }
 
   @AfterEach

@@ -50,7 +50,7 @@ public final class FreshZooKeeper
 
   @Override
   public void beforeAll(ExtensionContext context) throws Exception {
-    server = new TestingServer();
+    server = TestZooKeeper.start();
     rootMaker = connect(server.getConnectString());
   }
 

@@ -68,7 +68,7 @@ class PacedAttemptsTest {
     ZKClientConfig configuration = new ZKClientConfig();
     configuration.setProperty(
         ZKClientConfig.ZOOKEEPER_CLIENT_CNXN_SOCKET, "org.apache.zookeeper.ClientCnxnSocketNetty");
-    try (TestingServer server = new TestingServer();
+    try (TestingServer server = TestZooKeeper.start();
         ZooKeeper client =
             new ZooKeeper(
                 server.getConnectString(),

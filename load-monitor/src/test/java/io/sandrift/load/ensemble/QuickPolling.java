@@ -6,9 +6,9 @@ import org.junit.platform.launcher.LauncherSession;
 import org.junit.platform.launcher.LauncherSessionListener;
 
 /**
- * Makes Awaitility look at once, and then after 20, 40, 60, 80 and every 100 ms. Most waits end
- * early, and a long one must leave the processors to the servers. JUnit finds this class as a
- * service, in every module whose tests use this module's.
+ * Makes Awaitility look at once, and then after 20, 40, 60, 80 and every 100 ms, or 250 after 3 s.
+ * Most waits end early, and a long one must leave the processors to the servers. JUnit finds this
+ * class as a service, in every module whose tests use this module's.
  */
 public final class QuickPolling implements LauncherSessionListener {
 
@@ -16,6 +16,6 @@ public final class QuickPolling implements LauncherSessionListener {
   public void launcherSessionOpened(LauncherSession session) {
     // An interval that isn't fixed has no first delay.
     Awaitility.setDefaultPollInterval(
-        (count, previous) -> Duration.ofMillis(Math.min(20L * count, 100)));
+        (count, previous) -> Duration.ofMillis(count > 30 ? 250 : Math.min(20L * count, 100)));
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.sandrift.load.ensemble.TestZooKeeper;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -36,7 +37,7 @@ class MembershipTest {
 
   @BeforeAll
   static void startZooKeeper() throws Exception {
-    server = new TestingServer();
+    server = TestZooKeeper.start();
   }
 
   @AfterAll

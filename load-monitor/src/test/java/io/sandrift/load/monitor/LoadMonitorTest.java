@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.sandrift.load.ensemble.OrderlyExpiry;
+import io.sandrift.load.ensemble.TestZooKeeper;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
@@ -39,7 +40,7 @@ class LoadMonitorTest {
 
   @BeforeAll
   static void startZooKeeper() throws Exception {
-    server = new TestingServer();
+    server = TestZooKeeper.start();
   }
 
   @AfterAll

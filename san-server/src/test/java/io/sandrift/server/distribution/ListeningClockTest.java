@@ -2,6 +2,7 @@ package io.sandrift.server.distribution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.load.ensemble.TestZooKeeper;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -80,7 +81,7 @@ class ListeningClockTest {
 
   @Test
   void aZooKeeperOutageResetsTheListeningTime() throws Exception {
-    try (TestingServer server = new TestingServer();
+    try (TestingServer server = TestZooKeeper.start();
         CuratorFramework zookeeper = client(server.getConnectString());
         ListeningClock listeningClock = new ListeningClock(zookeeper, new Moved())) {
       zookeeper.start();

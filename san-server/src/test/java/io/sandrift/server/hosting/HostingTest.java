@@ -11,6 +11,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.sandrift.load.ensemble.TestZooKeeper;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.IoStatus;
@@ -118,7 +119,7 @@ class HostingTest {
 
   @BeforeEach
   void start() throws Exception {
-    server = new TestingServer();
+    server = TestZooKeeper.start();
     zookeeper = CuratorFrameworkFactory.newClient(server.getConnectString(), new RetryOneTime(50));
     zookeeper.start();
     mirror = new CatalogMirror(zookeeper);

@@ -9,6 +9,7 @@ import io.sandrift.client.BlockDevice;
 import io.sandrift.client.DeviceUrl;
 import io.sandrift.client.Initiator;
 import io.sandrift.client.InitiatorOptions;
+import io.sandrift.load.ensemble.TestZooKeeper;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.server.settings.SettingsReader;
 import io.sandrift.volume.catalog.Volume;
@@ -58,7 +59,7 @@ class ListsIT {
 
   @BeforeAll
   void start(@TempDir Path directory) throws Exception {
-    ensemble = new TestingServer();
+    ensemble = TestZooKeeper.start();
     asked = start(directory, "a");
     other = start(directory, "b");
     for (int i = 1; i <= VOLUMES; i++) {

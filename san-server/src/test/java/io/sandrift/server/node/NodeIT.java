@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sandrift.load.ensemble.Ensemble;
+import io.sandrift.load.ensemble.TestZooKeeper;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.server.settings.SettingsReader;
 import io.sandrift.volume.catalog.Volume;
@@ -72,7 +73,7 @@ class NodeIT {
 
   @Test
   void twoServersOfOneEnsembleSeeEachOther() throws Exception {
-    try (TestingServer ensemble = new TestingServer();
+    try (TestingServer ensemble = TestZooKeeper.start();
         Node first =
             node(
                 settings("a").flag(ServerSettings.ZOOKEEPER_CONNECT, ensemble.getConnectString()));
@@ -86,7 +87,7 @@ class NodeIT {
 
   @Test
   void aServerIdThatIsTakenInTheClusterIsRefused() throws Exception {
-    try (TestingServer ensemble = new TestingServer();
+    try (TestingServer ensemble = TestZooKeeper.start();
         Node first =
             node(
                 settings("a")
@@ -120,7 +121,7 @@ class NodeIT {
   @Test
   void aRefusedStartLeavesAnEmptyDirectoryEmpty() throws Exception {
     Path mountPoint = Files.createDirectory(directory.resolve("unmounted"));
-    try (TestingServer ensemble = new TestingServer()) {
+    try (TestingServer ensemble = TestZooKeeper.start()) {
       SettingsReader settings =
           settings()
               .flag(ServerSettings.ZOOKEEPER_CONNECT, ensemble.getConnectString())

@@ -3,6 +3,7 @@ package io.sandrift.volume.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sandrift.load.ensemble.TestZooKeeper;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.LineageSpec;
@@ -50,7 +51,7 @@ class PartitionMapFollowerTest {
 
   @BeforeEach
   void start() throws Exception {
-    server = new TestingServer();
+    server = TestZooKeeper.start();
     zookeeper =
         CuratorFrameworkFactory.newClient(
             server.getConnectString(), 20_000, 5_000, new RetryOneTime(50));

@@ -1,5 +1,6 @@
 package io.sandrift.volume.partition;
 
+import io.sandrift.load.ensemble.TestZooKeeper;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
@@ -38,7 +39,7 @@ public abstract class WithZooKeeper {
 
   @BeforeAll
   protected void startZooKeeper() throws Exception {
-    server = new TestingServer();
+    server = TestZooKeeper.start();
     zookeeper = CuratorFrameworkFactory.newClient(server.getConnectString(), new RetryOneTime(50));
     zookeeper.start();
     catalog = new ZooKeeperVolumeCatalog(zookeeper, Clock.systemUTC());

@@ -3,6 +3,7 @@ package io.sandrift.server.admin.sessions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sandrift.load.ensemble.TestZooKeeper;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.iscsi.access.AccessLists;
 import io.sandrift.server.iscsi.access.Attachment;
@@ -34,7 +35,7 @@ class DetachmentsTest {
 
   @BeforeEach
   void attachTwoHosts() throws Exception {
-    server = new TestingServer();
+    server = TestZooKeeper.start();
     zookeeper =
         CuratorFrameworkFactory.newClient(
             server.getConnectString(), 20_000, 5_000, new RetryOneTime(50));

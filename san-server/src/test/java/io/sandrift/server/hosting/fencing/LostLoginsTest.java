@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sandrift.load.ensemble.TestZooKeeper;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.IoStatus;
@@ -76,7 +77,7 @@ class LostLoginsTest {
 
   @BeforeAll
   static void start() throws Exception {
-    server = new TestingServer();
+    server = TestZooKeeper.start();
     zookeeper = CuratorFrameworkFactory.newClient(server.getConnectString(), new RetryOneTime(50));
     zookeeper.start();
   }

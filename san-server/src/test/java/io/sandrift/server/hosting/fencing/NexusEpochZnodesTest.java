@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.sandrift.load.ensemble.TestZooKeeper;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
@@ -41,7 +42,7 @@ class NexusEpochZnodesTest {
 
   @BeforeEach
   void start() throws Exception {
-    server = new TestingServer();
+    server = TestZooKeeper.start();
     zookeeper =
         CuratorFrameworkFactory.newClient(
             server.getConnectString(), 20_000, 5_000, new RetryOneTime(50));

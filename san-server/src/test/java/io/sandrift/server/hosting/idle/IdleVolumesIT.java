@@ -9,6 +9,7 @@ import io.sandrift.client.DeviceUrl;
 import io.sandrift.client.Initiator;
 import io.sandrift.client.InitiatorOptions;
 import io.sandrift.load.ensemble.Ensemble;
+import io.sandrift.load.ensemble.TestZooKeeper;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.node.Node;
 import io.sandrift.server.node.Running;
@@ -67,7 +68,7 @@ class IdleVolumesIT {
 
   @BeforeAll
   void startAndFill(@TempDir Path directory) throws Exception {
-    ensemble = new TestingServer();
+    ensemble = TestZooKeeper.start();
     zookeeper = Ensemble.at(ensemble.getConnectString()).client(LIMIT);
     zookeeper.start();
     for (String id : List.of("a", "b", "c")) {

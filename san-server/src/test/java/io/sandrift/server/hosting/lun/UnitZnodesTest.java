@@ -3,6 +3,7 @@ package io.sandrift.server.hosting.lun;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sandrift.load.ensemble.TestZooKeeper;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
@@ -42,7 +43,7 @@ class UnitZnodesTest {
 
   @BeforeEach
   void start() throws Exception {
-    server = new TestingServer();
+    server = TestZooKeeper.start();
     zookeeper =
         CuratorFrameworkFactory.newClient(
             server.getConnectString(), 30_000, 10_000, new RetryOneTime(50));

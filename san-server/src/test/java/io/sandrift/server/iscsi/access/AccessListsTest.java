@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.sandrift.iscsi.text.ChapCredentials;
 import io.sandrift.iscsi.text.ChapSecret;
+import io.sandrift.load.ensemble.TestZooKeeper;
 import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.server.iscsi.login.Authentication;
 import io.sandrift.volume.catalog.CatalogException;
@@ -53,7 +54,7 @@ class AccessListsTest {
   @BeforeEach
   void start() throws Exception {
     from = InetAddress.getByName("10.1.2.3");
-    server = new TestingServer();
+    server = TestZooKeeper.start();
     zookeeper =
         CuratorFrameworkFactory.newClient(
             server.getConnectString(), 20_000, 5_000, new RetryOneTime(50));

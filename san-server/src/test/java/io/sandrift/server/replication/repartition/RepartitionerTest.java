@@ -3,6 +3,7 @@ package io.sandrift.server.replication.repartition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.sandrift.load.ensemble.TestZooKeeper;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.replication.repartition.Repartitioner.Answer;
 import io.sandrift.server.replication.repartition.Repartitioner.Progress;
@@ -69,7 +70,7 @@ class RepartitionerTest {
 
   @BeforeAll
   static void startZooKeeper() throws Exception {
-    server = new TestingServer();
+    server = TestZooKeeper.start();
   }
 
   @AfterAll

@@ -3,6 +3,7 @@ package io.sandrift.server.iscsi.portal.group;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.sandrift.load.ensemble.TestZooKeeper;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerException;
@@ -98,7 +99,7 @@ class GroupPortalTest {
 
   @BeforeEach
   void start() throws Exception {
-    server = new TestingServer();
+    server = TestZooKeeper.start();
     first = new Host("a");
     second = new Host("b");
     await().until(() -> first.hasAddress);

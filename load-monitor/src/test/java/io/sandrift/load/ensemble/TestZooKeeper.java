@@ -1,5 +1,6 @@
-package io.sandrift.acceptance;
+package io.sandrift.load.ensemble;
 
+import io.sandrift.load.Ports;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.apache.curator.test.InstanceSpec;

@@ -1,4 +1,4 @@
-package io.sandrift.acceptance;
+package io.sandrift.load;
 
 import java.io.IOException;
 import java.net.InetAddress;
