@@ -49,7 +49,9 @@ parser.add_argument("--seed", type=int, default=0)
 parser.add_argument("--work", default="8,8,75", help="seconds before each fault; marks are cleared after 60")
 parser.add_argument("--file-system", choices=["xfs", "ext4"], default="xfs")
 parser.add_argument("--sector", type=int, choices=[512, 4096], default=4096, help="what a drive writes whole")
-parser.add_argument("--skip-syncs", metavar="PATTERN", help="the servers skip these files' syncs in lone commands")
+parser.add_argument(
+    "--skip-syncs", metavar="PATTERN", help="the servers skip these files' syncs in lone commands"
+)
 args = parser.parse_args()
 rng = random.Random(args.seed)
 skipping = Path(tmp, "skipping")  # see skip-syncs.c

@@ -1,75 +1,142 @@
 package io.sandrift.acceptance;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.FileVisitResult;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.Deflater;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
 /**
- * A class data sharing archive of Sandrift and its libraries, which Java maps into memory. Loading
- * and verifying classes is most of a short-lived process's cost, and the tests start hundreds of
- * processes. So the first process writes this archive for the others. Without the archive they
- * still start, only more slowly.
+ * How the tests start Java. Loading and compiling classes is most of a short-lived process's cost,
+ * and the tests start hundreds of processes. So a {@link Rehearsal} writes a class data sharing
+ * archive, once for each build, which the others map into memory.
  */
 public final class ClassArchive {
 
-  /** As in the launcher: Netty would load Java's flight recorder at each start. */
-  private static final String NO_RECORDER = "-Dio.netty.jfr.enabled=false";
+  public static final String JAVA = Path.of(System.getProperty("java.home"), "bin/java").toString();
 
+  private static final Path DIRECTORY = Path.of("target/class-archive").toAbsolutePath();
+  private static final Path LAUNCHER = DIRECTORY.resolve("sandrift");
   private static final List<String> OPTIONS = make();
 
   private ClassArchive() {}
 
-  /** The options of {@code java} for using the tests' class path with the archive. */
+  /** The options of {@code java} for a short-lived process with the tests' class path. */
   public static List<String> options() {
     return OPTIONS;
   }
 
+  /** A script that runs {@code sandrift} with these options, and SANDRIFT_JAVA_OPTS. */
+  public static Path launcher() {
+    return LAUNCHER;
+  }
+
   private static List<String> make() {
-    try {
-      Path directory = Files.createTempDirectory("sandrift-classes");
-      Runtime.getRuntime().addShutdownHook(new Thread(() -> delete(directory)));
-      String classPath = jarsOnly(directory);
-      Path archive = directory.resolve("sandrift.jsa");
-      List<String> making =
-          List.of(NO_RECORDER, "-XX:ArchiveClassesAtExit=" + archive, "-cp", classPath);
-      try (RunningServer server = RunningServer.startWith(making, directory.resolve("data"))) {
-        server.stop();
-        if (!Files.exists(archive)) {
-          throw new IOException("the first server left none:\n" + server.output());
+    Path saved = DIRECTORY.resolve("options");
+    Path builtFrom = DIRECTORY.resolve("built-from");
+    try (FileChannel lock = FileChannel.open(Path.of(DIRECTORY + ".lock"), CREATE, WRITE)) {
+      lock.lock(); // against the processes of other test classes
+      String build = describeBuild();
+      if (!Files.exists(builtFrom) || !Files.readString(builtFrom).equals(build)) {
+        if (Files.exists(DIRECTORY)) {
+          FaultyDisk.delete(DIRECTORY);
         }
-        return List.of(NO_RECORDER, "-XX:SharedArchiveFile=" + archive, "-cp", classPath);
-      } catch (Exception | AssertionError e) {
-        System.err.println("No archive of classes, so servers start slowly: " + e);
-        return List.of(NO_RECORDER, "-cp", classPath);
+        Files.createDirectory(DIRECTORY);
+        List<String> options = rehearse();
+        Files.write(saved, options);
+        writeLauncher(options);
+        Files.writeString(builtFrom, build);
       }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+      return List.copyOf(Files.readAllLines(saved));
+    } catch (Exception e) {
+      throw new IllegalStateException("the archive of classes can't be made in " + DIRECTORY, e);
     }
   }
 
-  /**
-   * The tests' own class path. Directories are packed into jars, because an archive doesn't allow
-   * them.
-   */
-  private static String jarsOnly(Path directory) throws IOException {
-    List<String> jars = new ArrayList<>();
-    for (String entry : System.getProperty("java.class.path").split(File.pathSeparator)) {
-      Path path = Path.of(entry);
-      if (Files.isDirectory(path)) {
-        path = pack(path, directory.resolve(jars.size() + ".jar"));
+  private static List<Path> classPath() {
+    return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+        .map(Path::of)
+        .filter(Files::exists)
+        .toList();
+  }
+
+  /** Java, and each entry of the class path with the time of its last change. */
+  private static String describeBuild() throws IOException {
+    StringBuilder text = new StringBuilder(JAVA + " " + Runtime.version());
+    for (Path entry : classPath()) {
+      try (Stream<Path> files = Files.walk(entry)) {
+        long changed = files.mapToLong(file -> file.toFile().lastModified()).max().orElseThrow();
+        text.append('\n').append(entry).append(' ').append(changed);
       }
-      jars.add(path.toString());
+    }
+    return text.toString();
+  }
+
+  private static List<String> rehearse() throws Exception {
+    Path own =
+        Path.of(
+            io.sandrift.deploy.Sandrift.class
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .toURI());
+    Path natives = own.resolveSibling("native/linux-" + machine());
+    List<String> options =
+        new ArrayList<>(
+            List.of(
+                "-XX:TieredStopAtLevel=1",
+                "-XX:C1MaxInlineSize=12",
+                "-XX:C1MaxInlineLevel=2",
+                "-XX:CompileThresholdScaling=2",
+                "-XX:+UseSerialGC",
+                // The rest is as in the launcher.
+                "-Dio.netty.jfr.enabled=false",
+                "-Dio.netty.leakDetection.level=disabled",
+                "-Djava.library.path=" + natives,
+                "-Djna.boot.library.path=" + natives,
+                "-Dorg.xerial.snappy.lib.path=" + natives,
+                "-cp",
+                jarsOnly(own.getParent())));
+    Path archive = DIRECTORY.resolve("sandrift.jsa");
+    List<String> command = new ArrayList<>(List.of(JAVA, "-XX:ArchiveClassesAtExit=" + archive));
+    command.addAll(options);
+    command.addAll(List.of(Rehearsal.class.getName(), DIRECTORY.resolve("data").toString()));
+    Tool.run(Duration.ofMinutes(5), command.toArray(String[]::new)).expectSuccess();
+    if (Files.exists(archive)) { // not every Java makes one
+      options.add(0, "-XX:SharedArchiveFile=" + archive);
+    }
+    return options;
+  }
+
+  /** As uname -m names it. */
+  private static String machine() {
+    return System.getProperty("os.arch").replace("amd64", "x86_64");
+  }
+
+  /**
+   * The tests' own class path, with the distribution's copy of each jar, which has the native
+   * libraries beside it. Directories are packed into jars, because an archive doesn't allow them.
+   */
+  private static String jarsOnly(Path lib) throws IOException {
+    List<String> jars = new ArrayList<>();
+    for (Path entry : classPath()) {
+      Path shipped = lib.resolve(entry.getFileName());
+      jars.add(
+          Files.isDirectory(entry)
+              ? pack(entry, DIRECTORY.resolve(jars.size() + ".jar")).toString()
+              : (Files.exists(shipped) ? shipped : entry).toString());
     }
     return String.join(File.pathSeparator, jars);
   }
@@ -87,27 +154,16 @@ public final class ClassArchive {
     return jar;
   }
 
-  private static void delete(Path directory) {
-    try {
-      Files.walkFileTree(
-          directory,
-          new SimpleFileVisitor<>() {
-            @Override
-            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
-                throws IOException {
-              Files.delete(file);
-              return FileVisitResult.CONTINUE;
-            }
-
-            @Override
-            public FileVisitResult postVisitDirectory(Path visited, IOException failure)
-                throws IOException {
-              Files.delete(visited);
-              return FileVisitResult.CONTINUE;
-            }
-          });
-    } catch (IOException e) {
-      System.err.println(directory + " stays: " + e);
-    }
+  private static void writeLauncher(List<String> options) throws IOException {
+    Files.writeString(
+        LAUNCHER,
+        Stream.concat(Stream.of(JAVA), options.stream())
+            .map(word -> "'" + word.replace("'", "'\\''") + "'")
+            .collect(
+                Collectors.joining(
+                    " ",
+                    "#!/bin/sh\nexec ",
+                    " $SANDRIFT_JAVA_OPTS io.sandrift.deploy.Sandrift \"$@\"\n")));
+    Files.setPosixFilePermissions(LAUNCHER, PosixFilePermissions.fromString("rwxr-xr-x"));
   }
 }

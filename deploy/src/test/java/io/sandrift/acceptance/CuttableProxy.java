@@ -1,5 +1,6 @@
 package io.sandrift.acceptance;
 
+import io.sandrift.load.Ports;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -3,7 +3,6 @@ package io.sandrift.acceptance;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,8 +39,8 @@ public final class MonitorProcess implements AutoCloseable {
   public static MonitorProcess start(String zookeeper, String node, Map<String, String> settings)
       throws Exception {
     List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-Xmx128m", "-XX:+UseSerialGC", "-Dsandrift.log=ERROR"));
+    command.add(ClassArchive.JAVA);
+    command.addAll(List.of("-Xmx128m", "-Dsandrift.log=ERROR"));
     command.addAll(ClassArchive.options());
     command.addAll(List.of("io.sandrift.deploy.Sandrift", "monitor"));
     command.addAll(List.of("--zookeeper", zookeeper, "--listen", "127.0.0.1:0", "--node", node));

@@ -3,6 +3,7 @@ package io.sandrift.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.sandrift.load.Ports;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.node.Node;
 import io.sandrift.server.node.Running;

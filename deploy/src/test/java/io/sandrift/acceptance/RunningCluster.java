@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.sandrift.load.Ports;
+import io.sandrift.load.ensemble.TestZooKeeper;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -500,7 +502,7 @@ public final class RunningCluster implements AutoCloseable {
 
   private Server prepare(String id, String... more) {
     List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.add(ClassArchive.JAVA);
     command.addAll(
         List.of(
             "-Xmx384m",

@@ -78,8 +78,7 @@ public final class RunningServer implements AutoCloseable {
   private static RunningServer launch(List<String> jvm, Path dataDirectory, List<String> arguments)
       throws Exception {
     List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
+    command.add(ClassArchive.JAVA);
     command.addAll(List.of("-Xmx512m", "-XX:MaxDirectMemorySize=512m"));
     command.addAll(jvm);
     command.add("io.sandrift.deploy.Sandrift");

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,8 +65,8 @@ public final class Sandrift {
   /** The command line of a command. */
   public static List<String> command(String... arguments) {
     List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Dsandrift.log=WARN"));
+    command.add(ClassArchive.JAVA);
+    command.add("-Dsandrift.log=WARN");
     command.addAll(ClassArchive.options());
     command.add("io.sandrift.deploy.Sandrift");
     command.addAll(List.of(arguments));

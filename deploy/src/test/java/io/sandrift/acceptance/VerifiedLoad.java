@@ -4,6 +4,7 @@ import io.sandrift.client.BlockDevice;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Random;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,7 @@ public final class VerifiedLoad implements AutoCloseable {
   private final long[] versions = new long[PLACES];
   private final Thread thread;
   private volatile boolean isStopped;
+  private volatile long pauseNanos;
   private volatile long operations;
   private volatile long longestNanos;
   private volatile @Nullable Throwable failure;
@@ -62,6 +64,12 @@ public final class VerifiedLoad implements AutoCloseable {
     return load;
   }
 
+  /** Pauses after each operation from now on, for a test that mostly waits for something else. */
+  public VerifiedLoad paced() {
+    pauseNanos = Duration.ofMillis(10).toNanos();
+    return this;
+  }
+
   /** How many reads and writes have ended. */
   public long operations() {
     return operations;
@@ -96,9 +104,7 @@ public final class VerifiedLoad implements AutoCloseable {
     if (operations == 0) {
       throw new AssertionError("nothing was read or written");
     }
-    for (int place = 0; place < PLACES; place++) {
-      verify(place);
-    }
+    verify(0, PLACES);
   }
 
   private void run() {
@@ -110,22 +116,26 @@ public final class VerifiedLoad implements AutoCloseable {
           versions[place]++;
           device.write(base + (long) place * BLOCK, stamped(place));
         } else {
-          verify(place);
+          verify(place, 1);
         }
         longestNanos = Math.max(longestNanos, System.nanoTime() - begun);
         operations++;
+        LockSupport.parkNanos(pauseNanos);
       }
     } catch (Throwable e) {
       failure = e;
     }
   }
 
-  private void verify(int place) throws Exception {
-    ByteBuffer read = ByteBuffer.allocate(BLOCK);
-    device.read(base + (long) place * BLOCK, read);
-    if (!stamped(place).equals(read.clear())) {
-      throw new AssertionError(
-          "place " + place + " has version " + read.getLong(0) + ", expected " + versions[place]);
+  private void verify(int first, int count) throws Exception {
+    ByteBuffer all = ByteBuffer.allocate(count * BLOCK);
+    device.read(base + (long) first * BLOCK, all);
+    for (int place = first; place < first + count; place++) {
+      ByteBuffer read = all.clear().slice((place - first) * BLOCK, BLOCK);
+      if (!stamped(place).equals(read)) {
+        throw new AssertionError(
+            "place " + place + " has version " + read.getLong(0) + ", expected " + versions[place]);
+      }
     }
   }
 

@@ -105,8 +105,7 @@ class DemoIT {
   private Process demo(String... more) throws IOException {
 
     List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
+    command.add(ClassArchive.JAVA);
     command.addAll(ClassArchive.options());
     command.addAll(List.of("io.sandrift.deploy.Sandrift", "demo", "--servers", "1"));
     command.addAll(List.of("--data-dir", directory.resolve("data").toString()));

@@ -424,7 +424,7 @@ class VolumeCommandsIT {
   }
 
   private static Outcome run(String... arguments) {
-    CommandLine line = Sandrift.commandLine(Map.of());
+    CommandLine line = Sandrift.commandLineFor(arguments.length > 0 ? arguments[0] : "", Map.of());
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
     line.setOut(new PrintWriter(out));

@@ -315,7 +315,7 @@ class ImportIT {
   private static String fail(String command, int exitCode) {
     StringWriter said = new StringWriter();
     int found =
-        io.sandrift.deploy.Sandrift.commandLine(Map.of())
+        io.sandrift.deploy.Sandrift.commandLineFor(words(command)[0], Map.of())
             .setOut(new PrintWriter(said))
             .setErr(new PrintWriter(said))
             .execute(words(command));

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.github.davidmoten.aws.lw.client.Client;
 import com.github.davidmoten.aws.lw.client.HttpMethod;
-import io.sandrift.acceptance.Ports;
+import io.sandrift.load.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -368,7 +368,7 @@ class SnapshotBackupIT {
   private static Tool.Result run(String command) {
     StringWriter said = new StringWriter();
     int exitCode =
-        io.sandrift.deploy.Sandrift.commandLine(Map.of())
+        io.sandrift.deploy.Sandrift.commandLineFor(words(command)[0], Map.of())
             .setOut(new PrintWriter(said))
             .setErr(new PrintWriter(said))
             .execute(words(command));

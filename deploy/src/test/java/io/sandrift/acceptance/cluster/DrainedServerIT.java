@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.sandrift.acceptance.RestartableNode;
-import io.sandrift.acceptance.TestZooKeeper;
+import io.sandrift.load.ensemble.TestZooKeeper;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.DeletionMarks;

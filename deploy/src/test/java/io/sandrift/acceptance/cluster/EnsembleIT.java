@@ -96,7 +96,7 @@ class EnsembleIT {
   void aVolumeUnderLoadGoesOnWhenTheEnsemblesLeaderIsKilled() throws Exception {
     try (Initiator initiator = new Initiator(InitiatorOptions.DEFAULT);
         BlockDevice device = initiator.open(DeviceUrl.parse(cluster.server(1).url("loaded")));
-        VerifiedLoad load = VerifiedLoad.start(device, 1)) {
+        VerifiedLoad load = VerifiedLoad.start(device, 1).paced()) {
       awaitMore(load);
       int leader = ensemble.leader().orElseThrow();
       ensemble.kill(leader);

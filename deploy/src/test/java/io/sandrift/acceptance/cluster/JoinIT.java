@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.acceptance.ClassArchive;
 import io.sandrift.acceptance.Sandrift;
 import io.sandrift.client.BlockDevice;
 import io.sandrift.client.DeviceUrl;
@@ -27,7 +28,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.UUID;
 import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,12 +42,23 @@ import org.junit.jupiter.api.io.TempDir;
 class JoinIT {
 
   private static final Duration LIMIT = Duration.ofMinutes(3);
+  private static final String LAUNCHER = "sandrift.launcher";
   private static final ByteBuffer BLOCK =
       ByteBuffer.wrap("data".repeat(1024).getBytes(StandardCharsets.US_ASCII));
 
   private LoopbackMachine a;
   private LoopbackMachine b;
   private LoopbackMachine c;
+
+  @BeforeAll
+  static void startServicesQuickly() {
+    System.setProperty(LAUNCHER, ClassArchive.launcher().toString());
+  }
+
+  @AfterAll
+  static void forgetLauncher() {
+    System.clearProperty(LAUNCHER);
+  }
 
   @BeforeEach
   void makeMachines(@TempDir Path root) throws IOException {

@@ -2,6 +2,7 @@ package io.sandrift.acceptance.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.acceptance.ClassArchive;
 import io.sandrift.acceptance.Tool;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,8 +43,8 @@ class RealSizeIT {
                 "VOLUMES=4",
                 "SNAPSHOTS=2",
                 "WAIT_SECONDS=240",
-                "SANDRIFT_SKIP_BUILD=1",
-                "SANDRIFT_JAVA_OPTS=-Xmx192m -XX:TieredStopAtLevel=1",
+                "SANDRIFT=" + ClassArchive.launcher(),
+                "SANDRIFT_JAVA_OPTS=-Xmx192m",
                 "timeout", // lets it end its servers
                 "8m",
                 "bench/real-size",

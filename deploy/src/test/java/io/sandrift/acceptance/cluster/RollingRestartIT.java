@@ -47,7 +47,7 @@ class RollingRestartIT {
       cluster.createVolume("upgraded", 64L << 20);
       try (Initiator initiator = new Initiator(patient());
           BlockDevice device = initiator.open(DeviceUrl.parse(cluster.server(1).url("upgraded")));
-          VerifiedLoad load = VerifiedLoad.start(device, seed)) {
+          VerifiedLoad load = VerifiedLoad.start(device, seed).paced()) {
         for (Server server : cluster.servers()) {
           cluster.sandrift("server", "drain", server.id(), "--no-move-data", "--timeout", "180");
           assertThat(server.stop()).isZero();

@@ -1,8 +1,8 @@
 package io.sandrift.acceptance.cluster;
 
 import io.sandrift.acceptance.ClassArchive;
-import io.sandrift.acceptance.Ports;
 import io.sandrift.acceptance.Tool;
+import io.sandrift.load.Ports;
 import io.sandrift.load.ensemble.Ensemble;
 import io.sandrift.load.ensemble.Identity;
 import io.sandrift.load.ensemble.Tls;
@@ -134,8 +134,8 @@ final class RunningEnsemble implements AutoCloseable {
             Files.readString(FILES.resolve("jaas.conf"))
                 .replace("PASSWORD", Files.readString(passwordFile()).strip()));
     List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-Xmx192m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+    command.add(ClassArchive.JAVA);
+    command.add("-Xmx192m");
     command.add("-Djava.net.preferIPv4Stack=true");
     command.add("-Djava.security.auth.login.config=" + jaas);
     command.addAll(ClassArchive.options());

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.sandrift.acceptance.RestartableNode;
 import io.sandrift.acceptance.SideBySide;
 import io.sandrift.acceptance.TestDisks;
-import io.sandrift.acceptance.TestZooKeeper;
+import io.sandrift.load.ensemble.TestZooKeeper;
 import io.sandrift.load.json.Json;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.volume.cli.ExitCode;

@@ -3,6 +3,7 @@ package io.sandrift.acceptance.disks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.sandrift.acceptance.CacheModes;
 import io.sandrift.acceptance.CheckedLoad;
 import io.sandrift.acceptance.RunningCluster;
 import io.sandrift.acceptance.Sandrift;
@@ -19,10 +20,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A server dies at each step of a disk's drain, under verified load, and the command is repeated.
@@ -48,9 +50,10 @@ class KilledDrainIT {
   @TempDir private Path directory;
   private RunningCluster cluster;
 
-  @Test
+  @ParameterizedTest
+  @ValueSource(strings = {CacheModes.WRITE_THROUGH, CacheModes.WRITE_BACK})
   @Timeout(1800)
-  void repeatingTheCommandFinishesTheDrain() throws Exception {
+  void repeatingTheCommandFinishesTheDrain(String cacheMode) throws Exception {
     Path fault = directory.resolve("fault");
     Path root = directory.resolve("disks");
     try (RunningCluster started =
@@ -58,6 +61,8 @@ class KilledDrainIT {
             List.of("-Dsandrift.fault.file=" + fault),
             2,
             directory,
+            "--volume-cache-mode",
+            cacheMode,
             "--store-disks",
             root.toString(),
             "--zookeeper-session-timeout",

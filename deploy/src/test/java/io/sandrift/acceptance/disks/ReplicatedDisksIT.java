@@ -8,7 +8,7 @@ import io.sandrift.acceptance.CuttableProxy;
 import io.sandrift.acceptance.RestartableNode;
 import io.sandrift.acceptance.SideBySide;
 import io.sandrift.acceptance.TestDisks;
-import io.sandrift.acceptance.TestZooKeeper;
+import io.sandrift.load.ensemble.TestZooKeeper;
 import io.sandrift.load.json.Json;
 import io.sandrift.server.disks.DiskLabel;
 import io.sandrift.server.settings.ServerSettings;

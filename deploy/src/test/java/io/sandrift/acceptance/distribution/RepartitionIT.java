@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.node.IntNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.acceptance.CacheModes;
 import io.sandrift.acceptance.CheckedLoad;
+import io.sandrift.acceptance.Proofs;
 import io.sandrift.acceptance.RunningCluster;
 import io.sandrift.acceptance.VerifiedLoad;
 import io.sandrift.client.BlockDevice;
@@ -64,11 +65,15 @@ class RepartitionIT {
    * arrived.
    */
   private static final List<String> SOURCE_STEPS =
-      List.of("growing", "placed", "leading", "handing-over", "Open", "retired");
+      Proofs.sampleOrAll(
+          List.of("placed", "handing-over", "retired"),
+          List.of("growing", "placed", "leading", "handing-over", "Open", "retired"));
 
   /** The steps at which the destination server dies. */
   private static final List<String> DESTINATION_STEPS =
-      List.of("placed", "Write", "Complete", "Release", "leading", "giving-back");
+      Proofs.sampleOrAll(
+          List.of("Write", "Complete", "leading"),
+          List.of("placed", "Write", "Complete", "Release", "leading", "giving-back"));
 
   @TempDir Path directory;
   private final HttpClient http = HttpClient.newHttpClient();

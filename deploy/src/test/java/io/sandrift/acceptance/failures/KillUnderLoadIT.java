@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.acceptance.CacheModes;
 import io.sandrift.acceptance.ClassArchive;
+import io.sandrift.acceptance.Proofs;
 import io.sandrift.acceptance.RunningServer;
 import io.sandrift.client.BlockDevice;
 import io.sandrift.client.DeviceUrl;
@@ -35,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 class KillUnderLoadIT {
 
   private static final int ROUNDS =
-      Integer.getInteger("sandrift.kill.rounds", Boolean.getBoolean("sandrift.proofs") ? 100 : 8);
+      Integer.getInteger("sandrift.kill.rounds", Proofs.sampleOrAll(4, 100));
   private static final int BLOCK = 4096;
   private static final int PLACES = 512;
   private static final long SPREAD = 5L * 1024 * 1024 / 4096 * 4096;

@@ -1,5 +1,6 @@
 package io.sandrift.acceptance.failures;
 
+import io.sandrift.acceptance.Proofs;
 import io.sandrift.acceptance.Sandrift;
 import io.sandrift.acceptance.Tool;
 import io.sandrift.load.Seeds;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("S12")
 @Tag("long")
 class MixedFeaturesIT {
-  private static final int SEEDS = 4;
+  private static final int SEEDS = Proofs.sampleOrAll(2, 4);
 
   /** A cluster often waits for a lease to end, so several run side by side. */
   private static final int CLUSTERS = 4;

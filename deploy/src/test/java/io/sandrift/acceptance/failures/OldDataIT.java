@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.sandrift.acceptance.Ports;
 import io.sandrift.acceptance.RestartableNode;
 import io.sandrift.acceptance.SideBySide;
-import io.sandrift.acceptance.TestZooKeeper;
 import io.sandrift.acceptance.Tool;
+import io.sandrift.load.Ports;
 import io.sandrift.load.ensemble.Ensemble;
+import io.sandrift.load.ensemble.TestZooKeeper;
 import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.Membership;

@@ -212,7 +212,7 @@ class PowerCutIT {
 
   private static void create(String name, int replicas, String cacheMode) throws Exception {
     cluster.createVolume(name, PARTITIONS, replicas, "cacheMode", cacheMode);
-    cluster.awaitOutput("volume show " + name, "Copies +%d/%d".formatted(replicas, replicas), SOON);
+    cluster.awaitWhole(name);
   }
 
   private static RawLogin loginAt(int server, String volume, String host) {

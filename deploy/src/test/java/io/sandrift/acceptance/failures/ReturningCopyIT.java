@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.sandrift.acceptance.RestartableNode;
 import io.sandrift.acceptance.TestDisks;
-import io.sandrift.acceptance.TestZooKeeper;
+import io.sandrift.load.ensemble.TestZooKeeper;
 import io.sandrift.server.settings.ServerSettings;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package io.sandrift.acceptance.failures;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.acceptance.RestartableNode;
-import io.sandrift.acceptance.TestZooKeeper;
+import io.sandrift.load.ensemble.TestZooKeeper;
 import java.nio.file.Path;
 import org.apache.curator.test.TestingServer;
 import org.junit.jupiter.api.Tag;

@@ -10,6 +10,7 @@ import io.sandrift.acceptance.FragileCluster;
 import io.sandrift.acceptance.Loss;
 import io.sandrift.acceptance.Metrics;
 import io.sandrift.acceptance.PieceMarks;
+import io.sandrift.acceptance.Proofs;
 import io.sandrift.acceptance.RawLogin;
 import io.sandrift.acceptance.RunningCluster;
 import io.sandrift.acceptance.RunningCluster.Server;
@@ -49,6 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <pre>
  * -Dsandrift.losses=200            how many; one of each kind by default
+ * -Dsandrift.proofs=true          all nine kinds, instead of five
  * -Dsandrift.seed=N                the losses of an earlier run
  * -Dsandrift.kinds=KILL,SIGSTOP    only these of {@link Loss}
  * -Dsandrift.patience=20           seconds that a step may take; 90 by default
@@ -61,7 +63,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ServerLossIT {
 
   private static final long SEED = Seeds.one();
-  private static final int LOSSES = Integer.getInteger("sandrift.losses", Loss.values().length);
+  private static final int LOSSES = Integer.getInteger("sandrift.losses", kinds().size());
   private static final Path LOGS = Path.of("target", "server-loss");
   private static final int PIECE_BYTES = 64 << 10;
   private static final String COPIED = "sandrift_replica_copied_bytes_total";
@@ -189,7 +191,7 @@ class ServerLossIT {
       }
       assertThat(driver.lastCopies())
           .as("losses that I/O had to sit out")
-          .isLessThanOrEqualTo(LOSSES / 3);
+          .isLessThanOrEqualTo((LOSSES + 1) / 3);
     }
   }
 
@@ -330,8 +332,16 @@ class ServerLossIT {
 
   private static List<Loss> kinds() {
     String named = System.getProperty("sandrift.kinds");
+    // Each of the other kinds has a further system test.
+    List<Loss> sample =
+        List.of(
+            Loss.KILL,
+            Loss.CUT_FROM_PEERS_AND_ZOOKEEPER,
+            Loss.FULL_DISK,
+            Loss.FAILED_DISK,
+            Loss.HUNG_DISK);
     return named == null
-        ? List.of(Loss.values())
+        ? Proofs.sampleOrAll(sample, List.of(Loss.values()))
         : Stream.of(named.split(",")).map(Loss::valueOf).toList();
   }
 

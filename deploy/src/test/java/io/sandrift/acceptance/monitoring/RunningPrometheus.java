@@ -2,8 +2,8 @@ package io.sandrift.acceptance.monitoring;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.sandrift.acceptance.Ports;
 import io.sandrift.acceptance.Tool;
+import io.sandrift.load.Ports;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

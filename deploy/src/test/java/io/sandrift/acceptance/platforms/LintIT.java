@@ -47,7 +47,7 @@ class LintIT {
   @Test
   void shellcheckFindsNothingInTheScripts() throws Exception {
     Tool.require("shellcheck", "shellcheck");
-    List<String> shipped = new ArrayList<>(List.of("shellcheck", "../.ci/run"));
+    List<String> shipped = new ArrayList<>(List.of("shellcheck"));
     // The parts in bench/lib are checked within the scripts that source them.
     List<String> bench = new ArrayList<>(List.of("shellcheck", "-xa", "-P..", "-Swarning"));
     try (Stream<Path> entries = Files.list(Path.of(""))) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.sandrift.acceptance.ClassArchive;
+import io.sandrift.acceptance.Proofs;
 import io.sandrift.acceptance.Tool;
 import io.sandrift.load.Seeds;
 import java.nio.file.Files;
@@ -26,24 +27,19 @@ import org.junit.jupiter.api.io.TempDir;
 class VolatileDrivesIT {
 
   private static final String FAULTS =
-      Boolean.getBoolean("sandrift.proofs")
-          ? "all one again chain killed two lone rewritten"
-          : "--work 4 one all rewritten";
+      Proofs.sampleOrAll("--work 4 all rewritten", "all one again chain killed two lone rewritten");
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   private Path directory;
 
   @BeforeAll
   static void requireDrives() throws Exception {
-    boolean isPossible =
+    assumeTrue(
         Files.isWritable(Path.of("/dev/fuse"))
             && Files.isWritable(Path.of("/dev/loop-control"))
             && Tool.run(Duration.ofMinutes(1), "unshare", "--mount", "--net", "true").exitCode()
-                == 0;
-    if (!isPossible) {
-      System.err.println("SKIPPED: power cuts need root, FUSE and loop devices");
-    }
-    assumeTrue(isPossible);
+                == 0,
+        "needs root, FUSE and loop devices");
     Tool.require("python3", "python3");
     Tool.require("gcc", "gcc libc6-dev");
     Tool.require("ip", "iproute2");
@@ -70,13 +66,12 @@ class VolatileDrivesIT {
   }
 
   /**
-   * Any other flush of a drive can hide the fault for a round. The script ends at its first
-   * finding.
+   * Linux may flush a drive just before the cut, and so hide the fault for a round. The script ends
+   * at its first finding.
    */
   @Test
   void serversThatSkipTheirSyncsAreFoundOut() throws Exception {
-    Tool.Result control =
-        run("power_cuts.py --skip-syncs */extents-* --work 1" + " rewritten".repeat(4));
+    Tool.Result control = run("power_cuts.py --skip-syncs * --work 1" + " rewritten".repeat(4));
 
     assertThat(control.output())
         .containsPattern("WRONG: .*(sectors are wrong|a read ends with sense 3/)");
@@ -89,7 +84,7 @@ class VolatileDrivesIT {
             List.of(
                 "env",
                 "TMPDIR=" + directory,
-                "JAVA=" + Path.of(System.getProperty("java.home"), "bin", "java"),
+                "JAVA=" + ClassArchive.JAVA,
                 "SANDRIFT_CLASSES=" + String.join("\n", ClassArchive.options()),
                 "timeout", // lets it end its servers and drives
                 "--foreground",

@@ -3,6 +3,7 @@ package io.sandrift.acceptance.snapshots;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.acceptance.CacheModes;
+import io.sandrift.acceptance.Proofs;
 import io.sandrift.acceptance.RunningCluster;
 import io.sandrift.acceptance.Sandrift;
 import io.sandrift.client.BlockDevice;
@@ -36,7 +37,8 @@ import org.junit.jupiter.api.io.TempDir;
 class RepeatedRollbacksIT {
 
   private static final int SIZE = 4 << 20;
-  private static final int ROUNDS = Integer.getInteger("sandrift.rollbacks", 8);
+  private static final int ROUNDS =
+      Integer.getInteger("sandrift.rollbacks", Proofs.sampleOrAll(8, 64));
   private static final int BLOCK = 4096;
   private static final Duration DEADLINE = Duration.ofMinutes(3);
 

@@ -1,7 +1,7 @@
 package io.sandrift.acceptance.volumes;
 
-import io.sandrift.acceptance.Ports;
 import io.sandrift.acceptance.Tool;
+import io.sandrift.load.Ports;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,0 +1,15 @@
+package io.sandrift.acceptance;
+
+/**
+ * A suite of faults tries a sample in {@code .ci/run}, and all of them with {@code
+ * -Dsandrift.proofs=true}, as in {@code .ci/explore}.
+ */
+public final class Proofs {
+  private static final boolean ARE_ASKED_FOR = Boolean.getBoolean("sandrift.proofs");
+
+  private Proofs() {}
+
+  public static <T> T sampleOrAll(T sample, T all) {
+    return ARE_ASKED_FOR ? all : sample;
+  }
+}
