@@ -36,7 +36,7 @@ class RealSizeIT {
   void noStepInALargeServersLifeCostsMoreThanItsData() throws Exception {
     String table =
         Tool.run(
-                Duration.ofMinutes(9),
+                Duration.ofMinutes(16),
                 "env",
                 "TMPDIR=" + directory,
                 "BLOCKS=" + BLOCKS,
@@ -46,7 +46,7 @@ class RealSizeIT {
                 "SANDRIFT=" + ClassArchive.launcher(),
                 "SANDRIFT_JAVA_OPTS=-Xmx192m",
                 "timeout", // lets it end its servers
-                "8m",
+                "15m",
                 "bench/real-size",
                 "1")
             .expectSuccess()

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.sandrift.acceptance.CacheModes;
 import io.sandrift.acceptance.MonitorProcess;
 import io.sandrift.acceptance.RunningCluster;
 import io.sandrift.acceptance.RunningCluster.Server;
@@ -26,6 +27,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -282,9 +284,24 @@ class ClientDistributionIT {
   @Tag("S3")
   @Tag("S10")
   void busySessionsOfOneServerAreSpreadByTheAdaptivePolicy() throws Exception {
-    volume("crowded", "crowded", "round-robin", "redirect");
+    policy("crowded", "round-robin", "redirect", "{}");
     try (Clients clients = new Clients("crowded")) {
       drain("server-2", "server-3");
+      // The policy leaves sessions that wait for disks or other servers. On a busy machine they all
+      // would, unless their data are in their own server's cache.
+      cluster.createVolume(
+          "crowded",
+          Map.of(
+              "sizeBytes",
+              24 << 20,
+              "partitions",
+              1,
+              "replicas",
+              1,
+              "cacheMode",
+              CacheModes.WRITE_BACK,
+              "serviceClass",
+              "crowded"));
       for (int i = 0; i < 6; i++) {
         clients.open(cluster.server(1));
       }

@@ -58,7 +58,10 @@ class PowerCutIT {
 
   @BeforeAll
   static void cutPower() throws Exception {
-    cluster = RunningCluster.start(3, directory, "--replication-unsure-wait", "8s");
+    // These sessions answer no ping, and some rest until the last test.
+    cluster =
+        RunningCluster.start(
+            3, directory, "--replication-unsure-wait", "8s", "--iscsi-nop-in-interval", "1h");
     logins = new PlacedLogins(cluster);
 
     create("flushed", 2);
