@@ -202,22 +202,25 @@ public final class RestartableNode implements AutoCloseable {
 
   /** Whether a command of qemu-io succeeds. */
   public boolean qemu(String volume, String command) throws Exception {
-    return runQemu(volume, command).exitCode() == 0;
+    return runQemu(LIMIT, volume, command).exitCode() == 0;
   }
 
   public String qemuOutput(String volume, String command) throws Exception {
-    return runQemu(volume, command).output();
+    return runQemu(LIMIT, volume, command).output();
   }
 
-  private Tool.Result runQemu(String volume, String command) throws Exception {
-    return Tool.run(LIMIT, "qemu-io", "-f", "raw", "-c", command, url(volume));
+  /** Fails the test at the limit. */
+  private Tool.Result runQemu(Duration limit, String volume, String command) throws Exception {
+    return Tool.run(limit, "qemu-io", "-f", "raw", "-c", command, url(volume));
   }
 
   /** Waits until a volume's first 4 MiB can be read, and hold that byte. */
   public void awaitData(String volume, int pattern) {
+    // After a few answers of BUSY, QEMU pauses for a random time, which can exceed a minute.
+    Duration attempt = LIMIT.dividedBy(4);
     waitFor(
         () ->
-            assertThat(qemu(volume, "read -P " + pattern + " 0 4M"))
+            assertThat(runQemu(attempt, volume, "read -P " + pattern + " 0 4M").exitCode())
                 .as(
                     () ->
                         volume
@@ -225,7 +228,7 @@ public final class RestartableNode implements AutoCloseable {
                             + pattern
                             + "\n"
                             + run("volume map " + volume + " --partitions"))
-                .isTrue());
+                .isZero());
   }
 
   @Override
