@@ -66,12 +66,12 @@ class VolatileDrivesIT {
   }
 
   /**
-   * Linux may flush a drive just before the cut, and so hide the fault for a round. The script ends
-   * at its first finding.
+   * Any other flush of a drive can hide the fault for a round. The script ends at its first
+   * finding.
    */
   @Test
   void serversThatSkipTheirSyncsAreFoundOut() throws Exception {
-    Tool.Result control = run("power_cuts.py --skip-syncs * --work 1" + " rewritten".repeat(4));
+    Tool.Result control = run("power_cuts.py --skip-syncs * --work 1" + " rewritten".repeat(10));
 
     assertThat(control.output())
         .containsPattern("WRONG: .*(sectors are wrong|a read ends with sense 3/)");
