@@ -3,9 +3,9 @@ package io.sandrift.acceptance;
 import static org.awaitility.Awaitility.await;
 
 import io.sandrift.deploy.csi.node.Disks;
-import io.sandrift.deploy.csi.node.Host;
-import io.sandrift.deploy.csi.node.LocalHost;
 import io.sandrift.deploy.csi.wire.Login;
+import io.sandrift.deploy.linux.Host;
+import io.sandrift.deploy.linux.LocalHost;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

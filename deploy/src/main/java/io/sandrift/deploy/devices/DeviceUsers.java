@@ -3,7 +3,7 @@ package io.sandrift.deploy.devices;
 import com.sun.jna.Library;
 import com.sun.jna.Native;
 import com.sun.jna.Platform;
-import io.sandrift.deploy.csi.node.Host;
+import io.sandrift.deploy.linux.Host;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

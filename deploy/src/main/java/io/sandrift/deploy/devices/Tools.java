@@ -1,7 +1,7 @@
 package io.sandrift.deploy.devices;
 
-import io.sandrift.deploy.csi.node.Host;
-import io.sandrift.deploy.csi.wire.Refusal;
+import io.sandrift.deploy.linux.Host;
+import io.sandrift.deploy.linux.HostFailure;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.text.Visible;
@@ -35,7 +35,7 @@ public record Tools(Host host) {
   private Host.Result attempt(Duration limit, List<String> command) {
     try {
       return host.run(limit, command);
-    } catch (Refusal e) {
+    } catch (HostFailure e) {
       // Its advice is meant for hosts.
       return new Host.Result(-1, "", String.valueOf(e.getMessage()).replaceFirst(";.*", ""));
     }

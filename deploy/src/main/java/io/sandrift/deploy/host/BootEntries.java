@@ -1,7 +1,7 @@
 package io.sandrift.deploy.host;
 
-import io.sandrift.deploy.csi.node.Host;
 import io.sandrift.deploy.devices.SystemTable;
+import io.sandrift.deploy.linux.Host;
 import io.sandrift.volume.files.DurableFiles;
 import java.io.Closeable;
 import java.io.IOException;

@@ -1,10 +1,10 @@
 package io.sandrift.deploy.host;
 
 import io.sandrift.deploy.csi.node.Disks;
-import io.sandrift.deploy.csi.node.Host;
 import io.sandrift.deploy.csi.node.OpenIscsi;
 import io.sandrift.deploy.csi.wire.Names;
 import io.sandrift.deploy.csi.wire.Refusal;
+import io.sandrift.deploy.linux.Host;
 import io.sandrift.volume.files.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -2,7 +2,6 @@ package io.sandrift.deploy.host;
 
 import io.sandrift.deploy.csi.node.Disks;
 import io.sandrift.deploy.csi.node.FileSystems;
-import io.sandrift.deploy.csi.node.Host;
 import io.sandrift.deploy.csi.node.Mounts;
 import io.sandrift.deploy.csi.node.OpenIscsi;
 import io.sandrift.deploy.csi.node.TargetQueries;
@@ -11,6 +10,7 @@ import io.sandrift.deploy.csi.wire.Names;
 import io.sandrift.deploy.csi.wire.Refusal;
 import io.sandrift.deploy.csi.wire.VolumeUse;
 import io.sandrift.deploy.devices.DeviceUsers;
+import io.sandrift.deploy.linux.Host;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
 import java.io.IOException;

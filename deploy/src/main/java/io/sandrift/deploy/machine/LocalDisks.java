@@ -1,12 +1,12 @@
 package io.sandrift.deploy.machine;
 
-import io.sandrift.deploy.csi.node.LocalHost;
 import io.sandrift.deploy.devices.BootDisk;
 import io.sandrift.deploy.devices.BootFiles;
 import io.sandrift.deploy.devices.Device;
 import io.sandrift.deploy.devices.DeviceScan;
 import io.sandrift.deploy.devices.DiskMounts;
 import io.sandrift.deploy.devices.Tools;
+import io.sandrift.deploy.linux.LocalHost;
 import io.sandrift.load.ensemble.roster.Machine;
 import io.sandrift.load.ensemble.roster.RosterZnodes;
 import io.sandrift.server.disks.DiskLabel;

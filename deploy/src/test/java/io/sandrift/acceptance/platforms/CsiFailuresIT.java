@@ -9,12 +9,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.grpc.Status.Code;
 import io.sandrift.deploy.csi.node.Disks;
-import io.sandrift.deploy.csi.node.LocalHost;
 import io.sandrift.deploy.csi.node.NodeService;
 import io.sandrift.deploy.csi.proto.Csi;
 import io.sandrift.deploy.csi.wire.Calls;
 import io.sandrift.deploy.csi.wire.Endpoint;
 import io.sandrift.deploy.csi.wire.Login;
+import io.sandrift.deploy.linux.LocalHost;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.sandrift.deploy.devices;
 
-import io.sandrift.deploy.csi.node.Host;
-import io.sandrift.deploy.csi.node.LocalHost;
+import io.sandrift.deploy.linux.Host;
+import io.sandrift.deploy.linux.LocalHost;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,6 +4,7 @@ import io.sandrift.deploy.csi.wire.Login;
 import io.sandrift.deploy.csi.wire.Names;
 import io.sandrift.deploy.csi.wire.Refusal;
 import io.sandrift.deploy.csi.wire.VolumeUse;
+import io.sandrift.deploy.linux.Host;
 import io.sandrift.volume.text.Words;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package io.sandrift.deploy.csi.node;
 
+import io.sandrift.deploy.linux.Host;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;

@@ -1,6 +1,7 @@
 package io.sandrift.deploy.csi.node;
 
 import io.sandrift.deploy.csi.wire.Refusal;
+import io.sandrift.deploy.linux.Host;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -9,6 +9,7 @@ import io.sandrift.deploy.csi.wire.Identity;
 import io.sandrift.deploy.csi.wire.Login;
 import io.sandrift.deploy.csi.wire.Refusal;
 import io.sandrift.deploy.csi.wire.VolumeUse;
+import io.sandrift.deploy.linux.Host;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;

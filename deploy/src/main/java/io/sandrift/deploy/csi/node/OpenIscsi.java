@@ -2,6 +2,7 @@ package io.sandrift.deploy.csi.node;
 
 import io.sandrift.deploy.csi.wire.Login;
 import io.sandrift.deploy.csi.wire.Refusal;
+import io.sandrift.deploy.linux.Host;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.deploy.csi.wire.Login;
 import io.sandrift.deploy.csi.wire.VolumeUse;
+import io.sandrift.deploy.linux.Host;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

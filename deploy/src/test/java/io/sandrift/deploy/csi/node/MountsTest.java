@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sandrift.deploy.csi.wire.Refusal;
+import io.sandrift.deploy.linux.Host;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

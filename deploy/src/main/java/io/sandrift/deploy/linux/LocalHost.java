@@ -1,6 +1,5 @@
-package io.sandrift.deploy.csi.node;
+package io.sandrift.deploy.linux;
 
-import io.sandrift.deploy.csi.wire.Refusal;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -56,7 +55,7 @@ public final class LocalHost implements Host {
         process.getOutputStream().close();
         if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
           process.destroyForcibly();
-          throw Refusal.unavailable(
+          throw HostFailure.temporary(
               command.get(0)
                   + " has not finished in "
                   + limit.toSeconds()
@@ -68,10 +67,10 @@ public final class LocalHost implements Host {
         Files.delete(errors);
       }
     } catch (IOException e) {
-      throw Refusal.precondition(command.get(0) + " can't be run: " + e.getMessage());
+      throw HostFailure.permanent(command.get(0) + " can't be run: " + e.getMessage());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw Refusal.unavailable("the driver is stopping");
+      throw HostFailure.temporary("the driver is stopping");
     }
   }
 

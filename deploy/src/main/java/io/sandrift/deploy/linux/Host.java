@@ -1,6 +1,5 @@
-package io.sandrift.deploy.csi.node;
+package io.sandrift.deploy.linux;
 
-import io.sandrift.deploy.csi.wire.Refusal;
 import io.sandrift.volume.text.Words;
 import java.time.Duration;
 import java.util.List;
@@ -8,7 +7,7 @@ import java.util.Optional;
 
 /**
  * The machine whose disks and mounts the driver manages. All access to it goes through here.
- * Failures are {@link Refusal}s.
+ * Failures are {@link HostFailure}s.
  */
 public interface Host {
 
@@ -23,7 +22,7 @@ public interface Host {
     /** The same, with advice that follows the error. */
     public String require(String action, String advice) {
       if (exitCode != 0) {
-        throw Refusal.unavailable(
+        throw HostFailure.temporary(
             "could not "
                 + action
                 + " (exit code "
