@@ -53,6 +53,11 @@ class VolatileDrivesIT {
   }
 
   @Test
+  void neitherAPowerCutNorAStaleCopyMakesBadBlocksPassForGood() throws Exception {
+    run("rot.py").expectSuccess();
+  }
+
+  @Test
   void aBusyClusterKeepsItsDurableWritesAndSnapshots() {
     Seeds.each(
         1,

@@ -111,6 +111,7 @@ public class BlockRequest {
   private boolean wantsDurability;
   private boolean isDurable;
   private boolean mayLoseBuffer;
+  private boolean reportsDoubts;
   private View view = View.PLAIN;
   private @Nullable NexusGate nexus;
   private @Nullable RetryToken ticket;
@@ -365,5 +366,17 @@ public class BlockRequest {
 
   public final void setReplicated(boolean replicated) {
     isReplicated = replicated;
+  }
+
+  /**
+   * Whether a read of a block that a power cut has left in doubt ends with MEDIUM_ERROR, so that
+   * other copies can be asked. Otherwise the store decides alone.
+   */
+  public final boolean reportsDoubts() {
+    return reportsDoubts;
+  }
+
+  public final void setReportsDoubts(boolean reports) {
+    reportsDoubts = reports;
   }
 }

@@ -23,6 +23,7 @@ public final class DiskFindings {
     service
         .restoredSince(restoredSince)
         .forEach(words -> findings.add(new Finding(AlertType.DISK_RESTORED, words)));
+    service.preserved().forEach(words -> findings.add(new Finding(AlertType.DISK_RESTORED, words)));
     for (DiskStatus disk : service.statuses()) {
       String name = "disk " + disk.server() + ":" + disk.name();
       if (disk.lacksCopies()

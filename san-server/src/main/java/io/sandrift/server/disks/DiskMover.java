@@ -12,15 +12,18 @@ import io.sandrift.server.replication.FaultPoint;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.replication.disks.Homes;
+import io.sandrift.server.replication.protocol.HomeChoice.Verdict;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.balance.Mode;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.redundancy.PartitionCopies;
 import io.sandrift.volume.space.Fullness.Level;
 import io.sandrift.volume.stripe.StripeLayout;
+import io.sandrift.volume.text.Words;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -86,6 +89,9 @@ final class DiskMover {
   /** The disks that are known to have no leftovers. */
   private final Set<Disk> swept = ConcurrentHashMap.newKeySet();
 
+  /** The lineages of which a disk has copies that stay for good. */
+  private final Map<Integer, Set<VolumeId>> preserved = new ConcurrentHashMap<>();
+
   private volatile boolean isFollowingPlan;
 
   /**
@@ -115,7 +121,22 @@ final class DiskMover {
 
   /** Why copies can't leave a disk. */
   Optional<String> problem(int disk) {
-    return Optional.ofNullable(problems.get(disk));
+    return Optional.ofNullable(problems.get(disk))
+        .or(() -> registry.takesCopies(disk) ? Optional.empty() : preserved(disk));
+  }
+
+  /** What a disk keeps for good, in words. On any thread. */
+  Optional<String> preserved(int disk) {
+    List<VolumeName> names =
+        preserved.getOrDefault(disk, Set.of()).stream()
+            .flatMap(id -> spec(id).stream())
+            .map(LineageSpec::name)
+            .toList();
+    return names.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "it keeps copies of %s that 'sandrift volume recover' hasn't seen, and that may be newer than the data in use; to give them up, drain the disk, unmount it and remove it"
+                .formatted(Words.listed(names)));
   }
 
   List<VolumeId> lineagesOn(int disk) {
@@ -124,7 +145,7 @@ final class DiskMover {
 
   /** Whether nothing is left on a disk that a repair may need. On any thread. */
   boolean isSwept(int disk) {
-    return disks.find(disk).filter(swept::contains).isPresent();
+    return disks.find(disk).filter(swept::contains).isPresent() && preserved(disk).isEmpty();
   }
 
   /** Has the next round try again what has failed. */
@@ -145,6 +166,7 @@ final class DiskMover {
    */
   void round(Function<VolumeId, List<PartitionCopies>> survey, boolean isInMaintenance, Mode mode) {
     swept.retainAll(disks.working());
+    preserved.keySet().retainAll(registry.disks());
     passes.keySet().retainAll(registry.disks());
     disks.planned().keySet().forEach(this::followPlan);
     for (DiskList.Entry entry : registry.list().disks()) {
@@ -473,16 +495,18 @@ final class DiskMover {
     HomeMove move = open(id);
     PartitionMap before = volumes.mapOf(id).orElseThrow(() -> new StoreException("it was deleted"));
     boolean wasSwept = swept.remove(from);
-    try {
-      move.move(destinations, () -> goOn(id, isWanted));
-    } catch (StoreException | RuntimeException e) {
-      destinations.values().forEach(swept::remove);
-      throw e;
-    }
-    awaitRejoined(id, before, targets.keySet());
-    FaultPoint.reach(setup.server(), "home-rejoined");
-    if (sweep(from, id) && wasSwept) {
-      swept.add(from);
+    try (HomeMove.Arrival arrival = new HomeMove.Arrival()) {
+      try {
+        move.move(destinations, arrival, () -> goOn(id, isWanted));
+      } catch (StoreException | RuntimeException e) {
+        destinations.values().forEach(swept::remove);
+        throw e;
+      }
+      awaitRejoined(id, before, targets.keySet());
+      FaultPoint.reach(setup.server(), "home-rejoined");
+      if (sweep(from, id, arrival) && wasSwept) {
+        swept.add(from);
+      }
     }
     relievedAt.put(from.number(), System.nanoTime());
     measure(Stream.concat(Stream.of(from), destinations.values().stream()).distinct().toList());
@@ -544,7 +568,8 @@ final class DiskMover {
   private void sweep(Disk disk) {
     boolean isDone = true;
     for (VolumeId id : disk.store().volumes()) {
-      isDone &= !isStopping.getAsBoolean() && correctHomes(id) && sweep(disk, id);
+      isDone &=
+          !isStopping.getAsBoolean() && correctHomes(id) && sweep(disk, id, new HomeMove.Arrival());
     }
     if (isDone) {
       swept.add(disk);
@@ -571,11 +596,8 @@ final class DiskMover {
     return found.isEmpty();
   }
 
-  /**
-   * A leftover is kept while the copy that replaces it is not in sync. Returns whether none is
-   * left.
-   */
-  private boolean sweep(Disk disk, VolumeId id) {
+  /** Carries out the verdict on each leftover. Returns whether none is left to look at again. */
+  private boolean sweep(Disk disk, VolumeId id, HomeMove.Arrival arrival) {
     LineageSpec spec = spec(id).orElse(null);
     Homes homes = registry.find(id).orElse(null);
     if (spec == null || homes == null || homes.uses(Homes.UNKNOWN)) {
@@ -583,7 +605,7 @@ final class DiskMover {
     }
     List<Integer> strays =
         IntStream.range(0, spec.partitions())
-            .filter(p -> homes.diskOf(p) != disk.number() && Disks.hasAnything(disk, spec, p))
+            .filter(p -> homes.diskOf(p) != disk.number() && disks.hasAnything(disk, spec, p))
             .boxed()
             .toList();
     if (strays.isEmpty()) {
@@ -600,8 +622,11 @@ final class DiskMover {
           return false;
         }
         PartitionEntry entry = volume.map().entry(partition);
-        if (isElsewhere(entry) || (!isOutOfSet(entry) && !disks.isLost(id, partition))) {
-          isDone &= free(disk, spec, partition, entry);
+        Verdict verdict = disks.judge(spec, partition, entry, disk);
+        if (verdict == Verdict.ERASE) {
+          isDone &= free(disk, spec, partition, entry, arrival);
+        } else if (verdict == Verdict.PRESERVE) {
+          preserved.computeIfAbsent(disk.number(), first -> ConcurrentHashMap.newKeySet()).add(id);
         } else {
           isDone = false;
           if (!registry.takesCopies(disk.number())) {
@@ -610,19 +635,20 @@ final class DiskMover {
         }
       }
       return isDone;
-    } catch (RuntimeException e) {
+    } catch (StoreException | RuntimeException e) {
       LOG.debug("Leftovers of volume '{}' are freed later: {}", spec.name(), e.toString());
       return false;
     }
   }
 
   /** Erases a leftover, once it has repaired the copy here. Returns false if it is kept. */
-  private boolean free(Disk disk, LineageSpec spec, int partition, PartitionEntry entry) {
+  private boolean free(
+      Disk disk, LineageSpec spec, int partition, PartitionEntry entry, HomeMove.Arrival arrival) {
     try {
       if (!isElsewhere(entry)) {
-        open(spec.id()).repairFrom(disk, partition, () -> goOn(spec.id(), () -> true));
+        open(spec.id()).repairFrom(disk, partition, arrival, () -> goOn(spec.id(), () -> true));
       }
-      disks.eraseStray(spec, disk, partition);
+      disks.eraseStray(spec, partition, entry, disk);
       FaultPoint.reach(setup.server(), "home-freed");
       return true;
     } catch (StoreException e) {

@@ -213,6 +213,13 @@ public final class DiskRegistry implements HomeRecords, AutoCloseable {
   }
 
   @Override
+  public String nameOf(int disk) {
+    return list.find(each -> each.number() == disk)
+        .map(DiskList.Entry::name)
+        .orElse(String.valueOf(disk));
+  }
+
+  @Override
   public Optional<String> classOf(int disk) {
     return list.find(each -> each.number() == disk).map(DiskList.Entry::diskClass);
   }

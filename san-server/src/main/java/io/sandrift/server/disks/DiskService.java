@@ -577,6 +577,21 @@ public final class DiskService implements AutoCloseable {
     return arrivals.restoredSince(time);
   }
 
+  /** The disks that keep copies which a recovery hasn't seen, in words. */
+  List<String> preserved() {
+    return entries().stream()
+        .flatMap(
+            entry ->
+                mover
+                    .preserved(entry.number())
+                    .map(
+                        words ->
+                            "disk %s:%s came late: %s"
+                                .formatted(setup.server(), entry.name(), words))
+                    .stream())
+        .toList();
+  }
+
   private DiskStatus status(DiskList.Entry entry) {
     int number = entry.number();
     Disk disk = disks.find(number).orElse(null);

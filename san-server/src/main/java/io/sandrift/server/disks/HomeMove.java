@@ -8,8 +8,11 @@ import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.replication.disks.Home;
 import io.sandrift.server.replication.disks.Homes;
 import io.sandrift.server.replication.disks.SpreadLineage;
+import io.sandrift.server.replication.protocol.ChangedBlocks;
 import io.sandrift.server.replication.protocol.HomeChoice;
+import io.sandrift.server.replication.protocol.Range;
 import io.sandrift.server.store.LineageStore;
+import io.sandrift.server.store.checksum.Recency;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
@@ -52,6 +55,38 @@ final class HomeMove {
   private static final Duration LOOK = Duration.ofMillis(5);
   private static final Duration RETRY = Duration.ofMillis(600);
 
+  /**
+   * Records what is written at a move's targets, and so which blocks of the source stay current.
+   */
+  static final class Arrival implements AutoCloseable {
+    private final Map<Integer, LineageStore> targets = new HashMap<>();
+    private final ChangedBlocks written = new ChangedBlocks();
+
+    /** To be called while the partitions are suspended, and their targets have everything. */
+    private void begin(Map<Integer, Home> homes, int unitBytes) {
+      homes.forEach(
+          (partition, home) -> {
+            targets.put(partition, home.extents());
+            home.extents()
+                .watchWrites(
+                    (unit, offset, length) ->
+                        written.add(new Range(unit * unitBytes + offset, Math.max(1, length))));
+          });
+    }
+
+    /** Of the source's block at an offset in the volume. */
+    Recency recency(int partition, long offset) {
+      return targets.containsKey(partition) && !written.mayContain(offset)
+          ? Recency.SAME
+          : Recency.UNKNOWN;
+    }
+
+    @Override
+    public void close() {
+      targets.values().forEach(target -> target.watchWrites(null));
+    }
+  }
+
   private final ServerId self;
   private final Disks disks;
   private final ClosableLineage volume;
@@ -77,13 +112,15 @@ final class HomeMove {
    * @param goOn runs often, and throws to stop the move
    * @throws StoreException if they stay where they are
    */
-  void move(Map<Integer, Disk> destinations, PartitionCopier.Step goOn) throws StoreException {
+  void move(Map<Integer, Disk> destinations, Arrival arrival, PartitionCopier.Step goOn)
+      throws StoreException {
     Home source = extents.home(destinations.keySet().iterator().next());
     if (source == null) {
       throw new StoreException("the disk doesn't answer");
     }
     Map<Integer, Home> targets = new TreeMap<>();
     for (Map.Entry<Integer, Disk> each : destinations.entrySet()) {
+      repairFrom(each.getValue(), each.getKey(), arrival, goOn);
       targets.put(each.getKey(), disks.prepare(extents, each.getValue(), List.of(each.getKey())));
     }
     FaultPoint.reach(self, "home-prepared");
@@ -97,7 +134,7 @@ final class HomeMove {
         do {
           catchUp(copier, goOn);
         } while (!tryRecording(Map.of()));
-        if (finish(copier, source, targets, limit)) {
+        if (finish(copier, source, targets, arrival, limit)) {
           return;
         }
         LockSupport.parkNanos(RETRY.toNanos());
@@ -118,7 +155,11 @@ final class HomeMove {
   }
 
   private boolean finish(
-      PartitionCopier copier, Home source, Map<Integer, Home> targets, Duration limit)
+      PartitionCopier copier,
+      Home source,
+      Map<Integer, Home> targets,
+      Arrival arrival,
+      Duration limit)
       throws StoreException {
     Set<Integer> partitions = targets.keySet();
     try {
@@ -139,6 +180,7 @@ final class HomeMove {
       }
       Map<Integer, Integer> homes = new HashMap<>();
       targets.forEach((partition, home) -> homes.put(partition, home.disk().number()));
+      arrival.begin(targets, extents.stripes().unitBytes());
       record(homes);
       FaultPoint.reach(self, "home-recorded");
       return true;
@@ -192,17 +234,23 @@ final class HomeMove {
    *
    * @param goOn runs often, and throws to stop
    */
-  void repairFrom(Disk old, int partition, PartitionCopier.Step goOn) throws StoreException {
-    Home home = extents.home(partition);
-    if (home == null) {
-      throw new StoreException("the disk doesn't answer");
-    }
+  void repairFrom(Disk old, int partition, Arrival arrival, PartitionCopier.Step goOn)
+      throws StoreException {
     LineageStore leftover = old.store().find(extents.spec().id()).orElse(null);
     boolean isCopy =
         old.ledger().find(extents.spec().id()).stream()
             .noneMatch(ledger -> ledger.move(partition) == HomeChoice.NO_COPY);
     if (leftover != null && isCopy) {
-      new LeftoverRepair(home, old, leftover, () -> volume.owned().lineageGate().lineage().views())
+      Home home = extents.home(partition);
+      if (home == null) {
+        throw new StoreException("the disk doesn't answer");
+      }
+      new LeftoverRepair(
+              home,
+              old,
+              leftover,
+              () -> volume.owned().lineageGate().lineage().views(),
+              offset -> arrival.recency(partition, offset))
           .run(extents.stripes(), partition, goOn);
     }
   }

@@ -7,6 +7,7 @@ import io.sandrift.server.replication.ledger.PartitionLedger;
 import io.sandrift.server.store.HistoryPart;
 import io.sandrift.server.store.LineageStore;
 import io.sandrift.server.store.checksum.ReadableSectors;
+import io.sandrift.server.store.checksum.Recency;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.lineage.View;
 import io.sandrift.volume.stripe.StripeLayout;
@@ -14,13 +15,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a partition at its home before its leftover on another disk is erased, and takes the blocks
- * that are damaged there from the leftover, if they match their checksums. Used by one thread;
- * blocks.
+ * that are damaged there from the leftover, if they provably have the same version. Used by one
+ * thread; blocks.
  */
 final class LeftoverRepair {
   private static final int PIECE_BYTES = PartitionLedger.PIECE_BYTES;
@@ -32,8 +34,18 @@ final class LeftoverRepair {
   private final Disk oldDisk;
   private final LineageStore leftover;
   private final Supplier<Map<Long, View>> views;
+  private final LongFunction<Recency> recency;
 
-  LeftoverRepair(Home home, Disk oldDisk, LineageStore leftover, Supplier<Map<Long, View>> views) {
+  /**
+   * @param recency of the leftover's block at an offset in the volume
+   */
+  LeftoverRepair(
+      Home home,
+      Disk oldDisk,
+      LineageStore leftover,
+      Supplier<Map<Long, View>> views,
+      LongFunction<Recency> recency) {
+    this.recency = recency;
     this.home = home;
     this.oldDisk = oldDisk;
     this.leftover = leftover;
@@ -52,7 +64,8 @@ final class LeftoverRepair {
       for (int piece = 0; piece < layout.unitBytes() / PIECE_BYTES; piece++) {
         if (isDamaged(unit, piece)) {
           for (long view : views.get().keySet()) {
-            repair(() -> views.get().get(view), unit, piece * PIECE_BYTES);
+            repair(
+                () -> views.get().get(view), unit, piece * PIECE_BYTES, unit * layout.unitBytes());
           }
         }
       }
@@ -90,22 +103,27 @@ final class LeftoverRepair {
                     }));
   }
 
-  private void repair(Supplier<@Nullable View> view, long unit, int offset) throws StoreException {
+  private void repair(Supplier<@Nullable View> view, long unit, int offset, long unitStart)
+      throws StoreException {
     ReadableSectors here =
         await(home.disk(), then -> home.extents().salvage(view, unit, offset, PIECE_BYTES, then));
-    if (here.lost().isEmpty()) {
+    if (here.flawed().isEmpty()) {
       return;
     }
     ReadableSectors old =
         await(oldDisk, then -> leftover.salvage(view, unit, offset, PIECE_BYTES, then));
-    ReadableSectors both = here.withUnchanged(old);
-    if (both.lost().equals(here.lost())) {
-      return;
+    ReadableSectors both = here.withOutdated(old, at -> recency.apply(unitStart + offset + at));
+    if (!both.flawed().equals(here.flawed())) {
+      IoStatus status =
+          await(home.disk(), then -> home.extents().repair(view, unit, offset, both, then::accept));
+      if (status != IoStatus.OK || home.disk().call(home.extents()::flushAndWait) != IoStatus.OK) {
+        throw new StoreException("a damaged block can't be written anew");
+      }
     }
-    IoStatus status =
-        await(home.disk(), then -> home.extents().repair(view, unit, offset, both, then::accept));
-    if (status != IoStatus.OK || home.disk().call(home.extents()::flushAndWait) != IoStatus.OK) {
-      throw new StoreException("a damaged block can't be written anew");
+    if (!both.withOutdated(old, at -> Recency.SAME).lost().equals(both.lost())) {
+      throw new StoreException(
+          "they may have the good form of a damaged block near byte %d, or an outdated one; overwrite that block"
+              .formatted(unitStart + offset));
     }
   }
 

@@ -158,7 +158,7 @@ final class PartitionCopier implements AutoCloseable {
             .call(
                 () -> {
                   CompletableFuture<IoStatus> restored = new CompletableFuture<>();
-                  target.extents().restoreHistory(unit, part, restored::complete);
+                  target.extents().restoreHistory(unit, part, false, restored::complete);
                   return restored.join();
                 }));
     return part.nextBefore(end);

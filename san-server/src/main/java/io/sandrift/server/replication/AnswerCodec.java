@@ -58,9 +58,9 @@ final class AnswerCodec {
     } else if (answer instanceof Answer.ReadLease lease) {
       out.writeByte(READ_LEASE).writeLong(lease.nanos()).writeLong(lease.finished());
     } else if (answer instanceof Answer.Opened opened) {
-      ReplicaRecord record = opened.record();
+
       out.writeByte(opened.isSparse() ? OPENED_SPARSE : OPENED).writeLong(opened.process());
-      out.writeLong(record.member()).writeLong(record.cleared()).writeBoolean(record.isUnsure());
+      putRecord(out, opened.record());
       if (opened.isSparse()) {
         PieceSetCodec.putRuns(out, opened.marks());
       } else {
@@ -69,7 +69,8 @@ final class AnswerCodec {
     } else if (answer instanceof Answer.Held held) {
       PieceSetCodec.putRuns(out.writeByte(HELD), held.pieces());
     } else if (answer instanceof Answer.Salvaged found) {
-      ((SalvagedSectors) found.salvage()).writeTo(out.writeByte(SALVAGED));
+      ((SalvagedSectors) found.salvage()).writeAnswerTo(out.writeByte(SALVAGED));
+      putRecord(out, found.record()).writeBoolean(found.isMarked());
     } else if (answer instanceof Answer.Digested digested) {
       WireFields.putList(out.writeByte(DIGESTED), digested.digest().words(), ByteBuf::writeLong);
     } else if (answer instanceof Answer.Compared compared) {
@@ -99,16 +100,30 @@ final class AnswerCodec {
       case OPENED, OPENED_SPARSE ->
           new Answer.Opened(
               in.readLong(),
-              new ReplicaRecord(in.readLong(), in.readLong(), in.readBoolean()),
+              record(in),
               kind == OPENED ? PieceSetCodec.bitmap(in) : PieceSetCodec.runs(in),
               kind == OPENED_SPARSE);
       case HELD -> new Answer.Held(PieceSetCodec.runs(in));
-      case SALVAGED -> new Answer.Salvaged(SalvagedSectors.read(in));
+      case SALVAGED ->
+          new Answer.Salvaged(
+              SalvagedSectors.read(in),
+              in.isReadable() ? record(in) : ReplicaRecord.NONE,
+              !in.isReadable() || in.readBoolean());
       case SETTLED -> new Answer.Settled(WireFields.list(in, WireFields::range));
       case DIGESTED -> new Answer.Digested(new Digest(WireFields.list(in, ByteBuf::readLong)));
       case COMPARED -> new Answer.Compared(WireFields.list(in, AnswerCodec::difference));
       default -> BARE.get(kind);
     };
+  }
+
+  private static ByteBuf putRecord(ByteBuf out, ReplicaRecord record) {
+    return out.writeLong(record.member())
+        .writeLong(record.cleared())
+        .writeBoolean(record.isUnsure());
+  }
+
+  private static ReplicaRecord record(ByteBuf in) {
+    return new ReplicaRecord(in.readLong(), in.readLong(), in.readBoolean());
   }
 
   private static void putDifference(ByteBuf out, Difference difference) {

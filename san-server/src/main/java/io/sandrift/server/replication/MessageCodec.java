@@ -51,6 +51,9 @@ final class MessageCodec {
   // Feature.DURABLE_WRITES brought this kind.
   private static final int SYNC = 29;
 
+  // Feature.DIGESTS_OF_DATA brought this kind.
+  private static final int ASK_DATA_DIGEST = 30;
+
   // Only a server that has answered an opening as sparse gets these two kinds.
   private static final int SKIP = 40;
 
@@ -118,9 +121,12 @@ final class MessageCodec {
       out.writeLong(ask.view());
     } else if (message instanceof Message.AskHistoryDigest ask) {
       WireFields.putRange(begin(out, ASK_HISTORY_DIGEST, ask, ask.link()), ask.piece());
-    } else if (message instanceof Message.AskChecksumDigest ask) {
-      WireFields.putRange(begin(out, ASK_CHECKSUM_DIGEST, ask, ask.link()), ask.range());
+    } else if (message instanceof Message.AskViewDigest ask) {
+      WireFields.putRange(
+          begin(out, ask.readsData() ? ASK_DATA_DIGEST : ASK_CHECKSUM_DIGEST, ask, ask.link()),
+          ask.range());
       WireFields.putList(out, ask.views(), ByteBuf::writeLong);
+
     } else if (message instanceof Message.AskComparison ask) {
       WireFields.putRange(begin(out, ASK_COMPARISON, ask), ask.range());
     } else if (message instanceof Message.Settle settle) {
@@ -134,7 +140,7 @@ final class MessageCodec {
       return encodeCopy(write, part.history());
     }
     if (write.content() instanceof SalvagedSectors good) {
-      return good.writeTo(beginWrite(REPAIR, write, good.length()));
+      return good.writeRepairTo(beginWrite(REPAIR, write, good.length()));
     }
     Payload data = (Payload) write.content();
     boolean isCopied = data.length() <= COPIED_BYTES;
@@ -223,12 +229,13 @@ final class MessageCodec {
       case ASK_MENDING -> new Message.AskRepair(partition, WireFields.range(in), in.readLong());
       case ASK_HISTORY_DIGEST ->
           new Message.AskHistoryDigest(partition, WireFields.link(in), WireFields.range(in));
-      case ASK_CHECKSUM_DIGEST ->
-          new Message.AskChecksumDigest(
+      case ASK_CHECKSUM_DIGEST, ASK_DATA_DIGEST ->
+          new Message.AskViewDigest(
               partition,
               WireFields.link(in),
               WireFields.range(in),
-              WireFields.list(in, ByteBuf::readLong));
+              WireFields.list(in, ByteBuf::readLong),
+              kind == ASK_DATA_DIGEST);
       case ASK_COMPARISON -> new Message.AskComparison(partition, WireFields.range(in));
       case SETTLE -> new Message.Settle(partition, WireFields.entry(in));
       default -> throw new IllegalArgumentException("there is no message of kind " + kind);

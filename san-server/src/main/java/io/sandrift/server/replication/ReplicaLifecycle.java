@@ -239,7 +239,12 @@ final class ReplicaLifecycle {
     }
     StoredCopy copy =
         new StoredCopy(
-            at.storage(), volume.owned().lineageGate(), number, context.loop(), this::isHeldBack);
+            at.storage(),
+            volume.owned().lineageGate(),
+            number,
+            context.loop(),
+            this::isHeldBack,
+            this::isInSync);
     Replica replica =
         context.replicas().add(new PartitionId(volume.id(), number), copy, entry, at.idleSync());
     partition =
@@ -256,6 +261,11 @@ final class ReplicaLifecycle {
     return kept != null
         && !kept.replica().entry().inSync().contains(context.self())
         && context.isHeldBack().test(new PartitionId(volume.id(), number));
+  }
+
+  private boolean isInSync() {
+    ReplicatedPartition kept = partition;
+    return kept != null && kept.replica().entry().inSync().contains(context.self());
   }
 
   private void retired() {

@@ -134,6 +134,7 @@ final class ReplicatedPartition implements Stage {
                 () -> read.confirm(outcome -> loop.afterTurn(() -> same.end(status(outcome)))));
           }
         });
+    request.setReportsDoubts(true);
     disk.read(store.extents(), request);
   }
 
@@ -146,6 +147,7 @@ final class ReplicatedPartition implements Stage {
             answerRead(primaryRole, same, status);
           }
         });
+    request.setReportsDoubts(!isRepaired);
     store.home().disk().read(store.extents(), request);
   }
 

@@ -4,12 +4,15 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.sandrift.server.replication.protocol.SalvagedRange;
 import io.sandrift.server.store.checksum.ReadableSectors;
+import io.sandrift.server.store.checksum.Recency;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
+import java.util.function.IntFunction;
 
 /**
  * The sectors that a store can read of a range, in the view with that number. On the wire: the
- * number, then the bytes and the lost sectors, each preceded by its length.
+ * number, then the bytes, the lost sectors and the doubted ones, each preceded by its length. Only
+ * an answer has the last, and only since version 0.5.
  */
 record SalvagedSectors(long view, ReadableSectors sectors) implements SalvagedRange {
 
@@ -17,20 +20,32 @@ record SalvagedSectors(long view, ReadableSectors sectors) implements SalvagedRa
   static SalvagedSectors read(ByteBuf in) {
     return new SalvagedSectors(
         in.readLong(),
-        new ReadableSectors(ByteBuffer.wrap(counted(in)), BitSet.valueOf(counted(in))));
+        new ReadableSectors(
+            ByteBuffer.wrap(counted(in)),
+            BitSet.valueOf(counted(in)),
+            in.isReadable() ? BitSet.valueOf(counted(in)) : new BitSet()));
   }
 
   private static byte[] counted(ByteBuf in) {
     return ByteBufUtil.getBytes(in.readSlice(in.readInt()));
   }
 
-  ByteBuf writeTo(ByteBuf out) {
-    byte[] lost = sectors.lost().toByteArray();
-    return out.writeLong(view)
-        .writeInt(length())
-        .writeBytes(sectors.bytes().duplicate())
-        .writeInt(lost.length)
-        .writeBytes(lost);
+  ByteBuf writeAnswerTo(ByteBuf out) {
+    return put(put(putBytes(out), sectors.lost()), sectors.doubted());
+  }
+
+  /** A doubted sector repairs nothing, so it goes as lost. */
+  ByteBuf writeRepairTo(ByteBuf out) {
+    return put(putBytes(out), sectors.flawed());
+  }
+
+  private ByteBuf putBytes(ByteBuf out) {
+    return out.writeLong(view).writeInt(length()).writeBytes(sectors.bytes().duplicate());
+  }
+
+  private static ByteBuf put(ByteBuf out, BitSet bits) {
+    byte[] bytes = bits.toByteArray();
+    return out.writeInt(bytes.length).writeBytes(bytes);
   }
 
   int length() {
@@ -43,8 +58,19 @@ record SalvagedSectors(long view, ReadableSectors sectors) implements SalvagedRa
   }
 
   @Override
-  public SalvagedRange withUnchanged(SalvagedRange old) {
-    return new SalvagedSectors(view, sectors.withUnchanged(((SalvagedSectors) old).sectors));
+  public int doubtedSectors() {
+    return sectors.doubted().cardinality();
+  }
+
+  @Override
+  public SalvagedRange withOutdated(SalvagedRange old, IntFunction<Recency> recency) {
+    return new SalvagedSectors(
+        view, sectors.withOutdated(((SalvagedSectors) old).sectors, recency));
+  }
+
+  @Override
+  public SalvagedRange believed() {
+    return new SalvagedSectors(view, sectors.believed());
   }
 
   @Override

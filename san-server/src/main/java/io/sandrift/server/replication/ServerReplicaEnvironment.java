@@ -118,6 +118,11 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
   }
 
   @Override
+  public boolean knowsDigestsOfData(ServerId server) {
+    return messages.versionOf(server) >= Feature.DIGESTS_OF_DATA.version();
+  }
+
+  @Override
   public boolean knowsReadLeases(ServerId server) {
     return messages.versionOf(server) >= Feature.READ_LEASES.version();
   }

@@ -45,6 +45,7 @@ final class StoredCopy implements LocalCopy {
   private final PartitionLedger ledger;
   private final ReplicaLoop loop;
   private final BooleanSupplier isHeldBack;
+  private final BooleanSupplier isInSync;
   private volatile boolean isClosed;
 
   /**
@@ -55,7 +56,8 @@ final class StoredCopy implements LocalCopy {
       SnapshotGate views,
       int partition,
       ReplicaLoop loop,
-      BooleanSupplier isHeldBack) {
+      BooleanSupplier isHeldBack,
+      BooleanSupplier isInSync) {
     this.store = store;
     this.views = views;
     this.layout = store.layout();
@@ -63,6 +65,7 @@ final class StoredCopy implements LocalCopy {
     this.ledger = store.ledger().partition(partition);
     this.loop = loop;
     this.isHeldBack = isHeldBack;
+    this.isInSync = isInSync;
   }
 
   /** The range of this partition that a request covers. */
@@ -202,12 +205,15 @@ final class StoredCopy implements LocalCopy {
   }
 
   @Override
-  public void digestChecksums(Range range, List<Long> numbers, Consumer<@Nullable Digest> then) {
+  public void digestViews(
+      Range range, List<Long> numbers, boolean readsData, Consumer<@Nullable Digest> then) {
     if (!isPossible(range) || range.length() != layout.unitBytes()) {
       then.accept(null);
       return;
     }
-    store.extents().digestChecksums(unitAt(range.offset()), numbers, views::view, digested(then));
+    store
+        .extents()
+        .digestViews(unitAt(range.offset()), numbers, views::view, readsData, digested(then));
   }
 
   private Consumer<@Nullable List<Long>> digested(Consumer<@Nullable Digest> then) {
@@ -229,7 +235,7 @@ final class StoredCopy implements LocalCopy {
     return store.extents().isFull();
   }
 
-  /** Rewrites lost sectors. This needs no mark, since it changes no readable data. */
+  /** Rewrites lost or doubted sectors. This needs no mark, since no host has read them. */
   private void repair(Range range, SalvagedSectors good, Consumer<Written> then) {
     if (!isWholeSectors(range) || good.length() != range.length()) {
       then.accept(Written.FAILED);
@@ -288,10 +294,11 @@ final class StoredCopy implements LocalCopy {
       then.accept(Written.FAILED);
     } else {
       HistoryPart history = part.history().retained();
+      boolean isMember = isInSync.getAsBoolean();
       change(
           range,
           store.watch().syncs,
-          done -> store.extents().restoreHistory(unit, history, done),
+          done -> store.extents().restoreHistory(unit, history, isMember, done),
           history.asBuffer(),
           then);
     }
@@ -446,6 +453,11 @@ final class StoredCopy implements LocalCopy {
   @Override
   public PieceSet marks() {
     return ledger.marks();
+  }
+
+  @Override
+  public boolean isMarked(int piece) {
+    return ledger.isMarked(piece);
   }
 
   @Override

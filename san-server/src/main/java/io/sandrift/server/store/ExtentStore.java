@@ -74,6 +74,7 @@ public final class ExtentStore implements AutoCloseable {
   private final CheckedFiles checkedFiles;
   private final StoreDamage damage = new StoreDamage(this);
   private final MarkClearer clearer;
+  private final ChecksumSyncer checksumSyncer = new ChecksumSyncer(this);
   private final Scrubber scrubber;
 
   private final LongAdder unflushedBytes = new LongAdder();
@@ -307,6 +308,11 @@ public final class ExtentStore implements AutoCloseable {
     return scrubber;
   }
 
+  /** Idle until it is started; it ends with the store. */
+  public ChecksumSyncer checksumSyncer() {
+    return checksumSyncer;
+  }
+
   /** Whether earlier runs have lost writes. */
   public RunRecord run() {
     return run;
@@ -326,6 +332,7 @@ public final class ExtentStore implements AutoCloseable {
       isClosed = true;
     }
     scrubber.close();
+    checksumSyncer.close();
     clearer.close();
     reclaimer.close();
     writeback.stop();

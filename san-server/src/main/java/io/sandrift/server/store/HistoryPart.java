@@ -11,8 +11,10 @@ import org.jspecify.annotations.Nullable;
  * Only the first may go on from an earlier part, and only the last may be unfinished.
  *
  * @param firstPiece its number within the unit
+ * @param hasDoubts whether the source doubts a block; only the source knows that
  */
-public record HistoryPart(int firstPiece, List<PieceHistory> pieces) {
+public record HistoryPart(int firstPiece, List<PieceHistory> pieces, boolean hasDoubts) {
+
   /** No part has more pieces (1 MiB). */
   public static final int MOST_PIECES = 16;
 
@@ -28,6 +30,10 @@ public record HistoryPart(int firstPiece, List<PieceHistory> pieces) {
       throw new IllegalArgumentException(
           "a part has 1 to " + MOST_PIECES + " pieces, not " + pieces.size());
     }
+  }
+
+  public HistoryPart(int firstPiece, List<PieceHistory> pieces) {
+    this(firstPiece, pieces, false);
   }
 
   /** The piece behind its last. */
@@ -57,8 +63,9 @@ public record HistoryPart(int firstPiece, List<PieceHistory> pieces) {
     return pieces.stream().allMatch(PieceHistory::isEmpty);
   }
 
+  /** Whether another copy may have better blocks. */
   public boolean isDamaged() {
-    return pieces.stream().anyMatch(PieceHistory::isDamaged);
+    return hasDoubts || pieces.stream().anyMatch(PieceHistory::isDamaged);
   }
 
   /** The same part, in buffers that stay valid until they are released. */

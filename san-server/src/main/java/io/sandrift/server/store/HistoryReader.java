@@ -31,6 +31,7 @@ final class HistoryReader {
   private final HistoryPart.Place from;
   private final int end;
   private @Nullable HistoryPart part;
+  private boolean hasDoubts;
 
   /**
    * @param end the piece before which the part ends at the latest
@@ -85,7 +86,7 @@ final class HistoryReader {
         bytes += history.bytes().readableBytes();
         first = LayerKey.BASE;
       }
-      return new HistoryPart(from.piece(), pieces);
+      return new HistoryPart(from.piece(), pieces, hasDoubts);
     } catch (IOException | RuntimeException e) {
       pieces.forEach(piece -> piece.bytes().release());
       throw e;
@@ -170,6 +171,7 @@ final class HistoryReader {
     for (int at = 0; at < run.length(); at += BlockMasks.BYTES) {
       ByteBuffer block = out.nioBuffer(start + at, BlockMasks.BYTES);
       boolean isDamaged = false;
+      hasDoubts |= sums != null && BlockChecksum.isDoubted(sums[at / BlockMasks.BYTES]);
       if (sums != null && BlockChecksum.isDamaged(sums[at / BlockMasks.BYTES])) {
         damage.put(BlockMasks.at(run.offset() + at), sums[at / BlockMasks.BYTES]);
         isDamaged = true;

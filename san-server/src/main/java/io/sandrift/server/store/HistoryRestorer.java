@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.store.checksum.BlockChecksum;
+import io.sandrift.server.store.checksum.ReadableSectors;
 import io.sandrift.server.store.file.Zeros;
 import io.sandrift.server.store.layer.BlockMasks;
 import io.sandrift.server.store.layer.LayerKey;
@@ -51,16 +52,23 @@ final class HistoryRestorer {
   private final long unit;
   private final HistoryPart part;
   private final boolean isCacheTrusted;
+  private final boolean isInSync;
   private final List<Wanted> wanted = new ArrayList<>();
   private final List<Difference> differences = new ArrayList<>();
   private boolean isPinned;
 
   /**
    * @param isCacheTrusted if not, the disk may lack a block that reads as equal, so it is rewritten
+   * @param isInSync whether this copy has every acknowledged write already
    * @throws IllegalArgumentException if there is no such piece, or that is no history
    */
   HistoryRestorer(
-      UnitRecords records, UnitIo io, long unit, HistoryPart part, boolean isCacheTrusted) {
+      UnitRecords records,
+      UnitIo io,
+      long unit,
+      HistoryPart part,
+      boolean isCacheTrusted,
+      boolean isInSync) {
     if (unit < 0 || part.firstPiece() < 0 || part.endPiece() > records.pieces()) {
       throw new IllegalArgumentException("there is no such piece");
     }
@@ -69,6 +77,7 @@ final class HistoryRestorer {
     this.unit = unit;
     this.part = part;
     this.isCacheTrusted = isCacheTrusted;
+    this.isInSync = isInSync;
     for (int piece = part.firstPiece(); piece < part.endPiece(); piece++) {
       PieceHistory history = part.pieces().get(piece - part.firstPiece());
       wanted.add(new Wanted(piece, history, history.layers()));
@@ -215,11 +224,13 @@ final class HistoryRestorer {
     }
   }
 
-  /** A block that has rotted at the source is kept if it is what the source's was. */
-  private static boolean isWanted(ByteBuffer block, int offset, PieceHistory.Content content) {
+  /** A block that has rotted at the source is kept if it provably is what the source's was. */
+  private boolean isWanted(ByteBuffer block, int offset, PieceHistory.Content content) {
     long damage = content.damageAt(offset);
     if (damage != BlockChecksum.NONE) {
-      return BlockChecksum.lostSectors(damage, BlockChecksum.crc(block, 0)) == 0;
+      return isInSync
+          ? BlockChecksum.lostSectors(damage, BlockChecksum.crc(block, 0)) == 0
+          : ReadableSectors.isUndamagedForm(block, content.bytes(offset, BlockMasks.BYTES), damage);
     }
     return block.equals(
         (content.held() & BlockMasks.at(offset)) != 0

@@ -196,9 +196,14 @@ final class LayerCollector {
   }
 
   private boolean finishBatch() {
-    if (batch.isEmpty()) {
-      return true;
-    }
+    return batch.isEmpty()
+        || io.unsealed(
+                batch.keySet().iterator().next(),
+                () -> mergeBatch() ? IoStatus.OK : IoStatus.UNAVAILABLE)
+            == IoStatus.OK;
+  }
+
+  private boolean mergeBatch() {
     long began = System.nanoTime();
     if (flush.get() != IoStatus.OK) {
       return false;

@@ -1,5 +1,6 @@
 package io.sandrift.server.store;
 
+
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.ExtentUsage;
 import io.sandrift.server.block.IoCompletion;
@@ -348,17 +349,19 @@ public final class LineageStore implements Stage, ExtentUsage {
   }
 
   /**
-   * Digests the checksums of what views show of a unit, one word for each piece, without blocking.
+   * Digests the data or the checksums of what views show of a unit, one word for each piece,
+   * without blocking.
    *
    * @param views gives null for a view that is gone, or not known yet
    * @param then gets null in that case, and if the store has failed
    */
-  public void digestChecksums(
+  public void digestViews(
       long unit,
       List<Long> numbers,
       LongFunction<@Nullable View> views,
+      boolean readsData,
       Consumer<@Nullable List<Long>> then) {
-    digest(unit, () -> new UnitDigests(records, unit).ofChecksums(numbers, views), then);
+    digest(unit, () -> new UnitDigests(records, unit).ofViews(numbers, views, readsData), then);
   }
 
   private interface Digesting {
@@ -378,13 +381,15 @@ public final class LineageStore implements Stage, ExtentUsage {
    * the completion of the one before. Like a write, it is durable after a flush.
    *
    * @param part borrowed until the completion
+   * @param isInSync whether this copy has every acknowledged write already
    */
-  public void restoreHistory(long unit, HistoryPart part, IoCompletion completion) {
+  public void restoreHistory(
+      long unit, HistoryPart part, boolean isInSync, IoCompletion completion) {
     store.meter().wrote(part.lengthBytes());
     int piece = part.firstPiece();
     HistoryRestorer restoring;
     try {
-      restoring = new HistoryRestorer(records, io, unit, part, isCacheTrusted());
+      restoring = new HistoryRestorer(records, io, unit, part, isCacheTrusted(), isInSync);
     } catch (IllegalArgumentException e) {
       LOG.error(
           "volume {}: the copy of piece {} of unit {} is refused: {}",
@@ -402,7 +407,7 @@ public final class LineageStore implements Stage, ExtentUsage {
                 unit,
                 piece * BlockMasks.PIECE_BYTES,
                 part.pieces().size() * BlockMasks.PIECE_BYTES,
-                restoring.restore(this::flushAndWait)),
+                io.unsealed(unit, () -> restoring.restore(this::flushAndWait))),
         store.times().followCopy(part::lengthBytes, completion));
   }
 
@@ -427,8 +432,8 @@ public final class LineageStore implements Stage, ExtentUsage {
   }
 
   /**
-   * Replaces the lost sectors that a view shows, in whichever layer they are, without blocking.
-   * Nobody may have written them since another copy's were salvaged.
+   * Replaces the lost or doubted sectors that a view shows, in whichever layer they are, without
+   * blocking. Nobody may have written them since another copy's were salvaged.
    *
    * @param view gives null once the view is gone; then nothing is done
    */
@@ -445,7 +450,7 @@ public final class LineageStore implements Stage, ExtentUsage {
                 unit,
                 "mended",
                 () -> new UnitDamage(records, unit).repair(view.get(), offset, good)),
-        status -> completion.done(written(unit, 0, records.unitBytes(), status)));
+        status -> completion.done(written(unit, offset, good.bytes().capacity(), status)));
   }
 
   /** What is known to be damaged in a unit, as far as these views show it. Blocks. */
@@ -453,6 +458,22 @@ public final class LineageStore implements Stage, ExtentUsage {
     List<DamagedRange> ranges = new ArrayList<>();
     io.shared(unit, () -> ranges.addAll(new UnitDamage(records, unit).ranges(views)));
     return ranges;
+  }
+
+  /**
+   * Has the {@link SnapshotSeal} cover the points up to a number, in the background. To be repeated
+   * now and then.
+   *
+   * @param number no point up to it is still being taken
+   */
+  public void seal(long number) {
+    if (records.seal().mayBeBelow(number)) {
+      store.checksumSyncer().seal(this, number);
+    }
+  }
+
+  IoStatus shared(long unit, UnitIo.Work work) {
+    return io.shared(unit, work);
   }
 
   // ---- Passes over all units, which block.

@@ -1,15 +1,20 @@
 package io.sandrift.server.store;
 
+import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.store.checksum.CheckedFile;
+import io.sandrift.server.store.checksum.DamagedBlocks;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.server.store.layer.UnitLayers;
 import io.sandrift.server.store.slot.SlotPool;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.View;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import org.rocksdb.RocksDBException;
 
@@ -52,6 +57,52 @@ public final class StoreDamage {
 
   /** The units of a lineage that have damaged slots. Blocks, and may read all its records. */
   public SortedSet<Long> units(VolumeId lineage) throws StoreException {
+    return units(lineage, CheckedFile::damage, SlotPool::isDamaged);
+  }
+
+  /** How many blocks a power cut has left in doubt. */
+  public long doubtedBlocks() {
+    return sum(file -> file.doubts().count());
+  }
+
+  /** Whether the scrubber has yet to read regions that a power cut has left in doubt. */
+  public boolean hasUnchecked() {
+    return sum(file -> file.upkeep().hasUnchecked() ? 1 : 0) > 0;
+  }
+
+  /** As {@link #units}, for doubted blocks. */
+  public SortedSet<Long> doubtedUnits(VolumeId lineage) throws StoreException {
+    return units(lineage, CheckedFile::doubts, SlotPool::isDoubted);
+  }
+
+  /** See {@link UnitDamage#doubts}. Blocks; empty if the unit can't be read. */
+  public Optional<List<DamagedRange>> doubts(VolumeId lineage, long unit, Map<Long, View> views) {
+    List<DamagedRange> ranges = new ArrayList<>();
+    return store
+        .find(lineage)
+        .filter(
+            its ->
+                its.shared(
+                        unit,
+                        () -> ranges.addAll(new UnitDamage(its.records(), unit).doubts(views)))
+                    == IoStatus.OK)
+        .map(its -> ranges);
+  }
+
+  /** Believes the doubted blocks of a unit. Blocks. */
+  public void believe(VolumeId lineage, long unit) {
+    store
+        .find(lineage)
+        .ifPresent(its -> its.shared(unit, () -> new UnitDamage(its.records(), unit).believeAll()));
+  }
+
+  private interface SlotTest {
+    boolean test(SlotPool family, long slot, int offset, int length);
+  }
+
+  private SortedSet<Long> units(
+      VolumeId lineage, Function<CheckedFile, DamagedBlocks> blocks, SlotTest isAffected)
+      throws StoreException {
     SortedSet<Long> units = new TreeSet<>();
     LineageStore volume = store.find(lineage).orElse(null);
     if (volume == null) {
@@ -60,7 +111,7 @@ public final class StoreDamage {
     UnitRecords records = volume.records();
     SlotPool pieces = records.slots().pieces();
     try {
-      if (hasDamage(volume.slots())) {
+      if (hasAny(volume.slots(), blocks)) {
         store
             .index()
             .readExtents(
@@ -68,12 +119,12 @@ public final class StoreDamage {
                 0,
                 Long.MAX_VALUE,
                 (unit, home) -> {
-                  if (volume.slots().isDamaged(home, 0, records.unitBytes())) {
+                  if (isAffected.test(volume.slots(), home, 0, records.unitBytes())) {
                     units.add(unit);
                   }
                 });
       }
-      if (!hasDamage(pieces)) {
+      if (!hasAny(pieces, blocks)) {
         return units;
       }
       records
@@ -84,7 +135,7 @@ public final class StoreDamage {
               found -> {
                 if (new UnitLayers(records.pieces(), found.decode(records.pieces()))
                     .ownSlots()
-                    .anyMatch(slot -> pieces.isDamaged(slot, 0, pieces.slotBytes()))) {
+                    .anyMatch(slot -> isAffected.test(pieces, slot, 0, pieces.slotBytes()))) {
                   units.add(found.unit());
                 }
               });
@@ -101,8 +152,8 @@ public final class StoreDamage {
     return volume == null ? List.of() : volume.damage(unit, views);
   }
 
-  private static boolean hasDamage(SlotPool slots) {
-    return slots.openFiles().values().stream().anyMatch(file -> file.damage().count() > 0);
+  private static boolean hasAny(SlotPool slots, Function<CheckedFile, DamagedBlocks> blocks) {
+    return slots.openFiles().values().stream().anyMatch(file -> blocks.apply(file).count() > 0);
   }
 
   private long sum(ToLongFunction<CheckedFile> number) {

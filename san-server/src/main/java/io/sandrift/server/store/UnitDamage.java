@@ -2,7 +2,10 @@ package io.sandrift.server.store;
 
 import io.sandrift.server.store.checksum.BlockChecksum;
 import io.sandrift.server.store.checksum.ReadableSectors;
+import io.sandrift.server.store.file.Zeros;
+import io.sandrift.server.store.index.UnitMap;
 import io.sandrift.server.store.layer.BlockMasks;
+import io.sandrift.server.store.layer.Patch;
 import io.sandrift.server.store.layer.ResolvedUnit;
 import io.sandrift.server.store.layer.UnitLayers;
 import io.sandrift.volume.lineage.View;
@@ -14,13 +17,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 
 /**
- * Finds and repairs the damaged blocks of one unit. It works by views, not layers: each store
- * merges layers at its own pace, but a view reads the same in all stores. Used by one thread, which
- * holds the unit's lock.
+ * Finds and repairs the damaged and the doubted blocks of one unit. It works by views, not layers:
+ * each store merges layers at its own pace, but a view reads the same in all stores. Used by one
+ * thread, which holds the unit's lock.
  */
 final class UnitDamage {
 
@@ -38,8 +42,60 @@ final class UnitDamage {
     this.home = records.home(unit);
   }
 
-  /** Reads no data. */
+  /** The damaged blocks. Reads no data. */
   List<DamagedRange> ranges(Map<Long, View> views) throws RocksDBException {
+    return ranges(
+        views, place -> slots.isDamaged(home, place.slot, place.offset, BlockMasks.BYTES));
+  }
+
+  /** The blocks that stay doubted, once those are condemned that can't have been written. */
+  List<DamagedRange> doubts(Map<Long, View> views) throws IOException, RocksDBException {
+    UnitLayers layers = records.layers(unit);
+    for (View view : views.values()) {
+      condemnSealed(ResolvedUnit.of(layers, view), 0, records.unitBytes());
+    }
+    return ranges(views, place -> slots.isDoubted(home, place.slot, place.offset));
+  }
+
+  /** Goes by the map's own view, since a cached map may be from before the newest snapshot. */
+  private void condemnSealed(ResolvedUnit map, int offset, int length)
+      throws IOException, RocksDBException {
+    for (int at = offset - offset % BlockMasks.BYTES;
+        at < offset + length;
+        at += BlockMasks.BYTES) {
+      if (slots.isDoubted(home, map.slotAt(at), at)
+          && map.isFrozenAt(at)
+          && records.seal().covers(map.view())) {
+        slots.condemn(home, map.slotAt(at), at);
+      }
+    }
+  }
+
+  /** Ends the doubts about a range, for which no other copy can be asked. */
+  void decideAlone(View view, int offset, int length) throws IOException, RocksDBException {
+    ResolvedUnit map = records.resolve(unit, view, false);
+    condemnSealed(map, offset, length);
+    for (int at = offset - offset % BlockMasks.BYTES;
+        at < offset + length;
+        at += BlockMasks.BYTES) {
+      if (map.slotAt(at) != Patch.NO_SLOT) {
+        slots.believe(home, map.slotAt(at), at, BlockMasks.BYTES);
+      }
+    }
+  }
+
+  /** Believes all doubted blocks in the unit's slots, also those that no view shows. */
+  void believeAll() throws IOException, RocksDBException {
+    if (home != UnitMap.NONE) {
+      slots.believe(home, Patch.HOME, 0, records.unitBytes());
+    }
+    for (int slot : records.layers(unit).ownSlots().toArray()) {
+      slots.believe(home, slot, 0, BlockMasks.PIECE_BYTES);
+    }
+  }
+
+  private List<DamagedRange> ranges(Map<Long, View> views, Predicate<Place> isWanted)
+      throws RocksDBException {
     UnitLayers layers = records.layers(unit);
     Map<Place, List<Long>> readers =
         new TreeMap<>(Comparator.comparingInt(Place::slot).thenComparingInt(Place::offset));
@@ -48,7 +104,7 @@ final class UnitDamage {
             (number, view) -> {
               ResolvedUnit map = ResolvedUnit.of(layers, view);
               for (int at = 0; at < records.unitBytes(); at += BlockMasks.BYTES) {
-                if (slots.isDamaged(home, map.slotAt(at), at, BlockMasks.BYTES)) {
+                if (isWanted.test(new Place(map.slotAt(at), at))) {
                   readers
                       .computeIfAbsent(new Place(map.slotAt(at), at), first -> new ArrayList<>())
                       .add(number);
@@ -70,45 +126,46 @@ final class UnitDamage {
   /**
    * @param into all lost so far
    */
-  void salvage(@Nullable View view, int offset, ReadableSectors into) throws RocksDBException {
+  void salvage(@Nullable View view, int offset, ReadableSectors into)
+      throws IOException, RocksDBException {
     if (view == null) {
       return;
     }
     ResolvedUnit map = records.resolve(unit, view, false);
+    condemnSealed(map, offset, into.bytes().capacity());
     ByteBuffer block = ByteBuffer.allocate(BlockMasks.BYTES);
     int lost = 0;
+    long sum = BlockChecksum.NONE;
     for (int sector = 0; sector < into.count(); sector++) {
       int at = offset + sector * ReadableSectors.BYTES;
       int within = at % BlockMasks.BYTES;
       if (sector == 0 || within == 0) {
-        lost = read(map.slotAt(at), at - within, block);
-        if (lost != 0 && within == 0 && at + BlockMasks.BYTES <= offset + into.bytes().capacity()) {
-          into.sums().put(sector, checksum(map.slotAt(at), at));
+        try {
+          long[] flaws = slots.salvage(home, map.slotAt(at), at - within, block.clear());
+          sum = flaws == null ? BlockChecksum.NONE : flaws[0];
+          lost = BlockChecksum.lostSectors(sum, BlockChecksum.crc(block, 0));
+        } catch (IOException e) {
+          Zeros.fill(block.clear());
+          sum = sumOfUnreadable(map.slotAt(at), at - within);
+          lost = BlockChecksum.ALL_SECTORS; // a disk replaces a bad sector when it is written
+        }
+        if ((lost != 0 || BlockChecksum.isDoubted(sum))
+            && within == 0
+            && at + BlockMasks.BYTES <= offset + into.bytes().capacity()) {
+          into.flaws().put(sector, new ReadableSectors.Flaw(sum, map.isFrozenAt(at)));
         }
       }
-      if ((lost & (1 << (within / ReadableSectors.BYTES))) == 0) {
-        into.put(sector, block, within);
-      }
+      into.bytes().put(sector * ReadableSectors.BYTES, block, within, ReadableSectors.BYTES);
+      into.lost().set(sector, (lost & (1 << (within / ReadableSectors.BYTES))) != 0);
+      into.doubted().set(sector, lost == 0 && BlockChecksum.isDoubted(sum));
     }
   }
 
-  private long checksum(int slot, int offset) {
+  private long sumOfUnreadable(int slot, int offset) {
     try {
       return slots.checksum(home, slot, offset);
     } catch (IOException e) {
       return BlockChecksum.NONE;
-    }
-  }
-
-  /** Returns the block's lost sectors. */
-  private int read(int slot, int offset, ByteBuffer block) {
-    try {
-      long[] damaged = slots.salvage(home, slot, offset, block.clear());
-      return damaged == null
-          ? 0
-          : BlockChecksum.lostSectors(damaged[0], BlockChecksum.crc(block, 0));
-    } catch (IOException e) {
-      return BlockChecksum.ALL_SECTORS; // a disk replaces a bad sector when it is written
     }
   }
 
@@ -121,8 +178,21 @@ final class UnitDamage {
     ReadableSectors here = ReadableSectors.lost(good.bytes().capacity());
     salvage(view, offset, here);
     BitSet wanted = here.lost();
-    wanted.andNot(good.lost());
+    BitSet useless = good.flawed();
+    wanted.andNot(useless);
     ResolvedUnit map = records.resolve(unit, view, false);
+    for (int first : here.flaws().keySet()) {
+      if (here.doubted().get(first)
+          && useless.get(first, first + BlockMasks.BYTES / ReadableSectors.BYTES).isEmpty()) {
+        int at = offset + first * ReadableSectors.BYTES;
+        if (here.block(first).equals(good.block(first))) {
+          slots.believe(home, map.slotAt(at), at, BlockMasks.BYTES);
+        } else {
+          records.merges().cancel(unit);
+          slots.replaceDoubted(home, map.slotAt(at), at, good.block(first));
+        }
+      }
+    }
     for (int sector = wanted.nextSetBit(0); sector >= 0; ) {
       int at = offset + sector * ReadableSectors.BYTES;
       int end = offset + wanted.nextClearBit(sector) * ReadableSectors.BYTES;

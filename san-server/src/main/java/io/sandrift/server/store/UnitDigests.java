@@ -1,6 +1,7 @@
 package io.sandrift.server.store;
 
 import io.sandrift.server.store.checksum.BlockChecksum;
+import io.sandrift.server.store.file.Zeros;
 import io.sandrift.server.store.layer.BlockMasks;
 import io.sandrift.server.store.layer.ResolvedUnit;
 import io.sandrift.server.store.layer.UnitLayers;
@@ -62,12 +63,14 @@ final class UnitDigests {
   }
 
   /**
-   * One word for each piece, or 0 if it has a damaged block. It goes by views and not by layers,
-   * since each store merges layers in its own time. Reads only blocks that have no checksum.
+   * One word for each piece, or 0 if it has a damaged or doubted block. It goes by views and not by
+   * layers, since each store merges layers in its own time.
    *
+   * @param readsData if not, checksums stand for the blocks, and miss some differences
    * @return null if a view isn't known
    */
-  @Nullable List<Long> ofChecksums(List<Long> numbers, LongFunction<@Nullable View> views)
+  @Nullable List<Long> ofViews(
+      List<Long> numbers, LongFunction<@Nullable View> views, boolean readsData)
       throws IOException, RocksDBException {
     UnitLayers layers = records.layers(unit);
     List<ResolvedUnit> maps = new ArrayList<>();
@@ -80,30 +83,47 @@ final class UnitDigests {
     }
     List<Long> words = new ArrayList<>();
     for (int piece = 0; piece < records.pieces(); piece++) {
-      words.add(ofPiece(piece, maps));
+      words.add(ofPiece(piece, maps, readsData));
     }
     return words;
   }
 
-  private long ofPiece(int piece, List<ResolvedUnit> maps) throws IOException {
-    Map<Place, Long> known = new HashMap<>();
-    ByteBuffer sums = ByteBuffer.allocate(maps.size() * BLOCKS_PER_PIECE * Integer.BYTES);
+  private long ofPiece(int piece, List<ResolvedUnit> maps, boolean readsData) throws IOException {
+    Map<Place, byte[]> known = new HashMap<>();
+    MessageDigest all = sha256();
     for (ResolvedUnit map : maps) {
       for (int block = 0; block < BLOCKS_PER_PIECE; block++) {
         int offset = piece * BlockMasks.PIECE_BYTES + block * BlockMasks.BYTES;
         Place place = new Place(map.slotAt(offset), offset);
-        Long sum = known.get(place);
-        if (sum == null) {
-          sum = records.slots().checksum(records.home(unit), place.slot(), offset);
-          known.put(place, sum);
+        byte[] hash = known.get(place);
+        if (hash == null) {
+          hash = readsData ? hashOf(place) : checksumOf(place);
         }
-        if (BlockChecksum.isDamaged(sum)) {
+        if (hash == null) {
           return 0;
         }
-        sums.putInt(sum.intValue());
+        known.put(place, hash);
+        all.update(hash);
       }
     }
-    return ByteBuffer.wrap(sha.digest(sums.array())).getLong() | 1;
+    return ByteBuffer.wrap(all.digest()).getLong() | 1;
+  }
+
+  private byte @Nullable [] checksumOf(Place place) throws IOException {
+    long sum = records.slots().checksum(records.home(unit), place.slot(), place.offset());
+    return BlockChecksum.isFlawed(sum)
+        ? null
+        : ByteBuffer.allocate(Integer.BYTES).putInt((int) sum).array();
+  }
+
+  private byte @Nullable [] hashOf(Place place) throws IOException {
+    ByteBuffer block = ByteBuffer.allocate(BlockMasks.BYTES);
+    if (records.slots().rescue(records.home(unit), place.slot(), place.offset(), block) != null) {
+      return null;
+    }
+    return block.clear().equals(Zeros.buffer(BlockMasks.BYTES))
+        ? new byte[sha.getDigestLength()]
+        : sha.digest(block.array());
   }
 
   private static MessageDigest sha256() {

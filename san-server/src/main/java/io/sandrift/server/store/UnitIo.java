@@ -17,9 +17,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.concurrent.locks.StampedLock;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
@@ -135,7 +135,7 @@ final class UnitIo {
           ? IoStatus.UNAVAILABLE
           : fetch(gate, home, map, request.offset(), destination, true);
     } catch (IOException | UncheckedIOException e) {
-      return failed(request.unit(), "read", e);
+      return isDoubt(e) ? null : failed(request.unit(), "read", e);
     } finally {
       lock.unlockRead(stamp);
     }
@@ -201,9 +201,14 @@ final class UnitIo {
     StampedLock lock = locks.of(request.unit());
     long stamp = lock.readLock();
     try {
-      return wasTried
-          ? readWaiting(gate, request.view(), request.unit(), request.offset(), destination)
-          : readLocked(gate, request.view(), request.unit(), request.offset(), destination);
+      return readLocked(
+          gate,
+          request.view(),
+          request.unit(),
+          request.offset(),
+          destination,
+          wasTried,
+          request.reportsDoubts());
     } finally {
       lock.unlockRead(stamp);
     }
@@ -213,35 +218,46 @@ final class UnitIo {
    * @param gate is told how long an event loop would have been blocked
    */
   IoStatus readLocked(IoDispatcher gate, View view, long unit, int offset, ByteBuffer destination) {
-    int start = destination.position();
-    IoStatus cached = attempt(gate, view, unit, offset, destination, true);
-    return cached != null
-        ? cached
-        : readWaiting(gate, view, unit, offset, destination.position(start));
-  }
-
-  private IoStatus readWaiting(
-      IoDispatcher gate, View view, long unit, int offset, ByteBuffer destination) {
-    return Objects.requireNonNull(attempt(gate, view, unit, offset, destination, false));
+    return readLocked(gate, view, unit, offset, destination, false, false);
   }
 
   /** A first attempt is what an event loop would do, and is timed; the second one waits. */
-  private @Nullable IoStatus attempt(
+  private IoStatus readLocked(
       IoDispatcher gate,
       View view,
       long unit,
       int offset,
       ByteBuffer destination,
-      boolean isFirst) {
+      boolean wasTried,
+      boolean reportsDoubts) {
     if (isRetired) {
       return IoStatus.UNAVAILABLE;
     }
+    int start = destination.position();
     try {
       ResolvedUnit map = records.isLayered(unit) ? records.resolve(unit, view, false) : null;
-      return fetch(gate, records.home(unit), map, offset, destination, isFirst);
+      long home = records.home(unit);
+      for (boolean isFirst = !wasTried, isDecided = reportsDoubts; ; isFirst = false) {
+        try {
+          IoStatus status = fetch(gate, home, map, offset, destination.position(start), isFirst);
+          if (status != null) {
+            return status;
+          }
+        } catch (ChecksumException e) {
+          if (isDecided || !e.isDoubt()) {
+            throw e;
+          }
+          new UnitDamage(records, unit).decideAlone(view, offset, destination.limit() - start);
+          isDecided = true;
+        }
+      }
     } catch (IOException | UncheckedIOException | RocksDBException e) {
       return failed(unit, "read", e);
     }
+  }
+
+  private static boolean isDoubt(Exception e) {
+    return e instanceof ChecksumException mismatch && mismatch.isDoubt();
   }
 
   /**
@@ -386,6 +402,20 @@ final class UnitIo {
    */
   IoStatus alone(long unit, String done, Work work) {
     return holding(locks.of(unit).writeLock(), unit, done, work);
+  }
+
+  /** Runs work that may write the blocks of snapshots, with the {@link SnapshotSeal} broken. */
+  IoStatus unsealed(long unit, Supplier<IoStatus> work) {
+    try {
+      records.seal().beginRewrite();
+    } catch (RocksDBException e) {
+      return failed(unit, "rewritten", e);
+    }
+    try {
+      return work.get();
+    } finally {
+      records.seal().endRewrite();
+    }
   }
 
   /** Runs work under the unit's shared lock. */

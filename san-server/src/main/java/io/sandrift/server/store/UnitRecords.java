@@ -32,6 +32,7 @@ final class UnitRecords {
   private final FlushGenerations generations;
   private final ResolvedCache cache;
   private final PendingMerges merges;
+  private final SnapshotSeal seal;
   private final UnitMap homes;
   private final LayeredUnits layered;
   private final UnitLocks locks;
@@ -59,6 +60,7 @@ final class UnitRecords {
     this.generations = new FlushGenerations(index, synced, summary.totals().generation());
     this.cache = new ResolvedCache(store.cache());
     this.merges = new PendingMerges(slots);
+    this.seal = new SnapshotSeal(index, store.syncer());
   }
 
   private void readHomes(long first, long end, UnitMap.Sink sink) throws RocksDBException {
@@ -117,6 +119,10 @@ final class UnitRecords {
 
   PendingMerges merges() {
     return merges;
+  }
+
+  SnapshotSeal seal() {
+    return seal;
   }
 
   int unitBytes() {

@@ -184,6 +184,26 @@ final class VolumeSlots {
         && family(slot).isDamaged(number(home, slot), within(slot, offset), length);
   }
 
+  boolean isDoubted(long home, int slot, int offset) {
+    return slot != Patch.NO_SLOT
+        && family(slot).isDoubted(number(home, slot), within(slot, offset), BlockMasks.BYTES);
+  }
+
+  /** See {@link SlotPool#believe}. */
+  void believe(long home, int slot, int offset, int length) throws IOException {
+    family(slot).believe(number(home, slot), within(slot, offset), length);
+  }
+
+  /** See {@link CheckedFile#condemn}. */
+  void condemn(long home, int slot, int offset) throws IOException {
+    family(slot).condemn(number(home, slot), within(slot, offset));
+  }
+
+  /** See {@link CheckedFile#replaceDoubted}. */
+  void replaceDoubted(long home, int slot, int offset, ByteBuffer block) throws IOException {
+    space.add(0, family(slot).replaceDoubted(number(home, slot), within(slot, offset), block));
+  }
+
   /**
    * Whether a write would need no sync. Asked without the lock.
    *
@@ -274,6 +294,7 @@ final class VolumeSlots {
       mark(home, slot);
     }
     dirty.count(length);
+    store.checksumSyncer().wrote();
   }
 
   private void mark(long home, int slot) {

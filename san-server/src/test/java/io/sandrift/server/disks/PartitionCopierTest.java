@@ -1,6 +1,7 @@
 package io.sandrift.server.disks;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -12,11 +13,15 @@ import io.sandrift.server.replication.ledger.Ledger;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.StoreOptions;
+import io.sandrift.server.store.checksum.Recency;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.View;
 import io.sandrift.volume.stripe.StripeLayout;
 import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +45,7 @@ class PartitionCopierTest {
   private Home source;
   private Home target;
   private PartitionCopier copier;
+  private Recency recency = Recency.UNKNOWN;
 
   @BeforeEach
   void copyTheFirstUnit() throws Exception {
@@ -134,6 +140,30 @@ class PartitionCopierTest {
     assertThat(target.disk().store().damage().blocks()).isOne();
   }
 
+  @Test
+  void aLeftoverRepairsARuinedBlockThatIsKnownToBeUnchanged() throws Exception {
+    ruinAtTheTarget();
+    recency = Recency.SAME;
+
+    repairFromLeftover();
+
+    assertThat(run(target, BlockRequest.Operation.READ, 0, 0)).isEqualTo(1);
+  }
+
+  @Test
+  void aLeftoverStaysIfOnlyTheChecksumSaysThatItHasARuinedBlock() throws Exception {
+    ruinAtTheTarget();
+
+    assertThatThrownBy(this::repairFromLeftover).hasMessageContaining("overwrite that block");
+  }
+
+  private void ruinAtTheTarget() throws Exception {
+    Files.write(
+        directory.resolve("d2/extents-1024k-0"),
+        "rot".repeat(1000).getBytes(StandardCharsets.US_ASCII),
+        StandardOpenOption.WRITE);
+  }
+
   private void rot(int disk) throws Exception {
     Path extents = directory.resolve("d" + disk).resolve("extents-1024k-0");
     try (RandomAccessFile file = new RandomAccessFile(extents.toFile(), "rw")) {
@@ -143,7 +173,8 @@ class PartitionCopierTest {
   }
 
   private void repairFromLeftover() throws Exception {
-    new LeftoverRepair(target, source.disk(), source.extents(), () -> Map.of(0L, View.PLAIN))
+    new LeftoverRepair(
+            target, source.disk(), source.extents(), () -> Map.of(0L, View.PLAIN), at -> recency)
         .run(LAYOUT, 0, () -> {});
   }
 

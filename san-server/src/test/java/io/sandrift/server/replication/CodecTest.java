@@ -48,7 +48,9 @@ class CodecTest {
       new SalvagedSectors(
           18,
           new ReadableSectors(
-              ByteBuffer.allocate(1024).put(3, (byte) 1), BitSet.valueOf(new long[] {2})));
+              ByteBuffer.allocate(1024).put(3, (byte) 1),
+              BitSet.valueOf(new long[] {2}),
+              new BitSet()));
 
   static List<Message> messages() {
     RequestIds.Known ids = new RequestIds.Known(9, List.of(ID));
@@ -78,7 +80,7 @@ class CodecTest {
         new Message.AskReadLease(PARTITION, LINK, true),
         new Message.ReturnReadLease(PARTITION, LINK),
         new Message.AskHistoryDigest(PARTITION, LINK, new Range(0, 1 << 16)),
-        new Message.AskChecksumDigest(PARTITION, LINK, new Range(0, 1 << 20), List.of(0L, 7L)),
+        new Message.AskViewDigest(PARTITION, LINK, new Range(0, 1 << 20), List.of(0L, 7L), true),
         new Message.AskComparison(PARTITION, new Range(0, 1 << 20)),
         new Message.AskSalvage(PARTITION, LINK, new Range(512, 1024), 16),
         new Message.AskRepair(PARTITION, new Range(512, 1024), 17),
@@ -101,7 +103,13 @@ class CodecTest {
         Answer.Standing.SURE,
         Answer.Standing.UNSURE,
         Answer.Standing.NONE,
-        new Answer.Salvaged(SALVAGE),
+        new Answer.Salvaged(
+            new SalvagedSectors(
+                18,
+                new ReadableSectors(
+                    ByteBuffer.allocate(512), new BitSet(), BitSet.valueOf(new long[] {1}))),
+            new ReplicaRecord(3, 2, true),
+            false),
         new Answer.Granted(1, Map.of(PARTITION, LINK)),
         new Answer.Opened(2, new ReplicaRecord(4, 3, true), pieces(0, 3, 131_000, 400_000), false),
         new Answer.Opened(2, new ReplicaRecord(4, 3, true), pieces(0, 3, 131_000, 1 << 30), true),
@@ -130,6 +138,14 @@ class CodecTest {
   @MethodSource("answers")
   void anAnswerArrivesAsItWasSent(Answer answer) {
     assertThat(AnswerCodec.decode(AnswerCodec.encode(answer))).isEqualTo(answer);
+  }
+
+  @Test
+  void theSalvageOfAnOlderVersionProvesNothing() {
+    byte[] old = ByteBufUtil.getBytes(SALVAGE.writeRepairTo(Unpooled.buffer().writeByte(19)));
+
+    assertThat(AnswerCodec.decode(old))
+        .isEqualTo(new Answer.Salvaged(SALVAGE, ReplicaRecord.NONE, true));
   }
 
   @Test

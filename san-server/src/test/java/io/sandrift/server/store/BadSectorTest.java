@@ -64,7 +64,7 @@ class BadSectorTest {
   }
 
   @Test
-  void aReturningCopyKeepsWhatTheSourceCannotRead() throws Exception {
+  void aCopyInSyncKeepsWhatTheSourceCannotRead() throws Exception {
     copyFirstPiece();
     isBad = position -> position == BLOCK;
 
@@ -104,7 +104,7 @@ class BadSectorTest {
       return false;
     }
     CompletableFuture<IoStatus> restored = new CompletableFuture<>();
-    copy.restoreHistory(0, history.join(), restored::complete);
+    copy.restoreHistory(0, history.join(), true, restored::complete);
     assertThat(restored.join()).isEqualTo(IoStatus.OK);
     history.join().release();
     return true;

@@ -256,7 +256,7 @@ final class CrashingStore implements AutoCloseable {
 
   IoStatus restore(long unit, HistoryPart part) {
     CompletableFuture<IoStatus> restored = new CompletableFuture<>();
-    volume.restoreHistory(unit, part, restored::complete);
+    volume.restoreHistory(unit, part, false, restored::complete);
     return await(restored);
   }
 

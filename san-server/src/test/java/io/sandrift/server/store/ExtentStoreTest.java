@@ -179,7 +179,7 @@ class ExtentStoreTest {
         CompletableFuture<HistoryPart> read = new CompletableFuture<>();
         CompletableFuture<IoStatus> restored = new CompletableFuture<>();
         volume.readHistory(0, HistoryPart.Place.startOf(0), 1, read::complete);
-        volume.restoreHistory(1 + i, read.join(), restored::complete);
+        volume.restoreHistory(1 + i, read.join(), false, restored::complete);
         assertThat(restored.join()).isEqualTo(IoStatus.OK);
         read.join().release();
       }

@@ -9,6 +9,7 @@ import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.Requests;
 import io.sandrift.server.store.checksum.ReadableSectors;
+import io.sandrift.server.store.checksum.Recency;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.View;
@@ -107,7 +108,7 @@ class RottenStoreTest {
     flipAtHome(0);
     flipAtHome(BLOCK);
 
-    ReadableSectors both = salvage(volume).withUnchanged(salvage(old));
+    ReadableSectors both = salvage(volume).withOutdated(salvage(old), at -> Recency.SAME);
 
     assertThat(both.lost().stream()).containsExactly(8, 9, 10, 11, 12, 13, 14, 15);
     assertThat(both.bytes().slice(0, BLOCK)).isEqualTo(ByteBuffer.wrap(filled(BLOCK, 1)));
@@ -211,7 +212,7 @@ class RottenStoreTest {
     CompletableFuture<HistoryPart> history = new CompletableFuture<>();
     CompletableFuture<IoStatus> restored = new CompletableFuture<>();
     volume.readHistory(0, HistoryPart.Place.startOf(0), 1, history::complete);
-    copy.restoreHistory(0, history.join(), restored::complete);
+    copy.restoreHistory(0, history.join(), false, restored::complete);
     assertThat(restored.join()).isEqualTo(IoStatus.OK);
     history.join().release();
     return copy;
@@ -273,9 +274,93 @@ class RottenStoreTest {
     assertThat(checksums(volume, View.PLAIN)).startsWith(0L).containsOnlyOnce(0L);
   }
 
+  @Test
+  void aBlockThatMayHaveBeenWrittenBeforeAPowerCutIsBelieved() throws Exception {
+    flipAtHome(0);
+    cutPower();
+
+    assertThat(read(volume, View.PLAIN, 0, BLOCK)).startsWith(5, 1);
+    assertThat(store.damage().foundBlocks()).isZero();
+  }
+
+  @Test
+  void aDoubtOutlastsARestartAndAScrub() throws Exception {
+    flipAtHome(BLOCK);
+    cutPower();
+    store.close();
+    open();
+
+    store.scrubber().start(Duration.ofMillis(1), FAST);
+    awaitScrub();
+
+    assertThat(store.damage().doubts(ID, 0, Map.of(0L, View.PLAIN)).orElseThrow())
+        .containsExactly(new DamagedRange(0, BLOCK, BLOCK, List.of(0L)));
+  }
+
+  @Test
+  void aMergeTakesADoubtAlong() throws Exception {
+    write(volume, AFTER, 0, 2 * BLOCK, 2);
+    volume.flushAndWait();
+    StoppedStore.flip(directory.resolve("extents-64k-0"), 7);
+    cutPower();
+
+    assertThat(volume.collect(List.of(View.PLAIN), 1, () -> true)).isTrue();
+
+    assertThat(salvage(volume).doubted().stream()).containsExactly(0, 1, 2, 3, 4, 5, 6, 7);
+  }
+
+  @Test
+  void aSealedSnapshotKeepsItsChecksumsThroughAPowerCut() throws Exception {
+    seal();
+    flipAtHome(0);
+    cutPower();
+
+    assertThat(read(volume, SNAPSHOT, 0, BLOCK)).isNull();
+    assertThat(read(volume, AFTER, 0, BLOCK)).isNull();
+  }
+
+  @Test
+  void aSealCoversNoBlockThatHostsMayWrite() throws Exception {
+    seal();
+    write(volume, AFTER, 0, BLOCK, 2);
+    volume.flushAndWait();
+    StoppedStore.flip(directory.resolve("extents-64k-0"), 7);
+    flipAtHome(BLOCK);
+    cutPower();
+
+    assertThat(read(volume, View.PLAIN, BLOCK, BLOCK)).as("with the snapshot deleted").isNotNull();
+    assertThat(read(volume, AFTER, 0, BLOCK)).isNotNull();
+  }
+
+  @Test
+  void aResyncBreaksTheSeal() throws Exception {
+    volume = store.replica(COPY, UNIT);
+    seal();
+    volume = store.replica(ID, UNIT);
+
+    assertThat(copy().records().seal().covers(SNAPSHOT)).isFalse();
+  }
+
+  private void seal() {
+    store.checksumSyncer().start();
+    volume.seal(1);
+    await().atMost(Duration.ofSeconds(20)).until(() -> volume.records().seal().covers(SNAPSHOT));
+  }
+
+  /** The page cache is kept, but the store can't know that. */
+  private void cutPower() throws Exception {
+    volume.flushAndWait();
+    Path image = directory.resolveSibling(directory.getFileName() + "-cut");
+    StoppedStore.copy(directory, image);
+    store.close();
+    Files.delete(image.resolve("run"));
+    directory = Files.move(image, directory.resolve("cut"));
+    open();
+  }
+
   private static List<Long> checksums(LineageStore of, View view) {
     CompletableFuture<List<Long>> words = new CompletableFuture<>();
-    of.digestChecksums(0, List.of(0L), number -> view, words::complete);
+    of.digestViews(0, List.of(0L), number -> view, false, words::complete);
     return words.join();
   }
 }

@@ -99,7 +99,13 @@ public record PartitionCopies(int number, PartitionEntry entry, Map<ServerId, Re
 
   /** The replicas whose server works, but can't reach the disk that may have the copy. */
   List<ServerId> lackingADisk() {
-    return entry.replicas().stream().filter(this::lacksADisk).toList();
+    return entry.replicas().stream()
+        .filter(server -> lacksADisk(server) || absentDisks(server).partitions().contains(number))
+        .toList();
+  }
+
+  Report.AbsentDisks absentDisks(ServerId server) {
+    return reports.getOrDefault(server, Report.NOTHING).absent();
   }
 
   /** The slow replicas that get no writes until they are replaced. */

@@ -94,6 +94,19 @@ public record Recovery(ServerId from, List<Step> steps) {
                     .toList()));
   }
 
+  /** The disks that are away, and may have a better copy, as in "a:d2". */
+  public List<String> unseenDisks() {
+    return steps.stream()
+        .map(Step::partition)
+        .flatMap(
+            each ->
+                each.lackingADisk().stream()
+                    .flatMap(server -> each.absentDisks(server).names().stream()))
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
   /**
    * Why it can't be made, and what to do; empty if it can.
    *
@@ -110,8 +123,10 @@ public record Recovery(ServerId from, List<Step> steps) {
             steps.stream().map(Step::partition).toList(), PartitionCopies::lackingADisk);
     if (!lackingADisk.isEmpty()) {
       return Optional.of(
-          "a disk of %s that may have the best copy isn't in use yet; repeat when 'sandrift disk list' shows that all its disks work or are removed"
-              .formatted(Words.listed(lackingADisk)));
+          "a disk of %s that may have the best copy isn't in use yet%s; repeat when 'sandrift disk list' shows that all its disks work or are removed"
+              .formatted(
+                  Words.listed(lackingADisk),
+                  unseenDisks().isEmpty() ? "" : " (" + Words.listed(unseenDisks()) + ")"));
     }
     if (taken().isEmpty()) {
       return Optional.of(

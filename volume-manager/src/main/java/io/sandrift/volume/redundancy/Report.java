@@ -4,6 +4,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param fault why none of its copies can be used; null if they can
  * @param withoutRoom of a primary: the servers that lack the room for missing copies
  * @param lost the partitions whose copy is, or may be, on a disk that can't be used now
+ * @param absent the server's disks that are away
  */
 public record Report(
     Map<Integer, Replica> replicas,
@@ -26,7 +28,9 @@ public record Report(
     long bytesPerSecond,
     @Nullable Fault fault,
     Set<String> withoutRoom,
-    Set<Integer> lost) {
+    Set<Integer> lost,
+    AbsentDisks absent) {
+
   /** The report of a server whose replicas all agree with the map. */
   public static final Report NOTHING = new Report(Map.of(), 0, 0);
 
@@ -36,10 +40,19 @@ public record Report(
     NOT_OPENED
   }
 
+  /**
+   * @param names as in "a:d2"
+   * @param partitions those of which these disks may have a better copy than the one in use
+   */
+  public record AbsentDisks(List<String> names, Set<Integer> partitions) {
+    public static final AbsentDisks NONE = new AbsentDisks(List.of(), Set.of());
+  }
+
   /** Servers of version 0.2 say nothing of room. */
   public Report {
     withoutRoom = Objects.requireNonNullElse(withoutRoom, Set.of());
     lost = Objects.requireNonNullElse(lost, Set.of());
+    absent = Objects.requireNonNullElse(absent, AbsentDisks.NONE);
   }
 
   public Report(
@@ -48,12 +61,17 @@ public record Report(
       long bytesPerSecond,
       @Nullable Fault fault,
       Set<String> withoutRoom) {
-    this(replicas, partitionBytes, bytesPerSecond, fault, withoutRoom, Set.of());
+    this(replicas, partitionBytes, bytesPerSecond, fault, withoutRoom, Set.of(), AbsentDisks.NONE);
   }
 
   /** The same, with these partitions on a disk that can't be used. */
   public Report withLost(Set<Integer> partitions) {
-    return new Report(replicas, partitionBytes, bytesPerSecond, fault, withoutRoom, partitions);
+    return new Report(
+        replicas, partitionBytes, bytesPerSecond, fault, withoutRoom, partitions, absent);
+  }
+
+  public Report with(AbsentDisks disks) {
+    return new Report(replicas, partitionBytes, bytesPerSecond, fault, withoutRoom, lost, disks);
   }
 
   public Report(
@@ -82,7 +100,7 @@ public record Report(
             telling.put(partition, replica);
           }
         });
-    return new Report(telling, partitionBytes, bytesPerSecond, fault, withoutRoom, lost);
+    return new Report(telling, partitionBytes, bytesPerSecond, fault, withoutRoom, lost, absent);
   }
 
   boolean findsNoRoomAt(ServerId server) {
@@ -91,7 +109,7 @@ public record Report(
 
   /** The same, of a server with that fault. */
   public Report with(Fault found) {
-    return new Report(replicas, partitionBytes, bytesPerSecond, found, withoutRoom, lost);
+    return new Report(replicas, partitionBytes, bytesPerSecond, found, withoutRoom, lost, absent);
   }
 
   /**

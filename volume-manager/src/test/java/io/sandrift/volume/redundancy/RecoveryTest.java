@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.partition.PartitionEntry;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -79,6 +80,13 @@ class RecoveryTest {
     scene.says("b", Report.NOTHING.withLost(Set.of(0)));
     assertThat(from("b").obstacle(A, Set.of()).orElseThrow()).startsWith("a disk of b ");
     assertThat(from("c").obstacle(A, Set.of()).orElseThrow()).startsWith("a disk of b ");
+  }
+
+  @Test
+  void recoveryNamesAnAbsentDiskToWhichACopyMayHaveMoved() {
+    scene.says("b", Report.NOTHING.with(new Report.AbsentDisks(List.of("b:d2"), Set.of(0))));
+
+    assertThat(from("b").obstacle(A, Set.of()).orElseThrow()).contains("(b:d2)");
   }
 
   @Test

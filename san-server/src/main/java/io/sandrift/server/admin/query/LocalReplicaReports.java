@@ -17,6 +17,7 @@ import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.redundancy.Report;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -131,9 +132,19 @@ public final class LocalReplicaReports
             .filter(p -> isOutOfReach(known.spec(), p, map.entry(p)))
             .boxed()
             .collect(Collectors.toSet());
-    if (!lost.isEmpty()) {
+    Set<Integer> unseen =
+        IntStream.range(0, map.size())
+            .filter(p -> disks.mayBeOnAbsentDisk(known.spec(), p, map.entry(p)))
+            .boxed()
+            .collect(Collectors.toSet());
+    if (!lost.isEmpty() || !unseen.isEmpty()) {
+      List<String> away = disks.awaited().stream().map(name -> self + ":" + name).toList();
       reports.put(
-          id.toString(), reports.getOrDefault(id.toString(), Report.NOTHING).withLost(lost));
+          id.toString(),
+          reports
+              .getOrDefault(id.toString(), Report.NOTHING)
+              .withLost(lost)
+              .with(new Report.AbsentDisks(away, unseen)));
     }
   }
 

@@ -181,6 +181,7 @@ public final class RecoveryResource implements AdminResource {
             .put("of", volume.fixed().partitions());
     view.set("mustBeOff", Views.names(recovery.mustBeOff()));
     view.set("givenUp", Views.names(recovery.givenUp()));
+    recovery.unseenDisks().forEach(view.putArray("unseenDisks")::add);
     ArrayNode partitions = view.putArray("partitions");
     for (Recovery.Step step : recovery.steps()) {
       ObjectNode element =

@@ -105,6 +105,9 @@ final class CollectionScheduler {
     HostedLineage open = lineages.volumes().hosted(id).orElse(null);
     if (open != null) {
       Lineage lineage = open.owned().lineageGate().lineage();
+      if (lineage.number() > 0 && lineage.beingTaken().isEmpty()) {
+        lineages.disks().storesOf(id).forEach(store -> store.seal(lineage.number()));
+      }
       if (lineage.number() > 0 && its.isDue(lineage, open.map().version(), System.nanoTime())) {
         due.add(new Due(guarded(open.spec(), lineage), its, false));
       }

@@ -61,7 +61,10 @@ public enum Feature {
   DURABLE_WRITES(5),
   EXPIRING_TOKENS(5),
   /** Reporting to the planner, and following its standings, limits and classes of disks. */
-  BALANCE(5);
+  BALANCE(5),
+
+  /** Comparing replicas by hashes of their data, instead of their checksums. */
+  DIGESTS_OF_DATA(6);
 
   private final int version;
   private final @Nullable String ability;

@@ -221,6 +221,7 @@ public final class Disk {
               this);
       own.setView(request.view());
       own.setViewNumber(request.viewNumber());
+      own.setReportsDoubts(request.reportsDoubts());
       reads.add(this);
       if (answers()) {
         store.health().watch().read(extents, own);

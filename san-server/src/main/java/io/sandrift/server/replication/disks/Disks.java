@@ -5,8 +5,8 @@ import io.sandrift.server.block.ExtentUsage;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.replication.ledger.Ledger;
 import io.sandrift.server.replication.ledger.LineageLedger;
-import io.sandrift.server.replication.protocol.Freshness;
 import io.sandrift.server.replication.protocol.HomeChoice;
+import io.sandrift.server.replication.protocol.HomeChoice.Verdict;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.LineageStore;
@@ -19,7 +19,6 @@ import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.space.Fullness;
-import io.sandrift.volume.stripe.StripeLayout;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -45,7 +44,6 @@ import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -116,9 +114,13 @@ public final class Disks {
     return records.disks().stream().allMatch(this::isWorking);
   }
 
-  /** Whether a disk that doesn't work may come back. */
-  private boolean isOneAwaited() {
-    return records.disks().stream().anyMatch(disk -> !isWorking(disk) && !records.isGivenUp(disk));
+  /** The names of the disks that don't work, and may come back. */
+  public List<String> awaited() {
+    return records.disks().stream()
+        .filter(disk -> !isWorking(disk) && !records.isGivenUp(disk))
+        .sorted()
+        .map(records::nameOf)
+        .toList();
   }
 
   public boolean isWorking(int number) {
@@ -350,45 +352,59 @@ public final class Disks {
   // ---- Homes.
 
   /**
-   * The disk that has a partition, or {@link HomeChoice#WAIT}. Whatever opens, erases or recovers a
-   * partition asks this. Doesn't block.
+   * See {@link HomeChoice#home}. Whatever opens or recovers a partition asks this. Doesn't block.
    */
   public int chooseHome(LineageSpec spec, int partition, PartitionEntry entry) {
-    int recorded = homesOf(spec.id()).diskOf(partition);
-    if (recorded == Homes.UNKNOWN || !hasAdded()) {
-      return recorded;
+    HomeChoice.Catalog catalog = catalog(spec, partition, entry);
+    return hasAdded() ? HomeChoice.RULES.home(catalog, copies(spec, partition)) : catalog.home();
+  }
+
+  /** See {@link HomeChoice#mayBeOnAbsentDisk}. Doesn't block. */
+  public boolean mayBeOnAbsentDisk(LineageSpec spec, int partition, PartitionEntry entry) {
+    return hasAdded()
+        && HomeChoice.RULES.mayBeOnAbsentDisk(
+            catalog(spec, partition, entry), copies(spec, partition));
+  }
+
+  /** What becomes of a disk's data of a partition. A verdict to preserve them is made durable. */
+  public synchronized Verdict judge(
+      LineageSpec spec, int partition, PartitionEntry entry, Disk disk) throws StoreException {
+    Verdict verdict =
+        HomeChoice.RULES.judge(
+            catalog(spec, partition, entry), copies(spec, partition), disk.number(), false);
+    if (verdict == Verdict.PRESERVE && !isPreserved(disk, spec, partition)) {
+      disk.call(
+          () ->
+              disk.ledger()
+                  .volume(spec.id(), spec.partitions())
+                  .saveMove(partition, HomeChoice.PRESERVED)
+                  .thenApply(saved -> true)
+                  .get(1, TimeUnit.MINUTES));
+      LOG.warn(
+          "Disk {} has a copy of partition {} of volume '{}' that a recovery hasn't seen; it is kept",
+          records.nameOf(disk.number()),
+          partition,
+          spec.name());
     }
-    if (isBehindWithEmptyHome(spec, partition, entry, recorded)) {
-      return HomeChoice.RULES.newest(
-          recorded,
-          working().stream()
-              .filter(disk -> isOldCopy(disk, spec, partition) && !records.isGivenUp(disk.number()))
-              .map(disk -> copyOn(disk, spec, partition))
-              .toList());
-    }
-    return HomeChoice.RULES.choose(
+    return verdict;
+  }
+
+  public boolean isPreserved(Disk disk, LineageSpec spec, int partition) {
+    return copies(spec, partition).moveOn(disk) == HomeChoice.PRESERVED;
+  }
+
+  private HomeChoice.Catalog catalog(LineageSpec spec, int partition, PartitionEntry entry) {
+    Homes homes = homesOf(spec.id());
+    return new HomeChoice.Catalog(
         entry,
         self,
-        recorded,
-        this::isOneAwaited,
-        () -> working().stream().map(disk -> copyOn(disk, spec, partition)).toList());
+        homes.diskOf(partition),
+        records.find(spec.id()).isPresent(),
+        homes.lastMove());
   }
 
-  /** Whether a replica is to catch up, and its recorded home has no copy. */
-  private boolean isBehindWithEmptyHome(
-      LineageSpec spec, int partition, PartitionEntry entry, int recorded) {
-    if (entry.inSync().contains(self)
-        || !entry.replicas().contains(self)
-        || HomeChoice.awaitsRecovery(entry, self)
-        || records.find(spec.id()).isEmpty()) {
-      return false;
-    }
-    Disk home = find(recorded).filter(Disk::isWorking).orElse(null);
-    return home == null ? recorded == Homes.NONE : recordOn(home, spec, partition).isNone();
-  }
-
-  private static boolean isOldCopy(Disk disk, LineageSpec spec, int partition) {
-    return recordOn(disk, spec, partition).equals(Freshness.OLD_COPY);
+  private StoredCopies copies(LineageSpec spec, int partition) {
+    return new StoredCopies(this, records, spec, partition);
   }
 
   /** Whether a partition's data may be on another disk than its record says. Doesn't block. */
@@ -407,36 +423,6 @@ public final class Disks {
       }
     }
     return found;
-  }
-
-  /** Away from the home, data count only on a restored disk; on others they are leftovers. */
-  private HomeChoice.Copy copyOn(Disk disk, LineageSpec spec, int partition) {
-    long move = moveOn(disk, spec, partition);
-    boolean counts =
-        homesOf(spec.id()).diskOf(partition) == disk.number() || isOldCopy(disk, spec, partition);
-    long units = move == HomeChoice.UNNUMBERED && counts ? units(disk, spec, partition).count() : 0;
-    return new HomeChoice.Copy(disk.number(), move, units);
-  }
-
-  private long highestMove(LineageSpec spec, int partition, int exceptDisk) {
-    return all().stream()
-        .filter(disk -> disk.number() != exceptDisk)
-        .mapToLong(disk -> moveOn(disk, spec, partition))
-        .reduce(HomeChoice.UNNUMBERED, Math::max);
-  }
-
-  private static ReplicaRecord recordOn(Disk disk, LineageSpec spec, int partition) {
-    return disk.ledger()
-        .find(spec.id())
-        .map(its -> its.record(partition))
-        .orElse(ReplicaRecord.NONE);
-  }
-
-  private static long moveOn(Disk disk, LineageSpec spec, int partition) {
-    return disk.ledger()
-        .find(spec.id())
-        .map(its -> its.move(partition))
-        .orElse(HomeChoice.UNNUMBERED);
   }
 
   /** Gives homes to the partitions that are placed here and have none. */
@@ -478,7 +464,7 @@ public final class Disks {
     Homes homes = homesOf(spec.id());
     long last = homes.lastMove();
     for (int partition = 0; partition < spec.partitions(); partition++) {
-      last = Math.max(last, highestMove(spec, partition, Homes.NONE));
+      last = Math.max(last, copies(spec, partition).highestMove(Homes.NONE));
     }
     records.save(spec.id(), homes.with(spec.partitions(), changes, last + 1));
   }
@@ -506,8 +492,9 @@ public final class Disks {
       home = openHome(spec, disk);
     }
     for (int partition : partitions) {
-      disown(spec, disk, partition);
-      eraseStray(spec, disk, partition);
+      Leftover leftover = new Leftover(spec, partition, lineage.map().entry(partition), disk, true);
+      leftover.disown();
+      leftover.erase();
     }
     return home;
   }
@@ -529,63 +516,79 @@ public final class Disks {
   }
 
   /** Whether a disk has data, a record or a move number of a partition. */
-  public static boolean hasAnything(Disk disk, LineageSpec spec, int partition) {
-    return !recordOn(disk, spec, partition).isNone()
-        || moveOn(disk, spec, partition) > HomeChoice.UNNUMBERED
-        || units(disk, spec, partition).findAny().isPresent();
+  public boolean hasAnything(Disk disk, LineageSpec spec, int partition) {
+    return copies(spec, partition).hasAnything(disk);
   }
 
   /**
-   * Erases a partition's leftovers from a disk that isn't its home. Stops if the disk becomes its
-   * home.
+   * Erases a partition's leftovers from a disk, as long as the verdict is {@link Verdict#ERASE}.
    */
-  public void eraseStray(LineageSpec spec, Disk disk, int partition) throws StoreException {
-    LineageStore extents = disk.store().find(spec.id()).orElse(null);
-    if (extents == null || !hasAnything(disk, spec, partition)) {
-      return;
-    }
-    disown(spec, disk, partition);
-    for (long unit : units(disk, spec, partition).toArray()) {
-      unlessHome(spec, disk, partition, () -> extents.erase(unit));
-    }
-    // A power cut must not bring the units back once the disk is the partition's home.
-    require(disk.call(extents::flushAndWait));
+  public void eraseStray(LineageSpec spec, int partition, PartitionEntry entry, Disk disk)
+      throws StoreException {
+    new Leftover(spec, partition, entry, disk, false).erase();
   }
 
-  /** Comes before any change of the data: a record that outlived them would shorten a resync. */
-  private void disown(LineageSpec spec, Disk disk, int partition) throws StoreException {
-    unlessHome(
-        spec,
-        disk,
-        partition,
-        () -> {
-          LineageLedger ledger = disk.ledger().volume(spec.id(), spec.partitions());
-          ledger.partition(partition).save(ReplicaRecord.NONE, () -> {});
-          ledger.saveMove(partition, HomeChoice.NO_COPY).get(1, TimeUnit.MINUTES);
-          return IoStatus.OK;
-        });
-  }
+  /** The only way to erase what a disk has of a partition whose home it isn't. */
+  private final class Leftover {
+    private final LineageSpec spec;
+    private final int partition;
+    private final PartitionEntry entry;
+    private final Disk disk;
+    private final boolean isWanted;
 
-  private synchronized void unlessHome(
-      LineageSpec spec, Disk disk, int partition, Callable<IoStatus> step) throws StoreException {
-    if (homesOf(spec.id()).diskOf(partition) == disk.number()) {
-      throw new StoreException("the disk is the home of partition " + partition);
+    /**
+     * @param isWanted whether the disk is to become the partition's home
+     */
+    Leftover(LineageSpec spec, int partition, PartitionEntry entry, Disk disk, boolean isWanted) {
+      this.spec = spec;
+      this.partition = partition;
+      this.entry = entry;
+      this.disk = disk;
+      this.isWanted = isWanted;
     }
-    require(disk.call(step));
+
+    void erase() throws StoreException {
+      LineageStore extents = disk.store().find(spec.id()).orElse(null);
+      if (extents == null || !hasAnything(disk, spec, partition)) {
+        return;
+      }
+      disown();
+      for (long unit : copies(spec, partition).unitsOn(disk).toArray()) {
+        ifAllowed(() -> extents.erase(unit));
+      }
+      // A power cut must not bring the units back once the disk is the partition's home.
+      require(disk.call(extents::flushAndWait));
+    }
+
+    /** Comes before any change of the data: a record that outlived them would shorten a resync. */
+    void disown() throws StoreException {
+      ifAllowed(
+          () -> {
+            LineageLedger ledger = disk.ledger().volume(spec.id(), spec.partitions());
+            ledger.partition(partition).save(ReplicaRecord.NONE, () -> {});
+            ledger.saveMove(partition, HomeChoice.NO_COPY).get(1, TimeUnit.MINUTES);
+            return IoStatus.OK;
+          });
+    }
+
+    private void ifAllowed(Callable<IoStatus> step) throws StoreException {
+      synchronized (Disks.this) {
+        if (HomeChoice.RULES.judge(
+                catalog(spec, partition, entry), copies(spec, partition), disk.number(), isWanted)
+            != Verdict.ERASE) {
+          throw new StoreException(
+              "disk %s has a copy of partition %d that may be needed"
+                  .formatted(records.nameOf(disk.number()), partition));
+        }
+        require(disk.call(step));
+      }
+    }
   }
 
   private static void require(IoStatus status) throws StoreException {
     if (status != IoStatus.OK) {
       throw new StoreException("leftovers on a disk can't be freed: " + status);
     }
-  }
-
-  private static LongStream units(Disk disk, LineageSpec spec, int partition) {
-    StripeLayout layout = new StripeLayout(spec.stripeUnitBytes(), spec.partitions());
-    return disk.store()
-        .find(spec.id())
-        .map(its -> its.unitsOf(layout, partition))
-        .orElseGet(LongStream::empty);
   }
 
   /** Records the homes that the disks know better, of partitions that nothing uses. */
@@ -626,6 +629,11 @@ public final class Disks {
               + spec.name()
               + "', but ZooKeeper doesn't say which of them count; nothing was changed");
     }
+    List<Integer> unplaced = homeless;
+    candidates =
+        candidates.stream()
+            .filter(disk -> unplaced.stream().noneMatch(p -> isPreserved(disk, spec, p)))
+            .toList();
     if (candidates.isEmpty()) {
       // Only in-sync replicas need a home at once; the others can wait for a disk.
       homeless = homeless.stream().filter(p -> map.entry(p).inSync().contains(self)).toList();
@@ -650,7 +658,7 @@ public final class Disks {
     for (Disk disk : candidates) {
       for (int partition : homeless) {
         if (Objects.equals(chosen.get(partition), disk.number())) {
-          eraseStray(spec, disk, partition);
+          new Leftover(spec, partition, map.entry(partition), disk, true).erase();
         }
       }
     }
@@ -713,14 +721,20 @@ public final class Disks {
     List<CompletableFuture<?>> arrivals = new ArrayList<>();
     PartitionMap map = lineage.map();
     for (int p = 0; p < map.size(); p++) {
-      if (homes.diskOf(p) != home.disk().number()
-          || (!moved.contains(p) && HomeChoice.awaitsRecovery(map.entry(p), self))) {
+      if (homes.diskOf(p) != home.disk().number()) {
         continue;
       }
       long own = home.ledger().move(p);
-      long elsewhere = highestMove(lineage.spec(), p, home.disk().number());
+      long elsewhere = copies(lineage.spec(), p).highestMove(home.disk().number());
       long wanted = HomeChoice.numberOfHome(own, elsewhere, homes.lastMove());
-      if (wanted != own) {
+      if (wanted != own
+          && (moved.contains(p)
+              || HomeChoice.RULES.mayNumber(
+                  catalog(lineage.spec(), p, map.entry(p)), copies(lineage.spec(), p)))) {
+        // The new number hides that a recovery has passed another copy over.
+        for (Disk other : elsewhere > HomeChoice.UNNUMBERED ? working() : List.<Disk>of()) {
+          judge(lineage.spec(), p, map.entry(p), other);
+        }
         CompletableFuture<?> saved = home.ledger().saveMove(p, wanted);
         // A home that would be chosen without its number needn't wait for the disk.
         if (own == HomeChoice.NO_COPY || elsewhere > HomeChoice.UNNUMBERED) {

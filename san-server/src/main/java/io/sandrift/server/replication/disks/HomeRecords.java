@@ -60,6 +60,11 @@ public interface HomeRecords {
   /** Whether a disk is still listed, but will never be used again. */
   boolean isGivenUp(int disk);
 
+  /** The name by which administrators know a disk. */
+  default String nameOf(int disk) {
+    return String.valueOf(disk);
+  }
+
   /** The class that an administrator has given a disk. */
   default Optional<String> classOf(int disk) {
     return Optional.empty();

@@ -1,5 +1,6 @@
 package io.sandrift.server.replication.disks;
 
+import io.sandrift.server.replication.protocol.HomeChoice;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -7,10 +8,10 @@ import java.util.stream.IntStream;
 /** The number of the disk that holds each partition of one lineage at this server. Immutable. */
 public final class Homes {
   /** The home of a partition of which this server has nothing. */
-  public static final int NONE = -1;
+  public static final int NONE = HomeChoice.NOWHERE;
 
   /** The home of a partition whose record can't be read. No disk has this number. */
-  public static final int UNKNOWN = -2;
+  public static final int UNKNOWN = HomeChoice.UNKNOWN;
 
   /** The homes of a lineage that this server has never stored. */
   public static final Homes NOWHERE = new Homes(List.of(), NONE, 0);

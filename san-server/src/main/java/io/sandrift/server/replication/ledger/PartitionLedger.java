@@ -51,6 +51,8 @@ public interface PartitionLedger {
   /** Returns the marked pieces. The caller may change the result. */
   PieceSet marks();
 
+  boolean isMarked(int piece);
+
   /** How many pieces this run has marked on the whole disk. A whole region counts in full. */
   long piecesMarkedOnDisk();
 

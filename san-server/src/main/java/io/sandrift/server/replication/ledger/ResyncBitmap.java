@@ -105,6 +105,11 @@ final class ResyncBitmap implements TableChange {
     return marks;
   }
 
+  synchronized boolean isMarked(int piece) {
+    Span span = find(piece / Span.PIECES);
+    return span != null && span.isMarked(piece % Span.PIECES);
+  }
+
   synchronized void turn() {
     all().forEach(Span::turn);
   }

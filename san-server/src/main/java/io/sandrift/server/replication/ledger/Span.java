@@ -215,6 +215,10 @@ final class Span {
     return number == 0 ? 1 : 0;
   }
 
+  boolean isMarked(int piece) {
+    return (marks.get(piece / Integer.SIZE) & (1 << (piece % Integer.SIZE))) != 0;
+  }
+
   void copyMarksTo(PieceSet partition) {
     if (marks.regionsWith(1) == 0) {
       return;

@@ -42,6 +42,11 @@ record StoredPartition(PartitionRecord saved, ResyncBitmap marked, CleanFlag fla
   }
 
   @Override
+  public boolean isMarked(int piece) {
+    return marked.isMarked(piece);
+  }
+
+  @Override
   public long piecesMarkedOnDisk() {
     return marked.piecesMarkedOnDisk();
   }

@@ -51,10 +51,16 @@ public sealed interface Answer {
    */
   record ReadLease(long nanos, long finished) implements Answer {}
 
-  /** To {@link Message.AskSalvage}. */
-  record Salvaged(SalvagedRange salvage) implements Answer {}
+  /**
+   * To {@link Message.AskSalvage}.
+   *
+   * @param record the receiver's; {@link ReplicaRecord#NONE} from versions before 0.5
+   * @param isMarked whether it has marked the range's piece
+   */
+  record Salvaged(SalvagedRange salvage, ReplicaRecord record, boolean isMarked)
+      implements Answer {}
 
-  /** To {@link Message.AskHistoryDigest} and {@link Message.AskChecksumDigest}. */
+  /** To {@link Message.AskHistoryDigest} and {@link Message.AskViewDigest}. */
   record Digested(Digest digest) implements Answer {}
 
   /** To {@link Message.AskComparison}. */

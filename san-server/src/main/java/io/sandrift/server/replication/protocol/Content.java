@@ -8,7 +8,7 @@ public interface Content {
     return true;
   }
 
-  /** Whether {@link LocalCopy#readToCopy} has found blocks that it passes on as damaged. */
+  /** Whether {@link LocalCopy#readToCopy} has found blocks that are damaged, or doubted. */
   default boolean isDamaged() {
     return false;
   }

@@ -4,7 +4,7 @@ import java.util.List;
 
 /**
  * Hashes of data, so that two replicas can be compared without sending the data. @see
- * LocalCopy#digestHistory @see LocalCopy#digestChecksums
+ * LocalCopy#digestHistory @see LocalCopy#digestViews
  */
 public record Digest(List<Long> words) {
   /** The word of a piece that has a damaged block, and so can't be compared. */

@@ -5,28 +5,39 @@ import io.sandrift.volume.partition.MissingDisk;
 import io.sandrift.volume.partition.PartitionEntry;
 import java.util.Comparator;
 import java.util.List;
-import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the disk that has a server's copy of a partition. Pure.
+ * Decides which of a server's disks has its copy of a partition, and what becomes of the data on
+ * the others. Nothing else may choose a home among copies, or erase a leftover. Pure.
  *
- * <p>ZooKeeper's record decides, unless the partition waits for {@code sandrift volume recover}.
- * Then the record may be older than the disks, and their <em>move numbers</em> decide. A disk gets
- * a higher number than all before it once ZooKeeper has recorded it as the home, and before it is
- * written as such. So the highest number has the newest data, however few they are.
+ * <pre>
+ *   a move fills the disk ──recorded──▶ SERVE ──moved on──▶ KEEP ──the home is in sync──▶ ERASE
+ *                                         ▲                  │
+ *   the record is outdated ──▶ WAIT ──▶ ADOPT                └──a recovery hasn't seen it──▶ PRESERVE
+ * </pre>
  *
- * <p>If a replica is out of sync and its recorded home is empty, the numbers choose among the old
- * copies on other disks. Should the set be lost before that replica catches up, those copies are
- * all that remains.
+ * <p>ZooKeeper's record names the home while the replica is in its set, or has caught up there
+ * once. Otherwise the record may be older than the disks, and their <em>move numbers</em> decide. A
+ * disk gets a higher number than all before it once ZooKeeper has recorded it as the home, and
+ * before it is written as such. So the highest number has the newest data, however few they are.
  */
 public final class HomeChoice {
 
   /** The rules that servers use. */
   public static final HomeChoice RULES = new HomeChoice(SafetyRule.Book.ALL);
 
-  /** The answer while a disk that could have a higher number is away. No disk has this number. */
+  /** The home while a disk that could have a higher number is away. No disk has this number. */
   public static final int WAIT = Integer.MIN_VALUE;
+
+  /** The home of a partition of which the server has nothing. */
+  public static final int NOWHERE = -1;
+
+  /** The recorded home if the record can't be read. No disk has this number. */
+  public static final int UNKNOWN = -2;
 
   /** The move number of a copy that has never moved, or was moved by version 0.2. */
   public static final long UNNUMBERED = 0;
@@ -34,12 +45,59 @@ public final class HomeChoice {
   /** The move number at a disk that is being filled or was erased: its data are no copy. */
   public static final long NO_COPY = -1;
 
+  /** The move number of a copy that is preserved. It never becomes the home again. */
+  public static final long PRESERVED = -2;
+
+  /** What becomes of one disk's data of a partition. */
+  public enum Verdict {
+    /** The disk is the home. */
+    SERVE,
+    /** The disk has the copy, and is to be recorded as the home. */
+    ADOPT,
+    /** Nothing is touched, since the home isn't settled, or this disk can't be seen. */
+    WAIT,
+    /** A leftover stays until the copy that replaces it is in sync. */
+    KEEP,
+    /** A copy that may be newer than the one that a recovery has taken stays for good. */
+    PRESERVE,
+    /** The data may go, once they have repaired what is damaged in the home. */
+    ERASE
+  }
+
   /**
    * What a working disk has of a partition.
    *
-   * @param units the stripe units that it stores
+   * @param units counts the stripe units that it stores
    */
-  public record Copy(int disk, long move, long units) {}
+  public record Copy(
+      int disk, boolean isGivenUp, long move, ReplicaRecord record, LongSupplier units) {}
+
+  /**
+   * What ZooKeeper says of a partition at a server.
+   *
+   * @param home a disk, {@link #NOWHERE} or {@link #UNKNOWN}
+   * @param isRecorded false if the lineage has no record of homes
+   * @param lastMove the highest move number that the record has given out
+   */
+  public record Catalog(
+      PartitionEntry entry, ServerId self, int home, boolean isRecorded, long lastMove) {
+    boolean isInSync() {
+      return entry.inSync().contains(self);
+    }
+
+    boolean isPlacedHere() {
+      return entry.replicas().contains(self);
+    }
+  }
+
+  /** What the disks show. Most answers need neither. */
+  public interface DiskFacts {
+    /** One for each working disk. */
+    List<Copy> copies();
+
+    /** Whether a disk that doesn't work may come back. */
+    boolean isOneAway();
+  }
 
   private final SafetyRule.Book rules;
 
@@ -53,38 +111,119 @@ public final class HomeChoice {
   }
 
   /**
-   * Returns the home, which is {@code recorded} if no disk knows better, or {@link #WAIT}.
-   *
-   * @param isDiskAway whether a disk that doesn't work may come back
+   * Returns the disk that has the copy, the recorded home if none knows better, or {@link #WAIT}.
    */
-  public int choose(
-      PartitionEntry entry,
-      ServerId self,
-      int recorded,
-      BooleanSupplier isDiskAway,
-      Supplier<List<Copy>> copies) {
-    if (!awaitsRecovery(entry, self)) {
-      return recorded;
+  public int home(Catalog catalog, DiskFacts disks) {
+    if (catalog.home == UNKNOWN) {
+      return UNKNOWN;
     }
-    if (isDiskAway.getAsBoolean() && rules.has(SafetyRule.RECOVERIES_WAIT_FOR_ALL_DISKS)) {
-      return WAIT;
+    if (awaitsRecovery(catalog.entry, catalog.self)) {
+      return disks.isOneAway() && rules.has(SafetyRule.RECOVERIES_WAIT_FOR_ALL_DISKS)
+          ? WAIT
+          : newest(catalog, disks.copies().stream());
     }
-    return newest(recorded, copies.get());
+    // Should the set be lost before this replica catches up, its old copies are all that remains.
+    return isBehindOnAnUnprovenHome(catalog, disks)
+        ? newest(catalog, disks.copies().stream().filter(copy -> copy.record.isOfUnknownAge()))
+        : catalog.home;
   }
 
-  /** The disk with the highest move number, or {@code recorded} if none has a copy. */
-  public int newest(int recorded, List<Copy> copies) {
-    // Among copies without numbers, the largest is the best guess.
+  /**
+   * Whether a disk that is away may have a better copy than the home. The replica may catch up
+   * meanwhile, but a recovery must wait.
+   */
+  public boolean mayBeOnAbsentDisk(Catalog catalog, DiskFacts disks) {
+    return (awaitsRecovery(catalog.entry, catalog.self) || isBehindOnAnUnprovenHome(catalog, disks))
+        && disks.isOneAway();
+  }
+
+  private static boolean isBehindOnAnUnprovenHome(Catalog catalog, DiskFacts disks) {
+    return !catalog.isInSync()
+        && catalog.isPlacedHere()
+        && (catalog.isRecorded || catalog.home != NOWHERE)
+        && on(catalog.home, disks)
+            .map(home -> home.record.isNone() || home.record.isOfUnknownAge())
+            .orElse(catalog.home == NOWHERE);
+  }
+
+  /** Among copies without numbers, the largest is the best guess. */
+  private int newest(Catalog catalog, Stream<Copy> copies) {
+    record Rank(int disk, long move, long units) {}
     boolean hasNumbers = rules.has(SafetyRule.HOMES_FOLLOW_MOVE_NUMBERS);
-    return copies.stream()
-        .map(copy -> hasNumbers ? copy : new Copy(copy.disk(), UNNUMBERED, copy.units()))
-        .filter(copy -> copy.move() > UNNUMBERED || (copy.move() == UNNUMBERED && copy.units() > 0))
+    return copies
+        .filter(copy -> !copy.isGivenUp)
+        .map(
+            copy -> {
+              long move = hasNumbers ? copy.move : UNNUMBERED;
+              // Away from the home, data without a number count only on a restored disk.
+              boolean counts =
+                  move == UNNUMBERED && (copy.disk == catalog.home || copy.record.isOfUnknownAge());
+              return new Rank(copy.disk, move, counts ? copy.units.getAsLong() : 0);
+            })
+        .filter(rank -> rank.move > UNNUMBERED || rank.units > 0)
         .max(
-            Comparator.comparingLong(Copy::move)
-                .thenComparingLong(Copy::units)
-                .thenComparing(copy -> copy.disk() == recorded))
-        .map(Copy::disk)
-        .orElse(recorded);
+            Comparator.comparingLong(Rank::move)
+                .thenComparingLong(Rank::units)
+                .thenComparing(rank -> rank.disk == catalog.home))
+        .map(Rank::disk)
+        .orElse(catalog.home);
+  }
+
+  /**
+   * @param isWanted whether the partition is to get its new home on this disk
+   */
+  public Verdict judge(Catalog catalog, DiskFacts disks, int disk, boolean isWanted) {
+    int home = home(catalog, disks);
+    if (home == disk) {
+      return home == catalog.home ? Verdict.SERVE : Verdict.ADOPT;
+    }
+    Copy copy = on(disk, disks).orElse(null);
+    if (copy != null && copy.move == PRESERVED) {
+      return Verdict.PRESERVE;
+    }
+    if (copy == null || home != catalog.home || home == UNKNOWN) {
+      return Verdict.WAIT;
+    }
+    Copy serving = on(home, disks).orElse(null);
+    if (catalog.isInSync() && wasPassedOver(copy, serving, catalog)) {
+      return Verdict.PRESERVE;
+    }
+    // A home was given up only while other servers had the partition, or it never had data here.
+    boolean isReplaced =
+        !catalog.isPlacedHere()
+            || (catalog.isInSync() && serving != null)
+            || (isWanted && home == NOWHERE);
+    return isReplaced || isNoCopy(copy) ? Verdict.ERASE : Verdict.KEEP;
+  }
+
+  /** Whether a partition that has lost data has a copy from a move that the catalog never knew. */
+  private static boolean wasPassedOver(Copy copy, @Nullable Copy serving, Catalog catalog) {
+    long known = serving != null && serving.move > UNNUMBERED ? serving.move : catalog.lastMove;
+    return catalog.entry.losses() > 0
+        && serving != null
+        && copy.move > UNNUMBERED
+        && copy.move >= known;
+  }
+
+  private static boolean isNoCopy(Copy copy) {
+    return copy.move == NO_COPY
+        || (copy.move == UNNUMBERED && copy.record.isNone() && copy.units.getAsLong() == 0);
+  }
+
+  private static Optional<Copy> on(int disk, DiskFacts disks) {
+    return disks.copies().stream().filter(copy -> copy.disk == disk).findAny();
+  }
+
+  /**
+   * Whether the home may get its {@link #numberOfHome} now, without hiding that another disk has a
+   * newer copy.
+   */
+  public boolean mayNumber(Catalog catalog, DiskFacts disks) {
+    boolean isOld =
+        on(catalog.home, disks).filter(home -> home.record.isOfUnknownAge()).isPresent();
+    return !awaitsRecovery(catalog.entry, catalog.self)
+        && home(catalog, disks) == catalog.home
+        && !(isOld && mayBeOnAbsentDisk(catalog, disks));
   }
 
   /**

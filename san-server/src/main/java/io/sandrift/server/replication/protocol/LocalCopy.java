@@ -1,5 +1,6 @@
 package io.sandrift.server.replication.protocol;
 
+
 import io.sandrift.volume.lineage.View;
 import java.util.List;
 import java.util.function.Consumer;
@@ -52,12 +53,13 @@ public interface LocalCopy {
   void digestHistory(Range piece, Consumer<@Nullable Digest> then);
 
   /**
-   * Digests the checksums of a range as the given views see it, into one word for each piece. Equal
-   * data give equal words, however they are stored.
+   * Digests the data or the checksums of a range as the given views see it, into one word for each
+   * piece. Equal data give equal words, however they are stored.
    *
    * @param then gets null if the store has failed, or a view isn't known
    */
-  void digestChecksums(Range range, List<Long> views, Consumer<@Nullable Digest> then);
+  void digestViews(
+      Range range, List<Long> views, boolean readsData, Consumer<@Nullable Digest> then);
 
   /** The numbers of all views: the volume, its snapshots and its clones. */
   List<Long> views();
@@ -116,6 +118,10 @@ public interface LocalCopy {
 
   /** The pieces that were changed since the marks were last cleared. */
   PieceSet marks();
+
+  default boolean isMarked(int piece) {
+    return marks().contains(piece);
+  }
 
   /** Grows by each piece that gets a durable mark, in any partition of this copy's disk. */
   long piecesMarkedOnDisk();

@@ -92,10 +92,9 @@ public sealed interface Message {
   /** Asks for the receiver's {@link LocalCopy#digestHistory}. The primary has locked the piece. */
   record AskHistoryDigest(PartitionId partition, LinkId link, Range piece) implements OfPartition {}
 
-  /**
-   * Asks for the receiver's {@link LocalCopy#digestChecksums}. The primary has locked the range.
-   */
-  record AskChecksumDigest(PartitionId partition, LinkId link, Range range, List<Long> views)
+  /** Asks for the receiver's {@link LocalCopy#digestViews}. The primary has locked the range. */
+  record AskViewDigest(
+      PartitionId partition, LinkId link, Range range, List<Long> views, boolean readsData)
       implements OfPartition {}
 
   /** The sender scrubs its copy, and asks the primary to compare a range in all copies. */

@@ -79,6 +79,7 @@ public final class PrimaryRole {
   private final LeaseCheck leaseCheck;
   private final MarkClearing clearing;
   private final OldCopies oldCopies;
+  private final MissedWrites missed;
   private final DropCheck dropCheck;
   private List<Runnable> flushes = new ArrayList<>();
 
@@ -95,8 +96,10 @@ public final class PrimaryRole {
    * @param settled the other in-sync members, each with the ranges in which it may differ
    * @param isResumed see {@link Replica#resume}
    */
-  PrimaryRole(Replica replica, Map<ServerId, List<Range>> settled, boolean isResumed) {
+  PrimaryRole(
+      Replica replica, Map<ServerId, List<Range>> settled, boolean isResumed, MissedWrites missed) {
     this.replica = replica;
+    this.missed = missed;
     this.since = replica.entry().epoch();
     this.grownAt = since;
     this.sureUntil = replica.now();
@@ -257,10 +260,20 @@ public final class PrimaryRole {
     new RangeRepair(replica, this, writes, oldCopies, range).inAllViews(then);
   }
 
+  MissedWrites missedWrites() {
+    return missed;
+  }
+
+  /** Has the joins copy a range again, since the primary is taking another version of it. */
+  void copyAgain(Range range) {
+    membership.closeJoining(
+        member -> member.step == SecondaryLink.Step.OPENING || joining.takeBack(member, range));
+  }
+
   /** See {@link RangeComparison}. */
-  void compare(Range range, Consumer<Answer> reply) {
+  void compare(Range range, boolean readsData, Consumer<Answer> reply) {
     if (admits(since)) {
-      new RangeComparison(replica, this, copier, range, reply).begin(ranges, writes);
+      new RangeComparison(replica, this, copier, range, readsData, reply).begin(ranges, writes);
     } else {
       reply.accept(Answer.Plain.REFUSED);
     }
@@ -455,6 +468,7 @@ public final class PrimaryRole {
         id,
         id == null ? refusal : ReplicatedWrites.WhenFull.DROP_THE_COPY,
         written -> {
+          missed.add(hold.range);
           if (refusal.isTakenBack) {
             request.end(RequestOutcome.NO_SPACE);
           } else if (written == LocalCopy.Written.DONE) {
@@ -498,6 +512,7 @@ public final class PrimaryRole {
     @Override
     public void takeBack(List<SecondaryLink> members, Runnable then) {
       isTakenBack = true;
+      missed.add(hold.range);
       ranges.release(hold);
       membership.closeJoining(member -> joining.takeBack(member, hold.range));
       Map<SecondaryLink, List<Range>> pieces = new LinkedHashMap<>();
@@ -806,6 +821,7 @@ public final class PrimaryRole {
     if (!before.inSync().containsAll(entry.inSync())) {
       grownAt = entry.epoch();
     }
+    missed.follow(before.inSync(), entry);
     membership.adopt(entry);
     changed();
   }

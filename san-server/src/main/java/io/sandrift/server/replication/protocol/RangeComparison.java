@@ -10,20 +10,22 @@ import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
- * Compares a range in all in-sync replicas by their checksums, while the primary has it locked, and
- * repairs the pieces that differ. The primary's replica is authoritative, since hosts have been
- * reading it, unless two secondaries agree against it. Used once.
+ * Compares a range in all in-sync replicas by their data or their checksums, while the primary has
+ * it locked, and repairs the pieces that differ. The primary's replica is authoritative, since
+ * hosts have been reading it, unless two secondaries agree against it. Used once.
  */
 final class RangeComparison {
   private final Replica replica;
   private final PrimaryRole primaryRole;
   private final PieceCopier copier;
   private final Range range;
+  private final boolean wantsData;
   private final Consumer<Answer> reply;
   private final List<SecondaryLink> members = new ArrayList<>();
   private final Map<ServerId, Digest> digests = new HashMap<>();
 
   /**
+   * @param wantsData whether the data are hashed, if all members can; equal checksums prove nothing
    * @param reply gets {@link Answer.Compared} once the repairs were tried, or REFUSED if some copy
    *     can't be compared now
    */
@@ -32,7 +34,9 @@ final class RangeComparison {
       PrimaryRole primaryRole,
       PieceCopier copier,
       Range range,
+      boolean wantsData,
       Consumer<Answer> reply) {
+    this.wantsData = wantsData;
     this.replica = replica;
     this.primaryRole = primaryRole;
     this.copier = copier;
@@ -64,10 +68,14 @@ final class RangeComparison {
     Countdown left = new Countdown(then);
     if (areAllWhole()) {
       List<Long> views = replica.store().views();
+      boolean readsData =
+          wantsData
+              && members.stream()
+                  .allMatch(member -> replica.environment().knowsDigestsOfData(member.server));
       for (SecondaryLink member : members) {
         Runnable answered = left.add();
         member.ask(
-            new Message.AskChecksumDigest(replica.partition(), member.link, range, views),
+            new Message.AskViewDigest(replica.partition(), member.link, range, views, readsData),
             SecondaryLink.PATIENCE_WITH_WRITES,
             answer -> {
               if (answer instanceof Answer.Digested found) {
@@ -79,9 +87,10 @@ final class RangeComparison {
       Runnable read = left.add();
       replica
           .store()
-          .digestChecksums(
+          .digestViews(
               range,
               views,
+              readsData,
               own -> {
                 if (own != null) {
                   digests.put(replica.self(), own);

@@ -1,6 +1,7 @@
 package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
@@ -11,7 +12,11 @@ import java.util.function.Consumer;
  * Repairs a range in all replicas while the primary holds its lock. Piece by piece, it combines the
  * sectors that the replicas can still read, and sends the result to each. No replica leaves the
  * set, so two replicas that are damaged in different places lose nothing. What the set has lost is
- * taken from a replica that is out of sync, if it matches the block's checksum. Used once.
+ * taken from a replica that is out of sync, if that provably has the same version.
+ *
+ * <p>A block that a power cut has left in doubt gives way to one that verifies, if that has all
+ * flushed writes. Otherwise it is believed. Either way it is decided before a host reads it, and so
+ * never changes afterwards. Used once.
  */
 final class RangeRepair {
 
@@ -116,19 +121,23 @@ final class RangeRepair {
   private final class Gathering {
     private final Range part;
     private final long view;
-    private final int lostHere;
+    private final int flawedHere;
     private final Runnable then;
     private final Iterator<SecondaryLink> members =
         List.copyOf(primaryRole.membership().members()).iterator();
     private final Iterator<ServerId> replicas = replica.entry().replicas().iterator();
     private final Set<ServerId> untold = new HashSet<>(replica.entry().replicas());
+    private final List<Answer.Salvaged> ofMembers = new ArrayList<>();
     private SalvagedRange soFar;
     private boolean haveMembersTold = true;
+
+    /** Whether a replica outside the set has given its version of a doubted block. */
+    private boolean hasOtherVersion;
 
     Gathering(Range part, long view, SalvagedRange own, Runnable then) {
       this.part = part;
       this.view = view;
-      this.lostHere = own.lostSectors();
+      this.flawedHere = own.flawedSectors();
       this.then = then;
       this.soFar = own;
       untold.remove(replica.self());
@@ -153,6 +162,7 @@ final class RangeRepair {
     private void memberAnswered(ServerId server, Answer answer) {
       if (answer instanceof Answer.Salvaged other) {
         soFar = soFar.with(other.salvage());
+        ofMembers.add(other);
         untold.remove(server);
       } else {
         haveMembersTold = false;
@@ -161,7 +171,8 @@ final class RangeRepair {
     }
 
     private void askOldCopies() {
-      while (goesOn() && replicas.hasNext()) {
+      // A silent member would keep its own version of a doubted block.
+      while (goesOn() && (haveMembersTold || soFar.doubtedSectors() == 0) && replicas.hasNext()) {
         ServerId server = replicas.next();
         if (untold.contains(server)
             && !replica.entry().inSync().contains(server)
@@ -192,7 +203,15 @@ final class RangeRepair {
 
     private void oldCopyAnswered(ServerId server, Answer answer) {
       if (answer instanceof Answer.Salvaged old) {
-        soFar = soFar.withUnchanged(old.salvage());
+        int doubted = soFar.doubtedSectors();
+        soFar =
+            soFar.withOutdated(
+                old.salvage(),
+                offset ->
+                    primaryRole
+                        .missedWrites()
+                        .recency(server, old, part.offset() + offset, ofMembers));
+        hasOtherVersion |= soFar.doubtedSectors() < doubted;
         untold.remove(server);
       }
       askOldCopies();
@@ -204,20 +223,55 @@ final class RangeRepair {
         then.run();
         return;
       }
+      if (haveMembersTold && (sendsAll || untold.stream().noneMatch(this::isCatchingUp))) {
+        soFar = soFar.believed();
+      }
       if (!soFar.isWhole()) {
         unread.addAll(untold);
         if (outcome != RequestOutcome.FAILED) {
           outcome = haveMembersTold ? RequestOutcome.FAILED : RequestOutcome.BUSY;
         }
       }
-      boolean isBetter = soFar.lostSectors() < lostHere;
+      boolean isBetter = soFar.flawedSectors() < flawedHere;
       hasFound |= isBetter;
-      if (isBetter || sendsAll) {
-        // If this fails locally, the replicas still agree on all readable data.
-        writes.write(part, soFar, null, written -> step(part.end(), view, then));
+      if (hasOtherVersion && replica.entry().replicas().size() > 2) {
+        markAndWrite();
+      } else if (isBetter || sendsAll) {
+        write();
       } else {
         step(part.end(), view, then);
       }
+    }
+
+    /** A third replica may have the version that is given up, and no doubt about it. */
+    private void markAndWrite() {
+      int first = replica.store().pieceAt(part.offset());
+      PieceSet piece = new PieceSet();
+      piece.add(first, first + 1);
+      replica
+          .store()
+          .markAll(
+              piece,
+              isDurable -> {
+                if (isDurable && !primaryRole.isOver()) {
+                  primaryRole.copyAgain(part);
+                  write();
+                } else {
+                  outcome = RequestOutcome.BUSY;
+                  unread.add(replica.self());
+                  then.run();
+                }
+              });
+    }
+
+    private void write() {
+      // If this fails locally, the replicas still agree on all readable data.
+      writes.write(part, soFar, null, written -> step(part.end(), view, then));
+    }
+
+    private boolean isCatchingUp(ServerId server) {
+      SecondaryLink member = primaryRole.membership().member(server);
+      return member != null && member.isCatchingUp();
     }
   }
 }

@@ -136,7 +136,7 @@ public final class Replica {
       entry.inSync().forEach(server -> others.put(server, List.of()));
       others.remove(self());
       role = Role.TAKING_OVER;
-      lead(others, false);
+      lead(others, false, new MissedWrites(this, List.of(), false));
     }
   }
 
@@ -435,7 +435,11 @@ public final class Replica {
             mine,
             () ->
                 environment()
-                    .fence(partition, step(mine, () -> lead(mine.settled(), mine.isResumed()))));
+                    .fence(
+                        partition,
+                        step(
+                            mine,
+                            () -> lead(mine.settled(), mine.isResumed(), mine.missedWrites()))));
     if (copy.record().isUnsure()) {
       // The entry records the possible loss of writes, so it is saved before the record's unsure
       // flag is cleared.
@@ -455,14 +459,14 @@ public final class Replica {
     };
   }
 
-  private void lead(Map<ServerId, List<Range>> settled, boolean isResumed) {
+  private void lead(Map<ServerId, List<Range>> settled, boolean isResumed, MissedWrites missed) {
     takeover = null;
     secondary.becamePrimary(entry.epoch());
     if (!knowsIds) {
       ids.beginAt(entry.epoch());
     }
     if (become(Role.LEADING, "")) {
-      primaryRole = new PrimaryRole(this, settled, isResumed);
+      primaryRole = new PrimaryRole(this, settled, isResumed, missed);
     }
   }
 
@@ -569,7 +573,7 @@ public final class Replica {
     if (primaryRole != null && message instanceof Message.AskReadLease ask) {
       primaryRole.vouchFor(from, ask, reply);
     } else if (primaryRole != null && message instanceof Message.AskComparison ask) {
-      primaryRole.compare(ask.range(), reply);
+      primaryRole.compare(ask.range(), false, reply);
     } else if (primaryRole != null && message instanceof Message.AskRepair ask) {
       primaryRole.repair(ask.range(), ask.view(), outcome -> reply.accept(Answer.Plain.DONE));
     } else {
@@ -624,14 +628,16 @@ public final class Replica {
   }
 
   /**
-   * Has the primary compare a range in all copies of the set, and repair what differs.
+   * Has the primary compare a range in all copies of the set, and repair what differs. Only the
+   * primary's own call has the data read; the others' compare checksums, lest each scrub read every
+   * copy.
    *
    * @param then gets {@link Answer.Compared}, or another answer if that can't be done now
    */
   public void compare(Range range, Consumer<Answer> then) {
     FollowedPrimary following = secondary.following();
     if (primaryRole != null) {
-      primaryRole.compare(range, then);
+      primaryRole.compare(range, true, then);
     } else if (following != null
         && following.isWhole
         && environment().knowsDigests(following.primary.server())) {

@@ -39,6 +39,11 @@ public interface ReplicaEnvironment {
     return true;
   }
 
+  /** Whether a server's version can hash the data that views show, and not only their checksums. */
+  default boolean knowsDigestsOfData(ServerId server) {
+    return true;
+  }
+
   /** Whether a server's version understands read leases. On any thread. */
   default boolean knowsReadLeases(ServerId server) {
     return true;

@@ -23,6 +23,11 @@ public record ReplicaRecord(long member, long cleared, boolean isUnsure) {
     return member == 0;
   }
 
+  /** Whether its marks are lost, or its disk was restored. */
+  public boolean isOfUnknownAge() {
+    return cleared == Long.MAX_VALUE;
+  }
+
   /**
    * Whether another replica's marks, last cleared at the given epoch, cover all writes that this
    * one has missed.

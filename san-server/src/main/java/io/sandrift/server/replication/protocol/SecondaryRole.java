@@ -53,8 +53,10 @@ final class SecondaryRole {
       salvage(ask, reply);
     } else if (message instanceof Message.AskHistoryDigest ask) {
       digestHistory(ask, reply);
-    } else if (message instanceof Message.AskChecksumDigest ask) {
-      replica.store().digestChecksums(ask.range(), ask.views(), digested(ask.link(), reply));
+    } else if (message instanceof Message.AskViewDigest ask) {
+      replica
+          .store()
+          .digestViews(ask.range(), ask.views(), ask.readsData(), digested(ask.link(), reply));
     } else if (message instanceof Message.Clear clear) {
       clear(clear, reply);
     } else if (message instanceof Message.Release release) {
@@ -199,7 +201,10 @@ final class SecondaryRole {
             found ->
                 reply.accept(
                     found != null && (!ask.needsLink() || follows(ask.link()))
-                        ? new Answer.Salvaged(found)
+                        ? new Answer.Salvaged(
+                            found,
+                            copy.record(),
+                            replica.store().isMarked(replica.store().pieceAt(ask.range().offset())))
                         : Answer.Plain.REFUSED));
   }
 

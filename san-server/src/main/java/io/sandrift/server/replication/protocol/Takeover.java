@@ -55,6 +55,8 @@ final class Takeover {
   private final List<ServerId> unready = new ArrayList<>(0);
 
   private final long began;
+  private final List<ServerId> replaced;
+  private final boolean isUnsure;
   private final boolean hasReaders;
   private long settleUntil;
   private boolean isResumed;
@@ -81,6 +83,8 @@ final class Takeover {
     this.hasReaders = hasReaders;
     this.replica = replica;
     this.began = replica.now();
+    this.replaced = replica.entry().inSync();
+    this.isUnsure = replica.copy().record().isUnsure();
     this.settleUntil = began + (released == null ? SETTLING : SETTLING_AFTER_RELEASE);
     this.changeFrom = replica.now();
     if (released != null) {
@@ -153,6 +157,11 @@ final class Takeover {
     } else if (asked.remove(server) && answer == Answer.Standing.SURE) {
       settled.put(server, List.of());
     }
+  }
+
+  /** The record for the term that follows, once the entry is written. */
+  MissedWrites missedWrites() {
+    return new MissedWrites(replica, replaced, isUnsure);
   }
 
   boolean isResumed() {
@@ -283,8 +292,7 @@ final class Takeover {
    * and may lack durable ones too.
    */
   private boolean mayLackWrites(ReplicaRecord record) {
-    return record.isUnsure()
-        && (!Boolean.FALSE.equals(hadCachedWrites) || record.cleared() == Long.MAX_VALUE);
+    return record.isUnsure() && (!Boolean.FALSE.equals(hadCachedWrites) || record.isOfUnknownAge());
   }
 
   /**

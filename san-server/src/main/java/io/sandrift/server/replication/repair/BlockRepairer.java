@@ -52,7 +52,9 @@ public final class BlockRepairer implements AutoCloseable {
   private final HostedLineages volumes;
   private final Replication replication;
   private final VolumeCatalog catalog;
+  private final DoubtResolver doubts;
   private final Worker thread = new Worker("mending");
+  private final Worker doubtThread = new Worker("doubts");
   private volatile Round last = Round.NONE;
 
   // Owned by the thread.
@@ -66,6 +68,7 @@ public final class BlockRepairer implements AutoCloseable {
     this.volumes = volumes;
     this.replication = replication;
     this.catalog = catalog;
+    this.doubts = new DoubtResolver(damage, volumes, replication, doubtThread::isClosed);
   }
 
   public void start() {
@@ -78,6 +81,9 @@ public final class BlockRepairer implements AutoCloseable {
             });
     damage.watch(looks::wake);
     looks.wake();
+    if (damage.doubtedBlocks() > 0) {
+      doubtThread.whileNeeded(LOOK, doubts::look).wake();
+    }
   }
 
   public DamageReport report() {
@@ -93,6 +99,7 @@ public final class BlockRepairer implements AutoCloseable {
   @Override
   public void close() {
     thread.finish();
+    doubtThread.finish();
   }
 
   private Cause cause() {

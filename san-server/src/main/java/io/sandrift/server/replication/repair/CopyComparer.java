@@ -28,8 +28,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The part of a scrub that compares copies. For each unit that this server stores, it has the
- * primary compare the checksums of all copies in sync, and repair what differs. Since every server
- * does so, a unit that only one copy has is found too. Its methods are safe for all threads.
+ * primary compare all copies in sync, and repair what differs: by their data if this server leads,
+ * else by their checksums. Since every server does so, a unit that only one copy has is found too.
+ * Its methods are safe for all threads.
  */
 public final class CopyComparer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CopyComparer.class);
@@ -144,11 +145,36 @@ public final class CopyComparer implements AutoCloseable {
     /** Returns whether all of the partition was compared. */
     private boolean compare(VolumeId id, int partition) {
       HostedLineage volume = open(id);
+      long nanos = volume == null ? 0 : nanosPerUnit(volume, partition);
       return volume != null
           && volume
               .extents()
               .unitsOf(volume.layout(), partition)
-              .allMatch(unit -> compare(volume, unit));
+              .allMatch(unit -> compareInTurn(volume, unit, nanos));
+    }
+
+    /** How long the reading of a mean unit takes at the scrub's pace; 0 if another server leads. */
+    private long nanosPerUnit(HostedLineage volume, int partition) {
+      VolumeId id = volume.spec().id();
+      double bytes =
+          (double) volume.layout().unitBytes()
+              * disks.allocatedBytes(id)
+              / Math.max(1, disks.extentBytes(id));
+      long rate =
+          disks.working().stream()
+              .mapToLong(disk -> disk.store().scrubber().rate())
+              .max()
+              .orElse(1);
+      return volume.map().entry(partition).primary().equals(self)
+          ? (long) (bytes * 1e9 / rate / Math.max(1, disks.working().size()))
+          : 0;
+    }
+
+    private boolean compareInTurn(HostedLineage volume, long unit, long nanos) {
+      long end = System.nanoTime() + Math.min(nanos, PATIENCE.toNanos());
+      boolean isCompared = compare(volume, unit);
+      LockSupport.parkNanos(end - System.nanoTime());
+      return isCompared;
     }
 
     private boolean compare(HostedLineage volume, long unit) {

@@ -39,6 +39,7 @@ public final class DiskScrubs implements AutoCloseable {
           BlockRepairer repairer = newRepairer.apply(disk.store());
           repairers.put(disk, repairer);
           disk.store().scrubber().start(interval, bytesPerSecond);
+          disk.store().checksumSyncer().start();
           repairer.start();
           disk.store().scrubber().watch(onPass);
         };

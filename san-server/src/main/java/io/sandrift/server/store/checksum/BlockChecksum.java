@@ -12,10 +12,12 @@ import java.util.zip.CRC32C;
  *   none      0                                            the block is believed
  *   whole     its CRC32C
  *   damaged   a bit for each lost sector (8), CRC32C (24)  a power cut doesn't make it good
+ *   doubted   the CRC32C from before a power cut           the block may have been written since
  * </pre>
  *
  * <p>On disk a seal stands for the kind: a hash of kind, low bits and the block's number. So a sum
- * that has rotted itself counts as none, and casts no doubt on good data.
+ * that has rotted itself counts as none, and casts no doubt on good data. Versions before 0.5 take
+ * a doubted sum for none.
  */
 public final class BlockChecksum {
 
@@ -26,6 +28,7 @@ public final class BlockChecksum {
 
   private static final long WHOLE = 1L << 32;
   private static final long DAMAGED = 2L << 32;
+  private static final long DOUBTED = 3L << 32;
   private static final long LOW_BITS = 0xffff_ffffL;
   private static final int SHORT_CRC = 0xff_ffff;
 
@@ -59,7 +62,31 @@ public final class BlockChecksum {
   }
 
   public static boolean isDamaged(long sum) {
-    return (sum & DAMAGED) != 0;
+    return (sum & ~LOW_BITS) == DAMAGED;
+  }
+
+  /** What a power cut leaves of a sum. A damaged block stays damaged. */
+  static long doubted(long sum) {
+    return sum == NONE || isDamaged(sum) ? sum : DOUBTED | (sum & LOW_BITS);
+  }
+
+  public static boolean isDoubted(long sum) {
+    return (sum & ~LOW_BITS) == DOUBTED;
+  }
+
+  /** Whether the block was last known to be zeros, or nothing is known of it. */
+  static boolean fitsAHole(long sum) {
+    return sum == NONE || sum == OF_ZEROS || sum == doubted(OF_ZEROS);
+  }
+
+  /** Whether a block with this CRC has all that the sum was made of. */
+  static boolean matches(long sum, int crc) {
+    return isDamaged(sum) ? lostSectors(sum, crc) == 0 : sum != NONE && (int) sum == crc;
+  }
+
+  /** Whether the sum comes with a block that is neither known to be good, nor believed. */
+  public static boolean isFlawed(long sum) {
+    return isDamaged(sum) || isDoubted(sum);
   }
 
   static boolean isAnyDamaged(long[] sums) {
@@ -74,7 +101,7 @@ public final class BlockChecksum {
   /** Whether a hole would match them all. */
   static boolean fitAHole(long[] sums) {
     for (long sum : sums) {
-      if (sum != NONE && sum != OF_ZEROS) {
+      if (!fitsAHole(sum)) {
         return false;
       }
     }
@@ -86,7 +113,7 @@ public final class BlockChecksum {
     if (isDamaged(sum)) {
       return ((sum ^ crc) & SHORT_CRC) == 0 ? (int) sum >>> 24 : ALL_SECTORS;
     }
-    return sum == NONE || (int) sum == crc ? 0 : ALL_SECTORS;
+    return sum == NONE || isDoubted(sum) || (int) sum == crc ? 0 : ALL_SECTORS;
   }
 
   /** The sectors that lie wholly between two offsets in a block. */
@@ -109,9 +136,11 @@ public final class BlockChecksum {
       return NONE;
     }
     long low = stored & LOW_BITS;
-    if (seal(WHOLE | low, block) == stored) {
-      return WHOLE | low;
+    for (long kind = WHOLE; kind <= DOUBTED; kind += WHOLE) {
+      if (seal(kind | low, block) == stored) {
+        return kind | low;
+      }
     }
-    return seal(DAMAGED | low, block) == stored ? DAMAGED | low : NONE;
+    return NONE;
   }
 }

@@ -1,5 +1,6 @@
 package io.sandrift.server.store.checksum;
 
+
 import static io.sandrift.server.store.checksum.BlockChecksum.BLOCK_BYTES;
 
 import io.netty.buffer.ByteBuf;
@@ -27,6 +28,11 @@ import org.slf4j.LoggerFactory;
  * damaged block keeps its sum until the new data are durable: else a crash could make its old bytes
  * pass for good.
  *
+ * <p>After a power cut, the sums of marked regions are <em>doubted</em>. A block that matches such
+ * a sum is good. One that doesn't was either written just before the cut, or has rotted. It stays
+ * doubted until the caller {@linkplain #believe believes} it, {@linkplain #condemn condemns} it, or
+ * {@linkplain #replaceDoubted replaces} it.
+ *
  * <p>A change holds the lock of its span, the blocks whose sums share a page. A read takes it only
  * to look again at a block that didn't match.
  */
@@ -48,6 +54,7 @@ public final class CheckedFile implements ExtentFile {
   private final BooleanSupplier hasRoom;
   private final ChecksumRecovery upkeep;
   private final DamagedBlocks damage = new DamagedBlocks();
+  private final DamagedBlocks doubts = new DamagedBlocks();
   private final AtomicLong found = new AtomicLong();
   private final Object[] locks = new Object[LOCKS];
 
@@ -62,7 +69,7 @@ public final class CheckedFile implements ExtentFile {
     this.sums = sums;
     this.marks = marks;
     this.hasRoom = hasRoom;
-    this.upkeep = new ChecksumRecovery(sums, marks, damage, this::awaitWrites);
+    this.upkeep = new ChecksumRecovery(sums, marks, damage, doubts, this::awaitWrites);
     Arrays.setAll(locks, i -> new Object());
   }
 
@@ -74,6 +81,11 @@ public final class CheckedFile implements ExtentFile {
     return damage;
   }
 
+  /** The doubted blocks. Those that match their sums leave it when they are first read. */
+  public DamagedBlocks doubts() {
+    return doubts;
+  }
+
   /** How many blocks were found damaged in this run. */
   public long foundBlocks() {
     return found.get();
@@ -82,7 +94,7 @@ public final class CheckedFile implements ExtentFile {
   // ---- Reading.
 
   /**
-   * @throws ChecksumException if a sector of it is lost
+   * @throws ChecksumException if a sector of it is lost, or a block is doubted
    */
   @Override
   public void read(ByteBuffer destination, long position) throws IOException {
@@ -98,8 +110,9 @@ public final class CheckedFile implements ExtentFile {
           });
       return;
     }
-    if (salvage(destination, position) != null) {
-      throw new ChecksumException(path, position);
+    long[] flaws = salvage(destination, position);
+    if (flaws != null) {
+      throw new ChecksumException(path, position, !BlockChecksum.isAnyDamaged(flaws));
     }
   }
 
@@ -206,15 +219,18 @@ public final class CheckedFile implements ExtentFile {
           BlockChecksum.sectorsWithin(0, Math.max(0, from - at))
               | BlockChecksum.sectorsWithin(Math.min(BLOCK_BYTES, to - at), BLOCK_BYTES);
       if ((BlockChecksum.lostSectors(damaged[i], BlockChecksum.crc(blocks, at)) & ~unread) != 0) {
-        throw new ChecksumException(path, position + at);
+        throw new ChecksumException(path, position + at, false);
       }
+    }
+    if (damaged != null && Arrays.stream(damaged).anyMatch(BlockChecksum::isDoubted)) {
+      throw new ChecksumException(path, position, true);
     }
   }
 
   /**
    * Reads whole blocks, damaged or not.
    *
-   * @return the sum of each damaged block, and none for the others; null if all are good
+   * @return the sum of each damaged or doubted block, and none for the others; null if all are good
    */
   public long @Nullable [] salvage(ByteBuffer destination, long position) throws IOException {
     int start = destination.position();
@@ -228,7 +244,9 @@ public final class CheckedFile implements ExtentFile {
       damaged[at / BLOCK_BYTES] =
           inspect(position + at, destination.slice(start + at, BLOCK_BYTES));
     }
-    return damaged != null && BlockChecksum.isAnyDamaged(damaged) ? damaged : null;
+    return damaged != null && Arrays.stream(damaged).anyMatch(BlockChecksum::isFlawed)
+        ? damaged
+        : null;
   }
 
   /**
@@ -249,7 +267,7 @@ public final class CheckedFile implements ExtentFile {
             rescueBlock(position + at, destination.slice(start + at, BLOCK_BYTES));
       }
       destination.position(start + length);
-      return BlockChecksum.isAnyDamaged(damaged) ? damaged : null;
+      return Arrays.stream(damaged).anyMatch(BlockChecksum::isFlawed) ? damaged : null;
     }
   }
 
@@ -265,7 +283,7 @@ public final class CheckedFile implements ExtentFile {
         }
         Zeros.fill(into.clear());
         noteDamage(position, "can't be read (" + first.getMessage() + ")");
-        return BlockChecksum.mismatched(sum);
+        return BlockChecksum.mismatched(BlockChecksum.isDoubted(sum) ? BlockChecksum.NONE : sum);
       }
     }
   }
@@ -293,10 +311,12 @@ public final class CheckedFile implements ExtentFile {
     }
   }
 
-  /** The {@link BlockChecksum} of a block. Reads the block only if it has none. */
+  /**
+   * The {@link BlockChecksum} of a block. Reads the block only if it has none, or a doubted one.
+   */
   public long checksum(long position) throws IOException {
     long sum = sums.get(blockAt(position), 1)[0];
-    if (sum != BlockChecksum.NONE) {
+    if (sum != BlockChecksum.NONE && !BlockChecksum.isDoubted(sum)) {
       return sum;
     }
     ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
@@ -307,8 +327,8 @@ public final class CheckedFile implements ExtentFile {
   }
 
   /**
-   * Reads a block while nobody writes it, and notes what it finds. Returns its sum if it is
-   * damaged, else none.
+   * Reads a block while nobody writes it, and notes what it finds. Returns its sum if it is damaged
+   * or stays doubted, else none.
    */
   private long inspect(long position, ByteBuffer into) throws IOException {
     int block = blockAt(position);
@@ -321,18 +341,25 @@ public final class CheckedFile implements ExtentFile {
         noteDamage(position, "doesn't match its checksum");
         return BlockChecksum.mismatched(sum);
       }
+      boolean staysDoubted = BlockChecksum.isDoubted(sum) && !BlockChecksum.matches(sum, crc);
+      if (staysDoubted) {
+        doubts.set(block, true);
+        return sum;
+      }
       if (BlockChecksum.isDamaged(sum)) {
         sums.putDurably(block, BlockChecksum.of(crc, 0));
-      } else if (sum == BlockChecksum.NONE) {
+      } else if (sum == BlockChecksum.NONE || BlockChecksum.isDoubted(sum)) {
         providePage(position);
         sums.put(block, BlockChecksum.of(crc, 0));
       }
       damage.set(block, false);
+      doubts.set(block, false);
       return BlockChecksum.NONE;
     }
   }
 
   private void noteDamage(long position, String what) {
+    doubts.set(blockAt(position), false);
     if (damage.set(blockAt(position), true)) {
       found.incrementAndGet();
       marks.askForUpkeep();
@@ -355,6 +382,7 @@ public final class CheckedFile implements ExtentFile {
     if (!isSuspect
         && BlockChecksum.fitAHole(expected)
         && data.isHole(position, scratch.capacity())) {
+      believeHole(position, expected.length);
       return false;
     }
     try {
@@ -373,6 +401,67 @@ public final class CheckedFile implements ExtentFile {
       }
     }
     return true;
+  }
+
+  /**
+   * Ends the doubts about blocks that were a hole a moment ago. A write since has ended its own.
+   */
+  private void believeHole(long position, int count) throws IOException {
+    int first = blockAt(position);
+    if (doubts.isAnyIn(first, count)) {
+      synchronized (lockOf(position)) {
+        long[] now = sums.get(first, count);
+        Arrays.setAll(
+            now,
+            i ->
+                now[i] == BlockChecksum.doubted(BlockChecksum.OF_ZEROS)
+                    ? BlockChecksum.OF_ZEROS
+                    : now[i]);
+        sums.put(first, now);
+        noteChanged(first, now);
+      }
+    }
+  }
+
+  // ---- Doubted blocks. Each call leaves a block alone that isn't doubted, or matches its sum.
+
+  /** Takes a block to have been written before the power cut. */
+  public void believe(long position) throws IOException {
+    ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
+    synchronized (lockOf(position)) {
+      if (BlockChecksum.isDoubted(rescueBlock(position, block))) {
+        endDoubt(position, block);
+      }
+    }
+  }
+
+  /** Takes a block to have rotted, since it can't have been written. */
+  public void condemn(long position) throws IOException {
+    synchronized (lockOf(position)) {
+      long sum = rescueBlock(position, ByteBuffer.allocate(BLOCK_BYTES));
+      if (BlockChecksum.isDoubted(sum)) {
+        sums.put(blockAt(position), BlockChecksum.mismatched(sum));
+        noteDamage(position, "doesn't match its checksum");
+      }
+    }
+  }
+
+  /** Gives a block other bytes, durably: hosts are about to read them. */
+  public void replaceDoubted(long position, ByteBuffer good) throws IOException {
+    ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
+    synchronized (lockOf(position)) {
+      if (BlockChecksum.isDoubted(rescueBlock(position, block))) {
+        if (!block.clear().equals(good)) {
+          data.writeDurably(good.duplicate(), position);
+        }
+        endDoubt(position, good.slice());
+      }
+    }
+  }
+
+  private void endDoubt(long position, ByteBuffer block) throws IOException {
+    sums.put(blockAt(position), BlockChecksum.of(BlockChecksum.crc(block.clear(), 0), 0));
+    doubts.set(blockAt(position), false);
   }
 
   // ---- Writing.
@@ -407,14 +496,20 @@ public final class CheckedFile implements ExtentFile {
   }
 
   /**
-   * Writes whole blocks of one span as {@link #salvage} gave them: what was lost there is lost
-   * here.
+   * Writes whole blocks of one span as {@link #salvage} gave them: what was lost or doubted there
+   * is so here.
    */
   public void writeSalvaged(ByteBuffer source, long position, long[] damaged) throws IOException {
     long[] after = sumsAfter(source, position);
-    Arrays.setAll(after, i -> BlockChecksum.isDamaged(damaged[i]) ? damaged[i] : after[i]);
+    Arrays.setAll(after, i -> BlockChecksum.isFlawed(damaged[i]) ? damaged[i] : after[i]);
     synchronized (lockOf(position)) {
       replace(source, position, after);
+      for (int i = 0; i < after.length; i++) {
+        doubts.set(blockAt(position) + i, BlockChecksum.isDoubted(after[i]));
+      }
+    }
+    if (doubts.isAnyIn(blockAt(position), after.length)) {
+      marks.noteDamaged(upkeep::flawedRegions);
     }
   }
 
@@ -486,13 +581,18 @@ public final class CheckedFile implements ExtentFile {
         marks.askForUpkeep();
       }
     }
-    marks.noteDamaged(damage);
+    marks.noteDamaged(upkeep::flawedRegions);
     sums.putDurably(first, meanwhile);
     data.writeDurably(source, position);
     sums.putDurably(first, after);
   }
 
   private void noteChanged(int first, long[] after) {
+    if (doubts.isAnyIn(first, after.length)) {
+      for (int i = 0; i < after.length; i++) {
+        doubts.set(first + i, BlockChecksum.isDoubted(after[i]));
+      }
+    }
     if (damage.isAnyIn(first, after.length)) {
       for (int i = 0; i < after.length; i++) {
         if (damage.set(first + i, BlockChecksum.isDamaged(after[i]))) {
@@ -658,7 +758,7 @@ public final class CheckedFile implements ExtentFile {
 
   private static boolean areAllOfData(long[] found) {
     for (long sum : found) {
-      if (sum == BlockChecksum.NONE || sum == BlockChecksum.OF_ZEROS) {
+      if (BlockChecksum.fitsAHole(sum) || BlockChecksum.isDoubted(sum)) {
         return false;
       }
     }

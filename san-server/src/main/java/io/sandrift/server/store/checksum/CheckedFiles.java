@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * Opens a store's extent files with their sums, and forgets the sums that the last run may have
+ * Opens a store's extent files with their sums, and doubts the sums that the last run may have
  * outdated.
  */
 public final class CheckedFiles {
@@ -73,7 +73,7 @@ public final class CheckedFiles {
     }
   }
 
-  /** Opens a file, once in a run. What it forgets is forgotten durably. */
+  /** Opens a file, once in a run. What it doubts is doubted durably. */
   public CheckedFile open(Path path) throws IOException {
     boolean isEmpty = layer.length(path) <= 0;
     if (isEmpty || !areSumsKept.getAsBoolean()) {
@@ -93,7 +93,7 @@ public final class CheckedFiles {
               new StaleChecksumMap(parts.get(2), onUpkeep),
               hasRoom);
       if (!isEmpty) {
-        file.upkeep().recover(hasLostPower, hasSums);
+        file.upkeep().recover(hasLostPower, hasSums, file.size());
       }
       return file;
     } catch (IOException | RuntimeException e) {

@@ -10,7 +10,15 @@ public final class ChecksumException extends IOException {
 
   private static final long serialVersionUID = 1;
 
-  ChecksumException(Path file, long position) {
+  private final boolean isDoubt;
+
+  ChecksumException(Path file, long position, boolean isDoubt) {
     super(file + " doesn't match its checksums in what was read from byte " + position);
+    this.isDoubt = isDoubt;
+  }
+
+  /** Whether no block is known to be damaged: a power cut may have outdated the checksums. */
+  public boolean isDoubt() {
+    return isDoubt;
   }
 }

@@ -52,6 +52,9 @@ final class ChecksumFile implements Closeable {
   /** Covers all pages that are known to be present; null where files aren't mapped. */
   private volatile @Nullable ByteBuffer mapping;
 
+  /** At first true, since the last run may have left changes in the page cache. */
+  private volatile boolean isChanged = true;
+
   ChecksumFile(ExtentFile file, ChecksumCache cache, BooleanSupplier hasRoom) {
     this.cache = cache;
     this.file = file;
@@ -176,6 +179,7 @@ final class ChecksumFile implements Closeable {
       isWritten = true;
     } finally {
       cache.changed(key, first, sums, isWritten);
+      noteChange();
     }
   }
 
@@ -196,6 +200,23 @@ final class ChecksumFile implements Closeable {
     for (int i = 0; i < sums.length; i++) {
       bytes.putLong((first + i) * Long.BYTES, BlockChecksum.seal(sums[i], first + i));
     }
+    noteChange();
+  }
+
+  private void noteChange() {
+    if (!isChanged) {
+      isChanged = true;
+    }
+  }
+
+  /** Whether a sum was put since the last sync began. */
+  boolean isChanged() {
+    return isChanged;
+  }
+
+  /** Has the disk fetch some pages in one access. */
+  void prefetch(int firstPage, int count) {
+    file.advise((long) firstPage * PAGE_BYTES, (long) count * PAGE_BYTES, true);
   }
 
   void putDurably(int first, long... sums) throws IOException {
@@ -206,6 +227,7 @@ final class ChecksumFile implements Closeable {
   }
 
   void sync() throws IOException {
+    isChanged = false;
     file.sync();
   }
 

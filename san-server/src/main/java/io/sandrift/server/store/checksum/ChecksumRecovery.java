@@ -4,10 +4,9 @@ import java.io.IOException;
 import java.util.BitSet;
 
 /**
- * Keeps one extent file's checksums valid across power cuts. After a power cut it discards the
+ * Keeps one extent file's checksums valid across power cuts. After a power cut it doubts the
  * checksums of marked regions; in normal operation it clears the marks of idle regions. After
- * startup, the {@link Scrubber} asks for the discarded regions, and the {@link MarkClearer} does
- * the rest.
+ * startup, the {@link Scrubber} asks for those regions, and the {@link MarkClearer} does the rest.
  */
 public final class ChecksumRecovery {
 
@@ -22,49 +21,60 @@ public final class ChecksumRecovery {
   private final ChecksumFile sums;
   private final StaleChecksumMap marks;
   private final DamagedBlocks damage;
+  private final DamagedBlocks doubts;
   private final Runnable awaitWrites;
-  private final BitSet forgotten = new BitSet();
+  private final BitSet unchecked = new BitSet();
   private boolean lacksSums;
-  private boolean hasSyncFailed;
+  private volatile boolean hasSyncFailed;
 
   /**
    * @param awaitWrites returns when the writes under way have ended
    */
   ChecksumRecovery(
-      ChecksumFile sums, StaleChecksumMap marks, DamagedBlocks damage, Runnable awaitWrites) {
+      ChecksumFile sums,
+      StaleChecksumMap marks,
+      DamagedBlocks damage,
+      DamagedBlocks doubts,
+      Runnable awaitWrites) {
+    this.doubts = doubts;
     this.sums = sums;
     this.marks = marks;
     this.damage = damage;
     this.awaitWrites = awaitWrites;
   }
 
-  /** Before the first read or write. Reads no data, and only the sums of regions with damage. */
-  public void recover(boolean hasLostPower, boolean hasSums) throws IOException {
+  /**
+   * Before the first read or write. Reads no data, and only the sums of regions that have flaws, or
+   * were marked at a power cut.
+   *
+   * @param length of the extent file; what lies behind it was never flushed, and is zeros
+   */
+  public synchronized void recover(boolean hasLostPower, boolean hasSums, long length)
+      throws IOException {
     marks.load();
     lacksSums = !hasSums;
     if (!hasSums) {
       return;
     }
-    if (hasLostPower) {
-      forgotten.or(marks.marked());
-    }
-    BitSet damaged = marks.damaged();
-    for (int region = 0; region < StaleChecksumMap.REGIONS; region++) {
-      int firstPage = region * PAGES_PER_REGION;
-      if (damaged.get(region)) {
-        for (int page = firstPage; page < firstPage + PAGES_PER_REGION; page++) {
-          findDamage(page, forgotten.get(region));
-        }
-      } else if (forgotten.get(region)) {
-        sums.dropPages(firstPage, PAGES_PER_REGION);
+    BitSet cut = hasLostPower ? marks.marked() : new BitSet();
+    BitSet regions = marks.damaged();
+    regions.or(cut);
+    for (int region = regions.nextSetBit(0); region >= 0; region = regions.nextSetBit(region + 1)) {
+      sums.prefetch(region * PAGES_PER_REGION, PAGES_PER_REGION);
+      BitSet doubted = new BitSet();
+      for (int page = 0; page < PAGES_PER_REGION; page++) {
+        findFlaws(region * PAGES_PER_REGION + page, cut.get(region), length, doubted);
       }
+      doubts.addRegion(region, doubted);
     }
-    if (!forgotten.isEmpty()) {
-      syncSums();
+    unchecked.or(cut);
+    unchecked.or(doubts.regions());
+    if (!cut.isEmpty()) {
+      saveDamage();
     }
   }
 
-  private void findDamage(int page, boolean forgetsTheRest) throws IOException {
+  private void findFlaws(int page, boolean wasCut, long length, BitSet doubted) throws IOException {
     if (!sums.hasPage(page)) {
       return;
     }
@@ -73,18 +83,47 @@ public final class ChecksumRecovery {
     for (int i = 0; i < found.length; i++) {
       if (BlockChecksum.isDamaged(found[i])) {
         damage.set(first + i, true);
-      } else {
-        found[i] = BlockChecksum.NONE;
+      } else if (wasCut) {
+        found[i] =
+            (long) (first + i) * BlockChecksum.BLOCK_BYTES < length
+                ? BlockChecksum.doubted(found[i])
+                : BlockChecksum.NONE;
       }
     }
-    if (forgetsTheRest) {
-      sums.put(first, found);
+    if (wasCut) {
+      found = replace(page, found);
+    }
+    for (int i = 0; i < found.length; i++) {
+      if (BlockChecksum.isDoubted(found[i])) {
+        doubted.set(page % PAGES_PER_REGION * found.length + i);
+      }
     }
   }
 
-  /** Whether {@link #takeForgotten} has regions left. */
-  public boolean hasForgotten() {
-    return !forgotten.isEmpty();
+  /** Returns what the page has then. A full disk that can't write in place gives the sums up. */
+  private long[] replace(int page, long[] found) throws IOException {
+    try {
+      sums.put(page * ChecksumFile.BLOCKS_PER_PAGE, found);
+      return found;
+    } catch (IOException e) {
+      if (BlockChecksum.isAnyDamaged(found)) {
+        throw e;
+      }
+      sums.dropPages(page, 1);
+      return new long[found.length];
+    }
+  }
+
+  /** The regions with damaged or doubted blocks. */
+  BitSet flawedRegions() {
+    BitSet regions = damage.regions();
+    regions.or(doubts.regions());
+    return regions;
+  }
+
+  /** Whether {@link #takeUnchecked} has regions left. */
+  public synchronized boolean hasUnchecked() {
+    return !unchecked.isEmpty();
   }
 
   /** Whether this start has found the whole file without sums. */
@@ -92,11 +131,11 @@ public final class ChecksumRecovery {
     return lacksSums;
   }
 
-  /** The next region that a power cut has left without sums, or -1. Each is named once. */
-  public int takeForgotten() {
-    int region = forgotten.nextSetBit(0);
+  /** The next region whose sums a power cut has left in doubt, or -1. Each is named once. */
+  public synchronized int takeUnchecked() {
+    int region = unchecked.nextSetBit(0);
     if (region >= 0) {
-      forgotten.clear(region);
+      unchecked.clear(region);
     }
     return region;
   }
@@ -113,6 +152,7 @@ public final class ChecksumRecovery {
       data.run();
       syncSums();
       marks.clear(idle);
+      marks.noteDamaged(this::flawedRegions);
     }
     marks.turn();
   }
@@ -122,7 +162,7 @@ public final class ChecksumRecovery {
    */
   public void saveDamage() throws IOException {
     syncSums();
-    marks.noteDamaged(damage);
+    marks.noteDamaged(this::flawedRegions);
   }
 
   /** At the end, when all data are durable and nobody writes. */
@@ -137,8 +177,15 @@ public final class ChecksumRecovery {
     return hasSyncFailed;
   }
 
+  /** Syncs the sums, unless none has changed since the last time. */
+  public synchronized void syncChangedSums() throws IOException {
+    if (sums.isChanged() || hasSyncFailed) {
+      syncSums();
+    }
+  }
+
   /** The kernel reports a failure only once. The marks are then kept for the next start. */
-  private void syncSums() throws IOException {
+  private synchronized void syncSums() throws IOException {
     if (hasSyncFailed) {
       throw new IOException("an earlier sync of checksums has failed");
     }

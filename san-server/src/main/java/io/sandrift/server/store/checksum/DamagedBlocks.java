@@ -6,7 +6,10 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** The blocks of one extent file that are known to be unreadable. Safe for all threads. */
+/**
+ * The blocks of one extent file that are known to be unreadable, or those that are doubted. Safe
+ * for all threads.
+ */
 public final class DamagedBlocks {
 
   private static final int BLOCKS_PER_REGION =
@@ -33,6 +36,15 @@ public final class DamagedBlocks {
     changes++;
     count.addAndGet(isDamaged ? 1 : -1);
     return true;
+  }
+
+  /** Adds blocks of a region that has none yet, each counted from the region's start. */
+  synchronized void addRegion(int region, BitSet found) {
+    if (!found.isEmpty()) {
+      blocks.put(region, found);
+      changes++;
+      count.addAndGet(found.cardinality());
+    }
   }
 
   /** Takes no lock. */

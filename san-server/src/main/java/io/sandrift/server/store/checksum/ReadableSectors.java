@@ -4,72 +4,143 @@ import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.IntFunction;
 
 /**
  * The readable 512-byte sectors of a range. Not changed once it is handed on.
  *
- * @param bytes from index 0 to its capacity; the bytes of lost sectors are undefined
- * @param sums the {@link BlockChecksum} of each lost block that lies wholly in the range, by its
- *     first sector; only the store that has read them knows these
+ * <p>Its methods decide which copy of a block wins. A CRC finds damage, but never proves that two
+ * blocks are the same version: ext4 ends some blocks with their own CRC32C, so that all their
+ * versions have the same one.
+ *
+ * @param bytes from index 0 to its capacity; lost sectors have what the disk gave, or zeros
+ * @param doubted readable sectors whose blocks don't match a {@linkplain BlockChecksum#isDoubted
+ *     doubted} sum
+ * @param flaws of the lost or doubted blocks that lie wholly in the range, by their first sectors;
+ *     only the store that has read them knows these
  */
-public record ReadableSectors(ByteBuffer bytes, BitSet lost, Map<Integer, Long> sums) {
+public record ReadableSectors(
+    ByteBuffer bytes, BitSet lost, BitSet doubted, Map<Integer, Flaw> flaws) {
 
   public static final int BYTES = BlockChecksum.SECTOR_BYTES;
   private static final int IN_BLOCK = BlockChecksum.BLOCK_BYTES / BYTES;
 
+  /** So few neighbouring bytes have no room for a change, the CRC that hides it, and damage. */
+  private static final int SMALL_DAMAGE_BYTES = 16;
+
+  /**
+   * @param sum the block's {@link BlockChecksum}
+   * @param isShared whether a snapshot may show the block, which must then keep its version
+   */
+  public record Flaw(long sum, boolean isShared) {}
+
   public ReadableSectors {
-    if (bytes.capacity() % BYTES != 0 || lost.length() > bytes.capacity() / BYTES) {
+    if (bytes.capacity() % BYTES != 0
+        || Math.max(lost.length(), doubted.length()) > bytes.capacity() / BYTES) {
       throw new IllegalArgumentException(
           bytes.capacity() + " bytes aren't whole sectors, or too few");
     }
   }
 
-  public ReadableSectors(ByteBuffer bytes, BitSet lost) {
-    this(bytes, lost, new HashMap<>());
+  public ReadableSectors(ByteBuffer bytes, BitSet lost, BitSet doubted) {
+    this(bytes, lost, doubted, new HashMap<>());
   }
 
   public static ReadableSectors lost(int lengthBytes) {
     BitSet all = new BitSet();
     all.set(0, lengthBytes / BYTES);
-    return new ReadableSectors(ByteBuffer.allocate(lengthBytes), all);
+    return new ReadableSectors(ByteBuffer.allocate(lengthBytes), all, new BitSet());
   }
 
   public int count() {
     return bytes.capacity() / BYTES;
   }
 
-  /** Combines the readable sectors of two reads of the same range. */
+  /** The sectors that are lost or doubted. */
+  public BitSet flawed() {
+    BitSet flawed = (BitSet) lost.clone();
+    flawed.or(doubted);
+    return flawed;
+  }
+
+  /**
+   * Adds what a copy in sync has: good sectors, and doubted blocks that match the lost ones' sums.
+   */
   public ReadableSectors with(ReadableSectors other) {
-    ReadableSectors both = lost(bytes.capacity());
-    both.sums.putAll(sums);
-    for (int sector = 0; sector < count(); sector++) {
-      ReadableSectors source = lost.get(sector) ? other : this;
-      if (source.count() == count() && !source.lost.get(sector)) {
-        both.put(sector, source.bytes, sector * BYTES);
-      }
-    }
+    ReadableSectors both = withOutdated(other, offset -> Recency.SAME);
+    BitSet wanted = other.count() == count() ? both.flawed() : new BitSet();
+    wanted.andNot(other.flawed());
+    wanted.stream().forEach(sector -> both.put(sector, other.bytes, sector * BYTES));
     return both;
   }
 
-  /** Adds those blocks of an outdated copy that match the checksums of the lost ones. */
-  public ReadableSectors withUnchanged(ReadableSectors old) {
-    ReadableSectors unchanged = lost(bytes.capacity());
-    sums.forEach(
-        (first, sum) -> {
-          if (old.count() == count()
+  /**
+   * Adds those blocks of a copy out of sync that are provably good, and new enough.
+   *
+   * @param recency of its block at an offset in this range
+   */
+  public ReadableSectors withOutdated(ReadableSectors old, IntFunction<Recency> recency) {
+    ReadableSectors both = copy();
+    BitSet flawed = old.count() == count() ? flawed() : new BitSet();
+    flaws.forEach(
+        (first, flaw) -> {
+          if (!flawed.get(first, first + IN_BLOCK).isEmpty()
               && old.lost.get(first, first + IN_BLOCK).isEmpty()
-              && sum != BlockChecksum.NONE
-              && BlockChecksum.lostSectors(sum, BlockChecksum.crc(old.bytes, first * BYTES)) == 0) {
+              && isBeaten(first, flaw, old, recency.apply(first * BYTES))) {
             for (int sector = first; sector < first + IN_BLOCK; sector++) {
-              unchanged.put(sector, old.bytes, sector * BYTES);
+              both.put(sector, old.bytes, sector * BYTES);
             }
           }
         });
-    return with(unchanged);
+    return both;
   }
 
-  public void put(int sector, ByteBuffer source, int index) {
+  private boolean isBeaten(int first, Flaw flaw, ReadableSectors old, Recency recency) {
+    ByteBuffer theirs = old.block(first);
+    boolean matches = BlockChecksum.matches(flaw.sum, BlockChecksum.crc(theirs, 0));
+    if (!doubted.get(first)) {
+      return (matches && recency.isAtLeast(Recency.ACKNOWLEDGED))
+          || isUndamagedForm(theirs, block(first), flaw.sum);
+    }
+    // The other copy's view may show a later write, or a trim, where this one's shows a snapshot.
+    boolean isThatVersion = matches && !BlockChecksum.fitsAHole(flaw.sum);
+    return !old.doubted.get(first)
+        && (recency == Recency.SAME
+            || (recency.isAtLeast(Recency.FLUSHED) && (!flaw.isShared || isThatVersion)));
+  }
+
+  /**
+   * Whether a block matches a damaged one's sum, and equals that block but for a few bytes in one
+   * place.
+   */
+  public static boolean isUndamagedForm(ByteBuffer block, ByteBuffer damaged, long sum) {
+    int behind = Math.min(block.remaining(), block.mismatch(damaged) + SMALL_DAMAGE_BYTES);
+    int rest = block.remaining() - behind;
+    return BlockChecksum.matches(sum, BlockChecksum.crc(block, 0))
+        && block.slice(behind, rest).equals(damaged.slice(behind, rest));
+  }
+
+  /** Takes the doubted blocks as they are. */
+  public ReadableSectors believed() {
+    return new ReadableSectors(bytes, lost, new BitSet(), flaws);
+  }
+
+  /** The block that begins with this sector. */
+  public ByteBuffer block(int first) {
+    return bytes.slice(first * BYTES, BlockChecksum.BLOCK_BYTES);
+  }
+
+  private ReadableSectors copy() {
+    return new ReadableSectors(
+        ByteBuffer.allocate(bytes.capacity()).put(0, bytes, 0, bytes.capacity()),
+        (BitSet) lost.clone(),
+        (BitSet) doubted.clone(),
+        flaws);
+  }
+
+  private void put(int sector, ByteBuffer source, int index) {
     bytes.put(sector * BYTES, source, index, BYTES);
     lost.clear(sector);
+    doubted.clear(sector);
   }
 }

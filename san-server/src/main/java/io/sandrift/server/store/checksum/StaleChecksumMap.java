@@ -9,6 +9,7 @@ import java.util.BitSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.function.IntPredicate;
+import java.util.function.Supplier;
 
 /**
  * The regions of one extent file in which a power cut may leave data and sums at odds. A mark is
@@ -20,7 +21,8 @@ import java.util.function.IntPredicate;
  * </pre>
  *
  * <p>The file is a {@link SealedSector} with two bitmaps: the marks, and the regions that have
- * damaged blocks, so that a start need not read all sums. If it is lost, all bits count as set.
+ * damaged or doubted blocks, so that a start need not read all sums. If it is lost, all bits count
+ * as set.
  */
 public final class StaleChecksumMap implements Closeable {
 
@@ -146,9 +148,9 @@ public final class StaleChecksumMap implements Closeable {
     return (BitSet) damaged.clone();
   }
 
-  /** Notes durably which regions have damaged blocks now. */
-  synchronized void noteDamaged(DamagedBlocks blocks) throws IOException {
-    BitSet regions = blocks.regions();
+  /** Notes durably which regions have damaged or doubted blocks now. */
+  synchronized void noteDamaged(Supplier<BitSet> now) throws IOException {
+    BitSet regions = now.get();
     if (!regions.equals(damaged)) {
       save(marked(), regions);
       damaged = regions;

@@ -83,6 +83,7 @@ public final class IndexBatch implements AutoCloseable {
     VolumeId id = volume.id();
     records.delete(IndexKeys.of(IndexKeys.VOLUME, id));
     records.delete(IndexKeys.of(IndexKeys.GENERATION, id));
+    records.delete(IndexKeys.of(IndexKeys.SEAL, id));
     records.delete(IndexKeys.of(IndexKeys.TOTALS, id));
     if (!homes.isEmpty()) {
       records.deleteRange(IndexKeys.extent(id, 0), IndexKeys.extent(id, -1L));

@@ -20,6 +20,7 @@ import org.rocksdb.Slice;
  * 'e' volume (16) unit (8)                       → slot (8)        an extent
  * 'x' volume (16) unit (8) branch (8) number (8) → a layer: see {@link LayerCodec}
  * 'g' volume (16)                                → generation (8)  the last that was synced
+ * 'k' volume (16)                                → number (8)      the newest sealed point
  * 'f' file name                                  → length (8)      at the file's last sync
  * 's'                                            → number (8)      see {@link IndexDatabase}
  *
@@ -34,6 +35,7 @@ public final class IndexKeys {
   static final byte EXTENT = 'e';
   static final byte LAYER = 'x';
   static final byte GENERATION = 'g';
+  static final byte SEAL = 'k';
   static final byte FILE = 'f';
   static final byte TOTALS = 'a';
   static final byte UNITS = 'b';

@@ -237,6 +237,19 @@ public final class LayerIndex {
     put(IndexKeys.of(IndexKeys.GENERATION, volume.id()), IndexKeys.value(generation));
   }
 
+  /** The number of the newest point whose checksums are durable; 0 if there is none. */
+  public long readSeal() throws RocksDBException {
+    return database.read(
+        entries -> {
+          byte[] value = entries.get(IndexKeys.of(IndexKeys.SEAL, volume.id()));
+          return value == null || value.length != Long.BYTES ? 0 : ByteBuffer.wrap(value).getLong();
+        });
+  }
+
+  public void putSeal(long number) throws RocksDBException {
+    put(IndexKeys.of(IndexKeys.SEAL, volume.id()), IndexKeys.value(number));
+  }
+
   public void put(byte[] key, byte[] value) throws RocksDBException {
     database.change((entries, unsynced) -> entries.put(unsynced, key, value));
   }

@@ -131,6 +131,11 @@ public final class ResolvedUnit {
     return layer == null ? view.from() : layer.key().number();
   }
 
+  /** Whether a byte is read from a layer that the view can't write. */
+  public boolean isFrozenAt(int offset) {
+    return openLayerAt(offset) == null;
+  }
+
   private @Nullable Layer openLayerAt(int offset) {
     for (int i = open.size() - 1; i >= 0; i--) {
       if ((open.get(i).patch(BlockMasks.pieceOf(offset)).covered() & BlockMasks.at(offset)) != 0) {

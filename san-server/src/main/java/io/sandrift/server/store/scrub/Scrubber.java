@@ -98,7 +98,7 @@ public final class Scrubber {
     if (!interval.isZero() && openFiles().stream().anyMatch(file -> file.upkeep().lacksSums())) {
       begin(0);
     }
-    if (!interval.isZero() && openFiles().stream().anyMatch(file -> file.upkeep().hasForgotten())) {
+    if (!interval.isZero() && openFiles().stream().anyMatch(file -> file.upkeep().hasUnchecked())) {
       owesSums = true;
       save();
     }
@@ -154,7 +154,7 @@ public final class Scrubber {
     while (!isClosed) {
       try {
         for (CheckedFile file : openFiles()) {
-          sumForgotten(file, scratch);
+          checkAfterPowerCut(file, scratch);
         }
         if (owesSums && !isClosed) {
           owesSums = false;
@@ -185,11 +185,11 @@ public final class Scrubber {
     }
   }
 
-  /** Regions that lost their sums in a power cut come first. */
-  private void sumForgotten(CheckedFile file, ByteBuffer scratch) throws IOException {
-    for (int region = file.upkeep().takeForgotten();
+  /** Regions whose sums a power cut has left in doubt come first. */
+  private void checkAfterPowerCut(CheckedFile file, ByteBuffer scratch) throws IOException {
+    for (int region = file.upkeep().takeUnchecked();
         region >= 0;
-        region = file.upkeep().takeForgotten()) {
+        region = file.upkeep().takeUnchecked()) {
       long start = (long) region * StaleChecksumMap.REGION_BYTES;
       long end = Math.min(file.size(), start + StaleChecksumMap.REGION_BYTES);
       for (long at = start; at < end && !isClosed; at += STEP_BYTES) {
@@ -252,7 +252,8 @@ public final class Scrubber {
     return Objects.requireNonNull(pass.get());
   }
 
-  private long rate() {
+  /** The pace of the present or the last pass, in bytes a second. */
+  public long rate() {
     long asked = pass().bytesPerSecond();
     return asked > 0 ? asked : usualRate;
   }

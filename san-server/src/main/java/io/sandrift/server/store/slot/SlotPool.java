@@ -339,6 +339,36 @@ public final class SlotPool implements Closeable {
             .isAnyIn((int) ((position(slot) + offset) / BLOCK_BYTES), length / BLOCK_BYTES);
   }
 
+  /** Whether any of these whole blocks is doubted. Reads nothing. */
+  public boolean isDoubted(long slot, int offset, int length) {
+    CheckedFile file = files.get(fileIndexOf(slot));
+    return file != null
+        && file.doubts()
+            .isAnyIn((int) ((position(slot) + offset) / BLOCK_BYTES), length / BLOCK_BYTES);
+  }
+
+  /** Believes the doubted ones among whole blocks; see {@link CheckedFile#believe}. */
+  public void believe(long slot, int offset, int length) throws IOException {
+    for (int at = offset;
+        at < offset + length && isDoubted(slot, at, offset + length - at);
+        at += BLOCK_BYTES) {
+      if (isDoubted(slot, at, BLOCK_BYTES)) {
+        fileOf(slot).believe(position(slot) + at);
+      }
+    }
+  }
+
+  /** See {@link CheckedFile#condemn}. */
+  public void condemn(long slot, int offset) throws IOException {
+    fileOf(slot).condemn(position(slot) + offset);
+  }
+
+  /** See {@link CheckedFile#replaceDoubted}. */
+  public int replaceDoubted(long slot, int offset, ByteBuffer block) throws IOException {
+    fileOf(slot).replaceDoubted(position(slot) + offset, block);
+    return noteWritten(slot, offset, BLOCK_BYTES);
+  }
+
   /** Whether a write to the slot would need no sync. */
   public boolean isPrepared(long slot) {
     CheckedFile file = files.get(fileIndexOf(slot));

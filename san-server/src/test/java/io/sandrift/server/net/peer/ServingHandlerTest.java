@@ -146,7 +146,7 @@ class ServingHandlerTest {
         channel, new Handshake(PEER, SECRET, new PeerVersions(oldest, newest)).hello(""));
     assertRefused(
         channel,
-        "server b speaks versions 1 to 5 of the peer protocol, and server a speaks " + words);
+        "server b speaks versions 1 to 6 of the peer protocol, and server a speaks " + words);
   }
 
   @ParameterizedTest

@@ -416,11 +416,41 @@ class DisksTest {
   }
 
   @Test
-  void aReplicaIsNotLeftForAnotherOfUnknownAgeWithAHigherMoveNumber() throws Exception {
+  void ofTwoCopiesOfUnknownAgeTheOneThatWasMovedLastIsUsed() throws Exception {
     moveAndDoubt();
     storeOldCopy(opened.get(1), 1);
 
-    assertThat(reopenWithTheFirstRecord(BEHIND).diskOf(1)).isEqualTo(1);
+    assertThat(reopenWithTheFirstRecord(BEHIND).diskOf(1)).isEqualTo(2);
+  }
+
+  @Test
+  void anOldHomeGetsNoNumberThatWouldHideTheCopyOnADiskThatIsAway() throws Exception {
+    moveAndDoubt();
+    storeOldCopy(opened.get(1), 1);
+    disks.setState(opened.get(2), Disk.State.HUNG);
+    reopenWithTheFirstRecord(BEHIND);
+    assertThat(disks.mayBeOnAbsentDisk(SPEC, 1, BEHIND.entry(1))).isTrue();
+
+    disks.setState(opened.get(2), Disk.State.WORKING);
+    disks.reopenHomes();
+
+    assertThat(disks.chooseHome(SPEC, 1, BEHIND.entry(1))).isEqualTo(2);
+  }
+
+  @Test
+  void aCopyThatARecoveryHasNotSeenIsNeitherErasedNorMovedOver() throws Exception {
+    moveAndDoubt();
+    PartitionEntry recovered = MAP.entry(1).afterLoss(List.of(SELF));
+
+    SpreadLineage lineage =
+        reopenWithTheFirstRecord(new PartitionMap(ID, 2, List.of(recovered, recovered)));
+    disks.changeHomes(lineage, Map.of());
+
+    assertThatThrownBy(() -> disks.eraseStray(SPEC, 1, recovered, opened.get(2)))
+        .hasMessageContaining("may be needed");
+    assertThatThrownBy(() -> disks.prepare(lineage, opened.get(2), List.of(1)))
+        .hasMessageContaining("may be needed");
+    assertThat(opened.get(2).store().allocatedBytes(ID)).isPositive();
   }
 
   private void moveAndDoubt() throws Exception {
@@ -478,7 +508,7 @@ class DisksTest {
   void aHomeIsNeverErasedAsALeftover() throws Exception {
     run(open(1, 1), BlockRequest.Operation.WRITE, 0, new byte[] {7});
 
-    assertThatThrownBy(() -> disks.eraseStray(SPEC, opened.get(1), 0))
+    assertThatThrownBy(() -> disks.eraseStray(SPEC, 0, MAP.entry(0), opened.get(1)))
         .isInstanceOf(StoreException.class);
     assertThat(disks.allocatedBytes(ID)).isPositive();
   }

@@ -48,9 +48,33 @@ class DropCheckTest {
   }
 
   @Test
-  void aReturningCopyIsNotOverwrittenWithDamage() {
+  void aCopyThatHasMissedAWriteOfAnEarlierTermRepairsNothing() {
     setAside(b);
+    copies.fill(BAD, BAD + 1, 2);
+    a.kill();
+    a.start();
+    copies.pass(5);
+    rot(a);
+
+    assertThat(repair()).isEqualTo(RequestOutcome.FAILED);
+  }
+
+  @Test
+  void aCopyThatMayHaveLostTheLastWriteRepairsNothing() {
+    copies.fill(BAD, BAD + 1, 2);
+    setAside(b);
+    b.cutPower();
+    b.start();
+    copies.pass(2);
+    rot(a);
+
+    assertThat(repair()).isEqualTo(RequestOutcome.FAILED);
+  }
+
+  @Test
+  void aReturningCopyIsNotOverwrittenWithDamage() {
     copies.fill(BAD, BAD + 1, 1);
+    setAside(b);
     rot(a);
 
     copies.world.aside = null;
@@ -61,8 +85,8 @@ class DropCheckTest {
 
   @Test
   void aReturningCopyIsNotOverwrittenWhileItCannotBeRead() {
-    setAside(b);
     copies.fill(BAD, BAD + 1, 1);
+    setAside(b);
     rot(a);
     copies.disk(b).failsReads = true;
     copies.world.aside = null;
@@ -76,8 +100,8 @@ class DropCheckTest {
 
   @Test
   void aCopyThatReturnsSoonAfterItHasHungRepairsTheDamage() {
-    setAside(b);
     copies.fill(BAD, BAD + 1, 1);
+    setAside(b);
     rot(a);
     copies.disk(b).isStuck = true;
     repair();
@@ -123,6 +147,7 @@ class DropCheckTest {
 
   @Test
   void anAbsentCopyIsKeptAcrossARestartUntilItHasRepairedTheDamage() {
+    copies.world.servers().forEach(server -> copies.disk(server).isRotSmall = true);
     rebuildDamageWithoutB();
     assertThat(copies.primary().awaitedForRepair()).containsExactly(b.id);
     a.kill();
@@ -138,6 +163,18 @@ class DropCheckTest {
 
     assertThat(copies.entry().replicas()).containsExactly(a.id, c.id);
     assertGood(a, c);
+  }
+
+  @Test
+  void aMembersMarksLetARebuiltPrimaryRepairFromTheAbsentCopy() {
+    rebuildDamageWithoutB();
+    copies.primary().handOver(c.id);
+    copies.pass(2);
+
+    b.start();
+    copies.awaitAllInSync();
+
+    assertGood(a, b, c);
   }
 
   @Test
@@ -183,6 +220,8 @@ class DropCheckTest {
   }
 
   private void rebuildDamageWithoutB() {
+    copies.pass(10); // clears the marks
+
     copies.killB();
     rot(a);
     order(a, c, b);

@@ -32,6 +32,17 @@ class RangeComparisonTest {
   }
 
   @Test
+  void thePrimaryFindsADifferenceThatTheChecksumsHide() {
+    Copies copies = filled(2);
+    copies.world.servers().forEach(server -> copies.disk(server).hasEqualChecksums = true);
+    copies.disk(copies.b).falsify(3, 9);
+
+    assertThat(copies.compare(copies.a))
+        .isEqualTo(
+            new Answer.Compared(List.of(new Difference(copies.b.id, SimulatedCopy.range(3, 1)))));
+  }
+
+  @Test
   void twoSecondariesOutvoteThePrimary() {
     Copies copies = filled(3);
     copies.disk(copies.a).falsify(3, 9);

@@ -257,7 +257,7 @@ final class Restores {
       switch (world.random(9)) {
         case 0 -> atRest(delay, p -> isKeptWithout(server, p), () -> its.lose(disk));
         case 1, 2 -> atRest(delay, p -> isKeptWithout(server, p), its.backUp(disk));
-        case 3, 4 -> atRest(delay, p -> !leavesOnlyEmptyMembers(server, p), its.rememberHomes());
+        case 3, 4 -> atRest(delay, p -> true, its.rememberHomes());
         case 5 -> atRest(delay, p -> true, its.backUpRecords());
         default -> atRest(delay, p -> true, () -> its.move(partitions.get(world.random(2))));
       }
@@ -363,18 +363,5 @@ final class Restores {
     return entry.inSync().stream()
         .filter(id -> !id.equals(server.id))
         .anyMatch(id -> entry.isBlank() || world.server(id).copy(partition).keeps());
-  }
-
-  /**
-   * A joiner can lose its disk just before it enters the set. If the only real copy is given up
-   * then, the partition rightly waits for an operator's recovery, which this model lacks.
-   */
-  private boolean leavesOnlyEmptyMembers(SimulatedServer server, PartitionId partition) {
-    PartitionEntry entry = world.entry(partition);
-    return !entry.isBlank()
-        && entry.inSync().size() > 1
-        && entry.inSync().stream()
-            .allMatch(
-                id -> id.equals(server.id) || world.server(id).copy(partition).record().isNone());
   }
 }

@@ -1,11 +1,14 @@
 package io.sandrift.server.replication.protocol;
 
+import io.sandrift.server.store.checksum.Recency;
 import io.sandrift.volume.lineage.View;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /**
@@ -39,23 +42,52 @@ final class SimulatedCopy implements LocalCopy {
     }
   }
 
-  /** The value of one piece: null if it has rotted. */
-  record Remains(Integer value, int checksum) implements SalvagedRange {
+  /**
+   * The value of one piece. All values have the same checksum, as some blocks of ext4 do.
+   *
+   * @param value null if it has rotted
+   * @param remainder the value, if the damage is so small that it still tells the version
+   */
+  record Remains(Integer value, boolean isDoubted, Integer remainder) implements SalvagedRange {
     @Override
     public int lostSectors() {
       return value == null ? 1 : 0;
     }
 
     @Override
-    public SalvagedRange withUnchanged(SalvagedRange old) {
-      return Integer.valueOf(checksum).equals(((Remains) old).value) ? old : this;
+    public int doubtedSectors() {
+      return isDoubted ? 1 : 0;
+    }
+
+    @Override
+    public SalvagedRange withOutdated(SalvagedRange old, IntFunction<Recency> recency) {
+      Recency needed = isDoubted ? Recency.FLUSHED : Recency.ACKNOWLEDGED;
+      boolean isAlike =
+          value == null && remainder != null && remainder.equals(((Remains) old).value);
+      return isAlike || recency.apply(0).compareTo(needed) <= 0 ? with(old) : this;
     }
 
     @Override
     public SalvagedRange with(SalvagedRange other) {
-      return isWhole() ? this : other;
+      return !isWhole() && other.isWhole() ? other : this;
+    }
+
+    @Override
+    public SalvagedRange believed() {
+      return new Remains(value, false, remainder);
     }
   }
+
+  /** The copy of pieces of which some are doubted. */
+  private record Doubted(Values values) implements Content {
+    @Override
+    public boolean isDamaged() {
+      return true;
+    }
+  }
+
+  /** Pieces that don't match a checksum from before a power cut. */
+  final BitSet doubted = new BitSet();
 
   /** Pieces that can't be read until they are written or mended. */
   final BitSet rotten = new BitSet();
@@ -101,6 +133,10 @@ final class SimulatedCopy implements LocalCopy {
   /** Whether the next access waits for {@link #unstick}, while later ones go on. */
   boolean holdsNextAccess;
 
+  /** Whether comparisons find the same checksum for all values. */
+  boolean hasEqualChecksums;
+
+  boolean isRotSmall;
   boolean failsNextSync;
   boolean failsReads;
 
@@ -165,7 +201,8 @@ final class SimulatedCopy implements LocalCopy {
     return -1;
   }
 
-  private boolean isMarked(int piece) {
+  @Override
+  public boolean isMarked(int piece) {
     return older.get(piece) || newer.get(piece);
   }
 
@@ -230,10 +267,17 @@ final class SimulatedCopy implements LocalCopy {
             then.accept(
                 failsReads
                     ? null
-                    : new Remains(rotten.get(piece) ? null : cache[piece], cache[piece])));
+                    : new Remains(
+                        rotten.get(piece) ? null : cache[piece],
+                        doubted.get(piece),
+                        isRotSmall ? cache[piece] : null)));
   }
 
   private void repair(int piece, Remains good, Consumer<Written> then) {
+    if (doubted.get(piece) && good.isWhole()) {
+      falsify(piece, good.value());
+      doubted.clear(piece);
+    }
     if (rotten.get(piece) && good.isWhole()) {
       cache[piece] = good.value();
       rotten.clear(piece);
@@ -248,7 +292,11 @@ final class SimulatedCopy implements LocalCopy {
       return;
     }
     int first = (int) (range.offset() / PIECE_BYTES);
-    int[] values = (content instanceof Rot rot ? rot.checksum() : (Values) content).values();
+    int[] values =
+        (content instanceof Rot rot
+                ? rot.checksum()
+                : content instanceof Doubted doubt ? doubt.values() : (Values) content)
+            .values();
     if (!hasSpaceFor(first, values)) {
       then.accept(Written.FULL);
       return;
@@ -264,6 +312,7 @@ final class SimulatedCopy implements LocalCopy {
             cache[first + i] = values[i];
             rotten.set(first + i, content instanceof Rot some && some.pieces().get(i));
             isForgotten[first + i] = false;
+            doubted.clear(first + i);
           }
           world.say(
               () -> server.id + "  " + partition.number() + " has " + content + " at " + first);
@@ -314,8 +363,15 @@ final class SimulatedCopy implements LocalCopy {
   }
 
   @Override
-  public void digestChecksums(Range range, List<Long> views, Consumer<Digest> then) {
-    later(() -> then.accept(failsReads ? null : digest(range)));
+  public void digestViews(Range range, List<Long> views, boolean readsData, Consumer<Digest> then) {
+    later(
+        () ->
+            then.accept(
+                failsReads
+                    ? null
+                    : readsData || !hasEqualChecksums
+                        ? digest(range)
+                        : new Digest(Collections.nCopies(digest(range).words().size(), 1L))));
   }
 
   private Digest digest(Range range) {
@@ -596,9 +652,11 @@ final class SimulatedCopy implements LocalCopy {
           then.accept(
               failsReads
                   ? null
-                  : rotten.get(first, end).isEmpty()
-                      ? values
-                      : new Rot(values, rotten.get(first, end)));
+                  : !doubted.get(first, end).isEmpty()
+                      ? new Doubted(values)
+                      : rotten.get(first, end).isEmpty()
+                          ? values
+                          : new Rot(values, rotten.get(first, end)));
         });
   }
 }

@@ -20,7 +20,7 @@ final class SimulatedDisks {
   private static final List<Integer> DISKS = List.of(0, 1);
 
   /** What a disk has of a partition. Loading it fills the partition's copy. */
-  private record Image(Runnable load, long units) {}
+  private record Image(Runnable load, long units, ReplicaRecord record) {}
 
   private static final class Disk {
     long value;
@@ -105,7 +105,7 @@ final class SimulatedDisks {
             whole.load().run();
             copy.forget();
           };
-      target.images.put(partition, new Image(part, whole.units()));
+      target.images.put(partition, new Image(part, whole.units(), ReplicaRecord.NONE));
       return;
     }
     target.images.put(partition, whole);
@@ -228,12 +228,14 @@ final class SimulatedDisks {
       return false;
     }
     for (PartitionId partition : partitions) {
-      boolean isDoubted = isOld.test(partition);
+      boolean isDoubted =
+          isOld.test(partition) || age(chosen.get(partition)) == Freshness.Age.OLD_DISK;
       open(partition, chosen.get(partition));
       if (isDoubted) {
         server.copy(partition).doubt();
       }
       world.replace(partition, recovered(partition, entries.get(partition)));
+      sweep(partition);
     }
     isDirectoryOld = false;
     isPending = false;
@@ -242,19 +244,54 @@ final class SimulatedDisks {
 
   private int choose(PartitionId partition, PartitionEntry entry) {
     disks[inUse.get(partition)].images.put(partition, imageOf(server.copy(partition)));
-    return choice.choose(
-        entry,
-        server.id,
-        records.homes.get(partition),
-        () -> away >= 0,
-        () ->
-            DISKS.stream()
-                .filter(disk -> disk != away)
-                .map(
-                    disk ->
-                        new HomeChoice.Copy(
-                            disk, disks[disk].move(partition), units(partition, disk)))
-                .toList());
+    return choice.home(catalog(partition, entry), facts(partition));
+  }
+
+  private HomeChoice.Catalog catalog(PartitionId partition, PartitionEntry entry) {
+    return new HomeChoice.Catalog(
+        entry, server.id, records.homes.get(partition), true, records.lastMove);
+  }
+
+  private HomeChoice.DiskFacts facts(PartitionId partition) {
+    return new HomeChoice.DiskFacts() {
+      @Override
+      public List<HomeChoice.Copy> copies() {
+        return DISKS.stream()
+            .filter(disk -> disk != away)
+            .map(
+                disk ->
+                    new HomeChoice.Copy(
+                        disk,
+                        false,
+                        disks[disk].move(partition),
+                        record(partition, disk),
+                        () -> units(partition, disk)))
+            .toList();
+      }
+
+      @Override
+      public boolean isOneAway() {
+        return away >= 0;
+      }
+    };
+  }
+
+  private ReplicaRecord record(PartitionId partition, int disk) {
+    Image image = disks[disk].images.get(partition);
+    return image == null || image.record().isNone()
+        ? ReplicaRecord.NONE
+        : age(disk) == Freshness.Age.OLD_DISK ? Freshness.OLD_COPY : image.record();
+  }
+
+  /** Erases what an interrupted move has left, if that is the verdict. */
+  private void sweep(PartitionId partition) {
+    int other = 1 - inUse.get(partition);
+    if (choice.judge(catalog(partition, world.entry(partition)), facts(partition), other, false)
+            == HomeChoice.Verdict.ERASE
+        && world.happens(0.5)) {
+      disks[other].moves.put(partition, HomeChoice.NO_COPY);
+      disks[other].images.remove(partition);
+    }
   }
 
   private void open(PartitionId partition, int home) {
@@ -271,7 +308,7 @@ final class SimulatedDisks {
 
   /** The operator continues at once from the chosen disk, which must then have all data. */
   private PartitionEntry recovered(PartitionId partition, PartitionEntry entry) {
-    if (!awaitsRecovery(entry)) {
+    if (!awaitsRecovery(entry) && !hasOnlyEmptyMembers(partition, entry)) {
       return entry;
     }
     world.say(
@@ -280,6 +317,17 @@ final class SimulatedDisks {
     PartitionEntry alone = world.entry(partition).afterLoss(List.of(server.id));
     server.copy(partition).trust(alone.epoch());
     return alone;
+  }
+
+  /**
+   * A joiner can lose its disk just before it enters the set, and then be all that is left of it.
+   */
+  private boolean hasOnlyEmptyMembers(PartitionId partition, PartitionEntry entry) {
+    return !entry.isBlank()
+        && !entry.inSync().contains(server.id)
+        && world.entry(partition).inSync().contains(server.id)
+        && entry.inSync().stream()
+            .allMatch(id -> world.server(id).copy(partition).record().isNone());
   }
 
   private boolean awaitsRecovery(PartitionEntry entry) {
@@ -333,7 +381,11 @@ final class SimulatedDisks {
 
   private void load(PartitionId partition, int disk) {
     SimulatedCopy copy = server.copy(partition);
-    disks[disk].images.getOrDefault(partition, new Image(copy::replace, 0)).load().run();
+    disks[disk]
+        .images
+        .getOrDefault(partition, new Image(copy::replace, 0, ReplicaRecord.NONE))
+        .load()
+        .run();
     copy.isRestored = false;
   }
 
@@ -343,6 +395,6 @@ final class SimulatedDisks {
   }
 
   private static Image imageOf(SimulatedCopy copy) {
-    return new Image(copy.backUp(), copy.allocated().size());
+    return new Image(copy.backUp(), copy.allocated().size(), copy.record());
   }
 }

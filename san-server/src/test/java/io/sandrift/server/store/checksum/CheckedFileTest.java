@@ -162,6 +162,9 @@ class CheckedFileTest {
       restart(random);
 
       for (int region = 0; region < 3; region++) {
+        for (int block = 0; block < 6; block++) {
+          file.believe(region * REGION + block * BLOCK);
+        }
         file.read(ByteBuffer.allocate(6 * BLOCK), region * REGION);
       }
     }

@@ -1,0 +1,70 @@
+package io.sandrift.server.replication.disks;
+
+import io.sandrift.server.replication.protocol.HomeChoice;
+import io.sandrift.server.replication.protocol.ReplicaRecord;
+import io.sandrift.volume.catalog.LineageSpec;
+import io.sandrift.volume.stripe.StripeLayout;
+import java.util.List;
+import java.util.stream.LongStream;
+
+/**
+ * What this server's disks have of one partition, as {@link HomeChoice} asks for it. Doesn't block.
+ */
+record StoredCopies(Disks disks, HomeRecords records, LineageSpec spec, int partition)
+    implements HomeChoice.DiskFacts {
+
+  @Override
+  public List<HomeChoice.Copy> copies() {
+    return disks.working().stream()
+        .map(
+            disk ->
+                new HomeChoice.Copy(
+                    disk.number(),
+                    records.isGivenUp(disk.number()),
+                    moveOn(disk),
+                    recordOn(disk),
+                    () -> unitsOn(disk).count()))
+        .toList();
+  }
+
+  @Override
+  public boolean isOneAway() {
+    return !disks.awaited().isEmpty();
+  }
+
+  /** Whether a disk has data, a record or a move number. */
+  boolean hasAnything(Disk disk) {
+    return !recordOn(disk).isNone()
+        || moveOn(disk) > HomeChoice.UNNUMBERED
+        || unitsOn(disk).findAny().isPresent();
+  }
+
+  long highestMove(int exceptDisk) {
+    return disks.all().stream()
+        .filter(disk -> disk.number() != exceptDisk)
+        .mapToLong(this::moveOn)
+        .reduce(HomeChoice.UNNUMBERED, Math::max);
+  }
+
+  long moveOn(Disk disk) {
+    return disk.ledger()
+        .find(spec.id())
+        .map(its -> its.move(partition))
+        .orElse(HomeChoice.UNNUMBERED);
+  }
+
+  LongStream unitsOn(Disk disk) {
+    StripeLayout layout = new StripeLayout(spec.stripeUnitBytes(), spec.partitions());
+    return disk.store()
+        .find(spec.id())
+        .map(its -> its.unitsOf(layout, partition))
+        .orElseGet(LongStream::empty);
+  }
+
+  private ReplicaRecord recordOn(Disk disk) {
+    return disk.ledger()
+        .find(spec.id())
+        .map(its -> its.record(partition))
+        .orElse(ReplicaRecord.NONE);
+  }
+}

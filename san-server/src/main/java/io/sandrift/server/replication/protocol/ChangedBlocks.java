@@ -1,0 +1,33 @@
+package io.sandrift.server.replication.protocol;
+
+/**
+ * The blocks of 4 KiB that were written since some moment. Once it is full, all count as written.
+ * Safe for all threads.
+ */
+public final class ChangedBlocks {
+
+  static final int MOST_CHANGES = 16_384;
+  private static final int BLOCK_BYTES = 4096;
+
+  /** Blocks that lie 4 TiB apart share a number. */
+  private static final int NUMBERS = 1 << 30;
+
+  private final PieceSet blocks = new PieceSet();
+  private int changes;
+
+  public synchronized void add(Range range) {
+    long end = (range.end() - 1) / BLOCK_BYTES + 1;
+    for (long block = range.offset() / BLOCK_BYTES; block < end && changes < MOST_CHANGES; ) {
+      int first = (int) (block % NUMBERS);
+      int count = (int) Math.min(end - block, NUMBERS - first);
+      int before = blocks.size();
+      blocks.add(first, first + count);
+      changes += blocks.size() > before ? 1 : 0;
+      block += count;
+    }
+  }
+
+  public synchronized boolean mayContain(long offset) {
+    return changes == MOST_CHANGES || blocks.contains((int) (offset / BLOCK_BYTES % NUMBERS));
+  }
+}

@@ -1,0 +1,81 @@
+package io.sandrift.server.replication.protocol;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.store.checksum.Recency;
+import io.sandrift.volume.partition.PartitionEntry;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A primary's record of what the replicas outside the set have missed. Marks tell that too, but
+ * only by the piece, and they include the writes of a replica's last minute in the set. This record
+ * is exact. It knows the replicas that left in this term or with its takeover, and ends with the
+ * term.
+ */
+final class MissedWrites {
+
+  private final Replica replica;
+  private final boolean hasLostPower;
+  private final Map<ServerId, ChangedBlocks> missed = new HashMap<>();
+
+  /**
+   * @param replaced the set before the takeover
+   * @param hasLostPower whether this replica was unsure at its takeover, so that only flushed
+   *     writes are owed
+   */
+  MissedWrites(Replica replica, List<ServerId> replaced, boolean hasLostPower) {
+    this.replica = replica;
+    this.hasLostPower = hasLostPower;
+    follow(replaced, replica.entry());
+  }
+
+  /** To be called before any write is acknowledged under the new entry. */
+  void follow(List<ServerId> setBefore, PartitionEntry entry) {
+    setBefore.forEach(server -> missed.put(server, new ChangedBlocks()));
+    missed.keySet().removeAll(entry.inSync());
+    missed.keySet().retainAll(entry.replicas());
+  }
+
+  /** To be called when a write ends, before its range is released. */
+  void add(Range range) {
+    for (ChangedBlocks blocks : missed.values()) {
+      blocks.add(range);
+    }
+  }
+
+  /**
+   * What is proved about a server's block, by what it has said of the block's piece.
+   *
+   * @param members what the other replicas in sync have said; a rebuilt primary has marked
+   *     everything
+   */
+  Recency recency(
+      ServerId server, Answer.Salvaged said, long offset, List<Answer.Salvaged> members) {
+    ReplicaRecord record = said.record();
+    if (record.isNone() || record.isOfUnknownAge()) {
+      return Recency.UNKNOWN;
+    }
+    ChangedBlocks blocks = missed.get(server);
+    boolean hasMissedNothing = blocks != null && !blocks.mayContain(offset);
+    boolean isUnmarkedInSet =
+        vouches(
+                replica.copy().record(),
+                replica.store().isMarked(replica.store().pieceAt(offset)),
+                record)
+            || members.stream()
+                .anyMatch(member -> vouches(member.record(), member.isMarked(), record));
+    if (!said.isMarked() && (hasMissedNothing || isUnmarkedInSet)) {
+      return Recency.SAME;
+    }
+    if (!hasMissedNothing) {
+      return Recency.UNKNOWN;
+    }
+    return record.isUnsure() && !hasLostPower ? Recency.FLUSHED : Recency.ACKNOWLEDGED;
+  }
+
+  /** Whether a member's marks show that it hasn't changed a piece since it equalled the other's. */
+  private static boolean vouches(ReplicaRecord member, boolean isMarked, ReplicaRecord other) {
+    return !isMarked && other.isCoveredBy(member.cleared()) && member.isCoveredBy(other.cleared());
+  }
+}

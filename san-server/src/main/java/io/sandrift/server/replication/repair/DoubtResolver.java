@@ -1,0 +1,97 @@
+package io.sandrift.server.replication.repair;
+
+import io.sandrift.server.block.HostedLineage;
+import io.sandrift.server.block.HostedLineages;
+import io.sandrift.server.replication.Replication;
+import io.sandrift.server.store.DamagedRange;
+import io.sandrift.server.store.StoreDamage;
+import io.sandrift.server.store.file.StoreException;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.lineage.View;
+import io.sandrift.volume.partition.PartitionEntry;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Ends the doubts that a power cut has left about blocks which no host has read since. The other
+ * copies are asked once all are in sync; a single copy is believed. Used by one thread; blocks.
+ */
+final class DoubtResolver {
+
+  private static final Logger LOG = LoggerFactory.getLogger(DoubtResolver.class);
+  private static final long PATIENCE_SECONDS = 30;
+  private static final long SHORTEST_RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final long LONGEST_RETRY_NANOS = TimeUnit.MINUTES.toNanos(5);
+
+  private final StoreDamage damage;
+  private final HostedLineages volumes;
+  private final Replication replication;
+  private final BooleanSupplier isStopping;
+  private long retryNanos = SHORTEST_RETRY_NANOS;
+  private long dueNanos = System.nanoTime();
+
+  DoubtResolver(
+      StoreDamage damage,
+      HostedLineages volumes,
+      Replication replication,
+      BooleanSupplier isStopping) {
+    this.damage = damage;
+    this.volumes = volumes;
+    this.replication = replication;
+    this.isStopping = isStopping;
+  }
+
+  /** Waits for the scrubber, which ends most doubts by reading. Returns whether some are left. */
+  boolean look() {
+    if (damage.doubtedBlocks() > 0 && !damage.hasUnchecked() && System.nanoTime() - dueNanos >= 0) {
+      try {
+        for (VolumeId id : volumes.known().ids()) {
+          resolve(id);
+        }
+      } catch (StoreException | RuntimeException e) {
+        LOG.warn("Blocks from before a power cut are checked later: {}", e.toString());
+      }
+      dueNanos = System.nanoTime() + retryNanos;
+      retryNanos = Math.min(2 * retryNanos, LONGEST_RETRY_NANOS);
+    }
+    return damage.doubtedBlocks() > 0;
+  }
+
+  private void resolve(VolumeId id) throws StoreException {
+    for (long unit : isStopping.getAsBoolean() ? Set.<Long>of() : damage.doubtedUnits(id)) {
+      PartitionEntry entry =
+          volumes.mapOf(id).map(map -> map.entry((int) (unit % map.size()))).orElse(null);
+      if (entry != null
+          && entry.inSync().size() == entry.replicas().size()
+          && !isStopping.getAsBoolean()) {
+        HostedLineage volume = volumes.open(id).exceptionally(failure -> null).join();
+        if (volume == null) {
+          return;
+        }
+        resolve(id, unit, volume.owned().lineageGate().lineage().views(), entry.isReplicated());
+      }
+    }
+  }
+
+  private void resolve(VolumeId id, long unit, Map<Long, View> views, boolean isReplicated) {
+    if (isReplicated) {
+      for (DamagedRange range : damage.doubts(id, unit, views).orElse(List.of())) {
+        replication
+            .repair(id, range)
+            .completeOnTimeout(null, PATIENCE_SECONDS, TimeUnit.SECONDS)
+            .join();
+      }
+    }
+    if (damage
+        .doubts(id, unit, views)
+        .filter(left -> left.isEmpty() || !isReplicated)
+        .isPresent()) {
+      damage.believe(id, unit);
+    }
+  }
+}

@@ -1,0 +1,113 @@
+package io.sandrift.server.store;
+
+import io.sandrift.load.task.Rounds;
+import io.sandrift.load.task.Worker;
+import io.sandrift.server.block.IoStatus;
+import io.sandrift.server.store.checksum.CheckedFile;
+import io.sandrift.server.store.slot.SlotPool;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.rocksdb.RocksDBException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The thread that makes checksums durable when writes pause, and raises each {@link SnapshotSeal}.
+ * After a power cut, only a durable checksum can tell a good block from a rotten one. Idle until it
+ * is started. Its methods are safe for all threads.
+ */
+public final class ChecksumSyncer {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ChecksumSyncer.class);
+
+  /** No write for so long is a pause. */
+  private static final Duration PAUSE = Duration.ofMillis(50);
+
+  /** The least time between two syncs, so that a trickle of writes doesn't pay for one each. */
+  private static final long REST_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private final ExtentStore store;
+  private final Worker thread = new Worker("store-sums");
+  private final Rounds looks = thread.whileNeeded(PAUSE, this::look);
+  private final Set<LineageStore> toSeal = ConcurrentHashMap.newKeySet();
+  private volatile boolean isStarted;
+  private volatile boolean isWritten;
+
+  /** Owned by the thread. */
+  private long syncedNanos = System.nanoTime() - REST_NANOS;
+
+  ChecksumSyncer(ExtentStore store) {
+    this.store = store;
+  }
+
+  public void start() {
+    isStarted = true;
+  }
+
+  /** Cheap enough for every write. */
+  void wrote() {
+    if (!isWritten && isStarted) {
+      isWritten = true;
+      looks.wake();
+    }
+  }
+
+  void seal(LineageStore lineage, long number) {
+    if (isStarted && toSeal.add(lineage)) {
+      thread.execute(
+          () -> {
+            try {
+              lineage.records().seal().raise(number, () -> prepareSeal(lineage));
+            } catch (RocksDBException e) {
+              LOG.debug("the snapshots of volume {} are sealed later", lineage.id(), e);
+            } finally {
+              toSeal.remove(lineage);
+            }
+          });
+    }
+  }
+
+  /** A doubted block may be good, and must not come under a seal. */
+  private boolean prepareSeal(LineageStore lineage) {
+    return store.damage().doubtedBlocks() == 0
+        && store.hadRoom()
+        && store.isCacheTrusted()
+        && lineage.flushAndWait() == IoStatus.OK
+        && sync();
+  }
+
+  private boolean look() {
+    if (isWritten || System.nanoTime() - syncedNanos < REST_NANOS) {
+      isWritten = false;
+      return true;
+    }
+    if (store.hadRoom()) {
+      sync();
+    }
+    syncedNanos = System.nanoTime();
+    return false;
+  }
+
+  private boolean sync() {
+    try {
+      for (SlotPool family : store.families()) {
+        for (CheckedFile file : family.openFiles().values()) {
+          if (!store.syncer().isFailed()) {
+            file.upkeep().syncChangedSums();
+          }
+        }
+      }
+    } catch (IOException e) {
+      store.syncer().failed(e);
+    }
+    return !store.syncer().isFailed();
+  }
+
+  void close() {
+    thread.close();
+    thread.awaitEnd(Duration.ofSeconds(30));
+  }
+}

@@ -1,0 +1,78 @@
+package io.sandrift.server.replication.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * After a power cut, a block that verifies beats a doubted one, unless it may lack flushed writes.
+ */
+@Tag("S12")
+class RotAfterPowerCutTest {
+  private static final int PIECE = 5;
+  private static final int ROT = 99;
+
+  @ParameterizedTest(name = "{0} copies")
+  @ValueSource(ints = {2, 3})
+  void theCopyThatVerifiesWinsWhoeverLeads(int servers) {
+    for (int bad = 0; bad < servers; bad++) {
+      Copies copies = flushed(servers);
+      copies.world.servers().forEach(SimulatedServer::cutPower);
+      doubt(copies, copies.world.servers().get(bad), ROT);
+
+      copies.world.servers().forEach(SimulatedServer::start);
+      copies.pass(10);
+      copies.awaitAllInSync();
+
+      assertThat(copies.world.servers()).allMatch(server -> copies.disk(server).value(PIECE) == 1);
+    }
+  }
+
+  @Test
+  void aStaleCopyDoesNotBeatAWriteThatItHasMissed() {
+    Copies copies = flushed(2);
+    copies.killB();
+    copies.fill(PIECE, PIECE + 1, 2);
+    copies.a.cutPower();
+    doubt(copies, copies.a, 2);
+
+    copies.world.servers().forEach(SimulatedServer::start);
+    copies.pass(10);
+    copies.awaitAllInSync();
+
+    assertThat(copies.world.servers()).allMatch(server -> copies.disk(server).value(PIECE) == 2);
+  }
+
+  @Test
+  void aBlockThatAHostHasReadStaysAsItIs() {
+    Copies copies = flushed(2);
+    copies.killB();
+    doubt(copies, copies.a, 2);
+    CompletableFuture<RequestOutcome> read = new CompletableFuture<>();
+    copies.primary().repair(SimulatedCopy.range(PIECE, 1), 0, read::complete);
+    copies.await(read::isDone);
+
+    copies.b.start();
+    copies.awaitAllInSync();
+
+    assertThat(read).isCompletedWithValue(RequestOutcome.DONE);
+    assertThat(copies.world.servers()).allMatch(server -> copies.disk(server).value(PIECE) == 2);
+  }
+
+  /** The piece is durable, and still marked. */
+  private static Copies flushed(int servers) {
+    Copies copies = new Copies(servers);
+    copies.fill(PIECE, PIECE + 1, 1);
+    copies.world.servers().forEach(server -> copies.disk(server).writeBack(PIECE));
+    return copies;
+  }
+
+  private static void doubt(Copies copies, SimulatedServer server, int value) {
+    copies.disk(server).falsify(PIECE, value);
+    copies.disk(server).doubted.set(PIECE);
+  }
+}
