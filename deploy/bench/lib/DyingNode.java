@@ -1,7 +1,7 @@
-import io.sandrift.deploy.csi.node.Host;
-import io.sandrift.deploy.csi.node.LocalHost;
+import io.sandrift.deploy.linux.Host;
+import io.sandrift.deploy.linux.LocalHost;
 import io.sandrift.deploy.csi.node.NodeService;
-import io.sandrift.deploy.csi.node.OpenIscsi;
+import io.sandrift.deploy.linux.OpenIscsi;
 import io.sandrift.deploy.csi.wire.ChapKey;
 import io.sandrift.deploy.csi.wire.Endpoint;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.sandrift.deploy;
 
 import io.sandrift.deploy.client.ClientCommand;
-import io.sandrift.deploy.client.VolumeExportCommand;
-import io.sandrift.deploy.client.VolumeImportCommand;
+import io.sandrift.deploy.copy.command.VolumeExportCommand;
+import io.sandrift.deploy.copy.command.VolumeImportCommand;
 import io.sandrift.deploy.csi.CsiCommand;
 import io.sandrift.deploy.demo.DemoCommand;
 import io.sandrift.deploy.help.CompletionCommand;

@@ -2,10 +2,10 @@ package io.sandrift.acceptance;
 
 import static org.awaitility.Awaitility.await;
 
-import io.sandrift.deploy.csi.node.Disks;
-import io.sandrift.deploy.csi.wire.Login;
+import io.sandrift.deploy.linux.Disks;
 import io.sandrift.deploy.linux.Host;
 import io.sandrift.deploy.linux.LocalHost;
+import io.sandrift.deploy.linux.Login;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -2,7 +2,9 @@ package io.sandrift.deploy;
 
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
 import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.conditions.ArchConditions.have;
@@ -182,6 +184,43 @@ class ArchitectureTest {
           .ensureAllClassesAreContainedInArchitectureIgnoring(
               resideOutsideOfPackage("io.sandrift.server.."));
 
+  /** The ground floor of the commands. */
+  @ArchTest
+  static final ArchRule theLinuxToolsKnowNoCommandAndNoCluster =
+      noClasses()
+          .that()
+          .resideInAPackage("io.sandrift.deploy.linux..")
+          .should()
+          .dependOnClassesThat(
+              resideInAnyPackage(
+                      "io.sandrift.deploy..", "io.sandrift.server..", "io.sandrift.volume.cli..")
+                  .and(resideOutsideOfPackage("io.sandrift.deploy.linux..")));
+
+  @ArchTest
+  static final ArchRule devicesUseOnlyTheLinuxTools =
+      noClasses()
+          .that()
+          .resideInAPackage("io.sandrift.deploy.devices..")
+          .should()
+          .dependOnClassesThat(
+              resideInAnyPackage("io.sandrift.deploy..")
+                  .and(
+                      resideOutsideOfPackages(
+                          "io.sandrift.deploy.devices..", "io.sandrift.deploy.linux..")));
+
+  @ArchTest static final ArchRule onlyTheRootCommandUsesTheCsiDriver = topFloor("csi");
+  @ArchTest static final ArchRule onlyTheRootCommandUsesTheHostCommands = topFloor("host");
+  @ArchTest static final ArchRule onlyTheRootCommandUsesImportAndExport = topFloor("copy.command");
+
+  @ArchTest
+  static final ArchRule onlyTheCsiDriverUsesGrpc =
+      noClasses()
+          .that()
+          .resideOutsideOfPackage("io.sandrift.deploy.csi..")
+          .should()
+          .dependOnClassesThat()
+          .resideInAPackage("io.grpc..");
+
   @ArchTest
   static final ArchRule protocolsAndPoliciesDoNoIo =
       noClasses()
@@ -329,6 +368,16 @@ class ArchitectureTest {
           .haveSimpleNameEndingWith("Helper")
           .orShould()
           .haveSimpleNameEndingWith("Utils");
+
+  private static ArchRule topFloor(String name) {
+    String floor = "io.sandrift.deploy." + name + "..";
+    return noClasses()
+        .that()
+        .resideOutsideOfPackages(floor, "io.sandrift.deploy")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage(floor);
+  }
 
   /** All classes but these, and those nested in them. */
   private static DescribedPredicate<JavaClass> areNot(String... names) {

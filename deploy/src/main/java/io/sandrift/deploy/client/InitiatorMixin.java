@@ -23,7 +23,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** The options that say how the initiator behaves. */
-final class InitiatorMixin {
+public final class InitiatorMixin {
 
   /** The initiator implementation to use. */
   enum Engine {
@@ -85,7 +85,7 @@ final class InitiatorMixin {
   private CommandSpec spec = CommandSpec.create();
 
   /** Converts the command line's options into the initiator's options. */
-  InitiatorOptions options(int queueDepth) {
+  public InitiatorOptions options(int queueDepth) {
     try {
       InitiatorOptions options = InitiatorOptions.DEFAULT.withQueueDepth(queueDepth);
       if (initiatorName != null) {
@@ -143,7 +143,7 @@ final class InitiatorMixin {
   }
 
   /** Reads a device's URL as the user gave it. */
-  DeviceUrl url(String text) {
+  public DeviceUrl url(String text) {
     try {
       return DeviceUrl.parse(text);
     } catch (IllegalArgumentException e) {
@@ -152,7 +152,7 @@ final class InitiatorMixin {
   }
 
   /** Whether the user specified a login identity, or an engine that can't authenticate. */
-  boolean isSomebody() {
+  public boolean isSomebody() {
     return initiatorName != null
         || chapUser != null
         || targetChapUser != null
@@ -164,7 +164,7 @@ final class InitiatorMixin {
    *
    * @throws CommandFailure if no portal accepts the login
    */
-  BlockDevice open(Initiator initiator, DeviceUrl url, Supplier<InitiatorOptions> atLogin) {
+  public BlockDevice open(Initiator initiator, DeviceUrl url, Supplier<InitiatorOptions> atLogin) {
     try {
       return initiator.open(url, atLogin);
     } catch (IOException e) {
@@ -173,7 +173,7 @@ final class InitiatorMixin {
   }
 
   /** Opens a device with the engine of the user's choice. */
-  BlockDevice open(Initiator initiator, DeviceUrl url, InitiatorOptions options) {
+  public BlockDevice open(Initiator initiator, DeviceUrl url, InitiatorOptions options) {
     try {
       return engine == Engine.jscsi
           ? JscsiBlockDevice.open(initiator, url, options)

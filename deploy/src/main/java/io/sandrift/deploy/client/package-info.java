@@ -1,6 +1,5 @@
 /**
- * {@code sandrift client}, and {@code sandrift volume import} and {@code export}: the initiator as
- * a program.
+ * {@code sandrift client}: the initiator as a program.
  *
  * <p>Called from the root command, on the main thread. This package is not in the client module,
  * because it shares sizes, tables and exit codes with the volume commands, and the client module

@@ -1,12 +1,12 @@
 package io.sandrift.deploy.csi;
 
 import io.sandrift.deploy.csi.node.NodeService;
-import io.sandrift.deploy.csi.node.OpenIscsi;
 import io.sandrift.deploy.csi.node.Registration;
 import io.sandrift.deploy.csi.wire.Endpoint;
 import io.sandrift.deploy.csi.wire.Identity;
 import io.sandrift.deploy.linux.Host;
 import io.sandrift.deploy.linux.LocalHost;
+import io.sandrift.deploy.linux.OpenIscsi;
 import io.sandrift.load.task.Worker;
 import io.sandrift.volume.cli.StopSignal;
 import java.nio.file.Path;

@@ -2,9 +2,9 @@ package io.sandrift.deploy.host;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sandrift.deploy.csi.node.Disks;
-import io.sandrift.deploy.csi.wire.Login;
-import io.sandrift.deploy.csi.wire.Refusal;
+import io.sandrift.deploy.linux.Disks;
+import io.sandrift.deploy.linux.HostFailure;
+import io.sandrift.deploy.linux.Login;
 import io.sandrift.load.json.Json;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.CommandFailure;
@@ -84,12 +84,12 @@ final class AttachCommand extends HostVolumeCommand {
       Attachment attachment = allow(volume, cluster, earlier);
       try {
         print(volume, attachment, use(volume, attachment, point), point);
-      } catch (Refusal refusal) {
+      } catch (HostFailure failure) {
         throw new CommandFailure(
             ExitCode.FAILURE,
             "%s. The volume stays reserved for this host: repeat the command, or run 'sandrift host detach %s'"
-                .formatted(refusal.getMessage(), volume.name),
-            refusal);
+                .formatted(failure.getMessage(), volume.name),
+            failure);
       }
     }
   }

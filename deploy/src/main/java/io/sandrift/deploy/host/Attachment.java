@@ -1,6 +1,6 @@
 package io.sandrift.deploy.host;
 
-import io.sandrift.deploy.csi.wire.Login;
+import io.sandrift.deploy.linux.Login;
 import io.sandrift.server.node.member.Secrets;
 import java.util.Locale;
 import java.util.Objects;

@@ -1,9 +1,9 @@
 package io.sandrift.deploy.host;
 
-import io.sandrift.deploy.csi.node.Disks;
-import io.sandrift.deploy.csi.node.OpenIscsi;
+import io.sandrift.deploy.linux.Disks;
 import io.sandrift.deploy.linux.Host;
 import io.sandrift.deploy.linux.LocalHost;
+import io.sandrift.deploy.linux.OpenIscsi;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Function;

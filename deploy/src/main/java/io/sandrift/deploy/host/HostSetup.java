@@ -1,10 +1,10 @@
 package io.sandrift.deploy.host;
 
-import io.sandrift.deploy.csi.node.Disks;
-import io.sandrift.deploy.csi.node.OpenIscsi;
-import io.sandrift.deploy.csi.wire.Names;
-import io.sandrift.deploy.csi.wire.Refusal;
+import io.sandrift.deploy.linux.Disks;
 import io.sandrift.deploy.linux.Host;
+import io.sandrift.deploy.linux.HostFailure;
+import io.sandrift.deploy.linux.OpenIscsi;
+import io.sandrift.deploy.linux.ShortHash;
 import io.sandrift.volume.files.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -50,7 +50,7 @@ final class HostSetup {
 
   /** Hypervisors give a clone a new UUID, even if its disk is copied as it is. */
   String machine() {
-    return Names.hash(
+    return ShortHash.of(
         host.read(root.resolve("etc/machine-id").toString()).orElse("")
             + host.read("/sys/class/dmi/id/product_uuid").orElse("").toLowerCase(Locale.ROOT));
   }
@@ -72,16 +72,16 @@ final class HostSetup {
   void requirePrograms(boolean isMultipath, String format) {
     OpenIscsi iscsi = new OpenIscsi(host);
     if (iscsi.problem().isPresent()) {
-      throw Refusal.precondition(
+      throw HostFailure.permanent(
           "iscsiadm can't be run; install open-iscsi (Red Hat: iscsi-initiator-utils)");
     }
     if (isMultipath && !iscsi.hasMultipath()) {
-      throw Refusal.precondition(
+      throw HostFailure.permanent(
           "the volume is multipath, and multipathd doesn't run; install multipath-tools (Red Hat: device-mapper-multipath), and start it");
     }
     if (!format.isEmpty()
         && host.run(LIMIT, List.of("env", "mkfs." + format, "-V")).exitCode() != 0) {
-      throw Refusal.precondition(
+      throw HostFailure.permanent(
           "mkfs."
               + format
               + " can't be run; install "

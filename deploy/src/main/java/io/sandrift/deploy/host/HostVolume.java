@@ -1,16 +1,15 @@
 package io.sandrift.deploy.host;
 
-import io.sandrift.deploy.csi.node.Disks;
-import io.sandrift.deploy.csi.node.FileSystems;
-import io.sandrift.deploy.csi.node.Mounts;
-import io.sandrift.deploy.csi.node.OpenIscsi;
-import io.sandrift.deploy.csi.node.TargetQueries;
-import io.sandrift.deploy.csi.wire.Login;
-import io.sandrift.deploy.csi.wire.Names;
-import io.sandrift.deploy.csi.wire.Refusal;
-import io.sandrift.deploy.csi.wire.VolumeUse;
 import io.sandrift.deploy.devices.DeviceUsers;
+import io.sandrift.deploy.linux.Disks;
+import io.sandrift.deploy.linux.FileSystems;
 import io.sandrift.deploy.linux.Host;
+import io.sandrift.deploy.linux.HostFailure;
+import io.sandrift.deploy.linux.Login;
+import io.sandrift.deploy.linux.Mounts;
+import io.sandrift.deploy.linux.OpenIscsi;
+import io.sandrift.deploy.linux.ShortHash;
+import io.sandrift.deploy.linux.TargetQueries;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
 import java.io.IOException;
@@ -53,7 +52,7 @@ final class HostVolume {
     this.disks = disks;
     this.mounts = new Mounts(host);
     this.fileSystems = new FileSystems(host, state + "/formatting", ADVICE);
-    this.key = "sandrift-host-" + Names.hash(name);
+    this.key = "sandrift-host-" + ShortHash.of(name);
   }
 
   boolean isOfAnotherMachine(Attachment attachment) {
@@ -132,7 +131,7 @@ final class HostVolume {
       // A person may have used the device since a mkfs was interrupted, so none is ever resumed.
       fileSystems.forget(key);
       if (format.isEmpty() && fileSystems.probe(disk).isEmpty()) {
-        throw Refusal.precondition(
+        throw HostFailure.permanent(
             "volume '"
                 + name
                 + "' shows no file system; if it is new, add --format ext4 or --format xfs");
@@ -143,19 +142,15 @@ final class HostVolume {
       protect(point, true);
       try {
         fileSystems.mount(
-            disk,
-            login,
-            attachment.secret(),
-            new VolumeUse(false, format, flags, false, false, false),
-            point);
-      } catch (Refusal refusal) {
+            disk, login, attachment.secret(), new FileSystems.Wish(format, flags, false), point);
+      } catch (HostFailure failure) {
         protect(point, false);
-        throw refusal;
+        throw failure;
       }
     }
     return mountOf(disk, point)
         .orElseThrow(
-            () -> Refusal.unavailable(point + " was unmounted at once; see 'journalctl -e'"))
+            () -> HostFailure.temporary(point + " was unmounted at once; see 'journalctl -e'"))
         .type();
   }
 
@@ -180,7 +175,7 @@ final class HostVolume {
         !point.isEmpty() && mounts.at(point).filter(mount -> isOursOrDead(mount, disk)).isPresent();
     if (disk.isPresent() && !disk.get().isUp()) {
       if (!isForced && !isFenced(disk.get())) {
-        throw Refusal.unavailable(
+        throw HostFailure.temporary(
             "no server serves volume '"
                 + name
                 + "' to this host, so writes may still wait; repeat when one does, or drop them with --force");
@@ -210,7 +205,7 @@ final class HostVolume {
     String device = "/sys/dev/block/" + mount.number();
     boolean isMapWithoutPaths =
         host.read(device + "/dm/name").isPresent() && host.list(device + "/slaves").isEmpty();
-    return VolumeUse.FILE_SYSTEMS.contains(mount.type())
+    return FileSystems.TYPES.contains(mount.type())
         && (host.list(device).isEmpty() || isMapWithoutPaths);
   }
 

@@ -1,6 +1,6 @@
 package io.sandrift.deploy.host;
 
-import io.sandrift.deploy.csi.wire.Refusal;
+import io.sandrift.deploy.linux.HostFailure;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
@@ -38,7 +38,7 @@ abstract class HostVolumeCommand implements Runnable {
           ExitCode.DENIED,
           "only root may use " + e.getFile() + "; repeat the command with sudo -E",
           e);
-    } catch (IOException | Refusal e) {
+    } catch (IOException | HostFailure e) {
       throw new CommandFailure(ExitCode.FAILURE, String.valueOf(e.getMessage()), e);
     }
   }

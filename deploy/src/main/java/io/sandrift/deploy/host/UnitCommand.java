@@ -1,6 +1,6 @@
 package io.sandrift.deploy.host;
 
-import io.sandrift.deploy.csi.wire.Refusal;
+import io.sandrift.deploy.linux.HostFailure;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
 import java.io.Closeable;
@@ -79,15 +79,15 @@ final class UnitCommand extends HostVolumeCommand {
     try (lock) {
       volume.logIn(volume.file.require());
       return true;
-    } catch (Refusal refusal) {
+    } catch (HostFailure failure) {
       if (volume.isFenced(volume.file.require())) {
         throw new CommandFailure(
             ExitCode.DENIED,
             "volume '%s' was taken from this host; run 'sandrift host detach %s'"
                 .formatted(volume.name, volume.name),
-            refusal);
+            failure);
       }
-      LOG.warn("The login to {} is tried again: {}", volume.name, refusal.getMessage());
+      LOG.warn("The login to {} is tried again: {}", volume.name, failure.getMessage());
       return false;
     }
   }

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The machine whose disks and mounts the driver manages. All access to it goes through here.
- * Failures are {@link HostFailure}s.
+ * The machine whose disks and mounts are managed. All access to it goes through here. Failures are
+ * {@link HostFailure}s.
  */
 public interface Host {
 
@@ -35,7 +35,7 @@ public interface Host {
     }
   }
 
-  /** Runs a program of the driver's image, and gives it up after the limit. */
+  /** Runs a program, in a container one of its image, and gives it up after the limit. */
   Result run(Duration limit, List<String> command);
 
   /** Runs the machine's own client of one of its daemons, where that daemon runs. */

@@ -1,5 +1,6 @@
 /**
- * Drives a Linux machine through its own programs and files.
+ * Drives a Linux machine through its own programs and files: iSCSI sessions, multipath maps, file
+ * systems and mounts.
  *
  * <p>The CSI driver, {@code sandrift host} and the commands for disks call it, on their own
  * threads. It knows nothing of Kubernetes or the cluster.

@@ -8,7 +8,8 @@ import io.sandrift.client.DeviceUrl;
 import io.sandrift.client.Initiator;
 import io.sandrift.client.InitiatorOptions;
 import io.sandrift.deploy.csi.wire.ChapKey;
-import io.sandrift.deploy.csi.wire.Login;
+import io.sandrift.deploy.csi.wire.PublishContext;
+import io.sandrift.deploy.linux.Login;
 import io.sandrift.iscsi.text.IscsiName;
 import io.sandrift.load.json.Json;
 import java.io.IOException;
@@ -64,7 +65,9 @@ final class CsiCluster implements AutoCloseable {
 
   /** Attaches a volume, writes to it, and detaches it. */
   void write(String volume, long offset, int bytes) throws IOException {
-    Login login = Login.of(controller.attach(volume, "writer", CsiClient.block(CsiClient.WRITER)));
+    Login login =
+        PublishContext.login(
+            controller.attach(volume, "writer", CsiClient.block(CsiClient.WRITER)));
     String user = login.chapUser() + "%" + new ChapKey(KEY).secret(volume, "writer");
     try (Initiator initiator =
             new Initiator(

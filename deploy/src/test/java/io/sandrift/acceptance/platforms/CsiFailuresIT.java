@@ -8,13 +8,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.Status.Code;
-import io.sandrift.deploy.csi.node.Disks;
 import io.sandrift.deploy.csi.node.NodeService;
 import io.sandrift.deploy.csi.proto.Csi;
 import io.sandrift.deploy.csi.wire.Calls;
 import io.sandrift.deploy.csi.wire.Endpoint;
-import io.sandrift.deploy.csi.wire.Login;
+import io.sandrift.deploy.csi.wire.PublishContext;
+import io.sandrift.deploy.linux.Disks;
 import io.sandrift.deploy.linux.LocalHost;
+import io.sandrift.deploy.linux.Login;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -139,7 +140,7 @@ class CsiFailuresIT {
 
   private static String attached(String name, String... morePortals) {
     String id = controller.create(claim(name, MIB, block(WRITER)));
-    Login login = Login.of(controller.attach(id, "worker", block(WRITER)));
+    Login login = PublishContext.login(controller.attach(id, "worker", block(WRITER)));
     List<String> portals = Stream.concat(Stream.of(morePortals), login.portals().stream()).toList();
     DISK.disk =
         new Disks.Disk(Disks.keyOf(id), login.initiator(), login.target(), portals, "", false);

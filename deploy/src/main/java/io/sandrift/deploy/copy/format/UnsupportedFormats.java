@@ -15,7 +15,7 @@ public final class UnsupportedFormats {
       List.of(
           new Format(
               first -> first.hasText(257, "ustar"),
-              "a tar archive, as an OVA is too; take the disk or the backup out with 'tar -xf FILE'"),
+              "a tar archive, as an OVA is too; take the disk or the export out with 'tar -xf FILE'"),
           new Format(
               first -> first.hasHex(0, "504b0304"), "a zip archive; unpack it with 'unzip FILE'"),
           new Format(

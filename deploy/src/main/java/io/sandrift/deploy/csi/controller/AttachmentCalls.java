@@ -6,9 +6,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.deploy.csi.proto.Csi;
 import io.sandrift.deploy.csi.wire.ChapKey;
 import io.sandrift.deploy.csi.wire.Identity;
-import io.sandrift.deploy.csi.wire.Login;
+import io.sandrift.deploy.csi.wire.PublishContext;
 import io.sandrift.deploy.csi.wire.Refusal;
 import io.sandrift.deploy.csi.wire.VolumeUse;
+import io.sandrift.deploy.linux.Login;
 import io.sandrift.load.json.Json;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -51,7 +52,7 @@ public final class AttachmentCalls {
             .put("readOnly", use.isReadOnly() || request.getReadonly());
     key.ifPresent(known -> body.put("secret", known.secret(volume, host)));
     return Csi.PublishVolumeResponse.newBuilder()
-        .putAllPublishContext(Login.of(cluster.put(path(volume, host), body)).context())
+        .putAllPublishContext(PublishContext.of(Login.of(cluster.put(path(volume, host), body))))
         .build();
   }
 

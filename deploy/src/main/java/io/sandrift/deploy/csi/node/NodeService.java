@@ -1,15 +1,22 @@
 package io.sandrift.deploy.csi.node;
 
-import io.sandrift.deploy.csi.node.TargetQueries.Admission;
 import io.sandrift.deploy.csi.proto.Csi;
 import io.sandrift.deploy.csi.wire.Calls;
 import io.sandrift.deploy.csi.wire.ChapKey;
 import io.sandrift.deploy.csi.wire.Endpoint;
 import io.sandrift.deploy.csi.wire.Identity;
-import io.sandrift.deploy.csi.wire.Login;
+import io.sandrift.deploy.csi.wire.PublishContext;
 import io.sandrift.deploy.csi.wire.Refusal;
 import io.sandrift.deploy.csi.wire.VolumeUse;
+import io.sandrift.deploy.linux.Disks;
+import io.sandrift.deploy.linux.FileSystems;
 import io.sandrift.deploy.linux.Host;
+import io.sandrift.deploy.linux.HostFailure;
+import io.sandrift.deploy.linux.Login;
+import io.sandrift.deploy.linux.Mounts;
+import io.sandrift.deploy.linux.TargetQueries;
+import io.sandrift.deploy.linux.TargetQueries.Admission;
+import io.sandrift.deploy.linux.Waiting;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -35,7 +42,7 @@ public final class NodeService {
   private static final int SECTOR_BYTES = 512;
 
   /** The mark of an unfinished mkfs is lost with its node, and other nodes see only data. */
-  static final FileSystems.Advice ADVICE =
+  private static final FileSystems.Advice ADVICE =
       new FileSystems.Advice(
           "if the claim was made empty (no dataSource, no existing volume) and no pod has ever used it, its first formatting was interrupted: delete the claim, and make it anew. Otherwise look at it with volumeMode Block, or restore a snapshot",
           "use a class with that fstype, or volumeMode Block",
@@ -96,7 +103,7 @@ public final class NodeService {
               == Admission.NO_TARGET) {
             roundsWithoutTarget.put(disk.key(), rounds);
           }
-        } catch (Refusal refusal) {
+        } catch (Refusal | HostFailure refusal) {
           roundsWithoutTarget.put(disk.key(), rounds - 1);
           LOG.info(
               "The session to {} is looked at again later: {}",
@@ -132,7 +139,7 @@ public final class NodeService {
     String diskKey = keyOf(request.getVolumeId());
     String point = path(request.getStagingTargetPath(), "staging path");
     VolumeUse use = VolumeUse.of(request.getVolumeCapability());
-    Login login = Login.of(request.getPublishContextMap());
+    Login login = PublishContext.login(request.getPublishContextMap());
     String secret = secret(request.getVolumeId(), login);
     // The cache and mount of an earlier attachment are out of date.
     disks
@@ -158,7 +165,12 @@ public final class NodeService {
     } else {
       if (mounts.at(point).filter(mount -> mounts.shows(mount, disk)).isEmpty()) {
         mounts.unmount(point);
-        fileSystems.mount(disk, login, secret, use, point);
+        fileSystems.mount(
+            disk,
+            login,
+            secret,
+            new FileSystems.Wish(use.fileSystem(), use.mountFlags(), use.isReadOnly()),
+            point);
       }
       // A clone may be larger than its origin.
       fileSystems.grow(disk, staged(disk, point));

@@ -1,6 +1,6 @@
 /**
- * Logs a Kubernetes node in to volumes, and formats and mounts them. Reads its state from the
- * kernel. {@code sandrift host} takes the same steps on other Linux hosts.
+ * Answers kubelet's calls on a Kubernetes node, by the steps of {@code linux}. Reads its state from
+ * the kernel.
  */
 @NullMarked
 package io.sandrift.deploy.csi.node;

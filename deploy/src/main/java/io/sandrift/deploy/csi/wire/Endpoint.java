@@ -15,6 +15,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerDomainSocketChannel;
 import io.netty.channel.unix.DomainSocketAddress;
+import io.sandrift.deploy.linux.HostFailure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -155,18 +156,24 @@ public final class Endpoint implements AutoCloseable {
     try {
       work.run();
       out.onCompleted();
+    } catch (HostFailure failure) {
+      refuse(call, out, Refusal.of(failure));
     } catch (Refusal refusal) {
-      LOG.info(
-          "{} is refused with {}: {}",
-          call.getBareMethodName(),
-          refusal.code(),
-          refusal.getMessage());
-      out.onError(
-          refusal.code().toStatus().withDescription(refusal.getMessage()).asRuntimeException());
+      refuse(call, out, refusal);
     } catch (RuntimeException e) {
       LOG.error("{} has failed", call.getBareMethodName(), e);
       out.onError(
           Status.INTERNAL.withDescription(e + "; the driver's log has more").asRuntimeException());
     }
+  }
+
+  private static void refuse(MethodDescriptor<?, ?> call, StreamObserver<?> out, Refusal refusal) {
+    LOG.info(
+        "{} is refused with {}: {}",
+        call.getBareMethodName(),
+        refusal.code(),
+        refusal.getMessage());
+    out.onError(
+        refusal.code().toStatus().withDescription(refusal.getMessage()).asRuntimeException());
   }
 }

@@ -1,9 +1,6 @@
 package io.sandrift.deploy.csi.wire;
 
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
+import io.sandrift.deploy.linux.ShortHash;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
@@ -12,7 +9,6 @@ public final class Names {
 
   private static final Pattern FORM = Pattern.compile("[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?");
   private static final int MOST_CHARACTERS = 63;
-  private static final int HASH_BYTES = 10;
 
   private Names() {}
 
@@ -28,7 +24,7 @@ public final class Names {
     }
     String readable =
         prefix + name.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "-").replaceAll("^-", "");
-    String hash = hash(name);
+    String hash = ShortHash.of(name);
     return readable.isEmpty()
         ? hash
         : readable.substring(0, Math.min(readable.length(), MOST_CHARACTERS - hash.length() - 1))
@@ -39,17 +35,5 @@ public final class Names {
   /** Takes the mark of a deleted volume out of a name: {@code db~1a2b3c4d:s} was {@code db:s}. */
   public static String beforeDeletion(String name) {
     return name.replaceFirst("~[0-9a-f]{8}", "");
-  }
-
-  public static String hash(String name) {
-    try {
-      return HexFormat.of()
-          .formatHex(
-              MessageDigest.getInstance("SHA-256").digest(name.getBytes(StandardCharsets.UTF_8)),
-              0,
-              HASH_BYTES);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
-    }
   }
 }

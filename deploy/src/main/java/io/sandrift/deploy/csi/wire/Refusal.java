@@ -1,6 +1,7 @@
 package io.sandrift.deploy.csi.wire;
 
 import io.grpc.Status;
+import io.sandrift.deploy.linux.HostFailure;
 
 /** A call fails. Users read the message in the events of their claim or pod. */
 public final class Refusal extends RuntimeException {
@@ -37,6 +38,11 @@ public final class Refusal extends RuntimeException {
   /** A repeat may succeed. */
   public static Refusal unavailable(String message) {
     return new Refusal(Status.Code.UNAVAILABLE, message);
+  }
+
+  static Refusal of(HostFailure failure) {
+    String message = String.valueOf(failure.getMessage());
+    return failure.isTemporary() ? unavailable(message) : precondition(message);
   }
 
   /** Returns a field of a request, unless it is empty. */

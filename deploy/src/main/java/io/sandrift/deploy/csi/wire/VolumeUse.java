@@ -1,9 +1,9 @@
 package io.sandrift.deploy.csi.wire;
 
 import io.sandrift.deploy.csi.proto.Csi;
+import io.sandrift.deploy.linux.FileSystems;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 
 /**
  * How a workload wants to use a volume.
@@ -19,8 +19,6 @@ public record VolumeUse(
     boolean isShared,
     boolean isForOnePod,
     boolean isReadOnly) {
-
-  public static final Set<String> FILE_SYSTEMS = Set.of("ext4", "xfs");
 
   private static final int SINGLE_NODE_READER = 2;
   private static final int MULTI_NODE_READER = 3;
@@ -48,14 +46,9 @@ public record VolumeUse(
       throw Refusal.invalid(
           "ext4 and XFS break if several nodes mount them and one writes; use ReadWriteOnce, ReadOnlyMany, or volumeMode Block");
     }
-    if (!use.fileSystem.isEmpty() && !FILE_SYSTEMS.contains(use.fileSystem)) {
+    if (!use.fileSystem.isEmpty() && !FileSystems.TYPES.contains(use.fileSystem)) {
       throw Refusal.invalid("file system '" + use.fileSystem + "' is neither ext4 nor xfs");
     }
     return use;
-  }
-
-  /** One entry of a class's mountOptions may hold several flags, such as {@code ro,noload}. */
-  public boolean hasMountFlag(String flag) {
-    return List.of(String.join(",", mountFlags).split(",")).contains(flag);
   }
 }

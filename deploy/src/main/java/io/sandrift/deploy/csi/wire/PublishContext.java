@@ -1,0 +1,47 @@
+package io.sandrift.deploy.csi.wire;
+
+import io.sandrift.deploy.linux.Login;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+
+/** Carries a {@link Login} to a node. Anyone in the Kubernetes cluster may read it. */
+public final class PublishContext {
+
+  private PublishContext() {}
+
+  public static Map<String, String> of(Login login) {
+    return Map.of(
+        "initiator",
+        login.initiator(),
+        "target",
+        login.target(),
+        "wwid",
+        login.wwid(),
+        "portals",
+        String.join(",", login.portals()),
+        "multipath",
+        Boolean.toString(login.multipath()),
+        "readOnly",
+        Boolean.toString(login.readOnly()),
+        "chapUser",
+        login.chapUser());
+  }
+
+  public static Login login(Map<String, String> context) {
+    UnaryOperator<String> field =
+        name -> Refusal.require(context.getOrDefault(name, ""), name + " in its publish context");
+    try {
+      return new Login(
+          field.apply("initiator"),
+          field.apply("target"),
+          field.apply("wwid"),
+          List.of(field.apply("portals").split(",")),
+          Boolean.parseBoolean(field.apply("multipath")),
+          Boolean.parseBoolean(field.apply("readOnly")),
+          context.getOrDefault("chapUser", ""));
+    } catch (IllegalArgumentException e) {
+      throw Refusal.invalid("the publish context is not one of this driver");
+    }
+  }
+}

@@ -1,0 +1,53 @@
+package io.sandrift.deploy.linux;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * What a host logs in with, except its secret.
+ *
+ * @param portals in the order in which they are tried
+ * @param chapUser empty without CHAP
+ */
+public record Login(
+    String initiator,
+    String target,
+    String wwid,
+    List<String> portals,
+    boolean multipath,
+    boolean readOnly,
+    String chapUser) {
+
+  private static final Pattern WORD = Pattern.compile("([\\w\\[][\\w.:\\[\\]-]*)?");
+
+  /** These words become arguments of commands. */
+  public Login {
+    portals = List.copyOf(portals);
+    if (!Stream.concat(Stream.of(initiator, target, wwid, chapUser), portals.stream())
+        .allMatch(WORD.asMatchPredicate())) {
+      throw new IllegalArgumentException("a name or portal of the attachment has odd characters");
+    }
+  }
+
+  /**
+   * Reads the API's answer. Paths of a multipath volume need their own servers; a single path
+   * follows the group portal.
+   */
+  public static Login of(JsonNode attachment) {
+    boolean multipath = attachment.path("multipath").asBoolean();
+    JsonNode group = attachment.path("groupPortals");
+    return new Login(
+        attachment.path("initiator").asText(),
+        attachment.path("target").asText(),
+        attachment.path("wwid").asText(),
+        (multipath || group.isEmpty() ? attachment.path("portals") : group)
+            .valueStream()
+            .map(JsonNode::asText)
+            .toList(),
+        multipath,
+        attachment.path("readOnly").asBoolean(),
+        attachment.path("chapUser").asText());
+  }
+}

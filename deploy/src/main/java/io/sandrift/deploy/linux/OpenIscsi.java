@@ -1,0 +1,379 @@
+package io.sandrift.deploy.linux;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Disks by the kernel's initiator, through the node's own iscsiadm and multipathd. Each volume has
+ * an iface of its own, which carries its attachment's initiator name. Nothing is discovered, and
+ * nothing logs in at boot.
+ */
+public final class OpenIscsi implements Disks {
+
+  public static final int MOST_PATHS = 4;
+
+  private static final Logger LOG = LoggerFactory.getLogger(OpenIscsi.class);
+  private static final Duration LIMIT = Duration.ofSeconds(45);
+  private static final int LEAST_RECOVERY_SECONDS = 15;
+  private static final int NO_SUCH_RECORD = 21;
+
+  /** Without multipath, I/O waits for the cluster instead of failing. A fence ends the wait. */
+  private static final String RECONNECT_SECONDS = "86400";
+
+  private final Host host;
+  private final IscsiSessions sessions;
+  private final List<Path> recordDirectories;
+
+  public OpenIscsi(Host host) {
+    this(host, List.of());
+  }
+
+  /**
+   * @param recordDirectories where open-iscsi may keep its node records. Secrets are written
+   *     straight into these, since all users can read iscsiadm's arguments.
+   */
+  public OpenIscsi(Host host, List<Path> recordDirectories) {
+    this.recordDirectories = List.copyOf(recordDirectories);
+    this.host = host;
+    this.sessions = new IscsiSessions(host);
+  }
+
+  /** Returns what the node lacks for using volumes. */
+  public Optional<String> problem() {
+    Host.Result version = iscsiadm("--version");
+    return version.exitCode() == 0 ? Optional.empty() : Optional.of(version.errors().strip());
+  }
+
+  public boolean hasMultipath() {
+    return multipathd("show", "daemon").exitCode() == 0;
+  }
+
+  @Override
+  public Disk connect(String key, Login login, String secret) {
+    boolean usesMap = login.multipath() && hasMultipath();
+    if (login.multipath() && !usesMap) {
+      throw HostFailure.permanent(
+          "the volume is multipath, and multipathd doesn't run on this node; start it, or use a class without multipath");
+    }
+    boolean isNew = of(key).isEmpty();
+    if (isNew) {
+      removeFormerMap(login);
+    }
+    logIn(key, login, secret, usesMap ? MOST_PATHS : 1);
+    Waiting.until(
+        "the disk of " + login.target() + " to appear",
+        () ->
+            of(key).stream()
+                .noneMatch(session -> session.isUp() && sessions.wwid(session.device()).isEmpty()));
+    requireExpectedDisk(key, login, isNew);
+    if (usesMap) {
+      Waiting.until("multipathd to make a map of " + login.wwid(), () -> addToMap(of(key)));
+    }
+    if (of(key).stream()
+        .anyMatch(session -> sessions.recoverySeconds(session) < LEAST_RECOVERY_SECONDS)) {
+      // A repeated call may find the disk mounted.
+      if (isNew) {
+        disconnect(key);
+      }
+      throw HostFailure.permanent(
+          "multipathd gives up a path after less than "
+              + LEAST_RECOVERY_SECONDS
+              + " s, so a late write could land; add Sandrift's device section from docs/mounting.md to this node's /etc/multipath.conf");
+    }
+    return find(key)
+        .orElseThrow(
+            () -> HostFailure.temporary("the session to " + login.target() + " has ended"));
+  }
+
+  @Override
+  public Optional<Disk> find(String key) {
+    List<IscsiSessions.Session> paths = of(key);
+    return paths.isEmpty() ? Optional.empty() : Optional.of(disk(paths));
+  }
+
+  @Override
+  public List<Disk> all() {
+    return sessions.matching(iface -> iface.matches("sandrift-[0-9a-f]{20}")).stream()
+        .collect(Collectors.groupingBy(IscsiSessions.Session::iface))
+        .values()
+        .stream()
+        .map(this::disk)
+        .toList();
+  }
+
+  @Override
+  public void rescan(Disk disk) {
+    List<IscsiSessions.Session> paths = of(disk.key());
+    paths.forEach(
+        path ->
+            iscsiadm("-m", "session", "-r", path.number(), "--rescan")
+                .require("rescan " + disk.target()));
+    map(paths)
+        .ifPresent(
+            map -> multipathd("resize", "map", map).require("resize the multipath map " + map));
+  }
+
+  /**
+   * Whenever multipathd takes a path out of a map, it turns the map's queueing on again. So the
+   * paths leave the map first. The sessions end last, because a repeated call finds the map by
+   * them.
+   */
+  @Override
+  public void cutOff(Disk disk) {
+    List<IscsiSessions.Session> paths = of(disk.key());
+    Waiting.until(
+        "multipathd to release the paths of " + disk.target(), () -> removeFromMap(paths));
+    Waiting.until(
+        "multipathd to fail the I/O of " + disk.target(),
+        () -> mapByWwid(paths).map(this::abandon).orElse(true));
+    paths.forEach(this::logOut);
+  }
+
+  @Override
+  public void disconnect(String key) {
+    List<IscsiSessions.Session> paths = of(key);
+    find(key)
+        .filter(disk -> !disk.device().isEmpty())
+        .ifPresent(disk -> host.run("blockdev", "--flushbufs", disk.path()));
+    map(paths)
+        .ifPresent(
+            map -> {
+              multipathd("disablequeueing", "map", map);
+              multipathd("del", "map", map).require("remove the multipath map " + map);
+            });
+    paths.forEach(this::logOut);
+    if (iscsiadm("-m", "iface")
+        .require("list the iSCSI ifaces")
+        .lines()
+        .anyMatch(line -> line.startsWith(key + " "))) {
+      tolerant(
+          iscsiadm("-m", "node", "-I", key, "-o", "delete"), "remove the node records of " + key);
+      iscsiadm("-m", "iface", "-I", key, "-o", "delete").require("remove the iSCSI iface " + key);
+    }
+  }
+
+  /** Ends the paths that show another disk. A repeated call may find the others mounted. */
+  private void requireExpectedDisk(String key, Login login, boolean isNew) {
+    List<IscsiSessions.Session> wrong =
+        of(key).stream()
+            .filter(path -> path.isUp() && !sessions.wwid(path.device()).equals(login.wwid()))
+            .toList();
+    if (wrong.isEmpty()) {
+      return;
+    }
+    String shown = sessions.wwid(wrong.get(0).device());
+    if (isNew) {
+      disconnect(key);
+    } else {
+      wrong.forEach(this::logOut);
+    }
+    throw HostFailure.permanent(
+        "target %s shows the disk %s, and not %s; check that its portal belongs to this cluster"
+            .formatted(login.target(), shown, login.wwid()));
+  }
+
+  /**
+   * A fenced pod may hold its map open. New paths would join that map, and let the pod write again.
+   */
+  private void removeFormerMap(Login login) {
+    sessions.mapNamed(login.wwid()).ifPresent(map -> multipathd("del", "map", map));
+    if (sessions.mapNamed(login.wwid()).isPresent()) {
+      throw HostFailure.permanent(
+          "an earlier pod still holds the multipath map of "
+              + login.wwid()
+              + "; the volume is mounted when that pod is gone");
+    }
+  }
+
+  /**
+   * Returns whether all connected paths are in a map. Debian's multipathd takes only disks that it
+   * was told of.
+   */
+  private boolean addToMap(List<IscsiSessions.Session> paths) {
+    List<String> outside =
+        paths.stream()
+            .filter(path -> path.isUp() && sessions.mapOf(path.device()).isEmpty())
+            .map(IscsiSessions.Session::device)
+            .toList();
+    for (String device : outside) {
+      besideMultipathd("multipath", "-a", "/dev/" + device);
+      multipathd("add", "path", device);
+    }
+    return outside.isEmpty() && map(paths).isPresent();
+  }
+
+  /** Returns whether no path is in a map. */
+  private boolean removeFromMap(List<IscsiSessions.Session> paths) {
+    paths.stream()
+        .filter(path -> sessions.mapOf(path.device()).isPresent())
+        .forEach(path -> multipathd("del", "path", path.device()));
+    return map(paths).isEmpty();
+  }
+
+  /** Returns whether the map's I/O fails from now on, and the map goes with its last user. */
+  private boolean abandon(String map) {
+    return multipathd("disablequeueing", "map", map).exitCode() == 0
+        && besideMultipathd("dmsetup", "remove", "--deferred", map).exitCode() == 0;
+  }
+
+  private Optional<String> mapByWwid(List<IscsiSessions.Session> paths) {
+    return paths.stream()
+        .flatMap(path -> sessions.mapNamed(sessions.wwid(path.device())).stream())
+        .findAny();
+  }
+
+  private void logIn(String key, Login login, String secret, int paths) {
+    List<String> present = of(key).stream().map(IscsiSessions.Session::portal).toList();
+    if (present.isEmpty()) {
+      // An earlier attachment's records would keep the iface's former name.
+      disconnect(key);
+      iscsiadm("-m", "iface", "-I", key, "-o", "new").require("create an iSCSI iface");
+      iscsiadm(
+              "-m",
+              "iface",
+              "-I",
+              key,
+              "-o",
+              "update",
+              "-n",
+              "iface.initiatorname",
+              "-v",
+              login.initiator())
+          .require("name an iSCSI iface");
+    }
+    int count = present.size();
+    Optional<HostFailure> failure = Optional.empty();
+    for (String portal : login.portals()) {
+      if (count < paths && !present.contains(portal)) {
+        try {
+          logIn(
+              List.of("-m", "node", "-T", login.target(), "-p", portal, "-I", key), login, secret);
+          count++;
+        } catch (HostFailure refusal) {
+          LOG.warn("No login at {}: {}", portal, refusal.getMessage());
+          failure = Optional.of(refusal);
+        }
+      }
+    }
+    if (count == 0) {
+      throw failure.orElseGet(() -> HostFailure.permanent("the publish context names no portal"));
+    }
+  }
+
+  private void logIn(List<String> node, Login login, String secret) {
+    List<String> settings = new ArrayList<>(List.of("-o", "update"));
+    BiConsumer<String, String> set =
+        (name, value) -> settings.addAll(List.of("-n", name, "-v", value));
+    set.accept("node.startup", "manual");
+    // A new record inherits these from the node's iscsid.conf, which may be set for other storage.
+    set.accept("node.session.scan", "auto");
+    set.accept("node.session.nr_sessions", "1");
+    set.accept("node.session.auth.username_in", "");
+    set.accept("node.session.auth.password_in", "");
+    set.accept("node.session.initial_login_retry_max", "2");
+    set.accept(
+        "node.session.timeo.replacement_timeout",
+        login.multipath() ? Integer.toString(LEAST_RECOVERY_SECONDS) : RECONNECT_SECONDS);
+    set.accept("node.conn[0].timeo.noop_out_interval", "5");
+    set.accept("node.session.auth.authmethod", secret.isEmpty() ? "None" : "CHAP");
+    if (!secret.isEmpty()) {
+      set.accept("node.session.auth.username", login.chapUser());
+      set.accept(
+          "node.session.auth.password", recordDirectories.isEmpty() ? secret : placeholder(login));
+    }
+    iscsiadm(node, List.of("-o", "new")).require("create the node record of " + login.target());
+    iscsiadm(node, settings).require("set the node record of " + login.target());
+    recordDirectories.stream()
+        .map(directory -> directory.resolve(login.target()))
+        .filter(Files::isDirectory)
+        .forEach(records -> writeSecret(records, login, secret));
+    iscsiadm(node, List.of("--login")).require("log in to " + login.target());
+  }
+
+  private static String placeholder(Login login) {
+    return "secret-of-" + login.chapUser();
+  }
+
+  private static void writeSecret(Path records, Login login, String secret) {
+    try (Stream<Path> files = Files.walk(records)) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        String text = Files.readString(file);
+        if (text.contains(placeholder(login))) {
+          Files.writeString(file, text.replace(placeholder(login), secret));
+        }
+      }
+    } catch (IOException e) {
+      throw HostFailure.temporary("could not write the CHAP secret into " + records + ": " + e);
+    }
+  }
+
+  private void logOut(IscsiSessions.Session session) {
+    tolerant(
+        iscsiadm("-m", "session", "-r", session.number(), "--logout"),
+        "log out of " + session.target());
+  }
+
+  /** A map may also hold a single path, which can't be mounted then. */
+  private Disk disk(List<IscsiSessions.Session> paths) {
+    IscsiSessions.Session first = paths.get(0);
+    String device =
+        paths.stream()
+            .flatMap(path -> sessions.mapOf(path.device()).stream())
+            .findAny()
+            .orElse(first.device());
+    return new Disk(
+        first.iface(),
+        first.initiator(),
+        first.target(),
+        paths.stream().map(IscsiSessions.Session::portal).toList(),
+        device,
+        paths.stream().anyMatch(IscsiSessions.Session::isUp));
+  }
+
+  private Optional<String> map(List<IscsiSessions.Session> paths) {
+    return paths.stream()
+        .flatMap(path -> sessions.mapOf(path.device()).stream())
+        .findAny()
+        .map(sessions::nameOfMap);
+  }
+
+  private List<IscsiSessions.Session> of(String key) {
+    return sessions.matching(key::equals);
+  }
+
+  private static void tolerant(Host.Result result, String action) {
+    if (result.exitCode() != NO_SUCH_RECORD) {
+      result.require(action);
+    }
+  }
+
+  private Host.Result iscsiadm(String... arguments) {
+    return iscsiadm(List.of(), List.of(arguments));
+  }
+
+  private Host.Result iscsiadm(List<String> record, List<String> arguments) {
+    return host.runBeside(
+        "iscsid",
+        LIMIT,
+        Stream.of(List.of("iscsiadm"), record, arguments).flatMap(List::stream).toList());
+  }
+
+  private Host.Result besideMultipathd(String... command) {
+    return host.runBeside("multipathd", LIMIT, List.of(command));
+  }
+
+  private Host.Result multipathd(String... arguments) {
+    return host.runBeside(
+        "multipathd", LIMIT, Stream.concat(Stream.of("multipathd"), Stream.of(arguments)).toList());
+  }
+}

@@ -1,0 +1,33 @@
+package io.sandrift.deploy.linux;
+
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+
+/** Waits for the kernel and its daemons, which work in the background. */
+public final class Waiting {
+
+  private static final Duration LIMIT = Duration.ofSeconds(30);
+  private static final Duration PAUSE = Duration.ofMillis(100);
+
+  private Waiting() {}
+
+  /**
+   * @param what completes "waited for", for the message
+   * @throws HostFailure if the condition doesn't come to hold
+   */
+  public static void until(String what, BooleanSupplier condition) {
+    long end = System.nanoTime() + LIMIT.toNanos();
+    while (!condition.getAsBoolean()) {
+      if (end - System.nanoTime() < 0) {
+        throw HostFailure.temporary(
+            "waited "
+                + LIMIT.toSeconds()
+                + " s for "
+                + what
+                + "; the node's kernel log may say why");
+      }
+      LockSupport.parkNanos(PAUSE.toNanos());
+    }
+  }
+}
