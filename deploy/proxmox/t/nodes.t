@@ -246,6 +246,26 @@ subtest "a fenced multipath disk's waiting I/O fails" => sub {
     ok !node('a')->{is_queueing}, 'its map no longer queues';
 };
 
+subtest 'other storage is spared, even if a discovery has bound it to an iface of version 0.4' => sub {
+    my $disk = allocate(260);
+    activate('a', $disk);
+    my $node = node('a');
+    my ($iface) = $node->names('/etc/iscsi/ifaces', qr/\w.*/x);
+    my ($file, $nas) = ("/etc/iscsi/ifaces/$iface", 'iqn.2004-10.com.example:nas');
+    unlike $node->text($file), qr/transport_name/x, 'discoveries skip a new iface';
+    $node->save($file, "iface.transport_name = tcp\n" . $node->text($file));
+    $node->save("/etc/iscsi/nodes/$nas/portal/$iface", "iface.iscsi_ifacename = $iface");
+    $node->save('/sys/class/iscsi_session/session900/ifacename', $iface);
+    $node->save('/sys/class/iscsi_session/session900/targetname', $nas);
+    local $node->{logins}{900} = { number => 900, device => 'nas', map => q{} };
+    on('a')->activate_storage('san', $scfg);
+    unlike $node->text($file), qr/transport_name/x, 'and an old one, after the update';
+    deactivate('a', $disk);
+    is_deeply [map { $_->{number} } $node->logins], [900], 'only its session stays';
+    ok $node->text("/etc/iscsi/nodes/$nas/portal/$iface") && $node->text($file), 'with its record and iface';
+    $node->remove($file);
+};
+
 refused sub { on('a')->on_add_hook('san', { %$scfg, 'sandrift-adopt' => 0 }, 'sandrift-token' => $ENV{SANDRIFT_TOKEN}) },
     qr/already\ has\ disks/x, "a second Proxmox cluster doesn't take over these disks";
 

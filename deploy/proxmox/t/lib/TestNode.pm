@@ -6,7 +6,7 @@ package TestNode;
 
 use v5.36;
 
-use File::Path qw(remove_tree);
+use File::Path qw(make_path remove_tree);
 use File::Temp qw(tempdir);
 use IPC::Open2 qw(open2);
 use List::Util qw(first);
@@ -17,7 +17,7 @@ sub new ($class, $name) {
     my ($root) = tempdir(CLEANUP => 1) =~ /(.*)/x;
     my $self = $class->SUPER::new($root);
     symlink '/proc', "$root/proc" or die "$!\n";
-    $self->@{qw(name quorum ifaces records logins count)} = ($name, 1, {}, {}, {}, 0);
+    $self->@{qw(name quorum records logins count)} = ($name, 1, {}, {}, 0);
     return $self;
 }
 
@@ -35,7 +35,8 @@ sub logins ($self) {
 # Everything that the plugin has left on this node.
 sub leftovers ($self) {
     return [
-        (map { keys $self->{$_}->%* } qw(ifaces records logins)),
+        (map { keys $self->{$_}->%* } qw(records logins)),
+        $self->names('/etc/iscsi/ifaces', qr/\w.*/x),
         $self->names('/sys/class/block', qr/dm-.*/x),
         $self->names('/dev/sandrift/san', qr/\w.*/x),
         $self->names('/run/sandrift-proxmox', qr/.*secret/x),
@@ -85,14 +86,25 @@ sub _iscsiadm ($self, @words) {
         my $login = $self->{logins}{ $option{'-r'} } or return (21, 'no session');
         return $option{'--logout'} ? $self->_log_out($login) : $self->_scan($login);
     }
-    my $table = $self->{ $option{'-m'} eq 'iface' ? 'ifaces' : 'records' };
-    my $key = join q{ }, map { $_ // () } @option{qw(-I -T -p)};
+    if ($option{'-m'} eq 'iface') {
+        make_path($self->path('/etc/iscsi/ifaces'));
+        return (0, q{});
+    }
+    my ($iface, $target) = @option{qw(-I -T)};
+    return (3, 'no iface') if !$self->text("/etc/iscsi/ifaces/$iface");
+    my $table = $self->{records};
+    my $key = join q{ }, $iface, $target, $option{'-p'} // q{};
+    my $file = "/etc/iscsi/nodes/$target/portal/$iface";
     my $operation = $option{'-o'} // 'login';
     if ($operation eq 'delete') {
         delete $table->@{ grep { index($_, $key) == 0 } keys %$table };
+        $self->remove($file);
         return (0, q{});
     }
-    $table->{$key} = {} if $operation eq 'new';
+    if ($operation eq 'new') {
+        $table->{$key} = {};
+        $self->save($file, "iface.iscsi_ifacename = $iface");
+    }
     my $entry = $table->{$key} or return (21, 'no record');
     $entry->@{ keys %values } = values %values;
     return $operation eq 'login' ? $self->_log_in($entry, @option{qw(-I -T -p)}) : (0, q{});
@@ -109,7 +121,7 @@ sub _log_in ($self, $entry, $iface, $target, $portal) {
         map => q{},
         target => $target,
         portal => $portal,
-        initiator => $self->{ifaces}{$iface}{'iface.initiatorname'},
+        initiator => $self->text("/etc/iscsi/ifaces/$iface") =~ /initiatorname\ =\ (.+)/x ? $1 : q{},
         settings => $entry,
         map { $_ => $entry->{"node.session.auth.$_"} } qw(username password),
     };

@@ -12,6 +12,7 @@ use PVE::Storage::Custom::Sandrift::Activation;
 use PVE::Storage::Custom::Sandrift::Api;
 use PVE::Storage::Custom::Sandrift::Catalog;
 use PVE::Storage::Custom::Sandrift::Host;
+use PVE::Storage::Custom::Sandrift::Records;
 use PVE::Storage::Custom::Sandrift::Stream;
 
 use parent qw(PVE::Storage::Plugin);
@@ -142,7 +143,9 @@ sub on_delete_hook ($class, $storeid, @) {
 
 # The storage
 
-sub activate_storage (@) {
+# Proxmox calls this every few seconds, so an update mends the node without a restart.
+sub activate_storage ($class, @) {
+    PVE::Storage::Custom::Sandrift::Records->new($class->host)->hide_ifaces;
     return 1;
 }
 

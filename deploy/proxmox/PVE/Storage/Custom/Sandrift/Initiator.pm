@@ -8,6 +8,9 @@ use v5.36;
 
 use List::Util qw(all any first pairmap);
 
+use PVE::Storage::Custom::Sandrift::Records;
+
+my $OWN_TARGET = qr/\Aiqn[.]2026-11[.]io[.]sandrift:/x;
 my $SESSIONS = '/sys/class/iscsi_session';
 my $MOST_PATHS = 4;
 my $NO_SUCH_RECORD = 21;
@@ -27,13 +30,14 @@ my $SWITCH_SECONDS = 15;
 my $RELEASE_SECONDS = 2 * $SWITCH_SECONDS;
 
 sub new ($class, $host) {
-    return bless { host => $host }, $class;
+    return bless { host => $host, records => PVE::Storage::Custom::Sandrift::Records->new($host) }, $class;
 }
 
-# Returns the sessions of all ifaces whose names begin so.
+# Returns the sessions of all ifaces whose names begin so. It leaves out those of other storage, which
+# a discovery may have bound to an iface that an earlier version has made.
 sub sessions ($self, $prefix) {
     my $host = $self->{host};
-    return map { $self->_session($_) }
+    return grep { $_->{target} =~ $OWN_TARGET } map { $self->_session($_) }
         grep { index($host->text("$SESSIONS/$_/ifacename"), $prefix) == 0 }
         $host->names($SESSIONS, qr/session\d+/x);
 }
@@ -157,7 +161,14 @@ sub _end_sessions ($self, $iface) {
         my ($code, $output) = $host->run(qw(iscsiadm -m session -r), $path->{number}, '--logout');
         die "can't log out of $path->{target}: $output\n" if $code && $code != $NO_SUCH_RECORD;
     }
-    $host->run(qw(iscsiadm -m), $_, '-I', $iface, qw(-o delete)) for qw(node iface);
+    my $records = $self->{records};
+    $records->hide_ifaces;
+    $host->run(qw(iscsiadm -m node -T), $_, '-I', $iface, qw(-o delete))
+        for grep { $_ =~ $OWN_TARGET } $records->targets_of($iface);
+
+    # Without the iface, iscsiadm can't manage the other storage that is bound to it.
+    my @others = $records->targets_of($iface);
+    $records->delete_iface($iface) if !@others;
     return;
 }
 
@@ -167,17 +178,21 @@ sub _add_sessions ($self, $iface, $login) {
 
         # An earlier attachment's records would keep the iface's former name.
         $self->log_out($iface);
-        my @iface = (qw(iscsiadm -m iface -I), $iface);
-        $self->_must('create an iSCSI iface', @iface, qw(-o new));
-        $self->_must(
-            'name an iSCSI iface',
-            @iface, qw(-o update -n iface.initiatorname -v), $login->{initiator}
-        );
+
+        # On a new node, this creates the directory of the ifaces.
+        $self->{host}->run(qw(iscsiadm -m iface));
     }
+    $self->{records}->write_iface($iface, $login->{initiator});
+    my $node = sub ($portal) {
+        return (qw(iscsiadm -m node -T), $login->{target}, '-p', $portal, '-I', $iface);
+    };
+
+    # A discovery through an earlier version's iface may have replaced these records.
+    $self->{host}->run($node->($_), qw(-o update), _settings($login)) for keys %present;
     my @failures;
     for my $portal (grep { !$present{$_} } $login->{portals}->@*) {
         last if keys %present >= ($login->{multipath} ? $MOST_PATHS : 1);
-        my @node = (qw(iscsiadm -m node -T), $login->{target}, '-p', $portal, '-I', $iface);
+        my @node = $node->($portal);
         $self->_must('create a node record', @node, qw(-o new));
         $self->_must('set a node record', @node, qw(-o update), _settings($login));
         my ($code, $output) = $self->{host}->run(@node, '--login');

@@ -54,13 +54,10 @@ final class NodeCommand implements Runnable {
   @Override
   public void run() {
     Host host = new LocalHost();
+    OpenIscsi disks = new OpenIscsi(host);
     NodeService service =
         new NodeService(
-            node,
-            host,
-            new OpenIscsi(host),
-            String.valueOf(driver.socket().getParent()),
-            driver.chapKey());
+            node, host, disks, String.valueOf(driver.socket().getParent()), driver.chapKey());
     try (StopSignal stop = new StopSignal(DriverOptions.STOP_LIMIT);
         Endpoint endpoint = new Endpoint();
         Endpoint registration = Registration.of(driver.socket());
@@ -71,6 +68,7 @@ final class NodeCommand implements Runnable {
       if (registry != null) {
         DriverOptions.listen(registration, registry.resolve(Identity.DRIVER + "-reg.sock"));
       }
+      worker.execute(disks::mend);
       worker.every(Duration.ZERO, FENCE_CHECK, () -> service.cutOffFenced(endpoint));
       driver.announce(spec.commandLine().getOut(), "node");
       stop.await();

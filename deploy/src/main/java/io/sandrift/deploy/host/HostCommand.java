@@ -5,7 +5,6 @@ import io.sandrift.deploy.linux.Host;
 import io.sandrift.deploy.linux.LocalHost;
 import io.sandrift.deploy.linux.OpenIscsi;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.function.Function;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -24,10 +23,7 @@ public final class HostCommand {
 
   public static CommandLine commandLine() {
     Host host = LocalHost.direct();
-    return commandLine(
-        host,
-        new OpenIscsi(host, List.of(Path.of("/etc/iscsi/nodes"), Path.of("/var/lib/iscsi/nodes"))),
-        Path.of("/"));
+    return commandLine(host, new OpenIscsi(host), Path.of("/"));
   }
 
   /**

@@ -40,6 +40,9 @@ public interface Disks {
    */
   Disk connect(String key, Login login, String secret);
 
+  /** Keeps what earlier versions have left on the machine from disturbing other storage. */
+  default void mend() {}
+
   Optional<Disk> find(String key);
 
   List<Disk> all();

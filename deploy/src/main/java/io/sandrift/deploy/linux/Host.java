@@ -1,6 +1,7 @@
 package io.sandrift.deploy.linux;
 
 import io.sandrift.volume.text.Words;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -40,6 +41,11 @@ public interface Host {
 
   /** Runs the machine's own client of one of its daemons, where that daemon runs. */
   Result runBeside(String daemon, Duration limit, List<String> command);
+
+  /** The directory that is the root for one of the machine's daemons. */
+  default Path rootOf(String daemon) {
+    return Path.of("/");
+  }
 
   /** Returns a file's stripped text; empty if there is no such file. */
   Optional<String> read(String path);

@@ -1,5 +1,6 @@
 package io.sandrift.deploy.linux;
 
+import io.sandrift.volume.catalog.VolumeName;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -30,9 +31,16 @@ final class IscsiSessions {
     this.host = host;
   }
 
+  /** A discovery may have bound other storage to an iface that an earlier version has made. */
+  static boolean isSandrifts(String target) {
+    return target.startsWith(VolumeName.TARGET_PREFIX);
+  }
+
+  /** Never returns a session of other storage. */
   List<Session> matching(Predicate<String> iface) {
     return host.list(SESSIONS).stream()
         .filter(name -> iface.test(attribute(name, "ifacename")))
+        .filter(name -> isSandrifts(attribute(name, "targetname")))
         .map(this::session)
         .toList();
   }

@@ -108,6 +108,11 @@ public final class LocalHost implements Host {
     return run(limit, entering);
   }
 
+  @Override
+  public Path rootOf(String daemon) {
+    return Path.of(isInContainer ? "/proc/" + oldest(daemon).orElse("1") + "/root" : "/");
+  }
+
   /** The id of the oldest process of a name. The clients of multipathd have their daemon's name. */
   private Optional<String> oldest(String name) {
     return list("/proc").stream()

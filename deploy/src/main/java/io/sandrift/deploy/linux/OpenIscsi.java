@@ -1,8 +1,5 @@
 package io.sandrift.deploy.linux;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,8 +12,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Disks by the kernel's initiator, through the node's own iscsiadm and multipathd. Each volume has
- * an iface of its own, which carries its attachment's initiator name. Nothing is discovered, and
- * nothing logs in at boot.
+ * an iface of its own, which carries its attachment's initiator name. Nothing is discovered,
+ * nothing logs in at boot, and the sessions and records of other storage are left alone.
  */
 public final class OpenIscsi implements Disks {
 
@@ -32,19 +29,11 @@ public final class OpenIscsi implements Disks {
 
   private final Host host;
   private final IscsiSessions sessions;
-  private final List<Path> recordDirectories;
+  private final IscsiRecords records;
 
   public OpenIscsi(Host host) {
-    this(host, List.of());
-  }
-
-  /**
-   * @param recordDirectories where open-iscsi may keep its node records. Secrets are written
-   *     straight into these, since all users can read iscsiadm's arguments.
-   */
-  public OpenIscsi(Host host, List<Path> recordDirectories) {
-    this.recordDirectories = List.copyOf(recordDirectories);
     this.host = host;
+    this.records = new IscsiRecords(host);
     this.sessions = new IscsiSessions(host);
   }
 
@@ -56,6 +45,11 @@ public final class OpenIscsi implements Disks {
 
   public boolean hasMultipath() {
     return multipathd("show", "daemon").exitCode() == 0;
+  }
+
+  @Override
+  public void mend() {
+    records.hideIfaces();
   }
 
   @Override
@@ -152,13 +146,19 @@ public final class OpenIscsi implements Disks {
               multipathd("del", "map", map).require("remove the multipath map " + map);
             });
     paths.forEach(this::logOut);
-    if (iscsiadm("-m", "iface")
-        .require("list the iSCSI ifaces")
-        .lines()
-        .anyMatch(line -> line.startsWith(key + " "))) {
-      tolerant(
-          iscsiadm("-m", "node", "-I", key, "-o", "delete"), "remove the node records of " + key);
-      iscsiadm("-m", "iface", "-I", key, "-o", "delete").require("remove the iSCSI iface " + key);
+    mend();
+    if (records.hasIface(key)) {
+      for (String target : records.targetsOf(key)) {
+        if (IscsiSessions.isSandrifts(target)) {
+          tolerant(
+              iscsiadm("-m", "node", "-T", target, "-I", key, "-o", "delete"),
+              "remove the node records of " + target);
+        }
+      }
+      // Without the iface, iscsiadm can't manage the other storage that is bound to it.
+      if (records.targetsOf(key).isEmpty()) {
+        records.deleteIface(key);
+      }
     }
   }
 
@@ -237,27 +237,24 @@ public final class OpenIscsi implements Disks {
     if (present.isEmpty()) {
       // An earlier attachment's records would keep the iface's former name.
       disconnect(key);
-      iscsiadm("-m", "iface", "-I", key, "-o", "new").require("create an iSCSI iface");
-      iscsiadm(
-              "-m",
-              "iface",
-              "-I",
-              key,
-              "-o",
-              "update",
-              "-n",
-              "iface.initiatorname",
-              "-v",
-              login.initiator())
-          .require("name an iSCSI iface");
+      // On a new machine, this creates the directory of the ifaces.
+      iscsiadm("-m", "iface");
+    } else {
+      mend();
     }
+    records.writeIface(key, login.initiator());
+    // A discovery through an earlier version's iface may have replaced these records.
+    present.forEach(
+        portal ->
+            tolerant(
+                configure(node(key, login, portal), login, secret),
+                "set the node record of " + login.target()));
     int count = present.size();
     Optional<HostFailure> failure = Optional.empty();
     for (String portal : login.portals()) {
       if (count < paths && !present.contains(portal)) {
         try {
-          logIn(
-              List.of("-m", "node", "-T", login.target(), "-p", portal, "-I", key), login, secret);
+          logIn(node(key, login, portal), login, secret);
           count++;
         } catch (HostFailure refusal) {
           LOG.warn("No login at {}: {}", portal, refusal.getMessage());
@@ -270,7 +267,18 @@ public final class OpenIscsi implements Disks {
     }
   }
 
+  private static List<String> node(String key, Login login, String portal) {
+    return List.of("-m", "node", "-T", login.target(), "-p", portal, "-I", key);
+  }
+
   private void logIn(List<String> node, Login login, String secret) {
+    iscsiadm(node, List.of("-o", "new")).require("create the node record of " + login.target());
+    configure(node, login, secret).require("set the node record of " + login.target());
+    iscsiadm(node, List.of("--login")).require("log in to " + login.target());
+  }
+
+  private Host.Result configure(List<String> node, Login login, String secret) {
+    String placeholder = "secret-of-" + login.chapUser();
     List<String> settings = new ArrayList<>(List.of("-o", "update"));
     BiConsumer<String, String> set =
         (name, value) -> settings.addAll(List.of("-n", name, "-v", value));
@@ -288,33 +296,13 @@ public final class OpenIscsi implements Disks {
     set.accept("node.session.auth.authmethod", secret.isEmpty() ? "None" : "CHAP");
     if (!secret.isEmpty()) {
       set.accept("node.session.auth.username", login.chapUser());
-      set.accept(
-          "node.session.auth.password", recordDirectories.isEmpty() ? secret : placeholder(login));
+      set.accept("node.session.auth.password", placeholder);
     }
-    iscsiadm(node, List.of("-o", "new")).require("create the node record of " + login.target());
-    iscsiadm(node, settings).require("set the node record of " + login.target());
-    recordDirectories.stream()
-        .map(directory -> directory.resolve(login.target()))
-        .filter(Files::isDirectory)
-        .forEach(records -> writeSecret(records, login, secret));
-    iscsiadm(node, List.of("--login")).require("log in to " + login.target());
-  }
-
-  private static String placeholder(Login login) {
-    return "secret-of-" + login.chapUser();
-  }
-
-  private static void writeSecret(Path records, Login login, String secret) {
-    try (Stream<Path> files = Files.walk(records)) {
-      for (Path file : files.filter(Files::isRegularFile).toList()) {
-        String text = Files.readString(file);
-        if (text.contains(placeholder(login))) {
-          Files.writeString(file, text.replace(placeholder(login), secret));
-        }
-      }
-    } catch (IOException e) {
-      throw HostFailure.temporary("could not write the CHAP secret into " + records + ": " + e);
+    Host.Result result = iscsiadm(node, settings);
+    if (!secret.isEmpty()) {
+      records.fillIn(login.target(), placeholder, secret);
     }
+    return result;
   }
 
   private void logOut(IscsiSessions.Session session) {

@@ -175,7 +175,7 @@ class SnapshotBackupIT {
     } finally {
       process.toHandle().destroy();
     }
-    assertThat(saidBy(process)).contains("interrupted; no backup was written");
+    assertThat(saidBy(process)).contains("interrupted; no export was written");
     assertThat(directory.toFile().list()).containsExactly("file");
     assertThat(older).hasContent("older");
     assertThat(isPublished("db:sunday")).isFalse();

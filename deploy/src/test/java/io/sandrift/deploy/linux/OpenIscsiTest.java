@@ -3,12 +3,19 @@ package io.sandrift.deploy.linux;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -16,11 +23,78 @@ class OpenIscsiTest {
 
   private static final String KEY = Disks.keyOf("k8s-db");
 
+  private static final String TARGET = "iqn.2026-11.io.sandrift:k8s-db";
+  private static final String NAS = "iqn.2004-10.com.example:nas";
+
   private static final Login LOGIN =
-      new Login("node", "target", "naa.6025344", List.of(), true, false, "");
+      new Login("node", TARGET, "naa.6025344", List.of(), true, false, "");
 
   private final TwoPaths host = new TwoPaths();
   private final OpenIscsi disks = new OpenIscsi(host);
+  private Path iface;
+
+  /** The iface is as version 0.4 has left it. */
+  @BeforeEach
+  void makeDatabase(@TempDir Path root) throws IOException {
+    host.root = root;
+    iface = Files.createDirectories(root.resolve("etc/iscsi/ifaces")).resolve(KEY);
+    Files.writeString(
+        iface, "iface.iscsi_ifacename = " + KEY + "\niface.transport_name = tcp\niface.mtu = 0\n");
+    host.addRecord(TARGET);
+  }
+
+  @Test
+  void aDisconnectLeavesNoRecordAndNoIface() {
+    disks.disconnect(KEY);
+
+    assertThat(host.record(TARGET)).doesNotExist();
+    assertThat(iface).doesNotExist();
+  }
+
+  @Test
+  void aDisconnectSparesOtherStorageThatADiscoveryHasBoundToTheIface() throws IOException {
+    host.addSession("3", NAS);
+    host.addRecord(NAS);
+
+    disks.disconnect(KEY);
+
+    assertThat(host.list("/sys/class/iscsi_session")).containsExactly("session3");
+    assertThat(host.record(NAS)).exists();
+    assertThat(iface).content().doesNotContain("transport_name");
+  }
+
+  @Test
+  void aCutOffSparesOtherStorageOnTheIface() {
+    host.addSession("3", NAS);
+
+    disks.cutOff(disks.find(KEY).orElseThrow());
+
+    assertThat(host.list("/sys/class/iscsi_session")).containsExactly("session3");
+  }
+
+  @Test
+  void mendingHidesOnlyOurIfacesFromDiscoveries() throws IOException {
+    Path other = Files.copy(iface, iface.resolveSibling("sandrift-network"));
+
+    disks.mend();
+
+    assertThat(iface).hasContent("iface.iscsi_ifacename = " + KEY + "\niface.mtu = 0");
+    assertThat(other).content().contains("transport_name = tcp");
+  }
+
+  @Test
+  void aRepeatedConnectRestoresTheRecordWithoutShowingTheSecret() {
+    host.files.put("/sys/class/iscsi_session/session1/recovery_tmo", "15");
+    host.files.put("/sys/class/iscsi_session/session2/recovery_tmo", "15");
+
+    disks.connect(
+        KEY, new Login("node", TARGET, "naa.6025344", List.of(), true, false, "ann"), "hush");
+
+    assertThat(host.record(TARGET))
+        .content()
+        .contains("auth.password = hush\n", "replacement_timeout = 15\n");
+    assertThat(host.commands).noneMatch(line -> line.contains("hush"));
+  }
 
   @Test
   void aCutOffLeavesNoMapThatQueues() {
@@ -66,6 +140,8 @@ class OpenIscsiTest {
   /** A node with an open map of two paths, whose multipathd behaves like version 0.9.4. */
   private static final class TwoPaths implements Host {
     private final Map<String, String> files = new TreeMap<>();
+    final List<String> commands = new ArrayList<>();
+    Path root;
     boolean isQueueing = true;
     boolean isRemovalDeferred;
     int commandsUntilDeath = -1;
@@ -74,19 +150,54 @@ class OpenIscsiTest {
       files.put("/sys/class/block/dm-0/dm/uuid", "mpath-36025344");
       files.put("/sys/class/block/dm-0/dm/name", "mpatha");
       for (String number : List.of("1", "2")) {
-        String session = "/sys/class/iscsi_session/session" + number;
-        files.put(session + "/ifacename", KEY);
-        files.put(session + "/state", "LOGGED_IN");
-        files.put(session + "/device/target0:0:0/0:0:0:0/block/sd" + number, "");
+        addSession(number, TARGET);
         files.put("/sys/class/block/sd" + number + "/device/wwid", "naa.6025344");
         files.put("/sys/class/block/sd" + number + "/holders/dm-0", "");
       }
     }
 
+    void addSession(String number, String target) {
+      String session = "/sys/class/iscsi_session/session" + number;
+      files.put(session + "/ifacename", KEY);
+      files.put(session + "/targetname", target);
+      files.put(session + "/state", "LOGGED_IN");
+      files.put(session + "/device/target0:0:0/0:0:0:0/block/sd" + number, "");
+    }
+
+    Path record(String target) {
+      return root.resolve("etc/iscsi/nodes").resolve(target).resolve("192.0.2.1,3260");
+    }
+
+    void addRecord(String target) throws IOException {
+      Files.createDirectories(record(target).getParent());
+      Files.writeString(record(target), "iface.iscsi_ifacename = " + KEY + "\n");
+    }
+
+    private static void changeRecord(Path record, List<String> command) {
+      try {
+        if (command.contains("delete")) {
+          Files.delete(record);
+        } else {
+          String settings = String.join(" ", command).replace(" -n ", "\n").replace(" -v ", " = ");
+          Files.writeString(record, settings + "\n");
+        }
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+
+    @Override
+    public Path rootOf(String daemon) {
+      return root;
+    }
+
     @Override
     public Result runBeside(String daemon, Duration limit, List<String> command) {
       String line = String.join(" ", command);
-      if (line.startsWith("multipathd del path ")) {
+      commands.add(line);
+      if (line.startsWith("iscsiadm -m node -T ")) {
+        changeRecord(record(command.get(4)), command);
+      } else if (line.startsWith("multipathd del path ")) {
         removePath(command.get(3));
       } else if (line.equals("multipathd disablequeueing map mpatha")) {
         isQueueing = false;
@@ -95,7 +206,7 @@ class OpenIscsiTest {
       } else if (line.endsWith("--logout")) {
         removePath("sd" + command.get(4));
         files.keySet().removeIf(path -> path.contains("/session" + command.get(4) + "/"));
-      } else if (!line.equals("multipathd show daemon")) {
+      } else if (!line.matches("multipathd (show daemon|del map mpatha)")) {
         throw new IllegalArgumentException(line);
       }
       if (--commandsUntilDeath == 0) {
@@ -110,7 +221,8 @@ class OpenIscsiTest {
 
     @Override
     public Result run(Duration limit, List<String> command) {
-      throw new IllegalArgumentException(command.toString());
+      assertThat(command).startsWith("blockdev");
+      return new Result(0, "", "");
     }
 
     @Override
