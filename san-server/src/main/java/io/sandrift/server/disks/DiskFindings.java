@@ -23,7 +23,7 @@ public final class DiskFindings {
     service
         .restoredSince(restoredSince)
         .forEach(words -> findings.add(new Finding(AlertType.DISK_RESTORED, words)));
-    for (DiskStatus disk : service.statuses()) {
+    for (DiskStatus disk : service.settledStatuses()) {
       String name = "disk " + disk.server() + ":" + disk.name();
       if (disk.lacksCopies()
           && !service.isInMaintenance()

@@ -90,6 +90,9 @@ public final class DiskService implements AutoCloseable {
   /** Null until this server is a member. */
   private volatile @Nullable Function<VolumeId, List<PartitionCopies>> survey;
 
+  /** The disks from this number on are being added: listed, but perhaps not open yet. */
+  private volatile int firstArriving = Integer.MAX_VALUE;
+
   private volatile BooleanSupplier isInMaintenance = () -> false;
   private volatile IntFunction<Activity> activity = disk -> Activity.NONE;
   private volatile Supplier<BalanceState> balance = () -> BalanceState.EMPTY;
@@ -237,18 +240,23 @@ public final class DiskService implements AutoCloseable {
     }
     boolean hadOnlySystemDisk = !disks.hasAdded() && newDisks.isDataDirectoryOnSystemDisk();
     boolean sparesSystemDisk = hadOnlySystemDisk && disks.first().usage().allocated() == 0;
-    for (Path mount : wanted) {
-      DiskLabel label = newDisks.label(mount);
-      beforeFirstDisk.run();
-      counters.begin(registry.list().nextNumber());
-      registry.change(
-          list ->
-              (sparesSystemDisk ? list.with(Disk.FIRST, DiskList.Use.DRAINING) : list)
-                  .with(label.id(), NewDisks.nameOf(mount), mount)
-                  .withClass(list.nextNumber(), diskClass));
-      LOG.info("{} is added as a disk", mount);
+    firstArriving = registry.list().nextNumber();
+    try {
+      for (Path mount : wanted) {
+        DiskLabel label = newDisks.label(mount);
+        beforeFirstDisk.run();
+        counters.begin(registry.list().nextNumber());
+        registry.change(
+            list ->
+                (sparesSystemDisk ? list.with(Disk.FIRST, DiskList.Use.DRAINING) : list)
+                    .with(label.id(), NewDisks.nameOf(mount), mount)
+                    .withClass(list.nextNumber(), diskClass));
+        LOG.info("{} is added as a disk", mount);
+      }
+      watcher.lookNow(OPEN_LIMIT);
+    } finally {
+      firstArriving = Integer.MAX_VALUE;
     }
-    watcher.lookNow(OPEN_LIMIT);
     nameNvmeDisks();
     Optional.ofNullable(survey).ifPresent(this::startMoves);
     // Copies are rebuilt on a replacement machine before it gets its disks.
@@ -537,6 +545,14 @@ public final class DiskService implements AutoCloseable {
   /** Doesn't wait for added disks. */
   public List<DiskStatus> statuses() {
     return registry.list().disks().stream().map(this::status).toList();
+  }
+
+  /** The same without the disks that are being added, which would look missing. */
+  List<DiskStatus> settledStatuses() {
+    return registry.list().disks().stream()
+        .filter(entry -> entry.number() < firstArriving)
+        .map(this::status)
+        .toList();
   }
 
   /** The disks here that have copies of a lineage. Doesn't block. */

@@ -388,10 +388,12 @@ final class AdminResources {
             () ->
                 Stream.concat(
                         imports
-                            .warningsAfter(jobs.reporting().warningsAfter(history.warnings()))
+                            .warningsAfter(
+                                jobs.reporting().warningsAfter(history.capacity().warnings(0)))
                             .stream(),
                         cluster.portals().networks().warning(status.members()).stream())
-                    .toList()),
+                    .toList(),
+            history.alerts()::open),
         new UsersResource(volumes.access().users(), older, clock));
   }
 

@@ -17,6 +17,7 @@ import io.sandrift.server.admin.query.RedundancyQuery;
 import io.sandrift.server.admin.query.ServerStatus;
 import io.sandrift.server.admin.query.UsageQuery;
 import io.sandrift.server.admin.query.Views;
+import io.sandrift.server.monitoring.alert.Alert;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.partition.MissingDisk;
 import io.sandrift.volume.redundancy.Redundancy;
@@ -47,6 +48,7 @@ public final class ClusterResource implements AdminResource {
   private final ClusterRoles roles;
   private final Supplier<Optional<UUID>> id;
   private final Supplier<List<String>> warnings;
+  private final Supplier<List<Alert>> alerts;
 
   /**
    * @param warnings are added to the answer, and don't count against the health
@@ -58,7 +60,9 @@ public final class ClusterResource implements AdminResource {
       ZooKeeperStatus coordination,
       ClusterRoles roles,
       Supplier<Optional<UUID>> id,
-      Supplier<List<String>> warnings) {
+      Supplier<List<String>> warnings,
+      Supplier<List<Alert>> alerts) {
+    this.alerts = alerts;
     this.warnings = warnings;
     this.id = id;
     this.status = Objects.requireNonNull(status);
@@ -86,8 +90,6 @@ public final class ClusterResource implements AdminResource {
     ObjectNode answer = JsonNodeFactory.instance.objectNode();
     answer.put("health", "ok").put("answeredBy", status.self().id().value());
     id.get().ifPresent(known -> answer.put("id", known.toString()));
-    ArrayNode words = answer.putArray("problems");
-    warnings.get().forEach(answer.putArray("warnings")::add);
     ObjectNode zookeeper = answer.putObject("zookeeper");
     zookeeper
         .put("connect", coordination.connectString())
@@ -115,7 +117,6 @@ public final class ClusterResource implements AdminResource {
     Function<Redundancy, Optional<String>> advice =
         doubt.isPresent() ? volume -> Optional.empty() : redundancies::advice;
     causes.addAll(VolumeProblems.byCause(volumes, advice));
-    causes.forEach(answer.putArray("causes")::add);
     problems.addAll(VolumeProblems.byVolume(volumes, advice));
     List<String> notes = notes(volumes);
     coordination
@@ -130,8 +131,12 @@ public final class ClusterResource implements AdminResource {
     answer.set("notes", Views.names(notes));
     byState(volumes, doubt.isEmpty(), mostNames, answer);
     boolean isFailing = volumes.stream().anyMatch(this::isFailing);
-    problems.forEach(words::add);
-    answer.put("health", isFailing ? "failing" : problems.isEmpty() ? "ok" : "degraded");
+    Set<String> gone =
+        volumes.stream()
+            .flatMap(each -> each.away().stream())
+            .map(ServerId::value)
+            .collect(Collectors.toSet());
+    new Findings(causes, gone, warnings.get(), alerts.get()).addTo(answer, problems, isFailing);
     exchange.answer(answer);
   }
 

@@ -2,12 +2,12 @@
 import { actionButton } from "../actions/dialog.js";
 import { operationLine } from "../actions/progress.js";
 import { createVolume } from "../actions/volumes.js";
-import { readAlerts, readCapacity, readCluster, readServers } from "../data/cluster.js";
+import { readCapacity, readCluster, readServers } from "../data/cluster.js";
 import { hasRole } from "../data/connection.js";
 import { iopsOf, loadPoints, throughputOf } from "../data/load.js";
 import { read } from "../data/queries.js";
 import { capacityFigures, usedCell } from "../parts/capacity.js";
-import { healthNotice, isInHealthNotice } from "../parts/health.js";
+import { findingsOf, healthNotice } from "../parts/health.js";
 import { ioChart, pressureChart } from "../parts/live-charts.js";
 import { volumeBadges } from "../parts/volumes.js";
 import { box, make } from "../ui/dom.js";
@@ -69,13 +69,13 @@ function volumesPanel({ volumeCounts, zookeeper }) {
 }
 
 function alertsPanel(cluster) {
-  const alerts = readAlerts().filter((alert) => !isInHealthNotice(alert, cluster));
-  const line = ({ name, severity, since, summary }) =>
+  const alerts = findingsOf(cluster).filter(({ alert }) => alert);
+  const line = ({ alert, level, since, summary }) =>
     make(
       "li",
       {},
       moment(since),
-      make("p", {}, badge(name, severity === "critical" ? "bad" : "warn"), " ", prose(summary)),
+      make("p", {}, badge(alert, level === "problem" ? "bad" : "warn"), " ", prose(summary)),
     );
   return (
     alerts.length > 0 &&

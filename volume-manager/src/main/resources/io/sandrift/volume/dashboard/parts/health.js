@@ -1,5 +1,4 @@
 // The cluster's health in words.
-import { readAlerts } from "../data/cluster.js";
 import { make } from "../ui/dom.js";
 import { many } from "../ui/format.js";
 import { disclosure, notice, prose, soft } from "../ui/widgets.js";
@@ -7,11 +6,8 @@ import { PRESSURE_PARTS } from "./live-charts.js";
 
 export function healthOf({ health, warnings }) {
   if (health === "failing") return { tone: "bad", title: "Some data can't be reached or written" };
-  const alerts = readAlerts();
-  if (health === "degraded" || alerts.some(({ severity }) => severity === "critical")) {
-    return { tone: "warn", title: "Something needs attention" };
-  }
-  if (warnings?.length || alerts.length) return { tone: "warn", title: "Working, with warnings" };
+  if (health === "degraded") return { tone: "warn", title: "Something needs attention" };
+  if (warnings?.length) return { tone: "warn", title: "Working, with warnings" };
   return { tone: "good", title: "All is well" };
 }
 
@@ -21,19 +17,14 @@ function serverWarning({ id, state, load }) {
   return load?.pressure > 1 ? [`${id} is saturated (${PRESSURE_PARTS[load.limitedBy]})`] : [];
 }
 
-/** Alerts that the cluster's problems describe in more detail. */
-const AMONG_PROBLEMS = ["CopiesMissing", "VolumeUnreachable", "WritesWaiting", "ZooKeeperAway"];
-
-/** Whether the health notice says what the alert says. */
-export function isInHealthNotice({ name, server, summary }, { problems, warnings = [], servers }) {
-  if (name === "ServerDown") return servers.some((each) => each.id === server);
-  return warnings.includes(summary) || (problems.length > 0 && AMONG_PROBLEMS.includes(name));
-}
+/** A server that waits for a recovery has only problems. */
+export const findingsOf = ({ findings, problems }) => findings ?? problems.map((summary) => ({ summary }));
 
 export function healthNotice(cluster, servers) {
-  const warnings = [...(cluster.warnings ?? []), ...servers.flatMap(serverWarning)];
-  const { tone, title } = healthOf({ ...cluster, warnings });
-  const lines = [...(cluster.causes ?? cluster.problems), ...warnings];
+  const ofLoad = servers.flatMap(serverWarning);
+  const { tone, title } = healthOf({ ...cluster, warnings: [...(cluster.warnings ?? []), ...ofLoad] });
+  // Alerts have a panel of their own.
+  const lines = [...findingsOf(cluster).flatMap(({ alert, summary }) => (alert ? [] : [summary])), ...ofLoad];
   const notes = cluster.notes.map((note) => soft("Note: ", prose(note)));
   return make(
     "div",

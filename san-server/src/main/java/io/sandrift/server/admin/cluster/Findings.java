@@ -1,0 +1,99 @@
+package io.sandrift.server.admin.cluster;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.server.monitoring.alert.Alert;
+import io.sandrift.server.monitoring.alert.AlertType;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The one list of what is wrong: what a look at the cluster has just shown, and the open alerts.
+ * The health, the status and the dashboard all come from it. Pure.
+ */
+final class Findings {
+
+  /** A look sees these itself, sooner than the alerts and in more detail. */
+  private static final List<AlertType> SEEN_BY_A_LOOK =
+      List.of(
+          AlertType.VOLUME_UNREACHABLE,
+          AlertType.WRITES_WAITING,
+          AlertType.COPIES_MISSING,
+          AlertType.ZOOKEEPER_AWAY);
+
+  /**
+   * @param isProblem whether it counts against the health
+   */
+  private record Entry(boolean isProblem, String summary, @Nullable Alert alert) {}
+
+  private final Map<String, Entry> entries = new LinkedHashMap<>();
+  private final List<String> causes;
+
+  /**
+   * @param causes the problems that the look has found
+   * @param gone the absent servers that these name
+   */
+  Findings(List<String> causes, Set<String> gone, List<String> warnings, List<Alert> alerts) {
+    this.causes = causes;
+    causes.forEach(cause -> add(new Entry(true, cause, null)));
+    for (Alert alert : alerts) {
+      if (SEEN_BY_A_LOOK.stream().anyMatch(alert::is)) {
+        if (causes.isEmpty()) {
+          add(new Entry(false, "over, and its alert clears soon: " + alert.summary(), alert));
+        }
+      } else if (!isToldAlready(alert, gone)) {
+        add(new Entry(alert.severity().equals("critical"), alert.summary(), alert));
+      }
+    }
+    warnings.forEach(warning -> add(new Entry(false, warning, null)));
+  }
+
+  /** The warnings tell of scarce space, with newer figures. */
+  private static boolean isToldAlready(Alert alert, Set<String> gone) {
+    return alert.is(AlertType.OVERCOMMITTED)
+        || alert.is(AlertType.STORE_FILLING)
+        || (alert.is(AlertType.SERVER_DOWN) && gone.contains(alert.server()));
+  }
+
+  private void add(Entry entry) {
+    entries.putIfAbsent(entry.summary(), entry);
+  }
+
+  /**
+   * @param byVolume the look's problems, with a line for each volume
+   * @param isFailing whether some data can't be reached or written
+   */
+  void addTo(ObjectNode answer, List<String> byVolume, boolean isFailing) {
+    List<String> all = summaries(true);
+    answer.put("health", isFailing ? "failing" : all.isEmpty() ? "ok" : "degraded");
+    Stream.concat(byVolume.stream(), all.stream().filter(each -> !causes.contains(each)))
+        .forEach(answer.putArray("problems")::add);
+    all.forEach(answer.putArray("causes")::add);
+    summaries(false).forEach(answer.putArray("warnings")::add);
+    ArrayNode views = answer.putArray("findings");
+    for (Entry entry : entries.values()) {
+      ObjectNode view =
+          views
+              .addObject()
+              .put("level", entry.isProblem() ? "problem" : "warning")
+              .put("summary", entry.summary());
+      Alert alert = entry.alert();
+      if (alert != null) {
+        view.put("alert", alert.name())
+            .put("since", Instant.ofEpochMilli(alert.sinceMillis()).toString());
+      }
+    }
+  }
+
+  private List<String> summaries(boolean ofProblems) {
+    return entries.values().stream()
+        .filter(each -> each.isProblem() == ofProblems)
+        .map(Entry::summary)
+        .toList();
+  }
+}

@@ -1,0 +1,63 @@
+package io.sandrift.server.admin.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.json.Json;
+import io.sandrift.server.monitoring.alert.Alert;
+import io.sandrift.server.monitoring.alert.AlertType;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+class FindingsTest {
+
+  @Test
+  void aCriticalAlertIsAProblem() {
+    JsonNode status = status(List.of(), Set.of(), AlertType.DISK_MISSING);
+
+    assertThat(status.path("health").asText()).isEqualTo("degraded");
+    assertThat(status.path("problems")).extracting(JsonNode::asText).containsExactly("trouble");
+  }
+
+  @Test
+  void aWarningLeavesTheHealthAlone() {
+    JsonNode status = status(List.of(), Set.of(), AlertType.DISK_WORN);
+
+    assertThat(status.path("health").asText()).isEqualTo("ok");
+    assertThat(status.path("warnings")).extracting(JsonNode::asText).containsExactly("trouble");
+  }
+
+  @ParameterizedTest
+  @EnumSource(
+      mode = EnumSource.Mode.EXCLUDE,
+      names = {"OVERCOMMITTED", "STORE_FILLING"})
+  void noOpenAlertGoesUntold(AlertType type) {
+    assertThat(status(List.of(), Set.of(), type).findValuesAsText("alert"))
+        .containsExactly(type.toString());
+  }
+
+  @Test
+  void anAlertThatOutlastsItsVolumesTroubleDoesNotDelayTheHealth() {
+    assertThat(status(List.of(), Set.of(), AlertType.VOLUME_UNREACHABLE).path("health").asText())
+        .isEqualTo("ok");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"SERVER_DOWN", "COPIES_MISSING"})
+  void anAbsentServerIsToldOnce(AlertType type) {
+    assertThat(status(List.of("b is gone"), Set.of("b"), type).findValuesAsText("summary"))
+        .containsExactly("b is gone");
+  }
+
+  private static JsonNode status(List<String> causes, Set<String> gone, AlertType open) {
+    ObjectNode answer = Json.MAPPER.createObjectNode();
+    new Findings(causes, gone, List.of(), List.of(Alert.since(Instant.EPOCH, open, "b", "trouble")))
+        .addTo(answer, causes, false);
+    return answer;
+  }
+}
