@@ -369,6 +369,17 @@
                       </mapper>
                     </data>
                     <data>
+                      <src>${project.basedir}/src/dist/needrestart/sandrift.conf</src>
+                      <dst>/etc/needrestart/conf.d/sandrift.conf</dst>
+                      <type>file</type>
+                      <mapper>
+                        <type>perm</type>
+                        <filemode>0644</filemode>
+                        <user>root</user>
+                        <group>root</group>
+                      </mapper>
+                    </data>
+                    <data>
                       <src>${project.basedir}/src/dist/systemd</src>
                       <type>directory</type>
                       <mapper>

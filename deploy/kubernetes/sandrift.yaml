@@ -169,6 +169,13 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: status.podIP
+            # On Linux 6.12 and newer, many builds of Java miss the pod's limit, and size the heap by the node's memory.
+            - name: MEMORY_LIMIT
+              valueFrom:
+                resourceFieldRef:
+                  resource: limits.memory
+            - name: JDK_JAVA_OPTIONS
+              value: -XX:MaxRAM=$(MEMORY_LIMIT)
             - name: SANDRIFT_SERVER_ID
               value: $(POD_NAME)
             - name: SANDRIFT_DATA_DIR

@@ -30,6 +30,7 @@
       <includes>
         <include>systemd/**</include>
         <include>sysusers.d/**</include>
+        <include>needrestart/**</include>
         <include>ensemble/**</include>
       </includes>
       <fileMode>0644</fileMode>
