@@ -24,6 +24,9 @@ public final class LoopDisks implements Disks, AutoCloseable {
 
   private record Export(Login login, String secret, Path file, Process qemu, String device) {}
 
+  /** Whether the disks claim to be connected. */
+  public volatile boolean isUp = true;
+
   private final Host host = new LocalHost();
   private final Map<String, Export> exports = new ConcurrentHashMap<>();
   private final Path directory;
@@ -49,7 +52,7 @@ public final class LoopDisks implements Disks, AutoCloseable {
                     export.login().target(),
                     export.login().portals(),
                     export.device(),
-                    true));
+                    isUp));
   }
 
   @Override

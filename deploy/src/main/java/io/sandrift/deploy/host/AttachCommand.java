@@ -6,6 +6,7 @@ import io.sandrift.deploy.linux.Disks;
 import io.sandrift.deploy.linux.HostFailure;
 import io.sandrift.deploy.linux.Login;
 import io.sandrift.load.json.Json;
+import io.sandrift.server.node.member.HostToken;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
@@ -26,7 +27,9 @@ import picocli.CommandLine.Option;
     description = {
       "Make a volume a disk of this machine, now and at each boot.",
       "",
-      "Allows this host alone, sets CHAP, timeouts and multipath, and logs in. Needs root, open-iscsi, and an admin's token, which isn't stored. A repeat adds what is missing, such as paths, and grows the file system."
+      "Allows this host alone, sets CHAP, timeouts and multipath, and logs in. Needs root, open-iscsi, and either a token for the volume in place of its name, or an admin's token, which isn't stored. A repeat adds what is missing, such as paths, and grows the file system.",
+      "",
+      "A snapshot of an attached volume is attached read-only, until the next boot."
     },
     exitCodeList = {
       "1:a step has failed; the message says why",
@@ -34,7 +37,8 @@ import picocli.CommandLine.Option;
       "4:the volume or the directory is in use"
     },
     footer = {
-      "  sandrift host attach db --format ext4 --mount /srv/db",
+      "  sandrift host attach TOKEN --format ext4 --mount /srv/db",
+      "  sandrift host attach db:monday --mount /mnt/monday",
       "  sandrift host attach images --shared --read-only --mount /srv/images",
       "  sandrift host attach raw -o json | jq -r .device"
     })
@@ -73,25 +77,44 @@ final class AttachCommand extends HostVolumeCommand {
 
   @Override
   void run(HostVolume volume) throws IOException {
+    token().ifPresent(this::takeOptions);
+    isReadOnly |= volume.isSnapshot();
     requireFittingOptions();
-    ClusterVolume cluster = new ClusterVolume(shared.connect(), volume.name);
     Closeable lock = volume.file.lock();
     try (lock) {
-      volume.setup.requirePrograms(cluster.isMultipath(), formatName());
       Optional<Attachment> earlier = volume.file.read();
       earlier.ifPresent(volume::requireOwn);
       String point = mountPoint(volume, earlier.map(Attachment::mountPoint).orElse(""));
-      Attachment attachment = allow(volume, cluster, earlier);
+      Attachment attachment =
+          !volume.isSnapshot()
+              ? allow(volume, earlier)
+              : earlier.isPresent()
+                  ? earlier.get()
+                  : SnapshotAccess.begin(volume, originOf(volume), shared);
       try {
         print(volume, attachment, use(volume, attachment, point), point);
       } catch (HostFailure failure) {
         throw new CommandFailure(
             ExitCode.FAILURE,
-            "%s. The volume stays reserved for this host: repeat the command, or run 'sandrift host detach %s'"
-                .formatted(failure.getMessage(), volume.name),
+            "%s. %s stays reserved for this host until 'sandrift host detach %s'%s"
+                .formatted(
+                    failure.getMessage(),
+                    volume.isSnapshot() ? "The snapshot" : "The volume",
+                    volume.name,
+                    failure.isTemporary() ? "; a repeat may succeed" : ""),
             failure);
       }
     }
+  }
+
+  private void takeOptions(HostToken token) {
+    if ((isShared && token.isExclusive()) || (isReadOnly && !token.isReadOnly())) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "the token decides about --shared and --read-only; give these to 'sandrift attachment token'");
+    }
+    isShared = !token.isExclusive();
+    isReadOnly = token.isReadOnly();
   }
 
   private void requireFittingOptions() {
@@ -120,11 +143,28 @@ final class AttachCommand extends HostVolumeCommand {
   }
 
   /** The host's name is stored before the cluster learns it, so no attachment is ever orphaned. */
-  private Attachment allow(HostVolume volume, ClusterVolume cluster, Optional<Attachment> earlier)
-      throws IOException {
+  private Attachment allow(HostVolume volume, Optional<Attachment> earlier) throws IOException {
+    HostToken token = token().orElse(null);
     Attachment attachment =
-        earlier.orElseGet(() -> Attachment.create(volume.setup.hostName(), volume.setup.machine()));
-    Optional<JsonNode> known = cluster.attachmentOf(attachment.host());
+        earlier.orElseGet(
+            () ->
+                Attachment.create(volume.setup.hostName(), volume.setup.machine(), token != null));
+    if (token != null && earlier.isPresent() && attachment.cluster() == null) {
+      throw detachFirst(volume, "was attached here with an admin's token");
+    }
+    attachment = token == null ? attachment : attachment.in(token.cluster());
+    ClusterVolume cluster =
+        token == null
+            ? ClusterVolume.of(volume.name, attachment, shared)
+            : ClusterVolume.asHost(volume.name, token.cluster(), attachment.secret());
+    volume.setup.requirePrograms(cluster.isKnownToBeMultipath(), formatName());
+    Optional<JsonNode> known =
+        earlier.isEmpty()
+            ? Optional.empty()
+            : cluster
+                .attachmentOf(attachment.host())
+                .filter(
+                    each -> !cluster.isAsHost || each.path("state").asText().equals("attached"));
     Login before = attachment.login();
     if (before != null && known.isEmpty()) {
       // Another host may have written since, so this one's cache must not reach the volume.
@@ -134,11 +174,25 @@ final class AttachCommand extends HostVolumeCommand {
       requireSameUse(volume, known.get(), before);
     }
     volume.file.write(attachment);
-    JsonNode granted =
-        cluster.attach(
-            attachment,
-            known.map(each -> each.path("exclusive").asBoolean()).orElse(!isShared),
-            known.map(each -> each.path("readOnly").asBoolean()).orElse(isReadOnly));
+    JsonNode granted;
+    if (!cluster.isAsHost) {
+      granted =
+          cluster.attach(
+              attachment,
+              known.map(each -> each.path("exclusive").asBoolean()).orElse(!isShared),
+              known.map(each -> each.path("readOnly").asBoolean()).orElse(isReadOnly));
+    } else if (known.isPresent()) {
+      granted = known.get();
+    } else if (token != null) {
+      granted =
+          ClusterVolume.asHost(volume.name, token.cluster(), token.bearer())
+              .attach(attachment, !isShared, isReadOnly);
+    } else {
+      throw new CommandFailure(
+          ExitCode.DENIED,
+          "volume '%1$s' isn't attached yet; give a token from 'sandrift attachment token %1$s' in place of its name"
+              .formatted(volume.name));
+    }
     Login login = Login.of(granted);
     if (!login.multipath()
         && granted.path("groupPortals").isEmpty()
@@ -165,6 +219,7 @@ final class AttachCommand extends HostVolumeCommand {
 
   private Disks.Disk use(HostVolume volume, Attachment attachment, String point)
       throws IOException {
+    volume.setup.requirePrograms(attachment.granted().multipath(), "");
     volume.setup.configureMultipath();
     tell("Logging in to " + attachment.granted().target());
     Disks.Disk disk = volume.logIn(attachment);
@@ -175,7 +230,7 @@ final class AttachCommand extends HostVolumeCommand {
       type = volume.mount(disk, attachment, point, formatName());
       volume.file.write(attachment.mountedAt(point));
     }
-    if (volume.boot.isPossible()) {
+    if (volume.returnsAtBoot()) {
       volume.boot.add(attachment.mountedAt(point), type);
     }
     volume.grow(disk, point);
@@ -190,7 +245,7 @@ final class AttachCommand extends HostVolumeCommand {
             .put("host", attachment.host())
             .put("device", attachment.device())
             .put("mountPoint", point.isEmpty() ? null : point)
-            .put("atBoot", volume.boot.isPossible());
+            .put("atBoot", volume.returnsAtBoot());
     disk.portals().forEach(result.putArray("portals")::add);
     shared.print(
         result,
@@ -202,9 +257,11 @@ final class AttachCommand extends HostVolumeCommand {
                 .row("Mounted at", point.isEmpty() ? "-" : point)
                 .row(
                     "At boot",
-                    volume.boot.isPossible()
+                    volume.returnsAtBoot()
                         ? volume.boot.unit
-                        : "nothing, without systemd; repeat this command then"));
+                        : volume.isSnapshot()
+                            ? "nothing"
+                            : "nothing, without systemd; repeat this command then"));
   }
 
   private String formatName() {

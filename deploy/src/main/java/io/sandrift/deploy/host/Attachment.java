@@ -1,6 +1,9 @@
 package io.sandrift.deploy.host;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sandrift.deploy.linux.Login;
+import io.sandrift.server.admin.http.Tokens;
+import io.sandrift.server.node.member.HostToken;
 import io.sandrift.server.node.member.Secrets;
 import java.util.Locale;
 import java.util.Objects;
@@ -14,27 +17,47 @@ import org.jspecify.annotations.Nullable;
  * @param secret for CHAP
  * @param login null until the cluster has answered
  * @param mountPoint empty for a raw disk
+ * @param cluster where the secret is this host's right; null if an admin's token has attached it
+ * @param hasPublished whether attaching a snapshot has published it
  */
+@JsonInclude(JsonInclude.Include.NON_NULL)
 record Attachment(
-    String host, String machine, String secret, @Nullable Login login, String mountPoint) {
+    String host,
+    String machine,
+    String secret,
+    @Nullable Login login,
+    String mountPoint,
+    HostToken.@Nullable Cluster cluster,
+    boolean hasPublished) {
 
   /** The name gets a random end, or two machines of one name would share an exclusive volume. */
-  static Attachment create(String hostName, String machine) {
+  static Attachment create(String hostName, String machine, boolean hasToken) {
     String name = hostName.toLowerCase(Locale.ROOT).replaceAll("\\..*|[^a-z0-9-]", "");
     return new Attachment(
         (name + "-" + Secrets.random(3)).replaceFirst("^-+", ""),
         machine,
-        Secrets.random(16),
+        (hasToken ? Tokens.HOST_PREFIX : "") + Secrets.random(16),
         null,
-        "");
+        "",
+        null,
+        false);
   }
 
   Attachment with(Login granted) {
-    return new Attachment(host, machine, secret, granted, mountPoint);
+    return new Attachment(host, machine, secret, granted, mountPoint, cluster, hasPublished);
+  }
+
+  Attachment in(HostToken.Cluster named) {
+    return new Attachment(host, machine, secret, login, mountPoint, named, hasPublished);
   }
 
   Attachment mountedAt(String point) {
-    return new Attachment(host, machine, secret, login, point);
+    return new Attachment(host, machine, secret, login, point, cluster, hasPublished);
+  }
+
+  /** The same right, used for one of the volume's snapshots. */
+  Attachment ofSnapshot(Login snapshot, boolean publishes) {
+    return new Attachment(host, machine, secret, snapshot, "", cluster, publishes);
   }
 
   Login granted() {

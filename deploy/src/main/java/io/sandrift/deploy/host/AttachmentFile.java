@@ -12,12 +12,17 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Stores one volume's {@link Attachment}, for root alone to read. */
 final class AttachmentFile {
 
   private static final int FORMAT = 1;
+
+  /** Earlier versions would forget the cluster when they write the file. */
+  private static final int FORMAT_WITH_CLUSTER = 2;
 
   private final Path directory;
   private final String volume;
@@ -41,7 +46,8 @@ final class AttachmentFile {
 
   Optional<Attachment> read() throws IOException {
     try {
-      return Optional.of(Json.readStored(Files.readAllBytes(file), FORMAT, Attachment.class));
+      return Optional.of(
+          Json.readStored(Files.readAllBytes(file), FORMAT_WITH_CLUSTER, Attachment.class));
     } catch (NoSuchFileException e) {
       return Optional.empty();
     } catch (IOException e) {
@@ -59,8 +65,23 @@ final class AttachmentFile {
                         .formatted(volume, volume)));
   }
 
+  /** The volume's snapshots that are attached here, such as {@code db:monday}. */
+  List<String> snapshots() throws IOException {
+    try (Stream<Path> files = Files.list(directory)) {
+      return files
+          .map(each -> String.valueOf(each.getFileName()))
+          .filter(name -> name.startsWith(volume + ":") && name.endsWith(".json"))
+          .map(name -> name.replaceFirst("\\.json$", ""))
+          .sorted()
+          .toList();
+    }
+  }
+
   void write(Attachment attachment) throws IOException {
-    DurableFiles.replacePrivate(file, Json.stored(FORMAT, attachment), null);
+    DurableFiles.replacePrivate(
+        file,
+        Json.stored(attachment.cluster() == null ? FORMAT : FORMAT_WITH_CLUSTER, attachment),
+        null);
     DurableFiles.syncName(directory);
   }
 

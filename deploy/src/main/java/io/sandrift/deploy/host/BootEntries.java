@@ -30,6 +30,8 @@ final class BootEntries {
       After=basic.target network-online.target iscsid.service multipathd.service
       # At shutdown, the volume is unmounted before these end its sessions.
       After=open-iscsi.service iscsi-shutdown.service sandrift-server.service
+      # Stopping open-iscsi ends all sessions.
+      PartOf=open-iscsi.service
       Conflicts=shutdown.target
       Before=shutdown.target
 
@@ -41,8 +43,11 @@ final class BootEntries {
       ExecStop="%2$s" host unit %1$s --stop
 
       [Install]
-      WantedBy=multi-user.target
+      WantedBy=multi-user.target open-iscsi.service
       """;
+
+  private static final Pattern ON_DEMAND =
+      Pattern.compile("[\\s,](noauto|x-systemd\\.automount)[\\s,]");
 
   final String unit;
 
@@ -74,8 +79,7 @@ final class BootEntries {
 
   /** A line that exists is kept, with the options that an administrator has added. */
   void add(Attachment attachment, String type) throws IOException {
-    String text = UNIT.formatted(volume, launcher());
-    DurableFiles.replace(unitFile(), text.getBytes(StandardCharsets.UTF_8));
+    writeUnit();
     Closeable lock = file.lockSystemFiles();
     try (lock) {
       if (!attachment.mountPoint().isEmpty() && fstab.entries().stream().noneMatch(this::isOurs)) {
@@ -86,6 +90,32 @@ final class BootEntries {
     host.run("sync", "--file-system", unitFile().toString());
     // The unit waits for the caller's lock.
     host.run("systemctl", "start", "--no-block", unit);
+  }
+
+  /** Replaces an earlier version's unit, without restarting it. */
+  void renew() throws IOException {
+    if (isPossible() && Files.exists(unitFile())) {
+      writeUnit();
+      if (host.run(Duration.ofSeconds(30), List.of("systemctl", "is-enabled", unit)).exitCode()
+          == 0) {
+        host.run("systemctl", "enable", "--no-reload", unit);
+      }
+      host.run("systemctl", "daemon-reload");
+    }
+  }
+
+  /** Only the boot asks for the lines of fstab, so a later start of the unit must do that. */
+  void mountLater(String point) throws IOException {
+    if (!point.isEmpty()
+        && fstab.entries().stream()
+            .anyMatch(line -> isOurs(line) && !ON_DEMAND.matcher(line).find())) {
+      host.run(Duration.ofSeconds(30), List.of("systemctl", "start", "--no-block", "--", point));
+    }
+  }
+
+  private void writeUnit() throws IOException {
+    DurableFiles.replace(
+        unitFile(), UNIT.formatted(volume, launcher()).getBytes(StandardCharsets.UTF_8));
   }
 
   void remove() throws IOException {

@@ -2,38 +2,68 @@ package io.sandrift.deploy.host;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.load.json.Json;
+import io.sandrift.server.node.member.HostToken;
 import io.sandrift.volume.cli.AdminClient;
+import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** One volume's attachments, at the admin API. */
 final class ClusterVolume {
 
-  private final AdminClient server;
+  private final List<AdminClient> servers;
   private final String path;
 
-  ClusterVolume(AdminClient server, String name) {
-    this.server = server;
+  /** Whether it asks as the host, which may only see and end its own attachment. */
+  final boolean isAsHost;
+
+  private ClusterVolume(List<AdminClient> servers, String name, boolean isAsHost) {
+    this.servers = servers;
     this.path = ApiPaths.VOLUMES + "/" + name;
+    this.isAsHost = isAsHost;
   }
 
-  boolean isMultipath() {
-    return server.get(path).path("multipath").asBoolean();
+  /** Asks as the host if a token has attached it, unless the user names a server. */
+  static ClusterVolume of(String name, Attachment attachment, AdminMixin user) {
+    HostToken.Cluster cluster = attachment.cluster();
+    return cluster == null || user.namesServer()
+        ? new ClusterVolume(List.of(user.connect()), name, false)
+        : asHost(name, cluster, attachment.secret());
+  }
+
+  static ClusterVolume asHost(String name, HostToken.Cluster cluster, String bearer) {
+    return new ClusterVolume(
+        cluster.servers().stream()
+            .map(url -> AdminClient.trusting(url, bearer, cluster.tls()))
+            .toList(),
+        name,
+        true);
+  }
+
+  /** A host learns that only with its attachment. */
+  boolean isKnownToBeMultipath() {
+    return !isAsHost && ask(server -> server.get(path)).path("multipath").asBoolean();
   }
 
   /** Also empty if the volume is gone. */
   Optional<JsonNode> attachmentOf(String host) {
     try {
-      return server
-          .get(path + "/attachments")
+      return ask(server -> server.get(path + "/attachments"))
           .path("attachments")
           .valueStream()
           .filter(each -> each.path("host").asText().equals(host))
           .findAny();
     } catch (CommandFailure failure) {
-      if (failure.exitCode() != ExitCode.NOT_FOUND) {
+      boolean isAbsent =
+          isAsHost
+              ? failure.getCause() instanceof AdminClient.Refused refused
+                  && refused.type().equals("invalid-host-token")
+              : failure.exitCode() == ExitCode.NOT_FOUND;
+      if (!isAbsent) {
         throw failure;
       }
       return Optional.empty();
@@ -41,16 +71,40 @@ final class ClusterVolume {
   }
 
   JsonNode attach(Attachment attachment, boolean isExclusive, boolean isReadOnly) {
-    return server.put(
-        path + "/attachments/" + attachment.host(),
-        Json.MAPPER
-            .createObjectNode()
-            .put("exclusive", isExclusive)
-            .put("readOnly", isReadOnly)
-            .put("secret", attachment.secret()));
+    return ask(
+        server ->
+            server.put(
+                path + "/attachments/" + attachment.host(),
+                Json.MAPPER
+                    .createObjectNode()
+                    .put("exclusive", isExclusive)
+                    .put("readOnly", isReadOnly)
+                    .put("secret", attachment.secret())));
   }
 
   void detach(String host) {
-    server.delete(path + "/attachments/" + host);
+    ask(server -> server.delete(path + "/attachments/" + host));
+  }
+
+  void setPublished(String snapshot, boolean isPublished) {
+    String target = "/v1/snapshots/" + snapshot + "/target";
+    ask(
+        server ->
+            isPublished
+                ? server.put(target, Json.MAPPER.createObjectNode())
+                : server.delete(target));
+  }
+
+  /** Asks the first server that can be reached. */
+  private JsonNode ask(Function<AdminClient, JsonNode> question) {
+    for (int index = 0; ; index++) {
+      try {
+        return question.apply(servers.get(index));
+      } catch (CommandFailure failure) {
+        if (failure.exitCode() != ExitCode.UNREACHABLE || index == servers.size() - 1) {
+          throw failure;
+        }
+      }
+    }
   }
 }

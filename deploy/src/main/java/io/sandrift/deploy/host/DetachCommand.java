@@ -7,6 +7,7 @@ import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.TextTable;
 import java.io.Closeable;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import picocli.CommandLine.Command;
@@ -43,21 +44,33 @@ final class DetachCommand extends HostVolumeCommand {
     Closeable lock = volume.file.lock();
     try (lock) {
       Attachment attachment = volume.file.require();
+      List<String> snapshots = volume.file.snapshots();
+      if (!snapshots.isEmpty()) {
+        throw new CommandFailure(
+            ExitCode.CONFLICT,
+            "a snapshot uses this attachment; run 'sandrift host detach %s' first"
+                .formatted(snapshots.get(0)));
+      }
       boolean isLocal = isForced || volume.isOfAnotherMachine(attachment);
-      Optional<ClusterVolume> holder = isLocal ? Optional.empty() : holder(volume, attachment);
-      volume.unmount(attachment.mountPoint(), isForced);
+      Optional<ClusterVolume> holder =
+          isLocal || volume.isSnapshot() ? Optional.empty() : holder(volume, attachment);
+      volume.unmount(
+          attachment.mountPoint(), isForced || volume.isSnapshot(), !isLocal && holder.isEmpty());
       logOut(volume, attachment.mountPoint());
       volume.boot.remove();
       volume.protect(attachment.mountPoint(), false);
       holder.ifPresent(cluster -> cluster.detach(attachment.host()));
       volume.file.delete();
-      print(volume.name, attachment.host(), isLocal, holder.isPresent());
+      if (volume.isSnapshot() && !isLocal) {
+        SnapshotAccess.end(volume, originOf(volume), attachment, shared);
+      }
+      print(volume, attachment.host(), isLocal, holder.isPresent());
     }
   }
 
   /** Asked first, so that a wrong address or token changes nothing. */
   private Optional<ClusterVolume> holder(HostVolume volume, Attachment attachment) {
-    ClusterVolume cluster = new ClusterVolume(shared.connect(), volume.name);
+    ClusterVolume cluster = ClusterVolume.of(volume.name, attachment, shared);
     if (cluster.attachmentOf(attachment.host()).isPresent()) {
       return Optional.of(cluster);
     }
@@ -82,21 +95,23 @@ final class DetachCommand extends HostVolumeCommand {
     }
   }
 
-  private void print(String volume, String host, boolean isLocal, boolean isReleased) {
+  private void print(HostVolume volume, String host, boolean isLocal, boolean isReleased) {
     String rest =
-        isLocal
-            ? "not asked; if no machine uses the volume, run 'sandrift attachment delete %s %s'"
-                .formatted(volume, host)
-            : "had no such attachment";
+        volume.isSnapshot()
+            ? "keeps the volume's attachment"
+            : isLocal
+                ? "not asked; if no machine uses the volume, run 'sandrift attachment delete %s %s'"
+                    .formatted(volume.name, host)
+                : "had no such attachment";
     shared.print(
         Json.MAPPER
             .createObjectNode()
-            .put("volume", volume)
+            .put("volume", volume.name)
             .put("detached", host)
             .put("released", isReleased),
         () ->
             TextTable.ofPairs()
-                .row("Detached", volume + " from " + host)
+                .row("Detached", volume.name + " from " + host)
                 .row("Cluster", isReleased ? "has ended the attachment" : rest));
   }
 }

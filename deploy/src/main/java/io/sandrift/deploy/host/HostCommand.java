@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
     name = "host",
     description = "Attach volumes to this Linux machine, and detach them.",
     footer = {
-      "  sandrift host attach db --format ext4 --mount /srv/db",
+      "  sandrift host attach TOKEN --format ext4 --mount /srv/db",
       "  sandrift host detach db"
     })
 public final class HostCommand {

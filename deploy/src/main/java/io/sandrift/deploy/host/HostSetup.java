@@ -77,7 +77,7 @@ final class HostSetup {
     }
     if (isMultipath && !iscsi.hasMultipath()) {
       throw HostFailure.permanent(
-          "the volume is multipath, and multipathd doesn't run; install multipath-tools (Red Hat: device-mapper-multipath), and start it");
+          "the volume is multipath, and multipathd doesn't run; install multipath-tools and start it (Red Hat: install device-mapper-multipath, and run 'mpathconf --enable --with_multipathd y')");
     }
     if (!format.isEmpty()
         && host.run(LIMIT, List.of("env", "mkfs." + format, "-V")).exitCode() != 0) {

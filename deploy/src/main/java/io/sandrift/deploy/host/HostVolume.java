@@ -24,7 +24,7 @@ final class HostVolume {
 
   private static final FileSystems.Advice ADVICE =
       new FileSystems.Advice(
-          "attach it without --mount, and look at the device. If the volume was never used, and its first --format was interrupted, create it anew",
+          "if its first --format was interrupted and it was never used, detach it, delete it and create it anew. Otherwise attach it without --mount, and look at the device",
           "leave out --format for ext4 or XFS, and also --mount for anything else",
           "see 'dmesg'",
           "mount it for writing once");
@@ -53,6 +53,24 @@ final class HostVolume {
     this.mounts = new Mounts(host);
     this.fileSystems = new FileSystems(host, state + "/formatting", ADVICE);
     this.key = "sandrift-host-" + ShortHash.of(name);
+  }
+
+  boolean isSnapshot() {
+    return name.contains(":");
+  }
+
+  /** A snapshot may have expired by then. */
+  boolean returnsAtBoot() {
+    return !isSnapshot() && boot.isPossible();
+  }
+
+  /** Brings what an earlier version has set up to this version's state. */
+  void renew(Attachment attachment) throws IOException {
+    disks.mend();
+    boot.renew();
+    if (isConnected()) {
+      logIn(attachment);
+    }
   }
 
   boolean isOfAnotherMachine(Attachment attachment) {
@@ -96,12 +114,15 @@ final class HostVolume {
 
   boolean isFenced(Attachment attachment) {
     Login login = attachment.granted();
-    return isFenced(
-        new Disks.Disk(key, login.initiator(), login.target(), login.portals(), "", false));
+    return isShutOut(
+        new Disks.Disk(key, login.initiator(), login.target(), login.portals(), "", false), false);
   }
 
-  private static boolean isFenced(Disks.Disk disk) {
-    return TargetQueries.admission(disk) == TargetQueries.Admission.FENCED;
+  /** A target is also missing while its server can't open it, so that alone proves nothing. */
+  private static boolean isShutOut(Disks.Disk disk, boolean isEnded) {
+    TargetQueries.Admission admission = TargetQueries.admission(disk);
+    return admission == TargetQueries.Admission.FENCED
+        || (admission == TargetQueries.Admission.NO_TARGET && isEnded);
   }
 
   /** Refuses a directory where the mount would hide something. */
@@ -130,14 +151,19 @@ final class HostVolume {
       requireUnused(disk);
       // A person may have used the device since a mkfs was interrupted, so none is ever resumed.
       fileSystems.forget(key);
-      if (format.isEmpty() && fileSystems.probe(disk).isEmpty()) {
-        throw HostFailure.permanent(
-            "volume '"
-                + name
-                + "' shows no file system; if it is new, add --format ext4 or --format xfs");
-      }
       Login login = attachment.granted();
-      List<String> flags = login.readOnly() ? List.of() : List.of("discard");
+      if (format.isEmpty()
+          && fileSystems.probe(disk).isEmpty()
+          && !login.readOnly()
+          && TargetQueries.isBlank(login, attachment.secret())) {
+        throw HostFailure.permanent(
+            "volume '" + name + "' is blank; add --format ext4 or --format xfs");
+      }
+      // A snapshot of a mounted volume has a journal, which can't be replayed on a read-only disk.
+      List<String> flags =
+          isSnapshot()
+              ? List.of("norecovery", "_netdev")
+              : login.readOnly() ? List.of() : List.of("discard");
       host.run("mkdir", "-p", "--", point);
       protect(point, true);
       try {
@@ -145,6 +171,8 @@ final class HostVolume {
             disk, login, attachment.secret(), new FileSystems.Wish(format, flags, false), point);
       } catch (HostFailure failure) {
         protect(point, false);
+        // The volume was blank when this command began to format it.
+        fileSystems.undoInterruptedFormat(disk);
         throw failure;
       }
     }
@@ -167,14 +195,15 @@ final class HostVolume {
 
   /**
    * @param isForced whether writes that wait for a server may be dropped
+   * @param isEnded whether the cluster knows no such attachment
    */
-  void unmount(String point, boolean isForced) {
+  void unmount(String point, boolean isForced, boolean isEnded) {
     Optional<Disks.Disk> disk = disks.find(key);
     // Looked up first: the device goes with its sessions.
     boolean isMounted =
         !point.isEmpty() && mounts.at(point).filter(mount -> isOursOrDead(mount, disk)).isPresent();
     if (disk.isPresent() && !disk.get().isUp()) {
-      if (!isForced && !isFenced(disk.get())) {
+      if (!isForced && !isShutOut(disk.get(), isEnded)) {
         throw HostFailure.temporary(
             "no server serves volume '"
                 + name

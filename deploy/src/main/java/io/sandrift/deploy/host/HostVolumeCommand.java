@@ -1,14 +1,15 @@
 package io.sandrift.deploy.host;
 
 import io.sandrift.deploy.linux.HostFailure;
+import io.sandrift.server.node.member.HostToken;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
-import io.sandrift.volume.cli.NameConverter;
+import io.sandrift.volume.lineage.SnapshotName;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
+import java.util.Optional;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Parameters;
 
 /** A command about one volume of this host. Gives its failures their exit codes. */
@@ -16,10 +17,10 @@ abstract class HostVolumeCommand implements Runnable {
 
   @Parameters(
       index = "0",
-      paramLabel = "VOLUME",
-      converter = NameConverter.class,
-      description = "Name of the volume.")
-  private @Nullable VolumeName name;
+      paramLabel = "VOLUME[:NAME]",
+      description =
+          "A volume or a snapshot. To attach, also a token from 'sandrift attachment token'.")
+  private String typed = "";
 
   private final Function<String, HostVolume> volumes;
 
@@ -29,10 +30,35 @@ abstract class HostVolumeCommand implements Runnable {
 
   abstract void run(HostVolume volume) throws IOException;
 
+  /** The token that was given in place of a name. */
+  Optional<HostToken> token() {
+    return HostToken.isMeant(typed) ? Optional.of(HostToken.parse(typed)) : Optional.empty();
+  }
+
+  private String name() {
+    try {
+      String text = token().map(HostToken::volume).orElse(typed);
+      return VolumeName.ofTarget(text)
+          .map(VolumeName::value)
+          .orElseGet(
+              () ->
+                  text.contains(":")
+                      ? SnapshotName.parse(text).toString()
+                      : new VolumeName(text).value());
+    } catch (IllegalArgumentException e) {
+      throw new CommandFailure(ExitCode.USAGE, String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  /** The volume that a snapshot is of. */
+  HostVolume originOf(HostVolume snapshot) {
+    return volumes.apply(SnapshotName.parse(snapshot.name).volume().value());
+  }
+
   @Override
   public final void run() {
     try {
-      run(volumes.apply(String.valueOf(name)));
+      run(volumes.apply(name()));
     } catch (AccessDeniedException e) {
       throw new CommandFailure(
           ExitCode.DENIED,

@@ -34,6 +34,9 @@ final class UnitCommand extends HostVolumeCommand {
   @Option(names = "--paths", description = "Only add missing paths, as their servers return.")
   private boolean isForPaths;
 
+  @Option(names = "--renew", description = "Only update what an earlier version has set up.")
+  private boolean isRenewal;
+
   UnitCommand(Function<String, HostVolume> volumes) {
     super(volumes);
   }
@@ -44,6 +47,11 @@ final class UnitCommand extends HostVolumeCommand {
       stop(volume);
     } else if (isForPaths) {
       addPaths(volume);
+    } else if (isRenewal) {
+      Closeable lock = volume.file.lock();
+      try (lock) {
+        volume.renew(volume.file.require());
+      }
     } else {
       start(volume);
     }
@@ -51,7 +59,7 @@ final class UnitCommand extends HostVolumeCommand {
 
   /** After a power cut, a host may be up before all servers, or before some. */
   private static void start(HostVolume volume) throws IOException {
-    while (!tryLogin(volume)) {
+    while (!tryLogin(volume, true)) {
       LockSupport.parkNanos(LOGIN_PAUSE.toNanos());
     }
     if (volume.lacksPaths(volume.file.require())) {
@@ -70,14 +78,18 @@ final class UnitCommand extends HostVolumeCommand {
   private static void addPaths(HostVolume volume) throws IOException {
     for (int round = 0; round < PATH_ROUNDS && volume.lacksPaths(volume.file.require()); round++) {
       LockSupport.parkNanos(PATH_PAUSE.toNanos());
-      tryLogin(volume);
+      tryLogin(volume, false);
     }
   }
 
-  private static boolean tryLogin(HostVolume volume) throws IOException {
+  private static boolean tryLogin(HostVolume volume, boolean mounts) throws IOException {
     Closeable lock = volume.file.lock();
     try (lock) {
-      volume.logIn(volume.file.require());
+      Attachment attachment = volume.file.require();
+      volume.logIn(attachment);
+      if (mounts) {
+        volume.boot.mountLater(attachment.mountPoint());
+      }
       return true;
     } catch (HostFailure failure) {
       if (volume.isFenced(volume.file.require())) {

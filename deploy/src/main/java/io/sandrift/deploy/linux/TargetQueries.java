@@ -11,6 +11,7 @@ import io.sandrift.iscsi.text.IscsiName;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Asks the target itself, by a session of the driver's own. */
@@ -37,7 +38,7 @@ public final class TargetQueries {
    *
    * @throws HostFailure if the target doesn't say
    */
-  static boolean isBlank(Login login, String secret) {
+  public static boolean isBlank(Login login, String secret) {
     try (Initiator initiator = initiator(login.initiator());
         BlockDevice device =
             initiator.open(url(login.portals(), login.target(), login.chapUser(), secret))) {
@@ -63,6 +64,22 @@ public final class TargetQueries {
               + login.target()
               + " is blank, so it isn't formatted: "
               + e.getMessage());
+    }
+  }
+
+  /**
+   * The serial number of another target that admits this login; empty if there is no such target.
+   */
+  public static Optional<String> serialOf(String target, Login login, String secret) {
+    try (Initiator initiator = initiator(login.initiator());
+        BlockDevice device =
+            initiator.open(url(login.portals(), target, login.chapUser(), secret))) {
+      return Optional.of(device.info().serial());
+    } catch (IOException e) {
+      if (isCausedBy(e, NoSuchTargetException.class)) {
+        return Optional.empty();
+      }
+      throw HostFailure.temporary("can't log in to " + target + ": " + e.getMessage());
     }
   }
 

@@ -12,8 +12,10 @@ import io.sandrift.client.DeviceUrl;
 import io.sandrift.client.Initiator;
 import io.sandrift.client.InitiatorOptions;
 import io.sandrift.load.json.Json;
+import io.sandrift.server.node.member.HostToken;
 import io.sandrift.server.node.member.JoinToken;
 import io.sandrift.server.node.setup.ClusterDirectory;
+import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.LocalServer;
 import java.io.IOException;
@@ -98,6 +100,14 @@ class JoinIT {
         token = a.run(0, command + " --config " + a.config).lines().findFirst().orElseThrow();
       } else if (command.startsWith("cluster join")) {
         b.run(0, command + " " + b.place() + " --config " + b.config);
+      } else if (command.startsWith("attachment token")) {
+        HostToken made =
+            HostToken.parse(
+                a.admin(command).lines().filter(HostToken::isMeant).findAny().orElseThrow());
+        AdminClient.trusting(made.cluster().servers().get(0), made.bearer(), made.cluster().tls())
+            .put(
+                "/v1/volumes/demo/attachments/host",
+                Json.MAPPER.createObjectNode().put("secret", "x".repeat(16)));
       } else {
         a.admin(command);
       }

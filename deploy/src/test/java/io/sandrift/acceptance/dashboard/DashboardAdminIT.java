@@ -139,6 +139,17 @@ class DashboardAdminIT {
   }
 
   @Test
+  void aLinuxHostGetsItsCommand() throws Exception {
+    run("volume create invited --size 1MiB");
+    dashboard.open("/volumes/invited/access");
+
+    dashboard.plan("host-token");
+    dashboard.submit();
+
+    dashboard.awaitText("#progress", "sandrift host attach sdh1_");
+  }
+
+  @Test
   void aHostIsDetached() throws Exception {
     run("volume create old --size 1MiB");
     run("attachment create old node2");

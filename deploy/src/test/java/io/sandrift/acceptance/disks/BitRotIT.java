@@ -129,7 +129,8 @@ class BitRotIT {
       image = fill("once");
     }
     assertThat(read("once", 0, WRITTEN_BYTES)).isEqualTo(image);
-    assertThat(status()).doesNotContain("damaged");
+    // An alert of the damage may outlast it.
+    assertThat(status()).doesNotContain("\"damaged\"");
   }
 
   @Test

@@ -1,8 +1,11 @@
 package io.sandrift.acceptance.hosts;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.acceptance.LoopDisks;
 import io.sandrift.acceptance.RunningCluster;
 import io.sandrift.acceptance.Sandrift;
@@ -11,7 +14,9 @@ import io.sandrift.deploy.host.HostCommand;
 import io.sandrift.deploy.linux.Host;
 import io.sandrift.deploy.linux.LocalHost;
 import io.sandrift.load.json.Json;
+import io.sandrift.server.node.member.HostToken;
 import io.sandrift.server.recovery.CatalogCheck.Result;
+import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.CommandFailure;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -23,6 +28,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -77,7 +83,7 @@ class HostAttachIT {
 
   @AfterEach
   void unmount() {
-    for (TestHost host : List.of(one, two)) {
+    for (TestHost host : List.of(two, one)) {
       REAL.run(Duration.ofSeconds(30), List.of("umount", host.point.toString()));
       REAL.run(Duration.ofSeconds(30), List.of("chattr", "-i", host.point.toString()));
       host.disks.close();
@@ -139,7 +145,17 @@ class HostAttachIT {
       device.write(7);
     }
 
-    assertThat(one.mount(1, "--format", "ext4")).contains("has data");
+    assertThat(one.mount(1, "--format", "ext4")).contains("has data").doesNotContain("repeat");
+    assertThat(one.mount(1)).contains("has data").doesNotContain("add --format");
+  }
+
+  @Test
+  void aFailedFormattingCanBeRepeated() {
+    one.failsFormatting = true;
+    assertThat(one.mount(1, "--format", "ext4")).contains("a repeat may succeed");
+    one.failsFormatting = false;
+
+    one.mount(0, "--format", "ext4");
   }
 
   @Test
@@ -208,6 +224,177 @@ class HostAttachIT {
     assertThat(attachedHosts()).isEmpty();
   }
 
+  @Test
+  void aTokenIsAllThatAHostNeedsFromAttachToDetach() throws IOException {
+    one.alone(0, "attach", token(""), "--format=ext4", "--mount=" + one.point);
+    one.alone(0, "attach", volume);
+
+    one.alone(0, "detach", volume);
+
+    assertThat(attachedHosts()).isEmpty();
+  }
+
+  @Test
+  void aTokenWorksOnce() {
+    String token = token(" --shared");
+    one.alone(0, "attach", token);
+
+    assertThat(two.alone(6, "attach", token)).contains("has been used");
+  }
+
+  @Test
+  void aTokenOutlastsARefusal() {
+    String token = token("");
+    one.sandrift(0, "attach");
+    two.alone(4, "attach", token);
+    one.sandrift(0, "detach");
+
+    two.alone(0, "attach", token);
+  }
+
+  @Test
+  void anExpiredTokenIsRefused() {
+    HostToken token = HostToken.parse(token(" --expires 1s"));
+    AdminClient host = client(token, token.bearer());
+
+    // While the token lasts, this request is refused for its lack of a secret.
+    await()
+        .atMost(Duration.ofSeconds(30))
+        .until(
+            () ->
+                status(() -> host.put(attachments() + "/h", Json.MAPPER.createObjectNode()))
+                    == 401);
+  }
+
+  @Test
+  void aTokenGivesNothingButItsOwnKindOfAttachment() {
+    HostToken token = HostToken.parse(token(" --shared --read-only"));
+    AdminClient host = client(token, token.bearer());
+    admin("attachment create " + volume + " other --shared --read-only");
+    admin("volume create " + volume + "-next --size 1MiB");
+    ObjectNode body =
+        Json.MAPPER
+            .createObjectNode()
+            .put("exclusive", false)
+            .put("readOnly", true)
+            .put("secret", "x".repeat(16));
+
+    assertThat(status(() -> host.put(attachments() + "/h", body.deepCopy().put("readOnly", false))))
+        .isEqualTo(403);
+    assertThat(status(() -> host.put(attachments() + "/other", body))).isEqualTo(409);
+    assertThat(status(() -> host.put("/v1/volumes/" + volume + "-next/attachments/h", body)))
+        .isEqualTo(401);
+    assertThat(status(() -> host.delete(attachments() + "/other"))).isEqualTo(401);
+  }
+
+  @Test
+  void aHostKeepsOnlyTheRightToItsOwnAttachment() throws IOException {
+    String token = token(" --shared");
+    one.alone(0, "attach", token);
+    admin("attachment create " + volume + " other --shared");
+    Path stored = one.root.resolve("var/lib/sandrift-host/" + volume + ".json");
+    AdminClient host =
+        client(
+            HostToken.parse(token), Json.MAPPER.readTree(stored.toFile()).path("secret").asText());
+
+    assertThat(host.get(attachments()).findValuesAsText("host"))
+        .containsExactly(attachedHosts().get(0));
+    assertThat(status(() -> host.delete(attachments() + "/other"))).isEqualTo(401);
+    assertThat(status(() -> host.put(attachments() + "/more", Json.MAPPER.createObjectNode())))
+        .isEqualTo(401);
+    assertThat(status(() -> host.delete("/v1/volumes/" + volume))).isEqualTo(401);
+  }
+
+  @Test
+  void aHostsRightEndsWithItsAttachment() throws IOException {
+    String token = token("");
+    one.alone(0, "attach", token);
+    admin("attachment delete " + volume + " " + attachedHosts().get(0));
+
+    assertThat(one.alone(4, "attach", token)).contains("was taken from this host");
+  }
+
+  @Test
+  void aSnapshotGivesAFileBackBesideItsMountedVolume() throws IOException {
+    one.mount(0, "--format", "ext4");
+    Files.writeString(one.point.resolve("file"), "monday");
+    // Unlike a sync, this takes the file out of the journal.
+    REAL.run("mount", "-o", "remount,ro", one.point.toString());
+    REAL.run("mount", "-o", "remount,rw", one.point.toString());
+    admin("snapshot create " + volume + ":monday");
+    Files.delete(one.point.resolve("file"));
+    String server = "--admin=" + cluster.server(1).admin();
+
+    one.alone(0, "attach", volume + ":monday", "--mount=" + two.point, server);
+
+    assertThat(two.point.resolve("file")).hasContent("monday");
+    assertThat(Files.isWritable(two.point)).isFalse();
+    assertThat(one.sandrift(4, "detach")).contains("a snapshot uses");
+    one.alone(0, "detach", volume + ":monday", server);
+    assertThat(attachedHosts()).hasSize(1);
+  }
+
+  @Test
+  void aHostWithATokenGetsOnlyPublishedSnapshots() {
+    one.alone(0, "attach", token(""));
+    admin("snapshot create " + volume + ":monday");
+    assertThat(one.alone(3, "attach", volume + ":monday")).contains("snapshot publish");
+    admin("snapshot publish " + volume + ":monday");
+
+    one.alone(0, "attach", volume + ":monday");
+  }
+
+  @Test
+  void aDeletedVolumeIsDetachedWithoutWaiting() {
+    one.sandrift(0, "attach");
+    admin("volume delete " + volume + " --disconnect --yes");
+    one.disks.isUp = false;
+
+    one.sandrift(0, "detach");
+  }
+
+  @Test
+  void aRenewalReplacesTheUnitOfAnEarlierVersion() throws IOException {
+    one.sandrift(0, "attach");
+    Path unit = Files.writeString(one.units.resolve("sandrift-volume-" + volume + ".service"), "");
+
+    one.alone(0, "unit", volume, "--renew");
+
+    assertThat(unit).content().contains("PartOf=open-iscsi.service");
+  }
+
+  @Test
+  void aRestartedUnitAsksForItsMount() {
+    one.mount(0, "--format", "ext4");
+
+    one.alone(0, "unit", volume);
+
+    assertThat(one.lastSystemctl)
+        .containsExactly("systemctl", "start", "--no-block", "--", one.point.toString());
+  }
+
+  private String token(String options) {
+    return admin("attachment token " + volume + options)
+        .lines()
+        .filter(HostToken::isMeant)
+        .findAny()
+        .orElseThrow();
+  }
+
+  private String attachments() {
+    return "/v1/volumes/" + volume + "/attachments";
+  }
+
+  private static AdminClient client(HostToken token, String bearer) {
+    return AdminClient.trusting(token.cluster().servers().get(0), bearer, token.cluster().tls());
+  }
+
+  /** Repeated wrong tokens get 429 in place of 401. */
+  private static int status(ThrowingCallable request) {
+    int status = ((AdminClient.Refused) catchThrowable(request).getCause()).status();
+    return status == 429 ? 401 : status;
+  }
+
   private List<String> attachedHosts() throws IOException {
     return Json.MAPPER
         .readTree(admin("attachment list " + volume + " -o json"))
@@ -225,6 +412,8 @@ class HostAttachIT {
     final Path fstab = Files.writeString(root.resolve("etc/fstab"), FSTAB);
     final Path point = root.resolve("my data");
     final LoopDisks disks = new LoopDisks(root);
+    List<String> lastSystemctl = List.of();
+    boolean failsFormatting;
 
     TestHost() throws IOException {
       Files.createDirectories(root.resolve("run/systemd/system"));
@@ -242,23 +431,37 @@ class HostAttachIT {
     }
 
     String sandrift(int exitCode, String command, String... options) {
+      return alone(
+          exitCode,
+          Stream.concat(
+                  Stream.of(command, volume, "--admin", cluster.server(1).admin()),
+                  Stream.of(options))
+              .toArray(String[]::new));
+    }
+
+    /** Without the address of a server. */
+    String alone(int exitCode, String... words) {
       StringWriter said = new StringWriter();
       int ended =
           HostCommand.commandLine(this, disks, root)
               .setExecutionExceptionHandler(CommandFailure.handler())
               .setOut(new PrintWriter(said))
               .setErr(new PrintWriter(said))
-              .execute(
-                  Stream.concat(
-                          Stream.of(command, volume, "--admin", cluster.server(1).admin()),
-                          Stream.of(options))
-                      .toArray(String[]::new));
+              .execute(words);
       assertThat(ended).as("%s", said).isEqualTo(exitCode);
       return said.toString();
     }
 
     @Override
     public Result run(Duration limit, List<String> command) {
+      if (failsFormatting && command.get(0).equals("mkfs.ext4")) {
+        return REAL.run(
+            limit,
+            List.of("sh", "-c", "echo half | dd conv=notrunc,fsync of=" + device() + "; exit 1"));
+      }
+      if (command.get(0).equals("systemctl")) {
+        lastSystemctl = command;
+      }
       return List.of("systemctl", "sync").contains(command.get(0))
           ? new Result(0, "", "")
           : REAL.run(limit, command);

@@ -45,6 +45,8 @@ public enum ZnodeTree {
   NEXUSES("nexuses", Recovery.DROPS, Deletion.WITH_VOLUME),
   COPIES("copies", Recovery.DROPS),
   REPARTITION("repartition", Recovery.DROPS),
+  /** A saved copy would bring used tokens back. */
+  HOST_TOKENS("host-tokens", Recovery.DROPS),
 
   CLUSTER("cluster", Recovery.OWNS),
   COUNTERS("counters", Recovery.OWNS),

@@ -50,6 +50,7 @@ import io.sandrift.server.admin.volumes.AttachmentsResource;
 import io.sandrift.server.admin.volumes.Clones;
 import io.sandrift.server.admin.volumes.DefaultCacheMode;
 import io.sandrift.server.admin.volumes.DeletionRequests;
+import io.sandrift.server.admin.volumes.HostTokensResource;
 import io.sandrift.server.admin.volumes.ImportResource;
 import io.sandrift.server.admin.volumes.LimitsResource;
 import io.sandrift.server.admin.volumes.LineageLookup;
@@ -325,7 +326,18 @@ final class AdminResources {
   private List<AdminResource> sessions() {
     List<String> groupPortals =
         settings.get(ServerSettings.PORTALS_GROUP).stream().map(Object::toString).toList();
+    HostTokensResource tokens =
+        parts.add(
+            new HostTokensResource(
+                storage.zookeeper(),
+                catalog,
+                volumes.access().lists(),
+                new HostTokenMaker(settings, status),
+                link,
+                clock));
+    tokens.start();
     return List.of(
+        tokens,
         new AttachmentsResource(
             catalog,
             volumes.access().lists(),
@@ -334,6 +346,7 @@ final class AdminResources {
             ending,
             new AttachmentsResource.Portals(
                 groupPortals, status, cluster.portals().networks()::areOutOfReach),
+            tokens,
             link,
             clock),
         new SessionsResource(distribution, moves, catalog, status),

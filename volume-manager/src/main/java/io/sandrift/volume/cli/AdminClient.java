@@ -116,6 +116,11 @@ public final class AdminClient {
             + " 127.0.0.1:8480");
   }
 
+  /** A client for an address that a token has named, with its own trust. */
+  public static AdminClient trusting(String address, String token, SSLSocketFactory tls) {
+    return new AdminClient(at(address, token, null).server, token, tls, ANSWER_LIMIT);
+  }
+
   /** Returns a client that gives up on an answer after this time. */
   public AdminClient waiting(Duration limit) {
     return new AdminClient(server, token, tls, limit);

@@ -22,6 +22,11 @@ public class AdminMixin {
     return server;
   }
 
+  /** Whether the user has named a server, by an option or in the environment. */
+  public boolean namesServer() {
+    return admin.namesServer();
+  }
+
   public OutputFormat format() {
     return output.format();
   }

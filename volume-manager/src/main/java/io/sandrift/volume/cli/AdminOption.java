@@ -60,6 +60,10 @@ public final class AdminOption {
     return server;
   }
 
+  boolean namesServer() {
+    return address != null;
+  }
+
   private AdminClient client(@Nullable String named) {
     String token = token();
     String trusted = authority == null || authority.isEmpty() ? null : authority;

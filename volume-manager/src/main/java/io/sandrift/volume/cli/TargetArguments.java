@@ -15,7 +15,10 @@ final class TargetArguments {
    */
   static void check(CommandSpec command, AdminClient server) {
     command.positionalParameters().stream()
-        .filter(parameter -> parameter.type() == VolumeName.class)
+        .filter(
+            parameter ->
+                parameter.type() == VolumeName.class
+                    || parameter.paramLabel().equals("VOLUME[:NAME]"))
         .flatMap(parameter -> parameter.originalStringValues().stream())
         .flatMap(text -> VolumeName.ofTarget(text).stream())
         .forEach(name -> check(name, server));

@@ -213,7 +213,7 @@ public final class AdminServer implements AutoCloseable {
   private void serve(Context context, AdminRoutes.Route route) throws Exception {
     Exchange exchange;
     try {
-      exchange = new Exchange(context, entry.caller(context, route.role()), entry, route);
+      exchange = new Exchange(context, entry.caller(context, route.rule()), entry, route);
     } catch (Problem problem) {
       Caller stranger = new Caller("", Role.ANYONE, context.req().getRemoteAddr());
       if (route.changes()) {

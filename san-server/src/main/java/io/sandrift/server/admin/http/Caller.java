@@ -17,6 +17,11 @@ public record Caller(String name, Role role, String address, @Nullable Scope sco
     this(name, role, address, null);
   }
 
+  /** On a route that needs a role: whether a {@link RouteRule.Hosts} has let it in instead. */
+  public boolean isHost() {
+    return role == Role.ANYONE;
+  }
+
   /** Whether lists may show the caller this volume. */
   public boolean sees(VolumeName volume) {
     return scope == null || scope.contains(volume.value());

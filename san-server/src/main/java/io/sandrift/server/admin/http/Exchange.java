@@ -89,6 +89,11 @@ public final class Exchange {
     return caller;
   }
 
+  /** The token that the request has; empty if there is none. */
+  public String token() {
+    return RequestAuthenticator.token(context).orElse("");
+  }
+
   /** Javalin's own view of the request, for pages and streams. */
   public Context context() {
     return context;

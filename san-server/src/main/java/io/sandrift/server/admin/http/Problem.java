@@ -114,4 +114,12 @@ public final class Problem extends RuntimeException {
         .toLowerCase(Locale.ROOT)
         .replaceAll("[^a-z]+", "-");
   }
+
+  /** Doesn't tell the reasons apart, since the sender is a stranger. */
+  public static Problem ofHostToken() {
+    return new Problem(
+        401,
+        "invalid-host-token",
+        "the token has been used, has expired, or is not for this; an administrator makes a new one with 'sandrift attachment token VOLUME'");
+  }
 }

@@ -92,7 +92,8 @@ public final class RequestAuthenticator {
    *
    * @throws Problem 401, 403, 421 or 429 if the sender may not act in this role
    */
-  Caller caller(Context context, Role needed) {
+  Caller caller(Context context, RouteRule rule) {
+    Role needed = rule.role();
     if (!asksForToken) {
       requireOurHost(context);
     }
@@ -118,6 +119,12 @@ public final class RequestAuthenticator {
     // address, and a token is too long to guess.
     Caller caller = known(token.get(), address);
     if (caller == null) {
+      boolean isOfHost = token.get().startsWith(Tokens.HOST_PREFIX);
+      Optional<String> host =
+          isOfHost ? rule.hosts().identify(context.pathParamMap(), token.get()) : Optional.empty();
+      if (host.isPresent()) {
+        return new Caller(host.get(), Role.ANYONE, address);
+      }
       long blocked = failures.blockedFor(address).toSeconds();
       if (blocked > 0) {
         context.header("Retry-After", Long.toString(blocked));
@@ -126,10 +133,12 @@ public final class RequestAuthenticator {
       }
       failures.failed(address);
       context.header("WWW-Authenticate", INVALID_TOKEN);
-      throw new Problem(
-          401,
-          "invalid-token",
-          "the token is nobody's; it may have been rotated or its user deleted");
+      throw isOfHost
+          ? Problem.ofHostToken()
+          : new Problem(
+              401,
+              "invalid-token",
+              "the token is nobody's; it may have been rotated or its user deleted");
     }
     Instant expires = expiry(token.get()).orElse(Instant.MAX);
     if (!clock.instant().isBefore(expires)) {
@@ -202,7 +211,7 @@ public final class RequestAuthenticator {
         .orElse(null);
   }
 
-  private static Optional<String> token(Context context) {
+  static Optional<String> token(Context context) {
     String header = context.header("Authorization");
     if (header == null) {
       return Optional.empty();

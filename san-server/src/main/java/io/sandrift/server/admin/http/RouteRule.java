@@ -1,6 +1,7 @@
 package io.sandrift.server.admin.http;
 
 import io.sandrift.server.net.peer.Feature;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -14,8 +15,19 @@ public interface RouteRule {
    */
   record Need(Feature feature, String refusal) {}
 
+  /** Recognises hosts, which are no users, by tokens that begin with {@link Tokens#HOST_PREFIX}. */
+  @FunctionalInterface
+  interface Hosts {
+    /**
+     * @param path the values of the route's variables
+     * @return the name for the audit log; empty if the token gives no right to this request
+     */
+    Optional<String> identify(Map<String, String> path, String token);
+  }
+
   /** A rule that says more than its role. */
-  record Stated(Role role, boolean allowsPrefix, Optional<Need> need) implements RouteRule {}
+  record Stated(Role role, boolean allowsPrefix, Optional<Need> need, Hosts hosts)
+      implements RouteRule {}
 
   Role role();
 
@@ -28,16 +40,25 @@ public interface RouteRule {
     return Optional.empty();
   }
 
+  default Hosts hosts() {
+    return (path, token) -> Optional.empty();
+  }
+
   /**
    * Also lets in users with a prefix, if they have the role. {@link ScopeCheck} checks the names in
    * their requests. The endpoint must show them only what they {@linkplain Caller#sees see}.
    */
   default RouteRule orPrefix() {
-    return new Stated(role(), true, need());
+    return new Stated(role(), true, need(), hosts());
   }
 
   /** Answers 409 while any server, running or absent, lacks the feature. */
   default RouteRule needing(Feature feature, String refusal) {
-    return new Stated(role(), allowsPrefix(), Optional.of(new Need(feature, refusal)));
+    return new Stated(role(), allowsPrefix(), Optional.of(new Need(feature, refusal)), hosts());
+  }
+
+  /** Also lets in these hosts. The endpoint must check what a {@link Caller#isHost} asks for. */
+  default RouteRule orHost(Hosts hosts) {
+    return new Stated(role(), allowsPrefix(), need(), hosts);
   }
 }

@@ -16,6 +16,9 @@ public final class Tokens {
   /** Marks a token as ours, so that scanners of leaked secrets can find it. */
   static final String PREFIX = "sdt_";
 
+  /** Begins what a host shows: a token for one volume, or the secret of its attachment. */
+  public static final String HOST_PREFIX = "sdh_";
+
   private static final SecureRandom RANDOM = new SecureRandom();
   private static final int BYTES = 32;
 

@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** {@code /v1/volumes/{name}/attachments}: the hosts that a platform has given a volume to. */
 public final class AttachmentsResource implements AdminResource {
@@ -56,6 +57,7 @@ public final class AttachmentsResource implements AdminResource {
   private final SessionEnding ending;
   private final Detachments detachments;
   private final Portals portals;
+  private final HostTokensResource tokens;
   private final ZooKeeperStatus coordination;
   private final InstantSource clock;
 
@@ -65,6 +67,7 @@ public final class AttachmentsResource implements AdminResource {
       AttachedHosts hosts,
       SessionEnding ending,
       Portals portals,
+      HostTokensResource tokens,
       ZooKeeperStatus coordination,
       InstantSource clock) {
     this.catalog = catalog;
@@ -74,6 +77,7 @@ public final class AttachmentsResource implements AdminResource {
     this.ending = ending;
     this.detachments = new Detachments(lists, ending::fence);
     this.portals = portals;
+    this.tokens = tokens;
     this.coordination = coordination;
     this.clock = clock;
   }
@@ -82,18 +86,25 @@ public final class AttachmentsResource implements AdminResource {
   public void routes(AdminRoutes routes) {
     String attachments = "/v1/volumes/{name}/attachments";
     routes
-        .get(attachments, Role.VIEWER.orPrefix(), this::list)
+        .get(attachments, Role.VIEWER.orPrefix().orHost(tokens::holder), this::list)
         .put(
             attachments + "/{host}",
-            Role.ADMIN.orPrefix().needing(Feature.ATTACHMENTS, "hosts can't be attached"),
+            Role.ADMIN
+                .orPrefix()
+                .orHost(tokens::newcomer)
+                .needing(Feature.ATTACHMENTS, "hosts can't be attached"),
             this::attach)
-        .delete(attachments + "/{host}", Role.ADMIN.orPrefix(), this::detach);
+        .delete(
+            attachments + "/{host}", Role.ADMIN.orPrefix().orHost(tokens::holder), this::detach);
   }
 
   private void list(Exchange exchange) {
     Volume volume = volume(exchange);
     lists.catchUp();
-    List<Attachment> all = lists.of(volume.id()).attachments().all();
+    List<Attachment> all =
+        lists.of(volume.id()).attachments().all().stream()
+            .filter(each -> tokens.mayUse(exchange, volume, each))
+            .toList();
     ObjectNode answer = Json.MAPPER.createObjectNode().put("volume", volume.name().value());
     ArrayNode views = answer.putArray("attachments");
     if (!all.isEmpty()) {
@@ -115,15 +126,12 @@ public final class AttachmentsResource implements AdminResource {
               body.bool("exclusive", true),
               body.bool("readOnly", false),
               clock.instant().truncatedTo(ChronoUnit.MILLIS));
-      Attachment attached =
-          lists.attach(volume.id(), wanted, body.has("secret") ? body.text("secret") : null);
-      if (attached.exclusive() || lists.of(volume.id()).attachments().all().size() == 1) {
-        ending.fenceUnattached(volume, attached.host(), () -> unattached(volume, attached));
+      if (exchange.caller().isHost()) {
+        String secret = body.text("secret");
+        tokens.spend(exchange, volume, wanted, () -> attach(exchange, volume, wanted, secret));
       } else {
-        // An initiator gives up when a server that is behind refuses its first login.
-        ending.spreadAccessLists();
+        attach(exchange, volume, wanted, body.has("secret") ? body.text("secret") : null);
       }
-      exchange.answer(view(volume, attached));
     } catch (IllegalArgumentException e) {
       throw new Problem(422, String.valueOf(e.getMessage()));
     } catch (AttachmentConflict conflict) {
@@ -131,12 +139,28 @@ public final class AttachmentsResource implements AdminResource {
     }
   }
 
+  private void attach(
+      Exchange exchange, Volume volume, Attachment wanted, @Nullable String secret) {
+    Attachment attached = lists.attach(volume.id(), wanted, secret);
+    if (attached.exclusive() || lists.of(volume.id()).attachments().all().size() == 1) {
+      ending.fenceUnattached(volume, attached.host(), () -> unattached(volume, attached));
+    } else {
+      // An initiator gives up when a server that is behind refuses its first login.
+      ending.spreadAccessLists();
+    }
+    exchange.answer(view(volume, attached));
+  }
+
   private void detach(Exchange exchange) {
     String host = host(exchange);
     Optional<String> initiator = exchange.parameter("initiator");
+    Volume volume = volume(exchange);
     detachments.detach(
-        volume(exchange),
-        each -> each.host().equals(host) && initiator.map(each.initiator()::equals).orElse(true));
+        volume,
+        each ->
+            each.host().equals(host)
+                && initiator.map(each.initiator()::equals).orElse(true)
+                && tokens.mayUse(exchange, volume, each));
     exchange.done();
   }
 

@@ -300,6 +300,26 @@ public final class AccessLists implements AutoCloseable {
     return changed.attachments().ofHost(wanted.host()).orElseThrow();
   }
 
+  /** The attachment that has this CHAP secret, even if it is being detached. Doesn't block. */
+  public Optional<Attachment> attachmentWith(VolumeId volume, String secret) {
+    return of(volume).attachments().all().stream()
+        .filter(each -> hasSecret(volume, each, secret))
+        .findAny();
+  }
+
+  private boolean hasSecret(VolumeId volume, Attachment attachment, String secret) {
+    String sealed = attachment.sealedSecret();
+    try {
+      return sealed != null
+          && ChapSecret.of(secret)
+              .equals(
+                  ChapSecret.of(
+                      cipher.open(sealed, purpose(volume, attachment.chapUser(), false))));
+    } catch (GeneralSecurityException | IllegalArgumentException e) {
+      return false;
+    }
+  }
+
   /**
    * Asks ZooKeeper itself whether the volume's attachments admit this initiator. A login asks after
    * it has its epoch. So either this sees an attachment begin or end, or the fence that follows

@@ -28,7 +28,7 @@ public final class Redaction {
   private static final List<Pattern> FORMS =
       Stream.of(
               "()-----BEGIN [A-Z ]*PRIVATE KEY-----[\\s\\S]*?(?:-----END [A-Z ]*PRIVATE KEY-----|$)",
-              "()(?:sdt_|sandrift1-)[\\w-]{20,}",
+              "()(?:sdt_|sdh1?_|sandrift1-)[\\w-]{20,}",
               "(\\b(?:Bearer|Basic) )[\\w.~+/=-]{16,}",
               "(://)[^\\s/]+(?=@)",
               "(?i)((?:secret|token|password|passphrase|signature|credential)(?:[_-]?(?:url|key))?=)[^\\s&]+")

@@ -2,6 +2,7 @@ package io.sandrift.server.node.member;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
@@ -26,38 +27,54 @@ public record JoinToken(List<String> addresses, String fingerprint, String secre
     byte[] places = String.join(",", addresses).getBytes(StandardCharsets.US_ASCII);
     ByteBuffer bytes = ByteBuffer.allocate(HEAD_BYTES + places.length + Integer.BYTES);
     bytes.put(HexFormat.of().parseHex(fingerprint + secret)).put(places);
+    return PREFIX + encoded(bytes);
+  }
+
+  /** Ends the bytes with their checksum, for which they have room. */
+  static String encoded(ByteBuffer bytes) {
     bytes.putInt(checksum(bytes.array()));
-    return PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(bytes.array());
+    return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes.array());
   }
 
   /**
    * @throws IllegalArgumentException if it is no token; the message doesn't quote it
    */
   public static JoinToken parse(String typed) {
-    // Terminals and mail programs wrap long lines, and editors add a byte-order mark.
-    String text = typed.replaceAll("[\\h\\v\\x{feff}]", "");
+    String text = unwrapped(typed);
     if (!text.startsWith(PREFIX)) {
       throw new IllegalArgumentException(
           "this is no join token: one begins with "
               + PREFIX
               + ", and 'sandrift cluster token' prints it");
     }
-    byte[] bytes;
-    try {
-      bytes = Base64.getUrlDecoder().decode(text.substring(PREFIX.length()));
-    } catch (IllegalArgumentException e) {
-      bytes = new byte[0];
-    }
-    int end = bytes.length - Integer.BYTES;
-    if (end <= HEAD_BYTES || ByteBuffer.wrap(bytes).getInt(end) != checksum(bytes)) {
-      throw new IllegalArgumentException(
-          "the token is mistyped or cut short; copy all of it again");
-    }
+    byte[] bytes = decoded(text.substring(PREFIX.length()), HEAD_BYTES);
+    int end = bytes.length;
     return new JoinToken(
         List.of(
             new String(bytes, HEAD_BYTES, end - HEAD_BYTES, StandardCharsets.US_ASCII).split(",")),
         HexFormat.of().formatHex(bytes, 0, FINGERPRINT_BYTES),
         HexFormat.of().formatHex(bytes, FINGERPRINT_BYTES, HEAD_BYTES));
+  }
+
+  /** Terminals and mail programs wrap long lines, and editors add a byte-order mark. */
+  static String unwrapped(String typed) {
+    return typed.replaceAll("[\\h\\v\\x{feff}]", "");
+  }
+
+  /** Returns the bytes before the checksum, which are more than a head. */
+  static byte[] decoded(String encoded, int headBytes) {
+    byte[] bytes;
+    try {
+      bytes = Base64.getUrlDecoder().decode(encoded);
+    } catch (IllegalArgumentException e) {
+      bytes = new byte[0];
+    }
+    int end = bytes.length - Integer.BYTES;
+    if (end <= headBytes || ByteBuffer.wrap(bytes).getInt(end) != checksum(bytes)) {
+      throw new IllegalArgumentException(
+          "the token is mistyped or cut short; copy all of it again");
+    }
+    return Arrays.copyOf(bytes, end);
   }
 
   /** What the cluster stores in place of the secret. */

@@ -20,9 +20,11 @@ import picocli.CommandLine.Command;
     subcommands = {
       AttachmentListCommand.class,
       AttachmentCreateCommand.class,
+      AttachmentTokenCommand.class,
       AttachmentDeleteCommand.class
     },
     footer = {
+      "  sandrift attachment token db",
       "  sandrift attachment create db host1",
       "  sandrift attachment list db",
       "  sandrift attachment delete db host1"

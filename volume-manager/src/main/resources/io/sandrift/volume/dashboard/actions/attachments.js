@@ -1,5 +1,6 @@
 // Gives a volume to a host, and takes it away again.
 import { send } from "../data/api.js";
+import { copyable } from "../ui/widgets.js";
 import { SECRET_NOTE } from "./access.js";
 import { checkField, textField } from "./fields.js";
 
@@ -34,6 +35,28 @@ export const attachHost = {
       async run() {
         const login = await send("PUT", pathOf(volume, host), { exclusive: !shared, readOnly, ...(secret && { secret }) });
         return { text: `${volume} is attached to ${host}.`, notes: loginNotes(login) };
+      },
+    }),
+  }),
+};
+
+export const inviteHost = {
+  id: "host-token",
+  label: "Token for a Linux host",
+  role: "admin",
+  open: ({ volume }) => ({
+    title: `Make a token for ${volume}`,
+    fields: [checkField("shared", "Other hosts may be attached too"), checkField("readOnly", "Read-only")],
+    plan: ({ shared, readOnly }) => ({
+      notes: ["One host can use it, within an hour."],
+      command: ["attachment", "token", volume, { shared, "read-only": readOnly }],
+      async run() {
+        const { token } = await send("POST", `/v1/volumes/${volume}/tokens`, { exclusive: !shared, readOnly });
+        return {
+          text: "Run this on the host, as root.",
+          notes: ["To mount a new volume, add --format ext4 --mount DIRECTORY."],
+          live: () => copyable(`sandrift host attach ${token}`),
+        };
       },
     }),
   }),

@@ -1,5 +1,5 @@
 // The hosts that a platform has given a volume to.
-import { attachHost, detachHost } from "../../actions/attachments.js";
+import { attachHost, detachHost, inviteHost } from "../../actions/attachments.js";
 import { actionButton } from "../../actions/dialog.js";
 import { read } from "../../data/queries.js";
 import { buttonColumn, column, table } from "../../ui/table.js";
@@ -20,7 +20,7 @@ export function attachmentsPanel(volume) {
   const none = soft("No host is attached. Kubernetes and Proxmox attach their nodes here.");
   return panel(
     "Attachments",
-    actionButton(attachHost, { volume }),
+    [actionButton(inviteHost, { volume }), actionButton(attachHost, { volume })],
     answer ? table(columns, answer.attachments, { key: ({ host }) => host, none }) : loading(),
   );
 }

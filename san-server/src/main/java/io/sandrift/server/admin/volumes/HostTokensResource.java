@@ -1,0 +1,218 @@
+package io.sandrift.server.admin.volumes;
+
+import io.sandrift.load.ensemble.ZnodeTable;
+import io.sandrift.load.ensemble.ZnodeTree;
+import io.sandrift.load.json.Json;
+import io.sandrift.server.admin.http.AdminResource;
+import io.sandrift.server.admin.http.AdminRoutes;
+import io.sandrift.server.admin.http.Exchange;
+import io.sandrift.server.admin.http.Problem;
+import io.sandrift.server.admin.http.RequestBody;
+import io.sandrift.server.admin.http.Role;
+import io.sandrift.server.admin.http.Tokens;
+import io.sandrift.server.admin.http.ZooKeeperStatus;
+import io.sandrift.server.iscsi.access.AccessLists;
+import io.sandrift.server.iscsi.access.Attachment;
+import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeCatalog;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.curator.framework.CuratorFramework;
+
+/**
+ * {@code /v1/volumes/{name}/tokens}: tokens with which one host attaches one volume, once.
+ *
+ * <p>The host then has only its attachment's secret. If that begins with {@link
+ * Tokens#HOST_PREFIX}, it is the right to see and end this attachment, and so ends with it.
+ */
+public final class HostTokensResource implements AdminResource, AutoCloseable {
+
+  private static final int FORMAT = 1;
+  private static final int MOST = 1000;
+  private static final Duration USUAL_LIFE = Duration.ofHours(1);
+  private static final Duration LONGEST_LIFE = Duration.ofDays(7);
+
+  /**
+   * @param text what the host is given
+   * @param bearer what it then sends
+   */
+  public record Made(String text, String bearer) {}
+
+  /** Knows how hosts reach and recognise this cluster. */
+  @FunctionalInterface
+  public interface Maker {
+    Made make(String volume, boolean isExclusive, boolean isReadOnly) throws IOException;
+  }
+
+  /** Stored under the hash of its bearer. The id keeps it from a later volume of the same name. */
+  private record Grant(
+      String volumeId, boolean exclusive, boolean readOnly, String user, Instant expires) {}
+
+  private final ZnodeTable<Grant> grants;
+  private final VolumeCatalog catalog;
+  private final AccessLists lists;
+  private final Maker maker;
+  private final ZooKeeperStatus coordination;
+  private final InstantSource clock;
+
+  public HostTokensResource(
+      CuratorFramework zookeeper,
+      VolumeCatalog catalog,
+      AccessLists lists,
+      Maker maker,
+      ZooKeeperStatus coordination,
+      InstantSource clock) {
+    this.grants =
+        ZnodeTable.beneath(
+            zookeeper,
+            ZnodeTree.HOST_TOKENS.path(),
+            new ZnodeTable.Format<>(
+                grant -> Json.stored(FORMAT, grant),
+                znode -> Json.readStored(znode.getData(), FORMAT, Grant.class),
+                CatalogException::ofTable));
+    this.catalog = catalog;
+    this.lists = lists;
+    this.maker = maker;
+    this.coordination = coordination;
+    this.clock = clock;
+  }
+
+  /** Begins to follow the tokens. */
+  public void start() {
+    grants.start();
+  }
+
+  @Override
+  public void routes(AdminRoutes routes) {
+    routes.post("/v1/volumes/{name}/tokens", Role.ADMIN.orPrefix(), this::create);
+  }
+
+  private void create(Exchange exchange) throws IOException {
+    coordination.require();
+    Volume volume = VolumesResource.find(exchange, catalog);
+    RequestBody body = exchange.body("exclusive", "readOnly", "expiresInSeconds");
+    long seconds = body.integer("expiresInSeconds", USUAL_LIFE.toSeconds());
+    if (seconds < 1 || seconds > LONGEST_LIFE.toSeconds()) {
+      throw new Problem(422, "a host's token lasts from 1 s to " + LONGEST_LIFE.toDays() + " days");
+    }
+    Instant now = clock.instant();
+    Map.copyOf(grants.cached())
+        .forEach(
+            (key, grant) -> {
+              if (!grant.expires().isAfter(now)) {
+                grants.delete(key);
+              }
+            });
+    if (grants.cached().size() >= MOST) {
+      throw new Problem(
+          409, "too-many-tokens", MOST + " tokens wait for hosts; use some, or let them expire");
+    }
+    Grant grant =
+        new Grant(
+            volume.id().toString(),
+            body.bool("exclusive", true),
+            body.bool("readOnly", false),
+            exchange.caller().name(),
+            now.plusMillis(999).truncatedTo(ChronoUnit.SECONDS).plusSeconds(seconds));
+    Made token = maker.make(volume.name().value(), grant.exclusive(), grant.readOnly());
+    grants.put(Tokens.hash(token.bearer()), grant);
+    exchange.secret();
+    exchange.answer(
+        Json.MAPPER
+            .createObjectNode()
+            .put("volume", volume.name().value())
+            .put("token", token.text())
+            .put("expires", grant.expires().toString()));
+  }
+
+  /** Recognises the host that brings an unused token for the path's volume. */
+  Optional<String> newcomer(Map<String, String> path, String token) {
+    return grants
+        .cached(Tokens.hash(token))
+        .flatMap(
+            grant ->
+                volume(path)
+                    .filter(volume -> isFor(grant, volume))
+                    .map(volume -> "host invited by " + grant.user()));
+  }
+
+  /** Recognises a host of the path's volume by its attachment's secret. */
+  Optional<String> holder(Map<String, String> path, String token) {
+    return volume(path)
+        .flatMap(
+            volume -> {
+              // A host takes a refusal for the end of its attachment, so the list must be current.
+              lists.reread(volume.id());
+              return lists.attachmentWith(volume.id(), token);
+            })
+        .filter(own -> own.host().equals(path.getOrDefault("host", own.host())))
+        .map(own -> "host " + own.host());
+  }
+
+  /** Whether the caller may see and end this attachment. */
+  boolean mayUse(Exchange exchange, Volume volume, Attachment attachment) {
+    return !exchange.caller().isHost()
+        || lists
+            .attachmentWith(volume.id(), exchange.token())
+            .filter(own -> own.initiator().equals(attachment.initiator()))
+            .isPresent();
+  }
+
+  /** Spends the caller's token on an attachment. It stays valid if that is refused. */
+  void spend(Exchange exchange, Volume volume, Attachment wanted, Runnable attaching) {
+    String key = Tokens.hash(exchange.token());
+    Grant grant =
+        grants.read(key).filter(found -> isFor(found, volume)).orElseThrow(Problem::ofHostToken);
+    if (grant.exclusive() != wanted.exclusive() || grant.readOnly() != wanted.readOnly()) {
+      throw new Problem(403, "the token is for another choice of exclusive and readOnly");
+    }
+    // A repeated attachment would take the new secret, and so change hands.
+    if (isAttached(volume, wanted)) {
+      throw new Problem(
+          409,
+          "attached-elsewhere",
+          "host '" + wanted.host() + "' is attached already; choose another name");
+    }
+    if (!grants.delete(key)) {
+      throw Problem.ofHostToken();
+    }
+    try {
+      attaching.run();
+    } catch (RuntimeException e) {
+      if (!(e instanceof CatalogException) && !isAttached(volume, wanted)) {
+        grants.put(key, grant);
+      }
+      throw e;
+    }
+  }
+
+  private boolean isAttached(Volume volume, Attachment wanted) {
+    lists.reread(volume.id());
+    return lists.of(volume.id()).attachments().ofHost(wanted.host()).isPresent();
+  }
+
+  private boolean isFor(Grant grant, Volume volume) {
+    return grant.volumeId().equals(volume.id().toString())
+        && grant.expires().isAfter(clock.instant());
+  }
+
+  private Optional<Volume> volume(Map<String, String> path) {
+    coordination.require();
+    try {
+      return Optional.of(VolumesResource.find(path.getOrDefault("name", ""), catalog));
+    } catch (Problem missing) {
+      return Optional.empty();
+    }
+  }
+
+  @Override
+  public void close() {
+    grants.close();
+  }
+}

@@ -1,0 +1,65 @@
+package io.sandrift.server.node;
+
+import io.sandrift.load.membership.Member;
+import io.sandrift.server.admin.query.ServerStatus;
+import io.sandrift.server.admin.volumes.HostTokensResource;
+import io.sandrift.server.node.member.HostToken;
+import io.sandrift.server.node.member.JoinToken;
+import io.sandrift.server.node.member.Secrets;
+import io.sandrift.server.node.setup.PemFiles;
+import io.sandrift.server.settings.HostPort;
+import io.sandrift.server.settings.NodeSettings;
+import io.sandrift.server.settings.ServerSettings;
+import io.sandrift.volume.files.Authorities;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.cert.CertificateEncodingException;
+import java.security.cert.X509Certificate;
+import java.util.Base64;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Puts into a host's token where the admin API is, and how to recognise it. */
+record HostTokenMaker(NodeSettings settings, ServerStatus status)
+    implements HostTokensResource.Maker {
+
+  private static final int MOST_SERVERS = 3;
+
+  @Override
+  public HostTokensResource.Made make(String volume, boolean isExclusive, boolean isReadOnly)
+      throws IOException {
+    String certificate = settings.get(ServerSettings.ADMIN_TLS_CERTIFICATE);
+    List<String> servers =
+        Stream.concat(Stream.of(status.self()), status.members().stream())
+            .map(member -> (certificate.isEmpty() ? "http://" : "https://") + address(member))
+            .distinct()
+            .limit(MOST_SERVERS)
+            .toList();
+    String authority = certificate.isEmpty() ? "" : authority(Path.of(certificate));
+    HostToken token =
+        new HostToken(
+            volume,
+            isExclusive,
+            isReadOnly,
+            new HostToken.Cluster(servers, authority),
+            Secrets.random(JoinToken.SECRET_BYTES));
+    return new HostTokensResource.Made(token.text(), token.bearer());
+  }
+
+  /** A server that listens on all addresses is reached where hosts log in. */
+  private static HostPort address(Member member) {
+    HostPort admin = HostPort.parse(member.admin());
+    return admin.host().matches("[0.:]+")
+        ? HostPort.parse(member.portals().get(0)).withPort(admin.port())
+        : admin;
+  }
+
+  private static String authority(Path file) throws IOException {
+    List<X509Certificate> chain = PemFiles.chain(Authorities.read(file));
+    try {
+      return Base64.getEncoder().encodeToString(chain.get(chain.size() - 1).getEncoded());
+    } catch (CertificateEncodingException e) {
+      throw new IOException(file + " can't be used", e);
+    }
+  }
+}

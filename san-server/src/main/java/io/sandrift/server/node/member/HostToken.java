@@ -1,0 +1,85 @@
+package io.sandrift.server.node.member;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.sandrift.server.admin.http.Tokens;
+import io.sandrift.volume.files.Authorities;
+import java.nio.ByteBuffer;
+import java.util.Base64;
+import java.util.List;
+import javax.net.ssl.SSLSocketFactory;
+
+/**
+ * What a host needs to attach one volume. Unlike a {@link JoinToken}, it holds the authority's
+ * whole certificate, since the admin API doesn't show that.
+ *
+ * <pre>
+ * "sdh1_" base64url(VOLUME " " ("r" | "w") ["x"] " " SECRET (" " URL)+ "\n" certificate CRC32)
+ * </pre>
+ */
+public record HostToken(
+    String volume, boolean isExclusive, boolean isReadOnly, Cluster cluster, String secret) {
+
+  private static final String PREFIX = "sdh1_";
+
+  /**
+   * @param servers URLs of the admin API
+   * @param authority its certificate as DER in base64; empty without TLS
+   */
+  public record Cluster(List<String> servers, String authority) {
+
+    public SSLSocketFactory tls() {
+      String pem = "-----BEGIN CERTIFICATE-----\n" + authority + "\n-----END CERTIFICATE-----";
+      return Authorities.context(authority.isEmpty() ? "" : pem).getSocketFactory();
+    }
+  }
+
+  /** Whether the text is meant as one. No volume's name has an underscore. */
+  public static boolean isMeant(String typed) {
+    return JoinToken.unwrapped(typed).startsWith(PREFIX);
+  }
+
+  /**
+   * @param typed one that {@link #isMeant}
+   * @throws IllegalArgumentException if it is damaged; the message doesn't quote it
+   */
+  public static HostToken parse(String typed) {
+    byte[] bytes = JoinToken.decoded(JoinToken.unwrapped(typed).substring(PREFIX.length()), 0);
+    String[] parts = new String(bytes, ISO_8859_1).split("\n", 2);
+    List<String> words = List.of(parts[0].split(" "));
+    if (parts.length < 2 || words.size() < 4) {
+      throw new IllegalArgumentException("the token names no server; make a new one");
+    }
+    return new HostToken(
+        words.get(0),
+        words.get(1).contains("x"),
+        !words.get(1).contains("w"),
+        new Cluster(
+            words.subList(3, words.size()),
+            Base64.getEncoder().encodeToString(parts[1].getBytes(ISO_8859_1))),
+        words.get(2));
+  }
+
+  public String text() {
+    String use = (isReadOnly ? "r" : "w") + (isExclusive ? "x" : "");
+    byte[] head =
+        (String.join(" ", volume, use, secret, String.join(" ", cluster.servers())) + "\n")
+            .getBytes(ISO_8859_1);
+    byte[] certificate = Base64.getDecoder().decode(cluster.authority());
+    return PREFIX
+        + JoinToken.encoded(
+            ByteBuffer.allocate(head.length + certificate.length + Integer.BYTES)
+                .put(head)
+                .put(certificate));
+  }
+
+  /** What the admin API takes. */
+  public String bearer() {
+    return Tokens.HOST_PREFIX + secret;
+  }
+
+  @Override
+  public String toString() {
+    return "a token for volume " + volume;
+  }
+}

@@ -1,0 +1,80 @@
+package io.sandrift.volume.cli.access;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.cli.ApiPaths;
+import io.sandrift.volume.cli.NameConverter;
+import io.sandrift.volume.cli.OutputFormat;
+import io.sandrift.volume.cli.TextTable;
+import io.sandrift.volume.cli.VolumeMixin;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code sandrift attachment token}. */
+@Command(
+    name = "token",
+    description = {
+      "Print a token with which one Linux host attaches this volume.",
+      "",
+      "It tells 'sandrift host attach' where the cluster is, and works once. The host keeps only the right to its own attachment."
+    },
+    footer = {
+      "  sandrift attachment token db",
+      "  sandrift attachment token images --shared --read-only --expires 1d"
+    })
+final class AttachmentTokenCommand implements Runnable {
+
+  @Parameters(
+      index = "0",
+      paramLabel = "VOLUME",
+      converter = NameConverter.class,
+      description = "Name of the volume.")
+  private @Nullable VolumeName volume;
+
+  @Option(names = "--shared", description = "Let other hosts have shared attachments meanwhile.")
+  private boolean isShared;
+
+  @Option(names = "--read-only", description = "Refuse the host's writes.")
+  private boolean isReadOnly;
+
+  @Option(
+      names = "--expires",
+      paramLabel = "TIME",
+      description = "How long it can be used, up to 7d (default: 1h).")
+  private @Nullable String expires;
+
+  @Mixin private VolumeMixin shared = new VolumeMixin();
+
+  @Override
+  public void run() {
+    ObjectNode body =
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("exclusive", !isShared)
+            .put("readOnly", isReadOnly);
+    JsonNode made =
+        shared
+            .connect()
+            .post(
+                ApiPaths.VOLUMES + "/" + volume + "/tokens",
+                UserCommand.withLifetime(body, expires));
+    if (shared.format() != OutputFormat.table) {
+      shared.print(made, TextTable::ofPairs);
+      return;
+    }
+    shared.out().println(made.path("token").asText());
+    shared.out().flush();
+    shared
+        .err()
+        .println(
+            "Valid for one host, until "
+                + made.path("expires").asText()
+                + ". There, run: sandrift host attach TOKEN");
+    shared.err().flush();
+  }
+}
