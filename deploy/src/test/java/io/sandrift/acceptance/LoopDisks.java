@@ -2,10 +2,10 @@ package io.sandrift.acceptance;
 
 import static org.awaitility.Awaitility.await;
 
-import io.sandrift.deploy.csi.node.Disks;
-import io.sandrift.deploy.csi.wire.Login;
+import io.sandrift.deploy.linux.Disks;
 import io.sandrift.deploy.linux.Host;
 import io.sandrift.deploy.linux.LocalHost;
+import io.sandrift.deploy.linux.Login;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -23,6 +23,9 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class LoopDisks implements Disks, AutoCloseable {
 
   private record Export(Login login, String secret, Path file, Process qemu, String device) {}
+
+  /** Whether the disks claim to be connected. */
+  public volatile boolean isUp = true;
 
   private final Host host = new LocalHost();
   private final Map<String, Export> exports = new ConcurrentHashMap<>();
@@ -49,7 +52,7 @@ public final class LoopDisks implements Disks, AutoCloseable {
                     export.login().target(),
                     export.login().portals(),
                     export.device(),
-                    true));
+                    isUp));
   }
 
   @Override

@@ -1,11 +1,10 @@
 package io.sandrift.deploy.host;
 
-import io.sandrift.deploy.csi.node.Disks;
-import io.sandrift.deploy.csi.node.OpenIscsi;
+import io.sandrift.deploy.linux.Disks;
 import io.sandrift.deploy.linux.Host;
 import io.sandrift.deploy.linux.LocalHost;
+import io.sandrift.deploy.linux.OpenIscsi;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.function.Function;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -15,7 +14,7 @@ import picocli.CommandLine.Command;
     name = "host",
     description = "Attach volumes to this Linux machine, and detach them.",
     footer = {
-      "  sandrift host attach db --format ext4 --mount /srv/db",
+      "  sandrift host attach TOKEN --format ext4 --mount /srv/db",
       "  sandrift host detach db"
     })
 public final class HostCommand {
@@ -24,10 +23,7 @@ public final class HostCommand {
 
   public static CommandLine commandLine() {
     Host host = LocalHost.direct();
-    return commandLine(
-        host,
-        new OpenIscsi(host, List.of(Path.of("/etc/iscsi/nodes"), Path.of("/var/lib/iscsi/nodes"))),
-        Path.of("/"));
+    return commandLine(host, new OpenIscsi(host), Path.of("/"));
   }
 
   /**

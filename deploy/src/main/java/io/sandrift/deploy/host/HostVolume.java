@@ -1,16 +1,15 @@
 package io.sandrift.deploy.host;
 
-import io.sandrift.deploy.csi.node.Disks;
-import io.sandrift.deploy.csi.node.FileSystems;
-import io.sandrift.deploy.csi.node.Mounts;
-import io.sandrift.deploy.csi.node.OpenIscsi;
-import io.sandrift.deploy.csi.node.TargetQueries;
-import io.sandrift.deploy.csi.wire.Login;
-import io.sandrift.deploy.csi.wire.Names;
-import io.sandrift.deploy.csi.wire.Refusal;
-import io.sandrift.deploy.csi.wire.VolumeUse;
 import io.sandrift.deploy.devices.DeviceUsers;
+import io.sandrift.deploy.linux.Disks;
+import io.sandrift.deploy.linux.FileSystems;
 import io.sandrift.deploy.linux.Host;
+import io.sandrift.deploy.linux.HostFailure;
+import io.sandrift.deploy.linux.Login;
+import io.sandrift.deploy.linux.Mounts;
+import io.sandrift.deploy.linux.OpenIscsi;
+import io.sandrift.deploy.linux.ShortHash;
+import io.sandrift.deploy.linux.TargetQueries;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
 import java.io.IOException;
@@ -25,7 +24,7 @@ final class HostVolume {
 
   private static final FileSystems.Advice ADVICE =
       new FileSystems.Advice(
-          "attach it without --mount, and look at the device. If the volume was never used, and its first --format was interrupted, create it anew",
+          "if its first --format was interrupted and it was never used, detach it, delete it and create it anew. Otherwise attach it without --mount, and look at the device",
           "leave out --format for ext4 or XFS, and also --mount for anything else",
           "see 'dmesg'",
           "mount it for writing once");
@@ -53,7 +52,25 @@ final class HostVolume {
     this.disks = disks;
     this.mounts = new Mounts(host);
     this.fileSystems = new FileSystems(host, state + "/formatting", ADVICE);
-    this.key = "sandrift-host-" + Names.hash(name);
+    this.key = "sandrift-host-" + ShortHash.of(name);
+  }
+
+  boolean isSnapshot() {
+    return name.contains(":");
+  }
+
+  /** A snapshot may have expired by then. */
+  boolean returnsAtBoot() {
+    return !isSnapshot() && boot.isPossible();
+  }
+
+  /** Brings what an earlier version has set up to this version's state. */
+  void renew(Attachment attachment) throws IOException {
+    disks.mend();
+    boot.renew();
+    if (isConnected()) {
+      logIn(attachment);
+    }
   }
 
   boolean isOfAnotherMachine(Attachment attachment) {
@@ -97,12 +114,15 @@ final class HostVolume {
 
   boolean isFenced(Attachment attachment) {
     Login login = attachment.granted();
-    return isFenced(
-        new Disks.Disk(key, login.initiator(), login.target(), login.portals(), "", false));
+    return isShutOut(
+        new Disks.Disk(key, login.initiator(), login.target(), login.portals(), "", false), false);
   }
 
-  private static boolean isFenced(Disks.Disk disk) {
-    return TargetQueries.admission(disk) == TargetQueries.Admission.FENCED;
+  /** A target is also missing while its server can't open it, so that alone proves nothing. */
+  private static boolean isShutOut(Disks.Disk disk, boolean isEnded) {
+    TargetQueries.Admission admission = TargetQueries.admission(disk);
+    return admission == TargetQueries.Admission.FENCED
+        || (admission == TargetQueries.Admission.NO_TARGET && isEnded);
   }
 
   /** Refuses a directory where the mount would hide something. */
@@ -131,31 +151,34 @@ final class HostVolume {
       requireUnused(disk);
       // A person may have used the device since a mkfs was interrupted, so none is ever resumed.
       fileSystems.forget(key);
-      if (format.isEmpty() && fileSystems.probe(disk).isEmpty()) {
-        throw Refusal.precondition(
-            "volume '"
-                + name
-                + "' shows no file system; if it is new, add --format ext4 or --format xfs");
-      }
       Login login = attachment.granted();
-      List<String> flags = login.readOnly() ? List.of() : List.of("discard");
+      if (format.isEmpty()
+          && fileSystems.probe(disk).isEmpty()
+          && !login.readOnly()
+          && TargetQueries.isBlank(login, attachment.secret())) {
+        throw HostFailure.permanent(
+            "volume '" + name + "' is blank; add --format ext4 or --format xfs");
+      }
+      // A snapshot of a mounted volume has a journal, which can't be replayed on a read-only disk.
+      List<String> flags =
+          isSnapshot()
+              ? List.of("norecovery", "_netdev")
+              : login.readOnly() ? List.of() : List.of("discard");
       host.run("mkdir", "-p", "--", point);
       protect(point, true);
       try {
         fileSystems.mount(
-            disk,
-            login,
-            attachment.secret(),
-            new VolumeUse(false, format, flags, false, false, false),
-            point);
-      } catch (Refusal refusal) {
+            disk, login, attachment.secret(), new FileSystems.Wish(format, flags, false), point);
+      } catch (HostFailure failure) {
         protect(point, false);
-        throw refusal;
+        // The volume was blank when this command began to format it.
+        fileSystems.undoInterruptedFormat(disk);
+        throw failure;
       }
     }
     return mountOf(disk, point)
         .orElseThrow(
-            () -> Refusal.unavailable(point + " was unmounted at once; see 'journalctl -e'"))
+            () -> HostFailure.temporary(point + " was unmounted at once; see 'journalctl -e'"))
         .type();
   }
 
@@ -172,15 +195,16 @@ final class HostVolume {
 
   /**
    * @param isForced whether writes that wait for a server may be dropped
+   * @param isEnded whether the cluster knows no such attachment
    */
-  void unmount(String point, boolean isForced) {
+  void unmount(String point, boolean isForced, boolean isEnded) {
     Optional<Disks.Disk> disk = disks.find(key);
     // Looked up first: the device goes with its sessions.
     boolean isMounted =
         !point.isEmpty() && mounts.at(point).filter(mount -> isOursOrDead(mount, disk)).isPresent();
     if (disk.isPresent() && !disk.get().isUp()) {
-      if (!isForced && !isFenced(disk.get())) {
-        throw Refusal.unavailable(
+      if (!isForced && !isShutOut(disk.get(), isEnded)) {
+        throw HostFailure.temporary(
             "no server serves volume '"
                 + name
                 + "' to this host, so writes may still wait; repeat when one does, or drop them with --force");
@@ -210,7 +234,7 @@ final class HostVolume {
     String device = "/sys/dev/block/" + mount.number();
     boolean isMapWithoutPaths =
         host.read(device + "/dm/name").isPresent() && host.list(device + "/slaves").isEmpty();
-    return VolumeUse.FILE_SYSTEMS.contains(mount.type())
+    return FileSystems.TYPES.contains(mount.type())
         && (host.list(device).isEmpty() || isMapWithoutPaths);
   }
 

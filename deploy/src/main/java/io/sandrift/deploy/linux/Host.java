@@ -1,13 +1,14 @@
 package io.sandrift.deploy.linux;
 
 import io.sandrift.volume.text.Words;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * The machine whose disks and mounts the driver manages. All access to it goes through here.
- * Failures are {@link HostFailure}s.
+ * The machine whose disks and mounts are managed. All access to it goes through here. Failures are
+ * {@link HostFailure}s.
  */
 public interface Host {
 
@@ -35,11 +36,16 @@ public interface Host {
     }
   }
 
-  /** Runs a program of the driver's image, and gives it up after the limit. */
+  /** Runs a program, in a container one of its image, and gives it up after the limit. */
   Result run(Duration limit, List<String> command);
 
   /** Runs the machine's own client of one of its daemons, where that daemon runs. */
   Result runBeside(String daemon, Duration limit, List<String> command);
+
+  /** The directory that is the root for one of the machine's daemons. */
+  default Path rootOf(String daemon) {
+    return Path.of("/");
+  }
 
   /** Returns a file's stripped text; empty if there is no such file. */
   Optional<String> read(String path);
