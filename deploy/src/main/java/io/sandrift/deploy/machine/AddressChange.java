@@ -1,5 +1,6 @@
 package io.sandrift.deploy.machine;
 
+import io.sandrift.deploy.local.LocalMachine;
 import io.sandrift.load.ensemble.roster.EnsembleState;
 import io.sandrift.load.ensemble.roster.Machine;
 import io.sandrift.load.ensemble.roster.RosterException;

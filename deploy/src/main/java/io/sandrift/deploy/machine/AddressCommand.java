@@ -1,5 +1,7 @@
 package io.sandrift.deploy.machine;
 
+import io.sandrift.deploy.local.LocalMachine;
+import io.sandrift.deploy.local.MachineOptions;
 import io.sandrift.load.ensemble.roster.Machine;
 import io.sandrift.server.node.member.AddressMoves;
 import io.sandrift.server.node.setup.MachineState;

@@ -1,5 +1,7 @@
 package io.sandrift.deploy.machine;
 
+import io.sandrift.deploy.local.LocalMachine;
+import io.sandrift.deploy.local.MachineOptions;
 import io.sandrift.server.node.member.LocalNames;
 import io.sandrift.server.node.member.Site;
 import io.sandrift.server.node.setup.MachineState;

@@ -1,6 +1,7 @@
 package io.sandrift.deploy.machine;
 
 import io.netty.util.NetUtil;
+import io.sandrift.deploy.local.ServerData;
 import io.sandrift.load.ensemble.roster.Machine;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.iscsi.access.Network;

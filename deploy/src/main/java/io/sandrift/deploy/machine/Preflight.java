@@ -1,6 +1,7 @@
 package io.sandrift.deploy.machine;
 
 import com.sun.management.OperatingSystemMXBean;
+import io.sandrift.deploy.local.LocalMachine;
 import io.sandrift.load.ensemble.roster.Machine;
 import io.sandrift.server.node.member.JoinClient;
 import io.sandrift.server.node.member.JoinToken;

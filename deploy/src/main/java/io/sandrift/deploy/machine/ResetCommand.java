@@ -1,6 +1,9 @@
 package io.sandrift.deploy.machine;
 
 import io.sandrift.deploy.devices.BootDisk;
+import io.sandrift.deploy.local.LocalMachine;
+import io.sandrift.deploy.local.MachineOptions;
+import io.sandrift.deploy.local.Services;
 import io.sandrift.load.ensemble.roster.Machine;
 import io.sandrift.server.disks.DiskLabel;
 import io.sandrift.server.node.setup.MachineState;

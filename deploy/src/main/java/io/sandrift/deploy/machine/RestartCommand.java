@@ -1,6 +1,10 @@
 package io.sandrift.deploy.machine;
 
-import io.sandrift.deploy.machine.Services.Service;
+import io.sandrift.deploy.local.LocalMachine;
+import io.sandrift.deploy.local.MachineOptions;
+import io.sandrift.deploy.local.ServerData;
+import io.sandrift.deploy.local.Services.Service;
+import io.sandrift.deploy.local.SystemdServices;
 import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.ensemble.roster.EnsembleState;
 import io.sandrift.load.ensemble.roster.Machine;

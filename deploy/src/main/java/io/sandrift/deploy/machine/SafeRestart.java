@@ -2,7 +2,8 @@ package io.sandrift.deploy.machine;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import io.sandrift.deploy.machine.Services.Service;
+import io.sandrift.deploy.local.LocalMachine;
+import io.sandrift.deploy.local.Services.Service;
 import io.sandrift.load.ensemble.roster.Machine;
 import io.sandrift.load.json.Json;
 import io.sandrift.server.node.setup.SetupException;

@@ -4,8 +4,8 @@
  * server restart}.
  *
  * <p>They run on the command's thread, write {@code cluster.dir}, and start the machine's two
- * processes. Each can be killed at any point, and then repeated. Uses the server's {@code
- * node.setup} and {@code node.member}.
+ * processes. Each can be killed at any point, and then repeated. Uses {@code local}, {@code disks},
+ * and the server's {@code node.setup} and {@code node.member}.
  */
 @NullMarked
 package io.sandrift.deploy.machine;

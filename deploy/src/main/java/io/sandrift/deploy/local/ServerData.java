@@ -1,4 +1,4 @@
-package io.sandrift.deploy.machine;
+package io.sandrift.deploy.local;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.load.json.Json;
@@ -12,10 +12,11 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /** The server whose data this machine holds. */
-record ServerData(String name, String dataId) {
+public record ServerData(String name, String dataId) {
 
   /** Changes nothing. Returns empty if no server has stored anything here. */
-  static Optional<ServerData> find(NodeSettings settings) throws IOException, SetupException {
+  public static Optional<ServerData> find(NodeSettings settings)
+      throws IOException, SetupException {
     Path file = directory(settings).resolve("server.json");
     if (Files.notExists(file)) {
       // After the loss of the system disk, the labels of the other disks still name the server.
@@ -30,7 +31,7 @@ record ServerData(String name, String dataId) {
         new ServerData(identity.get("id").asText(), identity.get("dataId").asText()));
   }
 
-  static Path directory(NodeSettings settings) {
+  public static Path directory(NodeSettings settings) {
     return Path.of(settings.get(ServerSettings.DATA_DIR)).toAbsolutePath().normalize();
   }
 }

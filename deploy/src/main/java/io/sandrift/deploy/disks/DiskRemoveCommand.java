@@ -1,5 +1,6 @@
-package io.sandrift.deploy.machine;
+package io.sandrift.deploy.disks;
 
+import io.sandrift.deploy.local.MachineOptions;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.Consent;
 import io.sandrift.volume.cli.disk.DiskCalls;

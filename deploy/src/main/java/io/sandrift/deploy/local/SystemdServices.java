@@ -1,4 +1,4 @@
-package io.sandrift.deploy.machine;
+package io.sandrift.deploy.local;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The processes as systemd units. */
-final class SystemdServices implements Services {
+public final class SystemdServices implements Services {
 
   static final String USER = "sandrift";
 

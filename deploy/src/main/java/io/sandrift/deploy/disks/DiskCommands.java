@@ -1,4 +1,4 @@
-package io.sandrift.deploy.machine;
+package io.sandrift.deploy.disks;
 
 import io.sandrift.volume.cli.disk.DiskCommand;
 import java.util.Map;

@@ -1,5 +1,7 @@
-package io.sandrift.deploy.machine;
+package io.sandrift.deploy.disks;
 
+import io.sandrift.deploy.local.LocalMachine;
+import io.sandrift.deploy.local.MachineOptions;
 import io.sandrift.server.node.member.DiskKeys;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.volume.cli.CommandFailure;

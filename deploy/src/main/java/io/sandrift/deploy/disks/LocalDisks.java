@@ -1,4 +1,4 @@
-package io.sandrift.deploy.machine;
+package io.sandrift.deploy.disks;
 
 import io.sandrift.deploy.devices.BootDisk;
 import io.sandrift.deploy.devices.BootFiles;
@@ -7,6 +7,8 @@ import io.sandrift.deploy.devices.DeviceScan;
 import io.sandrift.deploy.devices.DiskMounts;
 import io.sandrift.deploy.devices.Tools;
 import io.sandrift.deploy.linux.LocalHost;
+import io.sandrift.deploy.local.LocalMachine;
+import io.sandrift.deploy.local.ServerData;
 import io.sandrift.load.ensemble.roster.Machine;
 import io.sandrift.load.ensemble.roster.RosterZnodes;
 import io.sandrift.server.disks.DiskLabel;

@@ -1,7 +1,7 @@
-package io.sandrift.deploy.machine;
+package io.sandrift.deploy.local;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sandrift.deploy.machine.Services.Service;
+import io.sandrift.deploy.local.Services.Service;
 import io.sandrift.load.ensemble.roster.EnsembleState;
 import io.sandrift.load.ensemble.roster.JoinRefusedException;
 import io.sandrift.load.ensemble.roster.Machine;
@@ -56,7 +56,7 @@ import org.apache.curator.framework.CuratorFramework;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** This machine while one command changes it, and the steps that the commands share. */
-final class LocalMachine {
+public final class LocalMachine {
 
   private static final Duration START_LIMIT = Duration.ofMinutes(5);
   private static final Duration NEWS_PAUSE = Duration.ofSeconds(30);
@@ -65,15 +65,15 @@ final class LocalMachine {
 
   private static final int CONNECT_SECONDS = 45;
 
-  final MachineOptions options;
-  final ClusterDirectory directory;
-  final MachineKeys keys;
-  final Services services;
+  public final MachineOptions options;
+  public final ClusterDirectory directory;
+  public final MachineKeys keys;
+  public final Services services;
 
   private final PrintWriter progress;
 
   /** A command's work. */
-  interface Work {
+  public interface Work {
     void run(LocalMachine machine)
         throws IOException, GeneralSecurityException, SetupException, SettingsException;
   }
@@ -90,7 +90,7 @@ final class LocalMachine {
   }
 
   /** Runs a command's work, and turns its failures into exit codes. */
-  static void run(MachineOptions options, CommandSpec command, Work work) {
+  public static void run(MachineOptions options, CommandSpec command, Work work) {
     try {
       LocalMachine machine = new LocalMachine(options, command.commandLine().getErr());
       if (Files.exists(machine.directory.path()) && !Files.isWritable(machine.directory.path())) {
@@ -117,7 +117,7 @@ final class LocalMachine {
   /**
    * Makes {@code cluster.dir} for the user that the server runs as, and keeps other commands out.
    */
-  Closeable lock(Path dataDir) throws IOException {
+  public Closeable lock(Path dataDir) throws IOException {
     Path path = directory.path();
     Optional<String> foreign = directory.foreignFile();
     if (foreign.isPresent() || dataDir.startsWith(path)) {
@@ -155,7 +155,7 @@ final class LocalMachine {
   }
 
   /** Returns the state of a machine that has its keys. */
-  MachineState requireMember() throws SetupException {
+  public MachineState requireMember() throws SetupException {
     MachineState state =
         directory
             .state()
@@ -172,7 +172,7 @@ final class LocalMachine {
   }
 
   /** Returns a started client of the ensemble, which may not be connected yet. */
-  CuratorFramework client(MachineState state) throws SetupException {
+  public CuratorFramework client(MachineState state) throws SetupException {
     Machine self = state.machine();
     CuratorFramework client =
         ZooKeeperAccess.ofMachine(directory, self, () -> directory.otherMembers(self))
@@ -182,7 +182,7 @@ final class LocalMachine {
   }
 
   /** Returns a connected client. */
-  CuratorFramework connect(MachineState state) throws SetupException {
+  public CuratorFramework connect(MachineState state) throws SetupException {
     CuratorFramework client = client(state);
     if (!connects(client)) {
       client.close();
@@ -193,7 +193,7 @@ final class LocalMachine {
     return client;
   }
 
-  static boolean connects(CuratorFramework client) {
+  public static boolean connects(CuratorFramework client) {
     try {
       return client.blockUntilConnected(CONNECT_SECONDS, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
@@ -202,7 +202,7 @@ final class LocalMachine {
     }
   }
 
-  static EnsembleState require(RosterZnodes znodes) {
+  public static EnsembleState require(RosterZnodes znodes) {
     return znodes
         .read()
         .orElseThrow(
@@ -212,13 +212,13 @@ final class LocalMachine {
                     "ZooKeeper has no list of the machines yet; finish 'sandrift cluster init' first"));
   }
 
-  void stop() throws IOException {
+  public void stop() throws IOException {
     services.stop(Service.SERVER);
     services.stop(Service.ZOOKEEPER);
   }
 
   /** After a reinstall, the server's user may have another number than the files on its disks. */
-  void handOverDisks() throws IOException {
+  public void handOverDisks() throws IOException {
     Path root = Path.of(options.reader().peek(ServerSettings.STORE_DISKS)).toAbsolutePath();
     for (Path mount : DiskLabel.below(root).keySet()) {
       try {
@@ -232,7 +232,7 @@ final class LocalMachine {
   /**
    * Gives the server's user the number that it has in the cluster, or else says what that costs.
    */
-  void adoptUid(int uid, NodeSettings settings) {
+  public void adoptUid(int uid, NodeSettings settings) {
     try {
       services.changeUid(
           uid,
@@ -251,7 +251,7 @@ final class LocalMachine {
   }
 
   /** Starts the member, and waits until it has caught up and has the role that it is to have. */
-  EnsembleState startMember(MachineState state) throws IOException, SetupException {
+  public EnsembleState startMember(MachineState state) throws IOException, SetupException {
     tell("Starting ZooKeeper.");
     services.start(Service.ZOOKEEPER);
     Machine self = state.machine();
@@ -271,7 +271,7 @@ final class LocalMachine {
   }
 
   /** Restarts the member, and waits until it serves, and the new process shows as running. */
-  void restartMember(Machine self) throws IOException, SetupException {
+  public void restartMember(Machine self) throws IOException, SetupException {
     tell("Restarting ZooKeeper.");
     services.restart(Service.ZOOKEEPER);
     try (CuratorFramework here =
@@ -293,7 +293,7 @@ final class LocalMachine {
   }
 
   /** Starts the server, and returns the cluster's status as it sees it. */
-  JsonNode startServer(MachineState state) throws IOException, SettingsException {
+  public JsonNode startServer(MachineState state) throws IOException, SettingsException {
     tell("Starting the server.");
     LocalServer server = server(state);
 
@@ -302,17 +302,17 @@ final class LocalMachine {
     return await(Service.SERVER, () -> Optional.of(client.get("/v1/cluster")));
   }
 
-  LocalServer server(MachineState state) throws IOException, SettingsException {
+  public LocalServer server(MachineState state) throws IOException, SettingsException {
     return MachineSettings.noteServer(options.settings(state), state);
   }
 
-  void tellOfAuthority() {
+  public void tellOfAuthority() {
     tell(
         "Browsers need a new copy of " + directory.trusted() + " for the new names and addresses.");
   }
 
   /** Waits for a result that needs a service which was just started. */
-  <T> T await(Service service, Supplier<Optional<T>> result) throws IOException {
+  public <T> T await(Service service, Supplier<Optional<T>> result) throws IOException {
     long start = System.nanoTime();
     long told = start;
     for (int round = 1; ; round++) {
@@ -348,7 +348,7 @@ final class LocalMachine {
   }
 
   /** Prints the result of {@code init} or {@code join}. */
-  void report(
+  public void report(
       String headline,
       MachineState state,
       EnsembleState ensemble,
@@ -377,7 +377,8 @@ final class LocalMachine {
   }
 
   /** Prints a command's result: the words for a person, or else the fields. */
-  static void print(CommandSpec command, OutputFormat format, String words, Map<String, ?> fields) {
+  public static void print(
+      CommandSpec command, OutputFormat format, String words, Map<String, ?> fields) {
     PrintWriter out = command.commandLine().getOut();
     if (format == OutputFormat.table) {
       out.println(words);
@@ -387,7 +388,7 @@ final class LocalMachine {
     }
   }
 
-  void tell(String line) {
+  public void tell(String line) {
     progress.println(line);
     progress.flush();
   }

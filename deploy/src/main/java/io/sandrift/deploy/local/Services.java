@@ -1,4 +1,4 @@
-package io.sandrift.deploy.machine;
+package io.sandrift.deploy.local;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,14 +9,14 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Starts and stops the machine's two processes. */
-interface Services {
+public interface Services {
 
   /** The name is that of the command, and of the unit without {@code sandrift-}. */
   enum Service {
     ZOOKEEPER,
     SERVER;
 
-    String command() {
+    public String command() {
       return name().toLowerCase(Locale.ROOT);
     }
   }

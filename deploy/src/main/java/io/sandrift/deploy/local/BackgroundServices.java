@@ -1,4 +1,4 @@
-package io.sandrift.deploy.machine;
+package io.sandrift.deploy.local;
 
 import io.sandrift.server.node.setup.ClusterDirectory;
 import java.io.IOException;

@@ -1,8 +1,10 @@
-package io.sandrift.deploy.machine;
+package io.sandrift.deploy.disks;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.deploy.devices.BootDisk;
 import io.sandrift.deploy.devices.Device;
+import io.sandrift.deploy.local.LocalMachine;
+import io.sandrift.deploy.local.MachineOptions;
 import io.sandrift.load.json.Json;
 import io.sandrift.server.disks.DiskStatus;
 import io.sandrift.server.node.setup.SetupException;

@@ -1,4 +1,4 @@
-package io.sandrift.deploy.machine;
+package io.sandrift.deploy.disks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

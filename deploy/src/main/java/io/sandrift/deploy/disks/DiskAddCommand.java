@@ -1,5 +1,7 @@
-package io.sandrift.deploy.machine;
+package io.sandrift.deploy.disks;
 
+import io.sandrift.deploy.local.LocalMachine;
+import io.sandrift.deploy.local.MachineOptions;
 import io.sandrift.load.json.Json;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.disk.DiskCalls;

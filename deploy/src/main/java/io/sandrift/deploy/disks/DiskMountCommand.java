@@ -1,6 +1,8 @@
-package io.sandrift.deploy.machine;
+package io.sandrift.deploy.disks;
 
 import io.sandrift.deploy.devices.Device;
+import io.sandrift.deploy.local.LocalMachine;
+import io.sandrift.deploy.local.MachineOptions;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.settings.SettingsException;
 import io.sandrift.volume.cli.CommandFailure;

@@ -1,4 +1,4 @@
-package io.sandrift.deploy.machine;
+package io.sandrift.deploy.disks;
 
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.Consent;

@@ -1,7 +1,9 @@
-package io.sandrift.deploy.machine;
+package io.sandrift.deploy.disks;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.deploy.devices.Device;
+import io.sandrift.deploy.local.LocalMachine;
+import io.sandrift.deploy.local.SystemdServices;
 import io.sandrift.server.node.member.AwaitedDisks;
 import io.sandrift.server.node.setup.MachineState;
 import io.sandrift.server.node.setup.SetupException;
@@ -23,7 +25,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code --disks} and its companions, and the steps that they add to init and join. */
-final class DiskOptions {
+public final class DiskOptions {
   @Option(
       names = "--disks",
       paramLabel = "DEVICE",
@@ -36,12 +38,12 @@ final class DiskOptions {
   private @Nullable DeviceAddition addition;
 
   /** Asks the cluster; empty if it is of an older version. */
-  interface Inquiry {
+  public interface Inquiry {
     Optional<AwaitedDisks> ask() throws IOException, GeneralSecurityException;
   }
 
   /** Mounts the disks of a reinstalled machine, which then tell its name. */
-  void mountOld(LocalMachine local, Inquiry cluster)
+  public void mountOld(LocalMachine local, Inquiry cluster)
       throws IOException, GeneralSecurityException, SetupException, SettingsException {
     // Without the units, this may be one of several trial machines on a computer.
     if (!LocalDisks.isRoot() || (names.isEmpty() && !(local.services instanceof SystemdServices))) {
@@ -67,7 +69,7 @@ final class DiskOptions {
   }
 
   /** Refuses or asks, before the machine is set up. */
-  void choose(LocalMachine local, boolean isWitness)
+  public void choose(LocalMachine local, boolean isWitness)
       throws IOException, SetupException, SettingsException {
     if (names.isEmpty()) {
       format.requireUnused("add --disks all");
@@ -87,7 +89,7 @@ final class DiskOptions {
    *
    * @return the cluster's status
    */
-  JsonNode startServer(LocalMachine local, MachineState state)
+  public JsonNode startServer(LocalMachine local, MachineState state)
       throws IOException, SetupException, SettingsException {
     LocalDisks disks = new LocalDisks(local);
     if (LocalDisks.isRoot() && !disks.files.keys().isEmpty()) {

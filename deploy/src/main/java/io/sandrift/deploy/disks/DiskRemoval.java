@@ -1,7 +1,9 @@
-package io.sandrift.deploy.machine;
+package io.sandrift.deploy.disks;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.deploy.local.LocalMachine;
+import io.sandrift.deploy.local.MachineOptions;
 import io.sandrift.load.json.Json;
 import io.sandrift.server.disks.DiskStatus;
 import io.sandrift.server.disks.drive.Drive;

@@ -1,4 +1,4 @@
-package io.sandrift.deploy.machine;
+package io.sandrift.deploy.local;
 
 import io.sandrift.server.node.setup.ClusterDirectory;
 import io.sandrift.server.node.setup.MachineSettings;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options that say where this machine's settings and keys are. */
-final class MachineOptions {
+public final class MachineOptions {
 
   static final Path USUAL_CONFIG = Path.of("/etc/sandrift/sandrift.yaml");
 
@@ -39,11 +39,11 @@ final class MachineOptions {
 
   private final Map<String, String> environment;
 
-  MachineOptions(Map<String, String> environment) {
+  public MachineOptions(Map<String, String> environment) {
     this.environment = environment;
   }
 
-  Optional<Path> config() {
+  public Optional<Path> config() {
     return config != null
         ? Optional.of(config.toAbsolutePath())
         : Optional.of(USUAL_CONFIG).filter(Files::exists);
@@ -57,7 +57,7 @@ final class MachineOptions {
   }
 
   /** The settings that the administrator has made, as the server will see them. */
-  SettingsReader reader() throws IOException {
+  public SettingsReader reader() throws IOException {
     SettingsReader reader = new SettingsReader();
     config().ifPresent(reader::file);
     if (Services.hasUnits() && fitsUnits()) {
@@ -72,12 +72,12 @@ final class MachineOptions {
     return clusterDir == null ? reader : reader.flag(ServerSettings.CLUSTER_DIR, clusterDir);
   }
 
-  ClusterDirectory directory() throws IOException {
+  public ClusterDirectory directory() throws IOException {
     return new ClusterDirectory(Path.of(reader().peek(ServerSettings.CLUSTER_DIR)));
   }
 
   /** The settings that the server will run with. */
-  NodeSettings settings(MachineState state) throws IOException, SettingsException {
+  public NodeSettings settings(MachineState state) throws IOException, SettingsException {
     SettingsReader reader = reader();
     MachineSettings.addTo(reader, directory(), state);
     return reader.conclude();

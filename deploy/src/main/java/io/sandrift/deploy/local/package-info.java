@@ -1,0 +1,10 @@
+/**
+ * This machine as root's commands find it: its settings, its keys, and its two processes.
+ *
+ * <p>{@code machine} and {@code disks} call it, on the command's thread. Uses the server's {@code
+ * node.setup} and {@code node.member}, and nothing else of {@code deploy}.
+ */
+@NullMarked
+package io.sandrift.deploy.local;
+
+import org.jspecify.annotations.NullMarked;
