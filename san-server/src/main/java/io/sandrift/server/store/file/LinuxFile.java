@@ -222,6 +222,14 @@ final class LinuxFile implements AutoCloseable {
     }
   }
 
+  void setSize(long size) throws IOException {
+    try {
+      checked(Calls.ftruncate(descriptor, size));
+    } catch (LastErrorException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
   /** Whether there is no hole in a part of the file. */
   boolean isSolid(long position, long length) {
     // Fails with -1 behind the file's end.
@@ -284,6 +292,8 @@ final class LinuxFile implements AutoCloseable {
     static native int open(byte[] path, int flags);
 
     static native int fallocate(int descriptor, int mode, long position, long length);
+
+    static native int ftruncate(int descriptor, long length);
 
     static native long lseek(int descriptor, long position, int from);
 

@@ -38,8 +38,8 @@ public final class SystemFiles implements FileLayer {
         FileChannel.open(
             path, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.CREATE);
     try {
-      boolean isInPlace = !CopyOnWrite.isUsedBy(fileSystemOf(path));
-      return new SystemFile(path, channel, LinuxFile.open(path), isInPlace);
+      String fileSystem = fileSystemOf(path);
+      return new SystemFile(path, channel, LinuxFile.open(path), fileSystem);
     } catch (IOException | RuntimeException e) {
       channel.close();
       throw e;
@@ -90,6 +90,7 @@ public final class SystemFiles implements FileLayer {
     private final FileChannel channel;
     private final @Nullable LinuxFile linux;
     private final boolean isInPlace;
+    private final @Nullable GrowthAhead growth;
 
     /** Whether the file's name is known to be durable, which a sync of the file doesn't promise. */
     private volatile boolean isNamed;
@@ -99,11 +100,19 @@ public final class SystemFiles implements FileLayer {
 
     private volatile boolean isReopened;
 
-    SystemFile(Path path, FileChannel channel, @Nullable LinuxFile linux, boolean isInPlace) {
+    SystemFile(Path path, FileChannel channel, @Nullable LinuxFile linux, String fileSystem) {
       this.path = path;
       this.channel = channel;
       this.linux = linux;
-      this.isInPlace = isInPlace;
+      this.isInPlace = !CopyOnWrite.isUsedBy(fileSystem);
+      this.growth =
+          linux != null && GrowthAhead.isNeededBy(path, fileSystem) ? new GrowthAhead(linux) : null;
+    }
+
+    private void growFor(ByteBuffer source, long position) throws IOException {
+      if (growth != null) {
+        growth.cover(position + source.remaining());
+      }
     }
 
     @Override
@@ -141,6 +150,7 @@ public final class SystemFiles implements FileLayer {
 
     @Override
     public void write(ByteBuffer source, long position) throws IOException {
+      growFor(source, position);
       long at = position;
       while (source.hasRemaining()) {
         at += channel.write(source, at);
@@ -149,6 +159,7 @@ public final class SystemFiles implements FileLayer {
 
     @Override
     public void writeDurably(ByteBuffer source, long position) throws IOException {
+      growFor(source, position);
       SimulatedSlowDisk.access(path);
       // A descriptor of its own also leaves the failures of others' writes for the next sync to
       // see.
@@ -266,10 +277,16 @@ public final class SystemFiles implements FileLayer {
     @Override
     public void truncate(long size) throws IOException {
       channel.truncate(size);
+      if (growth != null) {
+        growth.noteTruncated();
+      }
     }
 
     @Override
     public void close() throws IOException {
+      if (growth != null) {
+        growth.stop();
+      }
       if (linux != null) {
         linux.close();
       }
