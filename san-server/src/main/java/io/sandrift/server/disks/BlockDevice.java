@@ -44,9 +44,13 @@ record BlockDevice(List<Path> statistics) {
    * flush isn't taken for a hang. Returns empty if a device is gone. Never waits for the disk.
    */
   OptionalLong completedWrites() {
-    return statistics.isEmpty()
-        ? OptionalLong.of(System.nanoTime())
-        : counters().stream().mapToLong(all -> all[COMPLETED_WRITES]).findAny();
+    if (statistics.isEmpty()) {
+      return OptionalLong.of(System.nanoTime());
+    }
+    // A mount has read something, but older kernels count nothing for NVMe with native multipath.
+    return counters().stream()
+        .mapToLong(all -> Arrays.stream(all).sum() == 0 ? System.nanoTime() : all[COMPLETED_WRITES])
+        .findAny();
   }
 
   List<Path> inSysfs() {
