@@ -31,9 +31,12 @@ import java.util.stream.Stream;
  * @param root the setting {@code store.disks}
  */
 public record BootFiles(Path etc, Path root) {
-  /** The machine also boots without the disk. The last option marks the line as Sandrift's. */
+  /**
+   * The machine also boots without the disk, and {@code sandrift-trim} trims it. The last option
+   * marks the line as Sandrift's.
+   */
   private static final String OPTIONS =
-      "noatime,nodev,nosuid,nofail,x-systemd.before=sandrift-server.service,x-sandrift.disk";
+      "noatime,nodev,nosuid,nofail,X-fstrim.notrim,x-systemd.before=sandrift-server.service,x-sandrift.disk";
 
   private static final Pattern LINE =
       Pattern.compile(
@@ -141,7 +144,7 @@ public record BootFiles(Path etc, Path root) {
   }
 
   /** The UUID that a run was giving a device when it was cut off, if it holds nothing else. */
-  Optional<String> unfinished(Device device) throws IOException {
+  public Optional<String> unfinished(Device device) throws IOException {
     for (Path file : DiskLabel.mountsBelow(directory())) {
       String name = String.valueOf(file.getFileName());
       String uuid = name.replace(UNFINISHED, "");

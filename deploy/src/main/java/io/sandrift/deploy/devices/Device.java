@@ -8,6 +8,7 @@ import java.util.stream.Collectors;
 /**
  * A block device, as it was found.
  *
+ * @param mayBeShared whether a second machine can be attached to it, as to a SAS or virtual disk
  * @param parts the devices within it, such as its partitions
  * @param use how the system uses it or a part of it, in words; empty if it doesn't
  * @param signatures those on it and on its parts
@@ -19,6 +20,7 @@ public record Device(
     String model,
     String serial,
     Kind kind,
+    boolean mayBeShared,
     List<String> parts,
     String use,
     List<Signature> signatures,
@@ -33,7 +35,11 @@ public record Device(
   }
 
   /** The mark of a file system, a partition table, a RAID or the like. */
-  record Signature(String device, String type, String label, String uuid) {}
+  record Signature(String device, String type, String label, String uuid) {
+    boolean isLuks() {
+      return type.equals("crypto_LUKS");
+    }
+  }
 
   /** Present if Sandrift has formatted it, for whichever cluster. */
   Optional<Signature> ownSignature() {
@@ -46,12 +52,12 @@ public record Device(
         .findFirst();
   }
 
-  boolean isSandrifts() {
+  public boolean isSandrifts() {
     return signatures.stream().anyMatch(each -> each.label.startsWith(BootDisk.PREFIX));
   }
 
   /** Empty if it is blank. */
-  String contents() {
+  public String contents() {
     if (isSandrifts()) {
       return "a Sandrift cluster's data";
     }

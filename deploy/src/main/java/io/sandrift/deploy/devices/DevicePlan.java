@@ -48,14 +48,14 @@ public record DevicePlan(List<Device> toFormat, Map<BootDisk, Device> kept, List
    * Takes all of these, or refuses them all.
    *
    * @param isNeeded whether the server may count on a disk; that one is never wiped
-   * @param mayBeMissed the same for a device with Sandrift's label that isn't in fstab
+   * @param canAsk whether a cluster will be asked about the others that Sandrift has formatted
    */
   public static DevicePlan ofNamed(
       List<Device> devices,
       BootFiles files,
       boolean wipes,
       Predicate<BootDisk> isNeeded,
-      Predicate<Device> mayBeMissed)
+      boolean canAsk)
       throws IOException {
     DevicePlan plan = new DevicePlan(new ArrayList<>(), new LinkedHashMap<>(), List.of());
     for (Device device : new LinkedHashSet<>(devices)) {
@@ -68,9 +68,9 @@ public record DevicePlan(List<Device> toFormat, Map<BootDisk, Device> kept, List
           && own.isEmpty()
           && device.isSandrifts()
           && files.unfinished(device).isEmpty()
-          && mayBeMissed.test(device)) {
+          && !canAsk) {
         obstacle =
-            "it may hold this server's data, which 'sandrift disk mount' brings back. Only 'sandrift disk add --wipe' erases it, once the server runs and misses no such disk";
+            "it may hold a server's data, which 'sandrift disk mount' brings back on that server's machine. Only 'sandrift disk add --wipe' erases it, since that asks the cluster";
       }
       if (own.isPresent() && (!wipes || !obstacle.isEmpty() || isNeeded.test(own.get()))) {
         plan.kept.put(own.get(), device);
@@ -109,17 +109,5 @@ public record DevicePlan(List<Device> toFormat, Map<BootDisk, Device> kept, List
         .formatted(
             device.contents(),
             device.ownSignature().isPresent() ? "'sandrift disk mount' brings it back; " : "");
-  }
-
-  /** What will be lost, a line for each device. */
-  public List<String> losses() {
-    return toFormat.stream()
-        .map(
-            device ->
-                device
-                    + (device.contents().isEmpty()
-                        ? ", blank"
-                        : ", which holds " + device.contents()))
-        .toList();
   }
 }

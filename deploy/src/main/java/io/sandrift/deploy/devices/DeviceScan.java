@@ -24,14 +24,15 @@ import java.util.stream.StreamSupport;
 /** Finds out what block devices hold, and whether they are in use. Writes nothing. */
 public record DeviceScan(Tools tools, BootFiles files) {
   private static final String COLUMNS =
-      "NAME,TYPE,SIZE,RO,RM,TRAN,VENDOR,MODEL,SERIAL,MOUNTPOINT,PARTUUID,WWN,LABEL";
+      "NAME,TYPE,SIZE,RO,ZONED,TRAN,VENDOR,MODEL,SERIAL,MOUNTPOINT,PARTUUID,WWN,LABEL";
   private static final int SAMPLE_BYTES = 16 << 20;
 
   /** All whole devices. Remote ones aren't read, since they may never answer. */
   public List<Device> all() throws IOException {
     List<Device> found = new ArrayList<>();
     for (JsonNode node : list()) {
-      if (node.path("size").asLong() > 0) {
+      // Card readers and unused loop devices have no size either.
+      if (node.path("size").asLong() > 0 || kindOf(node) == Device.Kind.INTERNAL) {
         found.add(inspect(node, kindOf(node) == Device.Kind.REMOTE ? "it is a network disk" : ""));
       }
     }
@@ -98,7 +99,7 @@ public record DeviceScan(Tools tools, BootFiles files) {
     List<String> parts = tree(node).skip(1).map(each -> text(each, "name")).distinct().toList();
     List<Device.Signature> signatures = new ArrayList<>();
     boolean hasBytes = true;
-    String use = obstacle;
+    String use = obstacle.isEmpty() ? unfitness(node) : obstacle;
     if (use.isEmpty()) {
       try {
         for (JsonNode each : tree(node).filter(its -> !isOwnMapping(its)).toList()) {
@@ -116,10 +117,24 @@ public record DeviceScan(Tools tools, BootFiles files) {
         text(node, "model"),
         text(node, "serial"),
         kindOf(node),
+        !isLocalOnly(node) || kindOf(node) == Device.Kind.REMOTE,
         parts,
         use,
         signatures,
         hasBytes);
+  }
+
+  private static boolean isLocalOnly(JsonNode node) {
+    return text(node, "tran").matches("sata|ata|usb|nvme") || text(node, "type").equals("loop");
+  }
+
+  private static String unfitness(JsonNode node) {
+    if (node.path("size").asLong() == 0) {
+      return "Linux gives it no size; if it has sectors of 520 or 528 bytes, 'sg_format --format --size=512' converts it";
+    }
+    return text(node, "zoned").equals("host-managed")
+        ? "it is zoned, and takes only sequential writes"
+        : "";
   }
 
   private Device.Kind kindOf(JsonNode node) {
@@ -137,10 +152,10 @@ public record DeviceScan(Tools tools, BootFiles files) {
         || name.matches("(nbd|rbd|drbd).*")) {
       return Device.Kind.REMOTE;
     }
+    // Linux calls drives in hot-plug bays removable, so only the transport tells.
     return text(node, "type").equals("disk")
             && name.matches("(sd|vd|xvd|ubd|nvme).*")
-            && !text(node, "tran").equals("usb")
-            && !isSet(node, "rm")
+            && !text(node, "tran").matches("usb|sbp")
         ? Device.Kind.INTERNAL
         : Device.Kind.OTHER;
   }

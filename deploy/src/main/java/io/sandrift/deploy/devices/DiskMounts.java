@@ -4,7 +4,6 @@ import io.sandrift.server.disks.DiskLabel;
 import io.sandrift.volume.files.DurableFiles;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -56,12 +55,7 @@ public record DiskMounts(Tools tools, BootFiles files) {
 
   /** The devices that {@link #adopt} may take. */
   public List<Device> formatted() throws IOException {
-    if (Files.exists(trialMount())) {
-      // A run that was cut off has left one there.
-      try (Closeable alone = files.lock()) {
-        unmount(trialMount());
-      }
-    }
+    new DiskLook(tools, files).tidy();
     return new DeviceScan(tools, files).formatted();
   }
 
@@ -74,6 +68,19 @@ public record DiskMounts(Tools tools, BootFiles files) {
       throws IOException {
     Device.Signature signature =
         device.ownSignature().orElseThrow(() -> new IOException("Sandrift hasn't formatted it"));
+    if (files.disks().stream().noneMatch(known -> known.isOn(device))) {
+      if (!device.use().isEmpty()) {
+        throw new IOException(device.use());
+      }
+      DiskLook.Sight sight = new DiskLook(tools, files).at(device, keys);
+      if (!isWanted.test(
+          sight
+              .label()
+              .filter(any -> !sight.isSetAside())
+              .orElseThrow(() -> new IOException("it has no server's data")))) {
+        throw new IOException("it belongs to another server or cluster");
+      }
+    }
     try (Closeable alone = files.lock()) {
       for (BootDisk known : files.disks()) {
         if (known.isOn(device)) {
@@ -85,31 +92,11 @@ public record DiskMounts(Tools tools, BootFiles files) {
           return known;
         }
       }
-      if (!device.use().isEmpty()) {
-        throw new IOException(device.use());
-      }
       int number =
           files.freeNumber(
               Integer.parseInt(signature.label().substring(BootDisk.PREFIX.length())), Set.of());
-      BootDisk disk =
-          new BootDisk(
-              files.mountOf(number), signature.uuid(), signature.type().equals("crypto_LUKS"));
-      boolean hadKey = Files.exists(files.keyFile(disk));
-      try {
-        findKey(disk, device, keys);
-        unlock(disk, device);
-        if (!isWanted.test(labelOn(disk.fileSystemOn(device)))) {
-          throw new IOException("it belongs to another server or cluster");
-        }
-      } catch (IOException e) {
-        if (device.parts().isEmpty()) {
-          lock(disk);
-        }
-        if (!hadKey) {
-          Files.deleteIfExists(files.keyFile(disk));
-        }
-        throw e;
-      }
+      BootDisk disk = new BootDisk(files.mountOf(number), signature.uuid(), signature.isLuks());
+      findKey(disk, device, keys);
       files.add(disk);
       mount(disk, device);
       return disk;
@@ -128,39 +115,12 @@ public record DiskMounts(Tools tools, BootFiles files) {
   }
 
   private void findKey(BootDisk disk, Device device, List<String> keys) throws IOException {
-    if (!disk.isEncrypted() || opens(files.keyFile(disk), device)) {
-      return;
-    }
-    tools.require(true);
-    Path trial = files.directory().resolve("trial.key");
-    for (String key : keys) {
-      DurableFiles.replacePrivate(trial, key.getBytes(StandardCharsets.UTF_8), null);
-      if (opens(trial, device)) {
-        DurableFiles.rename(trial, files.keyFile(disk));
-        return;
+    if (disk.isEncrypted()) {
+      Path key = new DiskLook(tools, files).keyOf(disk, device.path(), keys);
+      if (!key.equals(files.keyFile(disk))) {
+        DurableFiles.rename(key, files.keyFile(disk));
       }
-      Files.delete(trial);
     }
-    throw new IOException("no known key unlocks it; give its key with --key-file");
-  }
-
-  private boolean opens(Path key, Device device) {
-    return tools.succeeds(
-        "cryptsetup", "open", "--test-passphrase", "--key-file=" + key, device.path());
-  }
-
-  private DiskLabel labelOn(String fileSystem) throws IOException {
-    Path mount = Files.createDirectories(trialMount());
-    try {
-      tools.run("mount", "-t", "xfs", "-o", "ro,nodev,nosuid", fileSystem, mount.toString());
-      return DiskLabel.read(mount).orElseThrow(() -> new IOException("it has no server's data"));
-    } finally {
-      unmount(mount);
-    }
-  }
-
-  private Path trialMount() {
-    return files.directory().resolve("trial");
   }
 
   /** Unmounts a disk that its server has forgotten, for good. */

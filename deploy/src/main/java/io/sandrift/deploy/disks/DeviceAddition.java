@@ -4,6 +4,7 @@ import io.sandrift.deploy.devices.BootDisk;
 import io.sandrift.deploy.devices.Device;
 import io.sandrift.deploy.devices.DeviceFormatter;
 import io.sandrift.deploy.devices.DevicePlan;
+import io.sandrift.deploy.devices.DiskLook;
 import io.sandrift.server.node.member.DiskKeys;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.settings.SettingsException;
@@ -20,6 +21,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -53,17 +55,19 @@ final class DeviceAddition {
   void run(ServerDisks server, @Nullable String diskClass, List<String> moreLosses)
       throws IOException, SetupException, SettingsException {
     Set<Path> taken = disks.takenBy(server);
-    choose(
-        disk -> taken.contains(disk.mount()),
-        device -> server.mayMiss(device.serial()),
-        moreLosses);
+    choose(disk -> taken.contains(disk.mount()), WipeCheck.of(server), moreLosses);
     format(taken);
     add(server, diskClass);
   }
 
-  /** Shows what will be erased, and asks. Changes nothing. */
-  void choose(Predicate<BootDisk> isNeeded, Predicate<Device> mayBeMissed, List<String> moreLosses)
+  /**
+   * Shows what will be erased, and asks. Changes nothing.
+   *
+   * @param cluster null if there is none to ask yet
+   */
+  void choose(Predicate<BootDisk> isNeeded, @Nullable WipeCheck cluster, List<String> moreLosses)
       throws IOException {
+    disks.look.tidy();
     if (names.contains(ALL)) {
       plan = DevicePlan.ofAll(disks.scan.all(), disks.files);
     } else {
@@ -71,7 +75,7 @@ final class DeviceAddition {
       for (String name : names) {
         devices.add(disks.scan.named(name));
       }
-      plan = DevicePlan.ofNamed(devices, disks.files, options.wipes, isNeeded, mayBeMissed);
+      plan = DevicePlan.ofNamed(devices, disks.files, options.wipes, isNeeded, cluster != null);
     }
     plan.skipped().forEach(why -> tell("Skipping " + why + "."));
     plan.kept()
@@ -93,7 +97,27 @@ final class DeviceAddition {
       throw new CommandFailure(
           ExitCode.CONFLICT, "this machine has no blank disk; nothing was changed");
     }
-    ask(Stream.concat(plan.losses().stream(), moreLosses.stream()).toList());
+    List<String> losses = new ArrayList<>();
+    for (Device device : plan.toFormat()) {
+      losses.add(
+          device
+              + (device.contents().isEmpty()
+                  ? ", blank"
+                  : ", which holds " + checkedContents(device, cluster)));
+    }
+    losses.addAll(moreLosses);
+    ask(losses);
+  }
+
+  private String checkedContents(Device device, @Nullable WipeCheck cluster) throws IOException {
+    // Without --wipe, it has only what a run that was cut off has written.
+    if (!options.wipes || disks.files.unfinished(device).isPresent()) {
+      return device.contents();
+    }
+    List<DiskLook.Sight> sights = disks.look.atAll(device, disks.keys(options.keyFile.keys()));
+    return cluster == null
+        ? WipeCheck.withoutCluster(device, sights)
+        : cluster.require(device, sights);
   }
 
   private void ask(List<String> losses) {
@@ -111,7 +135,7 @@ final class DeviceAddition {
       return;
     }
     Optional<String> key =
-        Boolean.FALSE.equals(options.encrypts)
+        options.refusesEncryption()
             ? Optional.empty()
             : disks.shareKeys(options.keyFile.keys(), options.encrypts != null);
     disks.tools.require(key.isPresent());
@@ -126,7 +150,8 @@ final class DeviceAddition {
   void add(ServerDisks server, @Nullable String diskClass)
       throws IOException, SetupException, SettingsException {
     if (!formatted.isEmpty()) {
-      server.add(formatted.stream().map(BootDisk::mount).toList(), diskClass);
+      server.add(
+          formatted.stream().map(BootDisk::mount).toList(), diskClass, disks.allowsPlain(options));
     }
     disks.shareKeysOf(plan.kept().keySet().stream().map(BootDisk::mount).toList());
     Set<Path> listed = server.mounts();
@@ -146,6 +171,15 @@ final class DeviceAddition {
     DiskKeys.risk(disks.machine.directory).ifPresent(risk -> tell("Warning: " + risk + "."));
   }
 
+  /** Has a new server add the encrypted disks while it starts, before it gets any copy. */
+  void announce() throws IOException {
+    if (chosen().findAny().isPresent() && chosen().allMatch(BootDisk::isEncrypted)) {
+      disks.machine.directory.write(
+          disks.machine.directory.firstDisksFile(),
+          chosen().map(disk -> disk.mount() + "\n").collect(Collectors.joining()));
+    }
+  }
+
   private Stream<BootDisk> chosen() {
     return Stream.concat(formatted.stream(), plan.kept().keySet().stream());
   }
@@ -156,7 +190,7 @@ final class DeviceAddition {
     disks.mounts.mount(disk, device);
     disks.handOver(disk);
     try {
-      server.add(List.of(disk.mount()), diskClass);
+      server.add(List.of(disk.mount()), diskClass, disks.allowsPlain(options));
     } catch (CommandFailure e) {
       if (e.exitCode() != ExitCode.CONFLICT) {
         throw e;

@@ -82,7 +82,8 @@ final class DiskAddCommand implements Runnable {
               .connect()
               .post(
                   DiskCalls.DISKS,
-                  DiskCalls.addition(paths, server, diskClass).put("directory", isDirectory)));
+                  DiskCalls.addition(paths, server, diskClass, format.refusesEncryption())
+                      .put("directory", isDirectory)));
       return;
     }
     String checked = DiskCalls.checkedClass(diskClass);

@@ -16,6 +16,7 @@ import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -36,6 +37,12 @@ final class DiskMountCommand implements Runnable {
       description = "Only these (default: all that aren't network disks).")
   private List<String> names = new ArrayList<>();
 
+  @Option(
+      names = "--force",
+      description =
+          "Take the named devices although their server hasn't unmounted them. If another machine has one mounted, this destroys its data.")
+  private boolean isForced;
+
   @Mixin private FormatOptions.KeyFile keyFile = new FormatOptions.KeyFile();
   @Mixin private OutputOption output = new OutputOption();
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -47,18 +54,22 @@ final class DiskMountCommand implements Runnable {
 
   @Override
   public void run() {
+    if (isForced && names.isEmpty()) {
+      throw new CommandFailure(ExitCode.USAGE, "--force needs devices; name each of them");
+    }
     LocalDisks.requireRoot();
     LocalMachine.run(options, spec, this::mount);
   }
 
   private void mount(LocalMachine local) throws IOException, SetupException, SettingsException {
     LocalDisks disks = new LocalDisks(local);
+    disks.look.tidy();
     List<Device> devices = new ArrayList<>(names.isEmpty() ? disks.mounts.formatted() : List.of());
     for (String name : names) {
       devices.add(disks.scan.named(name));
     }
     List<String> mounts =
-        disks.adopt(devices, keyFile.keys(), label -> true).stream()
+        disks.adopt(devices, keyFile.keys(), label -> true, label -> isForced).stream()
             .map(disk -> disk.mount().toString())
             .toList();
     if (mounts.isEmpty()) {

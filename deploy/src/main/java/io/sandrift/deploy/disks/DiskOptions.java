@@ -5,6 +5,9 @@ import io.sandrift.deploy.devices.Device;
 import io.sandrift.deploy.local.LocalMachine;
 import io.sandrift.deploy.local.SystemdServices;
 import io.sandrift.server.node.member.AwaitedDisks;
+import io.sandrift.server.node.member.DiskKeys;
+import io.sandrift.server.node.member.JoinMessages;
+import io.sandrift.server.node.setup.LocalAddress;
 import io.sandrift.server.node.setup.MachineState;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.settings.SettingsException;
@@ -19,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -39,11 +43,15 @@ public final class DiskOptions {
 
   /** Asks the cluster; empty if it is of an older version. */
   public interface Inquiry {
-    Optional<AwaitedDisks> ask() throws IOException, GeneralSecurityException;
+    Optional<JoinMessages.Briefing> ask() throws IOException, GeneralSecurityException;
   }
 
-  /** Mounts the disks of a reinstalled machine, which then tell its name. */
-  public void mountOld(LocalMachine local, Inquiry cluster)
+  /**
+   * Mounts the disks of a reinstalled machine, which then tell its name.
+   *
+   * @param name as the user has given it
+   */
+  public void mountOld(LocalMachine local, @Nullable String name, Inquiry cluster)
       throws IOException, GeneralSecurityException, SetupException, SettingsException {
     // Without the units, this may be one of several trial machines on a computer.
     if (!LocalDisks.isRoot() || (names.isEmpty() && !(local.services instanceof SystemdServices))) {
@@ -59,13 +67,50 @@ public final class DiskOptions {
       } // A container may show no devices.
       throw e;
     }
-    AwaitedDisks awaited = found.isEmpty() ? null : cluster.ask().orElse(null);
-    if (awaited != null) {
+    JoinMessages.Briefing briefing = found.isEmpty() ? null : cluster.ask().orElse(null);
+    if (briefing != null && briefing.disks() != null) {
+      AwaitedDisks awaited = briefing.disks();
+      // A machine whose Sandrift is stopped still has its disks mounted.
+      Set<String> own =
+          LocalAddress.all().stream().map(LocalAddress::ip).collect(Collectors.toSet());
       disks.adopt(
           found,
           Stream.concat(format.keyFile.keys().stream(), awaited.keys().stream()).toList(),
-          awaited::includes);
+          label -> awaited.includes(label) && (name == null || name.equals(label.server().value())),
+          label ->
+              name != null
+                  || briefing.machines().stream()
+                      .map(JoinMessages.Known::machine)
+                      .anyMatch(
+                          each ->
+                              each.name().equals(label.server().value())
+                                  && own.contains(each.address())));
     }
+  }
+
+  /**
+   * Refuses a new server of a cluster that encrypts, if its copies would go to a plain data
+   * directory.
+   */
+  public void requireEncryption(LocalMachine local)
+      throws IOException, SetupException, SettingsException {
+    LocalDisks disks = new LocalDisks(local);
+    if (names.isEmpty()
+        && !format.refusesEncryption()
+        && disks.data().isEmpty()
+        && disks.isDataDirectoryPlain()) {
+      throw new CommandFailure(
+          ExitCode.CONFLICT,
+          "this cluster encrypts its disks, and this machine would keep hosts' data readable on its system disk; add '--disks all --encrypt', or agree to that with --no-encrypt");
+    }
+  }
+
+  /** The options with which a machine becomes like this one. */
+  public static String suggested(LocalMachine local) throws IOException {
+    if (DiskKeys.exist(local.directory)) {
+      return " --disks all --encrypt";
+    }
+    return new LocalDisks(local).files.disks().isEmpty() ? "" : " --disks all";
   }
 
   /** Refuses or asks, before the machine is set up. */
@@ -81,7 +126,7 @@ public final class DiskOptions {
     LocalDisks disks = new LocalDisks(local);
     addition = new DeviceAddition(disks, format, names);
     // After the loss of a system disk, the first command line may be run again, with its --wipe.
-    addition.choose(disk -> true, device -> true, List.of());
+    addition.choose(disk -> true, null, List.of());
   }
 
   /**
@@ -96,16 +141,34 @@ public final class DiskOptions {
       // After the loss of all system disks, the cluster gets its key back from 'disk mount'.
       disks.shareKeys(List.of(), false);
     }
-    if (addition == null) {
-      return local.startServer(state);
+    if (DiskKeys.exist(local.directory)) {
+      // A repeated run may have other options than the one that was admitted.
+      requireEncryption(local);
     }
+    JsonNode status =
+        addition == null ? local.startServer(state) : startWith(addition, disks, state);
+    if (disks.allowsPlain(format)) {
+      serverOf(local, state).allowPlainDataDirectory();
+    }
+    return status;
+  }
+
+  private static ServerDisks serverOf(LocalMachine local, MachineState state)
+      throws IOException, SettingsException {
+    return new ServerDisks(local.server(state).connect(), state.machine().name());
+  }
+
+  private static JsonNode startWith(DeviceAddition addition, LocalDisks disks, MachineState state)
+      throws IOException, SetupException, SettingsException {
+    LocalMachine local = disks.machine;
     // A new server gets copies at once. An old one must first say which names its disks have.
     boolean isNew = disks.data().isEmpty();
     if (isNew) {
       addition.format(Set.of());
+      addition.announce();
     }
     JsonNode status = local.startServer(state);
-    ServerDisks server = new ServerDisks(local.server(state).connect(), state.machine().name());
+    ServerDisks server = serverOf(local, state);
     if (!isNew) {
       Set<Path> taken;
       try {

@@ -19,7 +19,7 @@ final class FormatOptions {
       names = "--encrypt",
       negatable = true,
       description =
-          "Put LUKS beneath the file system (default: if other disks of the cluster have it).")
+          "Put LUKS beneath the file system (default: if other disks of the cluster have it). In a cluster that encrypts, --no-encrypt agrees to readable data on these disks.")
   @Nullable Boolean encrypts;
 
   @Option(names = "--wipe", description = "Erase the named devices even if they hold something.")
@@ -28,6 +28,10 @@ final class FormatOptions {
   @Mixin Consent.Always consent = new Consent.Always();
 
   @Mixin KeyFile keyFile = new KeyFile();
+
+  boolean refusesEncryption() {
+    return Boolean.FALSE.equals(encrypts);
+  }
 
   /** Refuses options that would be ignored. */
   void requireUnused(String advice) {

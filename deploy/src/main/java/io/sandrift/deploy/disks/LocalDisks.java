@@ -4,6 +4,7 @@ import io.sandrift.deploy.devices.BootDisk;
 import io.sandrift.deploy.devices.BootFiles;
 import io.sandrift.deploy.devices.Device;
 import io.sandrift.deploy.devices.DeviceScan;
+import io.sandrift.deploy.devices.DiskLook;
 import io.sandrift.deploy.devices.DiskMounts;
 import io.sandrift.deploy.devices.Tools;
 import io.sandrift.deploy.linux.LocalHost;
@@ -12,6 +13,7 @@ import io.sandrift.deploy.local.ServerData;
 import io.sandrift.load.ensemble.roster.Machine;
 import io.sandrift.load.ensemble.roster.RosterZnodes;
 import io.sandrift.server.disks.DiskLabel;
+import io.sandrift.server.disks.PlainDisks;
 import io.sandrift.server.node.member.DiskKeys;
 import io.sandrift.server.node.setup.MachineState;
 import io.sandrift.server.node.setup.SetupException;
@@ -23,6 +25,7 @@ import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.disk.ServerDisks;
 import io.sandrift.volume.text.Visible;
+import io.sandrift.volume.text.Words;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,6 +33,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -46,6 +50,7 @@ final class LocalDisks {
   final BootFiles files;
   final DeviceScan scan;
   final DiskMounts mounts;
+  final DiskLook look;
 
   LocalDisks(LocalMachine machine) throws IOException {
     this.machine = machine;
@@ -57,6 +62,7 @@ final class LocalDisks {
                 .normalize());
     this.scan = new DeviceScan(tools, files);
     this.mounts = new DiskMounts(tools, files);
+    this.look = new DiskLook(tools, files);
   }
 
   static boolean isRoot() {
@@ -118,11 +124,77 @@ final class LocalDisks {
     mounts.handOver(disk, ServerData.directory(settings()));
   }
 
-  /** Mounts those of the devices that are wanted, and says why it leaves the others. */
-  List<BootDisk> adopt(List<Device> devices, List<String> moreKeys, Predicate<DiskLabel> isWanted)
-      throws SetupException, SettingsException {
-    List<BootDisk> adopted = new ArrayList<>();
+  boolean allowsPlain(FormatOptions options) {
+    return options.refusesEncryption() && DiskKeys.exist(machine.directory);
+  }
+
+  boolean isDataDirectoryPlain() throws IOException, SetupException, SettingsException {
+    return PlainDisks.hold(ServerData.directory(settings()));
+  }
+
+  /**
+   * Leaves out what a machine without data may not take for its own: on a shared shelf it also sees
+   * other machines' disks, and a second mount would destroy their data.
+   *
+   * @param isStopped whether a disk's server is known to run nowhere else
+   */
+  private List<Device> unclaimed(
+      List<Device> devices,
+      List<String> keys,
+      Predicate<DiskLabel> isWanted,
+      Predicate<DiskLabel> isStopped)
+      throws IOException {
+    List<Device> free = new ArrayList<>();
+    Set<String> servers = new TreeSet<>();
     for (Device device : devices) {
+      if (files.disks().stream().anyMatch(known -> known.isOn(device))) {
+        free.add(device);
+        continue;
+      }
+      try {
+        DiskLook.Sight sight = look.at(device, keys);
+        Optional<DiskLabel> label = sight.label().filter(isWanted.and(any -> !sight.isSetAside()));
+        if (label.isPresent()
+            && device.mayBeShared()
+            && !sight.isClean()
+            && !isStopped.test(label.get())) {
+          throw new IOException(
+              "server %s hasn't unmounted it, and may be using it; if that server's machine is off, or is this one, run 'sandrift disk mount %s --force'"
+                  .formatted(label.get().server(), device.path()));
+        }
+        label.ifPresent(its -> servers.add(its.server().value()));
+        free.add(device);
+      } catch (IOException e) {
+        leave(device, String.valueOf(e.getMessage()));
+      }
+    }
+    if (servers.size() > 1) {
+      free.forEach(
+          device ->
+              leave(
+                  device,
+                  "there are disks of the servers "
+                      + Words.listed(servers)
+                      + "; name this machine's with 'sandrift disk mount DEVICE'"));
+      return List.of();
+    }
+    return free;
+  }
+
+  private void leave(Device device, String why) {
+    machine.tell(Visible.line(device + " is left alone: " + why + "."));
+  }
+
+  /** Mounts those of the devices that are wanted, and says why it leaves the others. */
+  List<BootDisk> adopt(
+      List<Device> devices,
+      List<String> moreKeys,
+      Predicate<DiskLabel> isWanted,
+      Predicate<DiskLabel> isStopped)
+      throws IOException, SetupException, SettingsException {
+    List<BootDisk> adopted = new ArrayList<>();
+    for (Device device :
+        data().isPresent() ? devices : unclaimed(devices, keys(moreKeys), isWanted, isStopped)) {
       try {
         Optional<ServerData> own = data();
         BootDisk disk =
@@ -136,7 +208,7 @@ final class LocalDisks {
         adopted.add(disk);
         machine.tell(Visible.line(device + " is mounted at " + disk.mount() + "."));
       } catch (IOException e) {
-        machine.tell(Visible.line(device + " is left alone: " + e.getMessage() + "."));
+        leave(device, String.valueOf(e.getMessage()));
       }
     }
     return adopted;

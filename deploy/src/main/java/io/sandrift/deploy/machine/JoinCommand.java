@@ -10,7 +10,6 @@ import io.sandrift.load.ensemble.roster.EnsembleState;
 import io.sandrift.load.ensemble.roster.JoinRefusedException;
 import io.sandrift.load.ensemble.roster.Machine;
 import io.sandrift.server.node.member.AddressMoves;
-import io.sandrift.server.node.member.AwaitedDisks;
 import io.sandrift.server.node.member.JoinClient;
 import io.sandrift.server.node.member.JoinMessages;
 import io.sandrift.server.node.member.JoinToken;
@@ -56,7 +55,7 @@ import picocli.CommandLine.Spec;
     },
     exitCodeList = {
       "2:the command line is wrong, or the token mistyped",
-      "4:a name, address or port is taken, a network is missing, the data are another cluster's, or the clocks are a day apart",
+      "4:a name, address or port is taken, a network is missing, the data are another cluster's, encryption is lacking, or the clocks are a day apart",
       "5:no machine of the token's cluster answers, or a firewall is in the way",
       "6:the token is used, expired or unknown; or this user may not do it"
     },
@@ -125,7 +124,7 @@ final class JoinCommand implements Runnable {
           before.filter(state -> state.obstacle().isEmpty()).isPresent()
               && local.keys.fingerprint().equals(token.fingerprint());
       if (!hasJoined && !isWitness) {
-        disks.mountOld(local, () -> awaitedDisks(local, token));
+        disks.mountOld(local, place.name(), () -> briefing(local, token));
       }
       Preflight.warn(local, isWitness);
       disks.choose(local, isWitness);
@@ -153,7 +152,7 @@ final class JoinCommand implements Runnable {
     }
   }
 
-  private static Optional<AwaitedDisks> awaitedDisks(LocalMachine local, JoinToken token)
+  private static Optional<JoinMessages.Briefing> briefing(LocalMachine local, JoinToken token)
       throws IOException, GeneralSecurityException {
     Machine unnamed =
         new Machine(
@@ -164,7 +163,7 @@ final class JoinCommand implements Runnable {
             false,
             attempt(local),
             false);
-    return ask(() -> JoinClient.inquire(token, unnamed, false)).map(JoinMessages.Briefing::disks);
+    return ask(() -> JoinClient.inquire(token, unnamed, false));
   }
 
   private boolean differsFrom(MachineState state) {
@@ -254,7 +253,7 @@ final class JoinCommand implements Runnable {
   /** Fits a new or reinstalled machine to the cluster, and checks it. The token stays unused. */
   private MachineState prepare(
       LocalMachine local, JoinToken token, MachineState bare, boolean hasData)
-      throws IOException, GeneralSecurityException, SettingsException {
+      throws IOException, GeneralSecurityException, SetupException, SettingsException {
     Optional<JoinMessages.Briefing> briefing =
         ask(() -> JoinClient.inquire(token, bare.machine(), false));
     Inheritance from =
@@ -274,6 +273,12 @@ final class JoinCommand implements Runnable {
     Preflight.requireOpenPorts(token, self);
     if (self.witness()) {
       return state;
+    }
+    if (briefing
+        .map(JoinMessages.Briefing::disks)
+        .filter(its -> !its.keys().isEmpty())
+        .isPresent()) {
+      disks.requireEncryption(local);
     }
     NodeSettings settings = options.settings(state);
     GroupOptions.requireUsable(settings, false);

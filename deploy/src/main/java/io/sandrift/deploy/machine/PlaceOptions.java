@@ -176,6 +176,10 @@ final class PlaceOptions {
     return zone != null;
   }
 
+  @Nullable String name() {
+    return name;
+  }
+
   boolean namesAnother(Machine machine) {
     return name != null && !name.equals(machine.name());
   }

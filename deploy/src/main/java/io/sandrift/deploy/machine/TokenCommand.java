@@ -1,5 +1,6 @@
 package io.sandrift.deploy.machine;
 
+import io.sandrift.deploy.disks.DiskOptions;
 import io.sandrift.deploy.local.LocalMachine;
 import io.sandrift.deploy.local.MachineOptions;
 import io.sandrift.load.ensemble.roster.EnsembleState;
@@ -93,15 +94,23 @@ final class TokenCommand implements Runnable {
               .map(Machine::address)
               .toList();
       String token = new JoinToken(addresses, local.keys.fingerprint(), secret).text();
+      String command =
+          "sandrift cluster join TOKEN"
+              + DiskOptions.suggested(local)
+              + (state.machine().zone().isEmpty() ? "" : " --zone ZONE");
       PrintWriter out = spec.commandLine().getOut();
       if (output.format() == OutputFormat.table) {
         out.println(token);
         out.flush();
-        local.tell(
-            "Valid for one machine, until " + end + ". There, run: sandrift cluster join TOKEN");
+        local.tell("Valid for one machine, until " + end + ". There, run: " + command);
       } else {
         output.format().stream(
-            out, Json.MAPPER.createObjectNode().put("token", token).put("end", end.toString()));
+            out,
+            Json.MAPPER
+                .createObjectNode()
+                .put("token", token)
+                .put("end", end.toString())
+                .put("command", command));
       }
     }
   }

@@ -1,11 +1,14 @@
 package io.sandrift.acceptance.disks;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.sandrift.acceptance.CheckedLoad;
 import io.sandrift.acceptance.RestartableNode;
 import io.sandrift.acceptance.SideBySide;
 import io.sandrift.acceptance.TestDisks;
+import io.sandrift.server.disks.PlainDisks;
+import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.volume.cli.ExitCode;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +28,7 @@ class DisksIT {
   @BeforeEach
   void startWithData() throws Exception {
     a = new RestartableNode(directory.resolve("a"), "a", "");
-    a.start();
+    a.with(ServerSettings.CLUSTER_DIR, directory.resolve("cluster").toString()).start();
     a.run("volume create db --size 4MiB --partitions 4");
     write("db", 1);
   }
@@ -203,6 +206,20 @@ class DisksIT {
     a.awaitData("db", 2);
     a.run("volume create clone --from db:first --open --accept-loss");
     a.awaitData("clone", 1);
+  }
+
+  @Test
+  @Tag("long")
+  void aClusterThatEncryptsUsesAPlainDiskOnlyWithConsent() throws Exception {
+    assumeTrue(PlainDisks.hold(directory));
+    Files.writeString(
+        Files.createDirectories(directory.resolve("cluster")).resolve("disk-keys"),
+        "ab".repeat(32));
+    TestDisks.add(a, "a", "d1");
+
+    assertThat(a.run(ExitCode.CONFLICT, "disk undrain a:data-dir")).contains("--no-encrypt");
+    assertThat(a.run("disk list -o json")).contains("unwanted").doesNotContain("allowed");
+    assertThat(a.run("disk undrain a:data-dir --no-encrypt -o json")).contains("allowed");
   }
 
   private void write(String volume, int pattern) throws Exception {

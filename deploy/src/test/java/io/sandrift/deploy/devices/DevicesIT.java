@@ -4,13 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.sandrift.deploy.devices.DiskLook.Sight;
 import io.sandrift.deploy.linux.LocalHost;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.disks.DiskLabel;
+import io.sandrift.server.store.file.FileLayer;
+import io.sandrift.server.store.file.SystemFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Formats loop devices. Needs root, xfsprogs and cryptsetup. */
 class DevicesIT {
@@ -155,10 +160,10 @@ class DevicesIT {
   }
 
   @Test
-  void wipeSparesADiskThatTheServerMayMiss() throws IOException {
+  void wipeSparesAFormerDiskUnlessAClusterCanBeAsked() throws IOException {
     fillAndReinstall();
 
-    assertThatThrownBy(() -> plan(true)).hasMessageContaining("may hold this server's data");
+    assertThatThrownBy(() -> plan(true)).hasMessageContaining("may hold a server's data");
   }
 
   @Test
@@ -200,6 +205,52 @@ class DevicesIT {
     assertThat(machine.files.disks()).isEmpty();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void lookingAtADiskThatWasNotUnmountedWritesNothing(boolean encrypts) throws IOException {
+    BootDisk disk = format(plan(false), Optional.of(KEY).filter(any -> encrypts));
+    DiskLabel label = fill(disk.mount());
+    machine.stop();
+    assertThat(look().at(scan(), List.of())).isEqualTo(new Sight(Optional.of(label), false, true));
+    mounts().mount(disk, scan());
+    machine.run("xfs_io", "-x", "-fc", "pwrite 0 4k", "-c", "shutdown -f", disk.mount() + "/new");
+    machine.reinstall();
+    String before = writtenSectors();
+
+    assertThatThrownBy(() -> mounts().adopt(scan(), List.of(KEY), any -> false))
+        .hasMessageContaining("another server");
+
+    assertThat(look().atAll(scan(), List.of(KEY)))
+        .containsExactly(new Sight(Optional.of(label), false, false));
+    assertThat(writtenSectors()).isEqualTo(before);
+  }
+
+  @Test
+  void aDiskIsRecognisedOnTheAdministratorsOwnFileSystemAndAfterAReset() throws IOException {
+    Path mount = Files.createDirectory(directory.resolve("mine"));
+    machine.run("mkfs.ext4", "-q", device);
+    machine.run("mount", device, mount.toString());
+    DiskLabel label = fill(Files.createDirectory(mount.resolve(BootDisk.ASIDE + "1")));
+    machine.stop();
+
+    assertThat(look().atAll(scan(), List.of()))
+        .containsExactly(new Sight(Optional.of(label), true, false));
+  }
+
+  @Test
+  void scatteredWritesTakeOnlyTheirOwnSpaceOnANewDisk() throws IOException {
+    Path path = format(plan(false), Optional.empty()).mount().resolve("extents-1024k-0");
+    try (FileLayer.ExtentFile file = new SystemFiles().open(path)) {
+      for (long slot = 0; slot < 16; slot++) {
+        file.write(ByteBuffer.allocate(slot < 8 ? 1 << 20 : 4096), slot << 20);
+      }
+      file.sync();
+
+      assertThat(Long.parseLong(machine.run("stat", "--format=%b", path.toString()).strip()) * 512)
+          .isLessThan(9 << 20);
+    }
+  }
+
   @Test
   void aReleasedDiskLeavesTheTablesAsTheyWere() throws IOException {
     byte[] before =
@@ -216,35 +267,51 @@ class DevicesIT {
 
   @ParameterizedTest
   @CsvSource({
-    "sdx,sata,true",
-    "nvme9n1,nvme,true",
-    "sdx,iscsi,false",
-    "sdx,fc,false",
-    "sdx,usb,false",
-    "zram9,,false",
-    "rbd9,,false"
+    "sdx,sata,400,none,''",
+    "nvme9n1,nvme,400,none,''",
+    "sdx,iscsi,400,none,network disk",
+    "sdx,fc,400,none,network disk",
+    "sdx,usb,400,none,no built-in disk",
+    "zram9,,400,none,no built-in disk",
+    "rbd9,,400,none,network disk",
+    "sdx,sas,0,none,sg_format",
+    "sdx,sata,400,host-managed,zoned"
   })
-  void allMeansBuiltInDisks(String name, String transport, boolean isAmongAll) throws IOException {
+  void allMeansBuiltInDisksAlsoInHotPlugBays(
+      String name, String transport, int mebibytes, String zoned, String whyNot)
+      throws IOException {
     Path link = Files.createSymbolicLink(directory.resolve(name), Path.of(device));
-    machine.listing =
-        Json.MAPPER.writeValueAsString(
-            Map.of(
-                "blockdevices",
-                List.of(
-                    Map.of(
-                        "name",
-                        link.toString(),
-                        "type",
-                        "disk",
-                        "size",
-                        400 << 20,
-                        "tran",
-                        String.valueOf(transport)))));
+    Map<String, ?> drive =
+        Map.of(
+            "name",
+            link.toString(),
+            "type",
+            "disk",
+            "size",
+            mebibytes << 20,
+            "tran",
+            String.valueOf(transport),
+            "rm",
+            true,
+            "zoned",
+            zoned);
+    machine.listing = Json.MAPPER.writeValueAsString(Map.of("blockdevices", List.of(drive)));
 
-    assertThat(
-            DevicePlan.ofAll(new DeviceScan(machine.tools, machine.files).all(), machine.files)
-                .toFormat())
-        .hasSize(isAmongAll ? 1 : 0);
+    DevicePlan plan =
+        DevicePlan.ofAll(new DeviceScan(machine.tools, machine.files).all(), machine.files);
+
+    assertThat(plan.toFormat()).hasSize(whyNot.isEmpty() ? 1 : 0);
+    assertThat(String.join("", plan.skipped())).contains(whyNot);
+  }
+
+  private String writtenSectors() throws IOException {
+    return Files.readString(Path.of("/sys/block", device.substring("/dev/".length()), "stat"))
+        .strip()
+        .split(" +")[6];
+  }
+
+  private DiskLook look() {
+    return new DiskLook(machine.tools, machine.files);
   }
 
   private void cutOffAfter(String step, Optional<String> key) throws IOException {
@@ -256,13 +323,17 @@ class DevicesIT {
   }
 
   private DiskLabel fillAndReinstall() throws IOException {
-    Path mount = format(plan(false), Optional.of(KEY)).mount();
+    DiskLabel label = fill(format(plan(false), Optional.of(KEY)).mount());
+    machine.reinstall();
+    return label;
+  }
+
+  private static DiskLabel fill(Path mount) throws IOException {
     DiskLabel label =
         new DiskLabel(new UUID(0, 1), new UUID(0, 2), new ServerId("a"), new UUID(0, 3), "/");
     Files.write(
         Files.createDirectory(mount.resolve("sandrift")).resolve("disk.json"),
         Json.stored(1, label));
-    machine.reinstall();
     return label;
   }
 
@@ -279,7 +350,7 @@ class DevicesIT {
   }
 
   private DevicePlan plan(boolean wipes) throws IOException {
-    return DevicePlan.ofNamed(List.of(scan()), machine.files, wipes, disk -> true, old -> true);
+    return DevicePlan.ofNamed(List.of(scan()), machine.files, wipes, disk -> true, false);
   }
 
   private BootDisk format(DevicePlan plan, Optional<String> key) throws IOException {

@@ -1,6 +1,7 @@
 package io.sandrift.server.disks;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.disks.drive.Drive;
 import io.sandrift.server.monitoring.alert.AlertType;
 import io.sandrift.server.monitoring.alert.Finding;
 import io.sandrift.server.monitoring.trend.DiskSpaces;
@@ -55,12 +56,23 @@ public final class DiskFindings {
             new Finding(
                 AlertType.DISK_WORN, name + " is worn: " + disk.worn() + replacement(disk)));
       }
+      if (disk.hot() != null && !disk.lacksCopies()) {
+        findings.add(
+            new Finding(
+                AlertType.DISK_HOT,
+                name
+                    + " reports that "
+                    + disk.hot()
+                    + "; check the fans and power supplies"
+                    + disk.whereabouts()));
+      }
+      PlainDisks.finding(disk).ifPresent(findings::add);
     }
     return Finding.joined(findings);
   }
 
   private static String replacement(DiskStatus disk) {
-    return (disk.name().equals(DiskList.DATA_DIRECTORY) || disk.drives().size() > 1
+    return (disk.name().equals(DiskList.DATA_DIRECTORY) || !Drive.areOne(disk.drives())
             ? "; replace that drive"
             : "; put in a new drive, and run 'sandrift disk replace %s:%s DEVICE' there"
                 .formatted(disk.server(), disk.name()))

@@ -5,6 +5,7 @@ import io.sandrift.server.disks.drive.Drive;
 import io.sandrift.server.replication.disks.Disk;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -48,6 +49,9 @@ public record DiskList(List<Entry> disks, int nextNumber) {
    * @param diskClass null unless an administrator has named it, or it is an NVMe disk
    * @param drives as last seen, so that a dead one can be named
    * @param wasFailing whether it was drained for its health; that happens once, so undrain holds
+   * @param firstErrors the uncorrected errors of its drives when they were first seen, by serial
+   *     number
+   * @param allowsPlain whether it may hold copies without encryption in a cluster that encrypts
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   public record Entry(
@@ -58,22 +62,32 @@ public record DiskList(List<Entry> disks, int nextNumber) {
       Use use,
       @Nullable String diskClass,
       @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Drive> drives,
-      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean wasFailing) {
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean wasFailing,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Long> firstErrors,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean allowsPlain) {
     public Entry {
+      firstErrors = Map.copyOf(Objects.requireNonNullElse(firstErrors, Map.of()));
       drives = List.copyOf(Objects.requireNonNullElse(drives, List.of()));
     }
 
     public Entry(
         int number, UUID id, String name, String path, Use use, @Nullable String diskClass) {
-      this(number, id, name, path, use, diskClass, List.of(), false);
+      this(number, id, name, path, use, diskClass, List.of(), false, Map.of(), false);
     }
 
     private Entry with(String path, Use use, @Nullable String diskClass) {
-      return new Entry(number, id, name, path, use, diskClass, drives, wasFailing);
+      return new Entry(
+          number, id, name, path, use, diskClass, drives, wasFailing, firstErrors, allowsPlain);
     }
 
-    private Entry with(List<Drive> drives, Use use, boolean wasFailing) {
-      return new Entry(number, id, name, path, use, diskClass, drives, wasFailing);
+    private Entry with(List<Drive> drives, Map<String, Long> firstErrors) {
+      return new Entry(
+          number, id, name, path, use, diskClass, drives, wasFailing, firstErrors, allowsPlain);
+    }
+
+    private Entry with(Use use, boolean wasFailing, boolean allowsPlain) {
+      return new Entry(
+          number, id, name, path, use, diskClass, drives, wasFailing, firstErrors, allowsPlain);
     }
   }
 
@@ -112,8 +126,12 @@ public record DiskList(List<Entry> disks, int nextNumber) {
     return changed(number, old -> old.with(mount.toString(), Use.ERASING, old.diskClass));
   }
 
-  DiskList withDrives(int number, List<Drive> drives) {
-    return changed(number, old -> old.with(drives, old.use, old.wasFailing));
+  DiskList withDrives(int number, List<Drive> drives, Map<String, Long> firstErrors) {
+    return changed(number, old -> old.with(drives, firstErrors));
+  }
+
+  DiskList allowingPlain(int number, boolean isAllowed) {
+    return changed(number, old -> old.with(old.use, old.wasFailing, isAllowed));
   }
 
   DiskList withFailing(Set<Integer> numbers) {
@@ -125,7 +143,7 @@ public record DiskList(List<Entry> disks, int nextNumber) {
               old ->
                   old.use != Use.ACTIVE || old.wasFailing
                       ? old
-                      : old.with(old.drives, Use.DRAINING, true));
+                      : old.with(Use.DRAINING, true, old.allowsPlain));
     }
     return list;
   }

@@ -45,6 +45,7 @@ public final class DiskRegistry implements HomeRecords, AutoCloseable {
     }
   }
 
+  private final CuratorFramework zookeeper;
   private final ServerId self;
   private final ZnodeTable<DiskList> lists;
   private final ZnodeTable<StoredHomes> stored;
@@ -62,19 +63,33 @@ public final class DiskRegistry implements HomeRecords, AutoCloseable {
    * @throws CatalogException if ZooKeeper doesn't answer
    */
   public DiskRegistry(CuratorFramework zookeeper, ServerId self, Runnable saveCatalog) {
+    this.zookeeper = zookeeper;
     this.self = self;
     this.saveCatalog = saveCatalog;
     String parent = ZnodeTree.HOMES.path() + "/" + self;
     this.lists = ZnodeTable.beneath(zookeeper, ZnodeTree.DISKS.path(), format(DiskList.class));
     this.stored = ZnodeTable.beneath(zookeeper, parent, format(StoredHomes.class));
-    this.list = lists.read(self.value()).orElse(DiskList.ONLY_DATA_DIRECTORY);
+    this.list = listOf(self);
     if (list.hasAdded()) {
-      Znodes.forEach(
-          zookeeper,
-          Znodes.children(zookeeper, parent).stream().map(name -> parent + "/" + name).toList(),
-          znode ->
-              homes.put(VolumeId.parse(ZKPaths.getNodeFromPath(znode.getPath())), decode(znode)));
+      homes.putAll(homesOf(self));
     }
+  }
+
+  /** As ZooKeeper has it now. Blocks. */
+  DiskList listOf(ServerId server) {
+    return lists.read(server.value()).orElse(DiskList.ONLY_DATA_DIRECTORY);
+  }
+
+  /** As ZooKeeper has them now. Blocks. */
+  Map<VolumeId, Homes> homesOf(ServerId server) {
+    String parent = ZnodeTree.HOMES.path() + "/" + server;
+    Map<VolumeId, Homes> found = new ConcurrentHashMap<>();
+    Znodes.forEach(
+        zookeeper,
+        Znodes.children(zookeeper, parent).stream().map(name -> parent + "/" + name).toList(),
+        znode ->
+            found.put(VolumeId.parse(ZKPaths.getNodeFromPath(znode.getPath())), decode(znode)));
+    return found;
   }
 
   static <T> ZnodeTable.Format<T> format(Class<T> type) {

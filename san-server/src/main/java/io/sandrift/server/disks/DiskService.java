@@ -1,8 +1,10 @@
 package io.sandrift.server.disks;
 
+import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.KnownLineage;
 import io.sandrift.server.disks.DiskStatus.State;
+import io.sandrift.server.disks.drive.Drive;
 import io.sandrift.server.disks.drive.Drives;
 import io.sandrift.server.disks.drive.SmartWarning;
 import io.sandrift.server.hosting.Hosting;
@@ -94,6 +96,9 @@ public final class DiskService implements AutoCloseable {
   private volatile IntFunction<Activity> activity = disk -> Activity.NONE;
   private volatile Supplier<BalanceState> balance = () -> BalanceState.EMPTY;
 
+  /** As of the last look at the drives. */
+  private volatile boolean encrypts;
+
   /** Until the mode is known, only full disks shed. */
   private volatile Supplier<Mode> mode = () -> Mode.FULL;
 
@@ -154,9 +159,14 @@ public final class DiskService implements AutoCloseable {
     this.survey = survey;
     this.isInMaintenance = isInMaintenance;
     moves.execute(this::nameNvmeDisks);
-    driveLooks.execute(() -> drives.look(false));
-    driveLooks.every(DRIVE_PAUSE, () -> drives.look(!isInMaintenance()));
+    driveLooks.execute(() -> lookAtDrives(false));
+    driveLooks.every(DRIVE_PAUSE, () -> lookAtDrives(!isInMaintenance()));
     startMoves(survey);
+  }
+
+  private void lookAtDrives(boolean mayDrain) {
+    encrypts = setup.encrypts().getAsBoolean();
+    drives.look(mayDrain);
   }
 
   /** Records the class of the NVMe disks that have none yet. Until then they count as SSDs. */
@@ -222,9 +232,11 @@ public final class DiskService implements AutoCloseable {
    *
    * @param mayShare whether plain directories are accepted
    * @param diskClass of the new ones; null to go by what Linux says
+   * @param allowsPlain whether they may lack the cluster's encryption
    * @throws DiskRefusal if one can't become a disk
    */
-  public synchronized void add(List<Path> paths, boolean mayShare, @Nullable String diskClass)
+  public synchronized void add(
+      List<Path> paths, boolean mayShare, @Nullable String diskClass, boolean allowsPlain)
       throws IOException, StoreException {
     List<Path> mounts = paths.stream().map(Path::normalize).distinct().toList();
     List<Path> others = new ArrayList<>(mounts);
@@ -232,6 +244,13 @@ public final class DiskService implements AutoCloseable {
     List<Path> wanted = new ArrayList<>();
     for (Path mount : mounts) {
       if (newDisks.check(mount, registry.list(), others, mayShare)) {
+        // A trial's directory has only the alert.
+        if (!allowsPlain
+            && !mayShare
+            && setup.encrypts().getAsBoolean()
+            && PlainDisks.hold(mount)) {
+          throw PlainDisks.refusal(mount.toString());
+        }
         wanted.add(mount);
       }
     }
@@ -245,7 +264,8 @@ public final class DiskService implements AutoCloseable {
           list ->
               (sparesSystemDisk ? list.with(Disk.FIRST, DiskList.Use.DRAINING) : list)
                   .with(label.id(), NewDisks.nameOf(mount), mount)
-                  .withClass(list.nextNumber(), diskClass));
+                  .withClass(list.nextNumber(), diskClass)
+                  .allowingPlain(list.nextNumber(), allowsPlain));
       LOG.info("{} is added as a disk", mount);
     }
     watcher.lookNow(OPEN_LIMIT);
@@ -255,7 +275,7 @@ public final class DiskService implements AutoCloseable {
     if (hadOnlySystemDisk && doOthersSpareSystemDisks() && drives.canSpare(Set.of(Disk.FIRST))) {
       drain(DiskList.DATA_DIRECTORY);
     }
-    DiskWatcher.awaitAll(List.of(driveLooks.submit(() -> drives.look(false))), STOP_LIMIT);
+    DiskWatcher.awaitAll(List.of(driveLooks.submit(() -> lookAtDrives(false))), STOP_LIMIT);
   }
 
   private boolean doOthersSpareSystemDisks() {
@@ -285,11 +305,23 @@ public final class DiskService implements AutoCloseable {
     }
   }
 
-  /** Lets a disk take copies again. */
-  public synchronized void undrain(String name) {
+  /**
+   * Lets a disk take copies again.
+   *
+   * @param allowsPlain whether it may lack the cluster's encryption from now on
+   */
+  public synchronized void undrain(String name, boolean allowsPlain) {
     DiskList.Entry entry = entry(name);
     if (entry.use().isGivenUp()) {
       throw new DiskRefusal("disk " + name + " was given up, and can't be used again");
+    }
+    if (allowsPlain) {
+      registry.change(list -> list.allowingPlain(entry.number(), true));
+    } else if (entry.use() != DiskList.Use.ACTIVE
+        && !entry.allowsPlain()
+        && setup.encrypts().getAsBoolean()
+        && !Drive.areEncrypted(drives.drivesOf(entry))) {
+      throw PlainDisks.refusal("disk " + setup.server() + ":" + name);
     }
     if (entry.use() != DiskList.Use.ACTIVE) {
       use(entry, DiskList.Use.ACTIVE);
@@ -572,6 +604,22 @@ public final class DiskService implements AutoCloseable {
     return registry.ofAllServers();
   }
 
+  /** What the catalog expects of any server's added disks. Blocks. */
+  public DiskNeed.OfServer needsOf(ServerId server, boolean isRunning, boolean isRemoved) {
+    volumes.known().catchUp();
+    List<KnownLineage> lineages =
+        volumes.known().ids().stream().flatMap(id -> volumes.known().find(id).stream()).toList();
+    Map<VolumeId, Homes> homes = registry.homesOf(server);
+    return new DiskNeed.OfServer(
+        setup.cluster(),
+        isRunning,
+        isRemoved,
+        registry.listOf(server).disks().stream()
+            .filter(disk -> disk.number() != Disk.FIRST && !disk.use().isGivenUp())
+            .map(disk -> DiskNeed.of(server, disk, homes, lineages))
+            .toList());
+  }
+
   /** The disks that were found old since that time, in words. */
   public List<String> restoredSince(Instant time) {
     return arrivals.restoredSince(time);
@@ -594,17 +642,28 @@ public final class DiskService implements AutoCloseable {
       advice = "its files are being closed; if that doesn't end, restart the server";
     } else if (disk == null) {
       state = State.MISSING;
-      advice = watcher.refusal(number).orElse("is " + path + " mounted?");
+      advice =
+          watcher
+              .refusal(number)
+              .orElse(
+                  "is "
+                      + path
+                      + " mounted?"
+                      + (Drive.areEncrypted(entry.drives())
+                          ? " 'sandrift disk mount' unlocks and mounts it"
+                          : ""));
     } else if (disk.state() == Disk.State.HUNG
         || (disk.isFirst() && disk.store().health().isHung())) {
       state = State.HUNG;
-      advice = "it doesn't answer; check it";
+      advice = "it doesn't answer; check it, and see dmesg";
     } else if (disk.store().health().hasFailed()) {
       state = State.FAILED;
       advice =
           disk.isFirst()
               ? "see dmesg; mend it, and restart the server"
-              : "see dmesg; remove it, or run 'umount -l " + path + "', mend it, and mount it";
+              : "see dmesg; if it was pulled and put back, run 'sandrift disk mount'. Or else remove it, or run 'umount -l "
+                  + path
+                  + "', mend it, and mount it";
     } else {
       state =
           switch (entry.use()) {
@@ -617,6 +676,8 @@ public final class DiskService implements AutoCloseable {
           };
     }
     Fullness fullness = disk == null ? Fullness.NONE : disks.fullness(disk);
+    DiskStatus.Plain consent =
+        entry.allowsPlain() ? DiskStatus.Plain.ALLOWED : DiskStatus.Plain.UNWANTED;
     Optional<SmartWarning> warning = drives.warningOf(number);
     return new DiskStatus(
         setup.server().value(),
@@ -638,6 +699,12 @@ public final class DiskService implements AutoCloseable {
             .orElse(null),
         drives.drivesOf(entry),
         warning.filter(SmartWarning::isFailing).map(SmartWarning::reason).orElse(null),
-        warning.filter(its -> !its.isFailing()).map(SmartWarning::reason).orElse(null));
+        warning.filter(its -> !its.isFailing()).map(SmartWarning::reason).orElse(null),
+        drives.heatOf(number).orElse(null),
+        drives
+            .reportedAt(number)
+            .map(time -> Math.max(0, Duration.between(time, Instant.now()).toSeconds()))
+            .orElse(null),
+        encrypts && drives.isPlain(number) ? consent : null);
   }
 }

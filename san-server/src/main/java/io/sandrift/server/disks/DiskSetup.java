@@ -5,6 +5,7 @@ import io.sandrift.server.store.StoreOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 
 /**
  * Who this server is, and how it uses disks.
@@ -12,6 +13,7 @@ import java.util.UUID;
  * @param catalogFile the copy of the catalog in the data directory
  * @param root absolute; disks are mounted directly below it
  * @param rebuildAfter how long a disk that doesn't work is waited for
+ * @param encrypts whether the cluster has a key for disks; reads a file
  */
 public record DiskSetup(
     UUID cluster,
@@ -21,4 +23,5 @@ public record DiskSetup(
     Path catalogFile,
     Path root,
     StoreOptions options,
-    Duration rebuildAfter) {}
+    Duration rebuildAfter,
+    BooleanSupplier encrypts) {}

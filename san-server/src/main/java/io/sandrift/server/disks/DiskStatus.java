@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * @param slow why it counts as slow, and what to do; null if it doesn't
  * @param failing why its drive is about to fail; null if nothing says so
  * @param worn the same for a drive that should be replaced in time
+ * @param hot what is wrong around its drive; null if nothing says so
+ * @param smartAgeSeconds the age of its drives' oldest report; null if one has none
+ * @param plain null unless it lacks the encryption that the cluster has
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record DiskStatus(
@@ -39,7 +42,10 @@ public record DiskStatus(
     @Nullable String slow,
     List<Drive> drives,
     @Nullable String failing,
-    @Nullable String worn) {
+    @Nullable String worn,
+    @Nullable String hot,
+    @Nullable Long smartAgeSeconds,
+    @Nullable Plain plain) {
   public DiskStatus {
     drives = List.copyOf(Objects.requireNonNullElse(drives, List.of()));
   }
@@ -60,6 +66,14 @@ public record DiskStatus(
     public String toString() {
       return name().toLowerCase(Locale.ROOT);
     }
+  }
+
+  /** Whether an administrator has agreed that a disk isn't encrypted. */
+  public enum Plain {
+    @JsonProperty("allowed")
+    ALLOWED,
+    @JsonProperty("unwanted")
+    UNWANTED
   }
 
   /** Whether its copies can't be used. */

@@ -2,6 +2,7 @@ package io.sandrift.server.disks;
 
 import io.sandrift.server.disks.drive.Drive;
 import io.sandrift.server.disks.drive.Drives;
+import io.sandrift.server.disks.drive.SmartReport;
 import io.sandrift.server.disks.drive.SmartWarning;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
@@ -9,8 +10,10 @@ import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.space.Fullness;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +22,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,8 +37,13 @@ final class DriveWatcher {
   private final DiskRegistry registry;
   private final IntFunction<List<Path>> devices;
   private final Set<Disk> identified = new HashSet<>();
+  private final Set<Integer> plain = ConcurrentHashMap.newKeySet();
   private final Map<Integer, List<Drive>> drives = new ConcurrentHashMap<>();
-  private final Map<Drive, SmartWarning> warnings = new ConcurrentHashMap<>();
+
+  /** By the drives' identities. */
+  private final Map<String, SmartReport> reports = new ConcurrentHashMap<>();
+
+  private final Map<String, Long> firstErrors = new ConcurrentHashMap<>();
 
   /**
    * @param devices a disk's block devices in sysfs
@@ -54,46 +61,94 @@ final class DriveWatcher {
     return drives.getOrDefault(entry.number(), entry.drives());
   }
 
+  /** Whether a disk was seen without dm-crypt beneath it. */
+  boolean isPlain(int disk) {
+    return plain.contains(disk);
+  }
+
   /** The worst of a disk's warnings. */
   Optional<SmartWarning> warningOf(int disk) {
-    List<Drive> all = drives.getOrDefault(disk, List.of());
-    return all.stream()
+    return drives.getOrDefault(disk, List.of()).stream()
         .flatMap(
             drive ->
-                Stream.ofNullable(warnings.get(drive))
+                reportOf(drive)
+                    .flatMap(
+                        its ->
+                            its.warning(firstErrors.getOrDefault(drive.identity(), Long.MAX_VALUE)))
                     .map(
                         its ->
-                            all.size() == 1
+                            hasOneDrive(disk)
                                 ? its
                                 : new SmartWarning(
                                     its.isFailing(),
-                                    drive.device() + " reports that " + its.reason())))
-        .max(Comparator.comparing(SmartWarning::isFailing));
+                                    drive.device() + " reports that " + its.reason()))
+                    .stream())
+        .max(Comparator.comparing(SmartWarning::isFailing))
+        .or(() -> recovery(disk));
+  }
+
+  /** Else a disk would stay drained without a word. */
+  private Optional<SmartWarning> recovery(int disk) {
+    return registry
+        .list()
+        .find(
+            entry ->
+                entry.number() == disk
+                    && entry.wasFailing()
+                    && entry.use() == DiskList.Use.DRAINING)
+        .filter(entry -> reportedAt(disk).isPresent())
+        .map(
+            entry ->
+                new SmartWarning(
+                    false,
+                    "it was drained for a failure that it no longer reports ('sandrift disk undrain' uses it again)"));
+  }
+
+  Optional<String> heatOf(int disk) {
+    return drives.getOrDefault(disk, List.of()).stream()
+        .flatMap(drive -> reportOf(drive).flatMap(SmartReport::heat).stream())
+        .findFirst();
+  }
+
+  /** The time of a disk's oldest report; empty unless each of its drives has one. */
+  Optional<Instant> reportedAt(int disk) {
+    List<Drive> all = drives.getOrDefault(disk, List.of());
+    List<Instant> times =
+        all.stream()
+            .flatMap(drive -> reportOf(drive).stream())
+            .filter(SmartReport::hasVerdict)
+            .map(SmartReport::time)
+            .toList();
+    return times.size() < all.size()
+        ? Optional.empty()
+        : times.stream().min(Comparator.naturalOrder());
+  }
+
+  private Optional<SmartReport> reportOf(Drive drive) {
+    return Optional.ofNullable(reports.get(drive.identity()));
   }
 
   void look(boolean mayDrain) {
     identified.retainAll(disks.working());
     for (Disk disk : disks.working()) {
       try {
-        // The drives of a RAID change while it stays mounted.
-        if (!identified.contains(disk) || !hasOneDrive(disk)) {
+        // The drives of a RAID, and the paths to a drive, change while it stays mounted.
+        if (!identified.contains(disk)
+            || drives.getOrDefault(disk.number(), List.of()).size() > 1) {
           identify(disk);
         }
-      } catch (IOException | CatalogException e) {
-        LOG.debug("A disk's drive is recorded later: {}", e.toString());
+      } catch (IOException e) {
+        LOG.debug("A disk's drive is identified later: {}", e.toString());
       }
-      for (Drive drive : drives.getOrDefault(disk.number(), List.of())) {
-        machine
-            .warningOf(drive)
-            .ifPresentOrElse(its -> warnings.put(drive, its), () -> warnings.remove(drive));
-      }
+      readReports(disk.number());
     }
     try {
+      record();
       if (mayDrain) {
         drainFailing();
       }
     } catch (CatalogException e) {
-      LOG.debug("A failing disk is drained later: {}", e.getMessage());
+      LOG.debug("Drives are recorded, and failing ones drained, later: {}", e.getMessage());
     }
   }
 
@@ -102,27 +157,64 @@ final class DriveWatcher {
     for (Path device : devices.apply(disk.number())) {
       found.addAll(machine.beneath(device));
     }
-    if (found.isEmpty()) {
-      return;
+    if (Drive.areEncrypted(found)) {
+      plain.remove(disk.number());
+    } else {
+      plain.add(disk.number());
     }
-    drives.put(disk.number(), found);
-    if (!disk.isFirst()
-        && !registry.list().withDrives(disk.number(), found).equals(registry.list())) {
-      registry.change(list -> list.withDrives(disk.number(), found));
+    if (!found.isEmpty()) {
+      drives.put(disk.number(), found);
+      identified.add(disk);
     }
-    identified.add(disk);
   }
 
-  private boolean hasOneDrive(Disk disk) {
-    return drives.getOrDefault(disk.number(), List.of()).size() == 1;
+  /** Of the paths to one drive, the one that has answered last counts. */
+  private void readReports(int disk) {
+    registry
+        .list()
+        .find(entry -> entry.number() == disk)
+        .ifPresent(entry -> entry.firstErrors().forEach(firstErrors::putIfAbsent));
+    drives.getOrDefault(disk, List.of()).stream()
+        .collect(Collectors.groupingBy(Drive::identity))
+        .forEach(
+            (drive, paths) ->
+                paths.stream()
+                    .flatMap(path -> machine.reportOf(path).stream())
+                    .max(Comparator.comparing(SmartReport::time))
+                    .ifPresentOrElse(
+                        report -> {
+                          report
+                              .errors()
+                              .ifPresent(errors -> firstErrors.putIfAbsent(drive, errors));
+                          reports.put(drive, report);
+                        },
+                        () -> reports.remove(drive)));
+  }
+
+  /** Keeps what a restart must not forget of the added disks. */
+  private void record() {
+    drives.forEach(
+        (disk, found) -> {
+          // A device's name may be another drive's after a restart.
+          Map<String, Long> errors = new HashMap<>(firstErrors);
+          errors.keySet().retainAll(found.stream().map(Drive::serial).toList());
+          if (disk != Disk.FIRST
+              && !registry.list().withDrives(disk, found, errors).equals(registry.list())) {
+            registry.change(list -> list.withDrives(disk, found, errors));
+          }
+        });
+  }
+
+  private boolean hasOneDrive(int disk) {
+    return Drive.areOne(drives.getOrDefault(disk, List.of()));
   }
 
   /** All go at once or none, lest one failing disk get another's copies. A RAID mends itself. */
   private void drainFailing() {
     Set<Integer> failing =
         disks.takingCopies().stream()
-            .filter(this::hasOneDrive)
             .map(Disk::number)
+            .filter(this::hasOneDrive)
             .filter(disk -> warningOf(disk).filter(SmartWarning::isFailing).isPresent())
             .collect(Collectors.toSet());
     if (!registry.list().withFailing(failing).equals(registry.list())

@@ -117,6 +117,7 @@ record History(
                             || alert.is(AlertType.CATALOG_RESTORED)
                             || alert.is(AlertType.DISK_FAILING)
                             || alert.is(AlertType.DISK_KEY_UNSAVED)
+                            || alert.is(AlertType.DISK_UNENCRYPTED)
                             || alert.is(AlertType.DISK_RESTORED))
                 .map(Alert::summary)
                 .distinct(),

@@ -4,6 +4,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.disks.DiskArrivals;
 import io.sandrift.server.disks.DiskCounters;
 import io.sandrift.server.disks.DiskList;
+import io.sandrift.server.disks.DiskRefusal;
 import io.sandrift.server.disks.DiskRegistry;
 import io.sandrift.server.disks.DiskService;
 import io.sandrift.server.disks.DiskSetup;
@@ -12,26 +13,37 @@ import io.sandrift.server.hosting.Hosting;
 import io.sandrift.server.hosting.OnlineVolumes;
 import io.sandrift.server.monitoring.metrics.Measurements;
 import io.sandrift.server.monitoring.metrics.ServerMetrics;
+import io.sandrift.server.node.member.DiskKeys;
+import io.sandrift.server.node.setup.ClusterDirectory;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.replication.disks.DiskClasses;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
+import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.placement.Candidates;
 import io.sandrift.volume.placement.ClassSpace;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Wires this server's disks: their records and counters come first, their service with the volumes.
  */
 final class NodeDisks {
 
+  private static final Logger LOG = LoggerFactory.getLogger(NodeDisks.class);
+
+  private final ClusterDirectory machine;
   private final DiskSetup setup;
   private final StorageStage storage;
   private final DiskRegistry registry;
@@ -49,6 +61,7 @@ final class NodeDisks {
       OpenParts parts)
       throws SetupException {
     this.storage = storage;
+    this.machine = ClusterDirectory.of(settings);
     this.setup =
         new DiskSetup(
             storage.catalog().check().identity().id(),
@@ -58,7 +71,8 @@ final class NodeDisks {
             CatalogStart.catalogFile(storage.directory()),
             Path.of(settings.get(ServerSettings.STORE_DISKS)).toAbsolutePath().normalize(),
             StorageStage.storeOptions(settings),
-            settings.get(ServerSettings.REPLICATION_REBUILD_AFTER));
+            settings.get(ServerSettings.REPLICATION_REBUILD_AFTER),
+            () -> DiskKeys.exist(machine));
     try {
       this.registry = parts.add(new DiskRegistry(storage.zookeeper(), storage.self(), saveCatalog));
     } catch (CatalogException e) {
@@ -102,6 +116,22 @@ final class NodeDisks {
                 online,
                 storage.directory()::noteAddedDisks)));
     service().openDisks();
+    addFirstDisks();
+  }
+
+  /** A new server gets copies at once, and none of them may land in a plain data directory. */
+  private void addFirstDisks() {
+    Path file = machine.firstDisksFile();
+    try {
+      if (Files.exists(file)) {
+        List<Path> mounts = Files.readAllLines(file).stream().map(Path::of).toList();
+        Files.delete(file);
+        service().add(mounts, false, null, false);
+        service().drain(DiskList.DATA_DIRECTORY);
+      }
+    } catch (IOException | StoreException | DiskRefusal e) {
+      LOG.warn("The first disks can't be added; use 'sandrift disk add': {}", e.getMessage());
+    }
   }
 
   Disks open() {

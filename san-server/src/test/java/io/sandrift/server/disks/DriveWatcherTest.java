@@ -23,6 +23,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A drained data directory, and two disks on the drives sd1 and sd2. */
 class DriveWatcherTest {
@@ -57,9 +59,12 @@ class DriveWatcherTest {
     }
     disks = new Disks(SELF, opened.get(0).store(), opened.get(0).ledger(), registry);
     opened.subList(1, 3).forEach(disks::add);
-    watcher =
-        new DriveWatcher(
-            new Drives(top, top), disks, registry, disk -> List.of(top.resolve("sd" + disk)));
+    watcher = newWatcher();
+  }
+
+  private DriveWatcher newWatcher() {
+    return new DriveWatcher(
+        new Drives(top, top), disks, registry, disk -> List.of(top.resolve("sd" + disk)));
   }
 
   @AfterEach
@@ -117,11 +122,74 @@ class DriveWatcherTest {
     }
   }
 
+  @Test
+  void oldErrorsDrainNothing() throws IOException {
+    report(withErrors(2000), "sd1");
+    report(withErrors(2019), "sd1");
+
+    assertThat(disks.takingCopies()).hasSize(2);
+  }
+
+  @Test
+  void errorsThatGrowDuringARestartDrainTheDisk() throws IOException {
+    report(withErrors(2000), "sd1");
+    watcher = newWatcher();
+    report(withErrors(2020), "sd1");
+
+    assertThat(disks.takingCopies()).extracting(Disk::number).containsExactly(2);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"S8, 1", "S9, 2"})
+  void twoPathsAreOneDriveAndTwoDrivesARaid(String secondSerial, int inUse) throws IOException {
+    Files.writeString(
+        Files.createDirectories(top.resolve("sd1/slaves/sd8")).resolve("serial"), "S8");
+    Files.writeString(
+        Files.createDirectories(top.resolve("sd1/slaves/sd9")).resolve("serial"), secondSerial);
+    reportFailing("sd9");
+
+    assertThat(disks.takingCopies()).hasSize(inUse);
+  }
+
+  @Test
+  void aHotDriveIsNamedAndStaysInUse() throws IOException {
+    report("{\"smart_status\":{\"passed\":false,\"scsi\":{\"asc\":11,\"ascq\":1}}}", "sd1");
+
+    assertThat(watcher.heatOf(1)).isPresent();
+    assertThat(disks.takingCopies()).hasSize(2);
+  }
+
+  @Test
+  void aDrainedDriveThatIsWellAgainIsNotForgotten() throws IOException {
+    reportFailing("sd1");
+    report(withErrors(0), "sd1");
+
+    assertThat(watcher.warningOf(1).orElseThrow().reason()).contains("undrain");
+  }
+
+  @Test
+  void onlyADriveThatHasAnsweredCountsAsWatched() throws IOException {
+    report(withErrors(0), "sd1");
+    report("{\"smart_status\":{\"passed\":true},\"smart_support\":{\"available\":false}}", "sd2");
+
+    assertThat(List.of(0, 1, 2))
+        .filteredOn(disk -> watcher.reportedAt(disk).isPresent())
+        .containsExactly(1);
+  }
+
+  private static String withErrors(int count) {
+    return "{\"smart_status\":{\"passed\":true},\"nvme_smart_health_information_log\":{\"media_errors\":%d}}"
+        .formatted(count);
+  }
+
   private void reportFailing(String... drives) throws IOException {
+    report("{\"smart_status\":{\"passed\":false}}", drives);
+  }
+
+  private void report(String json, String... drives) throws IOException {
     for (String drive : drives) {
       Files.writeString(
-          Files.createDirectories(top.resolve("sandrift-smart")).resolve(drive + ".json"),
-          "{\"smart_status\":{\"passed\":false}}");
+          Files.createDirectories(top.resolve("sandrift-smart")).resolve(drive + ".json"), json);
     }
     watcher.look(true);
   }

@@ -39,7 +39,8 @@ class NewDisksTest {
             root,
             root,
             StoreOptions.DEFAULT,
-            Duration.ZERO));
+            Duration.ZERO,
+            () -> false));
   }
 
   private boolean check(Path path) throws IOException {

@@ -80,9 +80,10 @@ public final class DisksResource implements AdminResource {
     routes
         .link("disks", PATH)
         .get(PATH, Role.VIEWER, this::list)
+        .get(PATH + "/{server}", Role.ADMIN, this::needs)
         .post(PATH, Role.ADMIN, this::add)
         .post(ONE + "/drain", Role.OPERATOR, exchange -> change(exchange, order("drain")))
-        .post(ONE + "/undrain", Role.OPERATOR, exchange -> change(exchange, order("undrain")))
+        .post(ONE + "/undrain", Role.OPERATOR, this::undrain)
         .post(ONE + "/class", Role.ADMIN, this::setClass)
         .post(ONE + "/remove", Role.ADMIN, this::remove);
   }
@@ -93,6 +94,27 @@ public final class DisksResource implements AdminResource {
 
   private void list(Exchange exchange) {
     exchange.answer(all());
+  }
+
+  private void needs(Exchange exchange) {
+    ServerId server;
+    try {
+      server = new ServerId(exchange.path("server"));
+    } catch (IllegalArgumentException e) {
+      throw new Problem(422, String.valueOf(e.getMessage()));
+    }
+    boolean isRunning = status.members().stream().map(Member::id).anyMatch(server::equals);
+    exchange.answer(
+        Json.MAPPER.valueToTree(disks.needsOf(server, isRunning, isRemoved.test(server))));
+  }
+
+  private void undrain(Exchange exchange) {
+    boolean allowsPlain =
+        exchange.hasBody() && exchange.body("allowPlain").bool("allowPlain", false);
+    if (allowsPlain && !exchange.caller().role().covers(Role.ADMIN)) {
+      throw new Problem(403, "only an admin may let a disk take copies without encryption");
+    }
+    change(exchange, order("undrain").put("allowPlain", allowsPlain));
   }
 
   /**
@@ -178,12 +200,15 @@ public final class DisksResource implements AdminResource {
                         null,
                         disk.drives(),
                         null,
+                        null,
+                        null,
+                        null,
                         null))
             .toList());
   }
 
   private void add(Exchange exchange) {
-    RequestBody body = exchange.body("server", "paths", "directory", "diskClass");
+    RequestBody body = exchange.body("server", "paths", "directory", "diskClass", "allowPlain");
     List<String> paths = body.texts("paths");
     if (paths.isEmpty()
         || !paths.stream().allMatch(path -> path.startsWith("/") && path.indexOf(0) < 0)) {
@@ -200,6 +225,7 @@ public final class DisksResource implements AdminResource {
     ObjectNode order =
         order("add")
             .put("directory", body.bool("directory", false))
+            .put("allowPlain", body.bool("allowPlain", false))
             .set("paths", Views.names(paths));
     if (body.has("diskClass")) {
       order.put("diskClass", diskClass(body));
@@ -271,11 +297,14 @@ public final class DisksResource implements AdminResource {
           List<Path> paths = new ArrayList<>();
           order.path("paths").forEach(path -> paths.add(Path.of(path.asText())));
           disks.add(
-              paths, order.path("directory").asBoolean(), order.path("diskClass").textValue());
+              paths,
+              order.path("directory").asBoolean(),
+              order.path("diskClass").textValue(),
+              order.path("allowPlain").asBoolean());
         }
         case "class" -> disks.setClass(name, order.path("diskClass").asText());
         case "drain" -> disks.drain(name);
-        case "undrain" -> disks.undrain(name);
+        case "undrain" -> disks.undrain(name, order.path("allowPlain").asBoolean());
         case "remove" ->
             answer.set(
                 "lostVolumes",

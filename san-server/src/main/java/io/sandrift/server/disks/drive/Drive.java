@@ -1,5 +1,7 @@
 package io.sandrift.server.disks.drive;
 
+import java.util.List;
+
 /**
  * What somebody needs to pull the right drive. What Linux doesn't tell is empty.
  *
@@ -7,6 +9,21 @@ package io.sandrift.server.disks.drive;
  * @param encrypted whether dm-crypt lies between it and the file system
  */
 public record Drive(String device, String model, String serial, String slot, boolean encrypted) {
+  /** The same for all paths to one drive. */
+  public String identity() {
+    return serial.isEmpty() ? device : serial;
+  }
+
+  /** Whether these are paths to a single drive, as beneath a multipath map. */
+  public static boolean areOne(List<Drive> drives) {
+    return drives.stream().map(Drive::identity).distinct().count() == 1;
+  }
+
+  /** False if none is known. */
+  public static boolean areEncrypted(List<Drive> drives) {
+    return !drives.isEmpty() && drives.stream().allMatch(Drive::encrypted);
+  }
+
   @Override
   public String toString() {
     return device

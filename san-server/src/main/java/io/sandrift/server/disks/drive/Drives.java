@@ -78,17 +78,17 @@ public record Drives(Path sys, Path run) {
     return port;
   }
 
-  /** Empty if the drive is well, or there is no report of it. */
-  public Optional<SmartWarning> warningOf(Drive drive) {
+  /** Empty if there is none, as without smartctl. */
+  public Optional<SmartReport> reportOf(Drive drive) {
     Path file = run.resolve("sandrift-smart/" + Path.of(drive.device()).getFileName() + ".json");
     try {
       JsonNode report = Json.MAPPER.readTree(contents(file));
       String serial = report.path("serial_number").asText();
       // A new drive may have the device name of the one that it has just replaced.
       return serial.contains(drive.serial()) || drive.serial().contains(serial)
-          ? SmartWarning.of(report)
+          ? Optional.of(new SmartReport(report, Files.getLastModifiedTime(file).toInstant()))
           : Optional.empty();
-    } catch (IOException cutShort) {
+    } catch (IOException absentOrCutShort) {
       return Optional.empty();
     }
   }

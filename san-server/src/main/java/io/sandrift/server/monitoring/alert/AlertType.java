@@ -19,6 +19,8 @@ public enum AlertType {
   DISK_SLOW("DiskSlow", "warning", Duration.ZERO),
   DISK_FAILING("DiskFailing", "warning", Duration.ZERO),
   DISK_WORN("DiskWorn", "warning", Duration.ZERO),
+  DISK_HOT("DiskHot", "warning", Duration.ZERO),
+  DISK_UNENCRYPTED("DiskUnencrypted", "warning", Duration.ofSeconds(5)),
   DISK_KEY_UNSAVED("DiskKeyUnsaved", "warning", Duration.ZERO),
   SERVER_SLOW("ServerSlow", "warning", Duration.ZERO),
   MINIMUM_UNMET("MinimumUnmet", "warning", Duration.ofSeconds(5)),

@@ -31,6 +31,11 @@ public record DiskKeys(List<String> keys, Set<Integer> holders) {
     keys = valid(keys);
   }
 
+  /** Whether this machine's cluster encrypts disks. */
+  public static boolean exist(ClusterDirectory directory) {
+    return Files.exists(file(directory));
+  }
+
   /** Those that this machine has stored. */
   public static List<String> stored(ClusterDirectory directory) throws IOException {
     // Root reads this in the server's directory, and shares what it finds.
@@ -86,7 +91,7 @@ public record DiskKeys(List<String> keys, Set<Integer> holders) {
 
   /** Present if this machine's system disk has the only copy. */
   public static Optional<String> risk(ClusterDirectory directory) {
-    return Files.exists(file(directory))
+    return exist(directory)
             && directory.seats().size() == 1
             && Files.notExists(savedMark(directory))
         ? Optional.of(

@@ -194,6 +194,11 @@ public record ClusterDirectory(Path path) {
     }
   }
 
+  /** Lists the mount points that the server adds as disks at its next start, one a line. */
+  public Path firstDisksFile() {
+    return path.resolve("first-disks");
+  }
+
   /** Names a file that shows this directory to have another purpose. */
   public Optional<String> foreignFile() throws IOException {
     return Files.notExists(path) || Files.exists(stateFile())

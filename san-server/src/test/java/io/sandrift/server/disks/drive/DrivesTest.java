@@ -62,13 +62,33 @@ class DrivesTest {
           failing | {"ata_smart_attributes":{"table":[{"name":"Current_Pending_Sector","raw":{"value":10}}]}}
           well    | {"ata_smart_attributes":{"table":[{"name":"Raw_Read_Error_Rate","raw":{"value":99999}}]}}
           worn    | {"in_smartctl_database":true,"ata_smart_attributes":{"table":[{"name":"Wear_Leveling_Count","value":7}]}}
+          failing | {"ata_smart_attributes":{"table":[{"name":"Pending_Sector_Count","raw":{"value":10}}]}}
+          worn    | {"ata_smart_attributes":{"table":[{"name":"Uncorrectable_Error_Cnt","raw":{"value":19}}]}}
+          failing | {"ata_smart_attributes":{"table":[{"name":"Reported_Uncorrect","raw":{"value":20}}]}}
+          worn    | {"ata_smart_attributes":{"table":[{"name":"Retired_Block_Count","raw":{"value":10}}]}}
+          failing | {"ata_device_statistics":{"pages":[{},{"table":[{"name":"Number of Reported Uncorrectable Errors","value":20}]}]}}
+          worn    | {"ata_device_statistics":{"pages":[{"table":[{"name":"Percentage Used Endurance Indicator","value":95}]}]}}
+          failing | {"scsi_error_counter_log":{"read":{"total_uncorrected_errors":1},"write":{"total_uncorrected_errors":19}}}
+          worn    | {"rotation_rate":0,"ata_smart_attributes":{"table":[{"name":"Offline_Uncorrectable","raw":{"value":900}}]}}
+          failing | {"rotation_rate":7200,"ata_smart_attributes":{"table":[{"name":"Offline_Uncorrectable","raw":{"value":900}}]}}
+          well    | {"in_smartctl_database":true,"ata_smart_attributes":{"table":[{"id":230,"name":"Media_Wearout_Indicator","value":1}]}}
+          worn    | {"in_smartctl_database":true,"ata_smart_attributes":{"table":[{"id":233,"name":"Media_Wearout_Indicator","value":1}]}}
+          well    | {"in_smartctl_database":true,"ata_smart_attributes":{"table":[{"name":"SSD_Life_Left","value":3,"raw":{"value":97}}]}}
+          worn    | {"in_smartctl_database":true,"ata_smart_attributes":{"table":[{"name":"SSD_Life_Left","value":3,"raw":{"value":0}}]}}
+          well    | {"smart_status":{"passed":false,"scsi":{"asc":11,"ascq":2}}}
+          failing | {"smart_status":{"passed":false,"scsi":{"asc":11,"ascq":5}}}
+          failing | {"smart_status":{"passed":false},"nvme_smart_health_information_log":{"critical_warning":3}}
+          worn    | {"smart_status":{"passed":false},"nvme_smart_health_information_log":{"critical_warning":4,"percentage_used":101,"available_spare":100}}
+          failing | {"smart_status":{"passed":false},"nvme_smart_health_information_log":{"critical_warning":4,"percentage_used":101,"available_spare":60}}
+          failing | {"smart_status":{"passed":false},"nvme_smart_health_information_log":{"critical_warning":4,"percentage_used":5,"available_spare":100}}
           """)
   void aReportIsJudged(String verdict, String report) throws IOException {
     write("sandrift-smart/sdb.json", report);
 
     assertThat(
             new Drives(top, top)
-                .warningOf(SDB)
+                .reportOf(SDB)
+                .flatMap(its -> its.warning(0))
                 .map(its -> its.isFailing() ? "failing" : "worn")
                 .orElse("well"))
         .isEqualTo(verdict);

@@ -66,9 +66,15 @@ public final class DiskCalls {
     return List.of(parts);
   }
 
-  public static ObjectNode addition(
-      List<Path> mounts, @Nullable String server, @Nullable String diskClass) {
+  /** Older servers refuse the field, so it is there only if it is true. */
+  static ObjectNode consent(boolean allowsPlain) {
     ObjectNode request = JsonNodeFactory.instance.objectNode();
+    return allowsPlain ? request.put("allowPlain", true) : request;
+  }
+
+  public static ObjectNode addition(
+      List<Path> mounts, @Nullable String server, @Nullable String diskClass, boolean allowsPlain) {
+    ObjectNode request = consent(allowsPlain);
     ArrayNode paths = request.putArray("paths");
     mounts.forEach(path -> paths.add(path.toAbsolutePath().normalize().toString()));
     if (diskClass != null) {
@@ -170,7 +176,7 @@ public final class DiskCalls {
     TextTable table =
         TextTable.headed(
             "SERVER", "DISK", "SIZE", "USED", "CLASS", "DELAY", "PATH", "STATE", "DEVICE", "SERIAL",
-            "SLOT", "MODEL");
+            "SLOT", "MODEL", "SMART");
     for (JsonNode disk : answer.path("disks")) {
       table.row(
           disk.path("server").asText(),
@@ -184,7 +190,10 @@ public final class DiskCalls {
           ofDrives(disk, "device") + (disk.at("/drives/0/encrypted").asBoolean() ? "+luks" : ""),
           ofDrives(disk, "serial"),
           ofDrives(disk, "slot"),
-          ofDrives(disk, "model"));
+          ofDrives(disk, "model"),
+          disk.has("smartAgeSeconds")
+              ? Words.rounded(Duration.ofSeconds(disk.path("smartAgeSeconds").asLong())) + " ago"
+              : "unknown");
     }
     if (answer.path("classes").size() > 1) {
       for (JsonNode sum : answer.path("classes")) {
@@ -194,6 +203,7 @@ public final class DiskCalls {
             size(sum),
             used(sum),
             sum.path("diskClass").asText(),
+            "-",
             "-",
             "-",
             "-",
@@ -217,13 +227,15 @@ public final class DiskCalls {
       state = state.equals("ok") ? "failing" : state + ", failing";
     }
     String why =
-        Stream.of("failing", "worn", "advice")
+        Stream.of("failing", "worn", "hot", "advice")
             .map(field -> disk.path(field).asText())
             .filter(text -> !text.isEmpty())
             .collect(Collectors.joining("; "));
     return state
         + (disk.has("slow") ? ", slow" : "")
         + (disk.has("worn") ? ", worn" : "")
+        + (disk.has("hot") ? ", hot" : "")
+        + (disk.has("plain") && !state.startsWith("drained") ? ", unencrypted" : "")
         + (why.isEmpty() ? "" : ": " + why);
   }
 

@@ -9,7 +9,8 @@ import picocli.CommandLine.Mixin;
     name = "list",
     description = {
       "List the disks of all servers, with their class, space, drive and state.",
-      "DELAY is how long a request that needed the disk has lately taken."
+      "DELAY is how long a request that needed the disk has lately taken.",
+      "SMART is the age of the last report on its drive's health; with 'unknown', nothing watches the drive."
     },
     footer = {"  sandrift disk list", "  sandrift disk list -o json"})
 final class DiskListCommand implements Runnable {

@@ -1,9 +1,9 @@
 package io.sandrift.volume.cli.disk;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.volume.cli.AdminMixin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code sandrift disk undrain}. */
@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
       "3:there is no such server or disk",
       "4:it was refused, and nothing was changed; the message says why"
     },
-    footer = {"  sandrift disk undrain c:d2"})
+    footer = {"  sandrift disk undrain c:d2", "  sandrift disk undrain c:data-dir --no-encrypt"})
 final class DiskUndrainCommand implements Runnable {
   @Parameters(
       index = "0",
@@ -22,11 +22,17 @@ final class DiskUndrainCommand implements Runnable {
       description = "The disk, as 'sandrift disk list' names it.")
   private String disk = "";
 
+  @Option(
+      names = "--no-encrypt",
+      description =
+          "Let it hold readable data, although the cluster encrypts and the disk doesn't. Needs an admin.")
+  private boolean allowsPlain;
+
   @Mixin private AdminMixin admin = new AdminMixin();
 
   @Override
   public void run() {
     DiskCalls calls = new DiskCalls(admin);
-    calls.print(calls.change(disk, "undrain", JsonNodeFactory.instance.objectNode()));
+    calls.print(calls.change(disk, "undrain", DiskCalls.consent(allowsPlain)));
   }
 }

@@ -39,16 +39,16 @@ public record ServerDisks(AdminClient client, String server) {
         .collect(Collectors.toSet());
   }
 
-  /** Whether a drive may be that of a disk which the server waits for. */
-  public boolean mayMiss(String serial) {
-    return list().values().stream()
-        .filter(disk -> disk.path("state").asText().matches("missing|failed|hung"))
-        .map(disk -> disk.at("/drives/0/serial").asText())
-        .anyMatch(known -> known.contains(serial) || serial.contains(known));
+  public void add(List<Path> mounts, @Nullable String diskClass, boolean allowsPlain) {
+    client.post(DiskCalls.DISKS, DiskCalls.addition(mounts, server, diskClass, allowsPlain));
   }
 
-  public void add(List<Path> mounts, @Nullable String diskClass) {
-    client.post(DiskCalls.DISKS, DiskCalls.addition(mounts, server, diskClass));
+  /** Agrees that the data directory isn't encrypted, if it takes copies. */
+  public void allowPlainDataDirectory() {
+    if (DiskCalls.noteOf(list().get(DATA_DIRECTORY)).isPresent()) {
+      client.post(
+          DiskCalls.pathOf(server + ":" + DATA_DIRECTORY, "undrain"), DiskCalls.consent(true));
+    }
   }
 
   /** Drains the data directory if the other disks stay under half full. Returns false if not. */

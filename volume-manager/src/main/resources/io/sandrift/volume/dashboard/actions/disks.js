@@ -18,6 +18,8 @@ async function find(name) {
 
 const moving = (disk) => `${size(disk.usedBytes)} of ${many(disk.volumes, "volume")} move to the server's other disks.`;
 
+const plainField = () => checkField("allowPlain", "Let it hold readable data, even if the cluster encrypts its disks");
+
 export const addDisk = {
   id: "add-disk",
   label: "Add a disk",
@@ -28,15 +30,16 @@ export const addDisk = {
       choiceField("server", "Server", asChoices(serverIds())),
       textField("path", "Mount point", { placeholder: "/srv/sandrift/d1" }),
       textField("diskClass", "Class", { isOptional: true, suggestions: ["ssd", "hdd"], hint: "If empty, as Linux says." }),
+      plainField(),
     ],
-    plan: ({ server, path, diskClass }) => ({
+    plan: ({ server, path, diskClass, allowPlain }) => ({
       notes: [
         "The file system must be mounted and empty. It is labelled, and takes copies at once.",
         "To format a new drive instead, run “sandrift disk add /dev/…” as root on its machine.",
       ],
-      command: ["disk", "add", path, { server, "disk-class": diskClass || false }],
+      command: ["disk", "add", path, { server, "disk-class": diskClass || false, "no-encrypt": allowPlain }],
       async run() {
-        await send("POST", "/v1/disks", { server, paths: [path], ...(diskClass && { diskClass }) });
+        await send("POST", "/v1/disks", { server, paths: [path], ...(diskClass && { diskClass }), ...(allowPlain && { allowPlain }) });
         return { text: `${path} is a disk of ${server}.` };
       },
     }),
@@ -68,18 +71,21 @@ export const undrainDisk = {
   id: "undrain-disk",
   label: "Undrain",
   role: "operator",
-  open: (name) => ({
-    title: `Undrain ${name}`,
-    fields: [],
-    plan: () => ({
-      notes: ["It takes new copies again."],
-      command: ["disk", "undrain", name],
-      async run() {
-        await change(name, "undrain");
-        return { text: `${name} takes copies again.` };
-      },
-    }),
-  }),
+  async open(name) {
+    const disk = await find(name);
+    return {
+      title: `Undrain ${name}`,
+      fields: [disk.plain === "unwanted" && plainField()],
+      plan: ({ allowPlain }) => ({
+        notes: ["It takes new copies again."],
+        command: ["disk", "undrain", name, { "no-encrypt": allowPlain }],
+        async run() {
+          await change(name, "undrain", allowPlain ? { allowPlain } : undefined);
+          return { text: `${name} takes copies again.` };
+        },
+      }),
+    };
+  },
 };
 
 export const removeDisk = {

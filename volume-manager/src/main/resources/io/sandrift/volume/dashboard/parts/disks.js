@@ -3,7 +3,7 @@ import { actionButton } from "../actions/dialog.js";
 import { addDisk, drainDisk, isDead, nameOf, removeDisk, undrainDisk } from "../actions/disks.js";
 import { read } from "../data/queries.js";
 import { box } from "../ui/dom.js";
-import { percent, size } from "../ui/format.js";
+import { duration, percent, size } from "../ui/format.js";
 import { buttonColumn, column, table } from "../ui/table.js";
 import { badge, meter, notice, onPhone, panel, row, serverLink, small } from "../ui/widgets.js";
 
@@ -20,11 +20,14 @@ function drive({ device, model, serial, slot, encrypted }) {
   return box("drive", listed(device, model, encrypted && "encrypted"), small(listed(serial && `serial ${serial}`, slot && `slot ${slot}`)));
 }
 
+const smart = ({ smartAgeSeconds: age }) => small(age === undefined ? "no SMART report" : `SMART report ${duration(age)} old`);
+
 const badges = (disk) =>
   row(
     !(disk.state === "ok" && (disk.full || disk.failing || disk.slow)) && badge(disk.state, tone(disk)),
     ["full", "failing"].map((trouble) => disk[trouble] && badge(trouble, "bad")),
-    ["slow", "worn"].map((trouble) => disk[trouble] && badge(trouble, "warn")),
+    ["slow", "worn", "hot"].map((trouble) => disk[trouble] && badge(trouble, "warn")),
+    disk.plain && disk.state !== "drained" && badge("unencrypted", disk.plain === "allowed" ? "info" : "warn"),
   );
 
 function buttons(disk, all) {
@@ -41,7 +44,7 @@ export function disksPanel(server) {
   const columns = [
     column("Disk", ({ name, path, drives }) => [box("drive", name, small(path)), onPhone(drives?.map(drive))], { kind: "text" }),
     !server && column("Server", (disk) => serverLink(disk.server)),
-    column("Drive", ({ drives }) => (drives?.length ? drives.map(drive) : "–"), { kind: "text wide" }),
+    column("Drive", (disk) => (disk.drives?.length ? [disk.drives.map(drive), smart(disk)] : "–"), { kind: "text wide" }),
     column("Class", ({ diskClass }) => diskClass ?? "–", { kind: "wide" }),
     column("Size", ({ capacityBytes }) => (capacityBytes ? size(capacityBytes) : "–"), { kind: "wide" }),
     column("Used", used, { kind: "text wide" }),

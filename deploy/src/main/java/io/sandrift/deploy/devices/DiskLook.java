@@ -1,0 +1,142 @@
+package io.sandrift.deploy.devices;
+
+import io.sandrift.server.disks.DiskLabel;
+import io.sandrift.volume.files.DurableFiles;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Reads whose disk a device is, and writes nothing to it: another machine may have it mounted. A
+ * mount that is merely read-only would replay the file system's log.
+ */
+public record DiskLook(Tools tools, BootFiles files) {
+  private static final String MAPPING = BootDisk.PREFIX + "look";
+
+  /**
+   * @param isSetAside whether the label is among what {@code cluster reset} has moved
+   * @param isClean whether it was unmounted. If not, its log may have a label that doesn't show,
+   *     and a machine may be using it
+   */
+  public record Sight(Optional<DiskLabel> label, boolean isSetAside, boolean isClean) {}
+
+  /**
+   * At a device that Sandrift has formatted.
+   *
+   * @throws IOException if it can't be read; says why
+   */
+  public Sight at(Device device, List<String> keys) throws IOException {
+    return at(
+        device,
+        device.ownSignature().orElseThrow(() -> new IOException("Sandrift hasn't formatted it")),
+        keys);
+  }
+
+  /** At each XFS, ext4 and LUKS of Sandrift's on a device and its parts, if it can be read. */
+  public List<Sight> atAll(Device device, List<String> keys) {
+    List<Sight> sights = new ArrayList<>();
+    // LUKS has two headers.
+    for (Device.Signature each : new LinkedHashSet<>(device.signatures())) {
+      if (each.type().matches("xfs|ext4") || each.label().startsWith(BootDisk.PREFIX)) {
+        try {
+          sights.add(at(device, each, keys));
+        } catch (IOException unreadable) {
+          sights.add(new Sight(Optional.empty(), false, false));
+        }
+      }
+    }
+    return sights;
+  }
+
+  private Sight at(Device device, Device.Signature signature, List<String> keys)
+      throws IOException {
+    try (Closeable alone = files.lock()) {
+      BootDisk disk = new BootDisk(Files.createDirectories(mount()), signature.uuid(), true);
+      try {
+        if (!signature.isLuks()) {
+          return read(signature.type(), signature.device());
+        }
+        if (device.parts().contains(disk.mappedDevice())) {
+          return read("xfs", disk.mappedDevice());
+        }
+        Path key = keyOf(disk, signature.device(), keys);
+        tools.run(
+            "cryptsetup", "open", "--readonly", "--key-file=" + key, signature.device(), MAPPING);
+        return read("xfs", "/dev/mapper/" + MAPPING);
+      } finally {
+        end();
+      }
+    }
+  }
+
+  /** The disk's own key file if that unlocks the device, or else a scratch file. Needs the lock. */
+  Path keyOf(BootDisk disk, String device, List<String> keys) throws IOException {
+    if (opens(files.keyFile(disk), device)) {
+      return files.keyFile(disk);
+    }
+    tools.require(true);
+    for (String key : keys) {
+      DurableFiles.replacePrivate(trialKey(), key.getBytes(StandardCharsets.UTF_8), null);
+      if (opens(trialKey(), device)) {
+        return trialKey();
+      }
+      Files.delete(trialKey());
+    }
+    throw new IOException("no known key unlocks it; give its key with --key-file");
+  }
+
+  private boolean opens(Path key, String device) {
+    return tools.succeeds("cryptsetup", "open", "--test-passphrase", "--key-file=" + key, device);
+  }
+
+  private Sight read(String type, String fileSystem) throws IOException {
+    boolean isXfs = type.equals("xfs");
+    boolean isClean =
+        isXfs
+            && tools.succeeds(
+                "sh",
+                "-c",
+                "xfs_logprint -t \"$0\" | head -20 | grep -q 'state: <CLEAN>'",
+                fileSystem);
+    String options = "ro,norecovery,nodev,nosuid" + (isXfs ? ",nouuid" : "");
+    tools.run("mount", "-t", type, "-o", options, fileSystem, mount().toString());
+    Optional<DiskLabel> label = DiskLabel.read(mount());
+    for (Path entry : label.isPresent() ? List.<Path>of() : DiskLabel.mountsBelow(mount())) {
+      if (String.valueOf(entry.getFileName()).startsWith(BootDisk.ASIDE)
+          && DiskLabel.read(entry).isPresent()) {
+        return new Sight(DiskLabel.read(entry), true, isClean);
+      }
+    }
+    return new Sight(label, false, isClean);
+  }
+
+  /** Undoes a look that was cut off, which would leave its device in use. */
+  public void tidy() throws IOException {
+    if (Files.exists(mount())) {
+      try (Closeable alone = files.lock()) {
+        end();
+      }
+    }
+  }
+
+  private void end() throws IOException {
+    tools.succeeds("umount", "--lazy", mount().toString());
+    tools.succeeds("cryptsetup", "close", MAPPING);
+    Files.deleteIfExists(trialKey());
+    Files.deleteIfExists(mount());
+  }
+
+  private Path mount() {
+    return files.directory().resolve("trial");
+  }
+
+  private Path trialKey() {
+    return files.directory().resolve("trial.key");
+  }
+}

@@ -1,0 +1,163 @@
+package io.sandrift.deploy.disks;
+
+import io.sandrift.deploy.devices.Device;
+import io.sandrift.deploy.devices.DiskLook.Sight;
+import io.sandrift.load.json.Json;
+import io.sandrift.server.disks.DiskLabel;
+import io.sandrift.server.disks.DiskList;
+import io.sandrift.server.disks.DiskNeed;
+import io.sandrift.server.disks.DiskStatus;
+import io.sandrift.volume.cli.CommandFailure;
+import io.sandrift.volume.cli.ExitCode;
+import io.sandrift.volume.cli.disk.DiskCalls;
+import io.sandrift.volume.cli.disk.ServerDisks;
+import io.sandrift.volume.text.Visible;
+import io.sandrift.volume.text.Words;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Refuses to erase a device that the cluster may need. It goes by the disk's label, and where none
+ * can be read, by the serial number. Changes nothing.
+ *
+ * @param self this machine's server
+ * @param listed the disks of all servers
+ * @param needs asks the cluster about a server
+ */
+record WipeCheck(String self, List<DiskStatus> listed, Function<String, DiskNeed.OfServer> needs) {
+
+  /** For {@code init} and {@code join}, which can't ask. Returns what the device holds. */
+  static String withoutCluster(Device device, List<Sight> sights) {
+    List<DiskLabel> labels = labels(sights);
+    if (!labels.isEmpty()) {
+      throw refusal(
+          device,
+          "it is a disk of server %s. Only 'sandrift disk add --wipe' erases it, since that asks the cluster"
+              .formatted(labels.get(0).server()));
+    }
+    return device.contents();
+  }
+
+  /** Asks the server of this machine. */
+  static WipeCheck of(ServerDisks server) {
+    List<DiskStatus> listed = new ArrayList<>();
+    server
+        .client()
+        .get(DiskCalls.DISKS)
+        .path("disks")
+        .forEach(disk -> listed.add(Json.MAPPER.convertValue(disk, DiskStatus.class)));
+    return new WipeCheck(server.server(), listed, name -> ask(server, name));
+  }
+
+  private static DiskNeed.OfServer ask(ServerDisks server, String name) {
+    try {
+      return Json.MAPPER.convertValue(
+          server.client().get(DiskCalls.DISKS + "/" + name), DiskNeed.OfServer.class);
+    } catch (CommandFailure e) {
+      if (e.exitCode() != ExitCode.NOT_FOUND) {
+        throw e;
+      }
+      throw new CommandFailure(
+          ExitCode.CONFLICT,
+          "the server's older version can't tell whether the cluster needs the device; run 'sandrift server restart' first",
+          e);
+    }
+  }
+
+  /** Returns what the device holds. */
+  String require(Device device, List<Sight> sights) {
+    List<String> holds = new ArrayList<>();
+    for (DiskLabel label : labels(sights)) {
+      holds.add(requireUnneeded(device, label));
+    }
+    if (sights.isEmpty()
+        || sights.stream().anyMatch(its -> its.label().isEmpty() && !its.isClean())) {
+      requireUnsuspected(device);
+    }
+    return holds.isEmpty() ? device.contents() : String.join(", and ", holds);
+  }
+
+  private static List<DiskLabel> labels(List<Sight> sights) {
+    return sights.stream().flatMap(each -> each.label().stream()).toList();
+  }
+
+  private String requireUnneeded(Device device, DiskLabel label) {
+    String server = label.server().value();
+    DiskNeed.OfServer its = needs.apply(server);
+    Optional<DiskNeed> disk =
+        its.disks().stream().filter(each -> each.id().equals(label.id())).findAny();
+    if (disk.isPresent() && (!its.removed() || !disk.get().lastCopies().isEmpty())) {
+      throw refusal(
+          device,
+          "it is " + described(server, disk.get()) + ". " + advice(server, its, disk.get()));
+    }
+    if (!label.cluster().equals(its.cluster())) {
+      return "a disk of server %s of another cluster, which can't be asked whether it needs it"
+          .formatted(server);
+    }
+    // A recovered catalog may lack the disks of a server that hasn't come back yet.
+    if (!its.running() && !its.removed()) {
+      throw refusal(
+          device,
+          "it is a disk of server %s, which must run to tell whether it needs it; start it, or run 'sandrift server remove %s'"
+              .formatted(server, server));
+    }
+    return "a former disk of server " + server;
+  }
+
+  private void requireUnsuspected(Device device) {
+    List<String> suspects = new ArrayList<>();
+    for (DiskStatus disk : listed) {
+      if (mayBe(device, disk)) {
+        needs.apply(disk.server()).disks().stream()
+            .filter(each -> each.name().equals(disk.name()))
+            .forEach(each -> suspects.add(described(disk.server(), each)));
+      }
+    }
+    if (!suspects.isEmpty()) {
+      throw refusal(
+          device,
+          "its label can't be read, and it may be %s. If you are sure that it isn't, run 'wipefs --all %s' first"
+              .formatted(String.join("; or ", suspects), device.path()));
+    }
+  }
+
+  /** Virtual disks often have no serial number, or the same one on each machine. */
+  private boolean mayBe(Device device, DiskStatus disk) {
+    boolean isAway = disk.lacksCopies() || disk.state() == DiskStatus.State.UNKNOWN;
+    List<String> serials = disk.drives().stream().map(drive -> drive.serial()).toList();
+    if (disk.name().equals(DiskList.DATA_DIRECTORY)) {
+      return false;
+    }
+    if (!device.isSandrifts()) {
+      return isAway && !device.serial().isEmpty() && serials.contains(device.serial());
+    }
+    return (isAway || (device.mayBeShared() && !disk.server().equals(self)))
+        && (serials.isEmpty()
+            || serials.stream()
+                .anyMatch(its -> its.contains(device.serial()) || device.serial().contains(its)));
+  }
+
+  private static String described(String server, DiskNeed disk) {
+    return "the disk %s:%s".formatted(server, disk.name())
+        + (disk.volumes().isEmpty() ? "" : ", with copies of " + Words.listed(disk.volumes()))
+        + (disk.lastCopies().isEmpty()
+            ? ""
+            : ", and the last copy of " + Words.listed(disk.lastCopies()));
+  }
+
+  private static String advice(String server, DiskNeed.OfServer its, DiskNeed disk) {
+    String otherwise =
+        its.running()
+            ? "run 'sandrift disk remove %s:%s'".formatted(server, disk.name())
+            : "run 'sandrift server remove %s'".formatted(server);
+    return "It belongs in the machine of server %s, where 'sandrift disk mount' brings it back; to give it up, first %s"
+        .formatted(server, its.removed() ? "recover or delete those volumes" : otherwise);
+  }
+
+  private static CommandFailure refusal(Device device, String why) {
+    return new CommandFailure(ExitCode.CONFLICT, Visible.line(device + " is refused: " + why));
+  }
+}

@@ -1,0 +1,122 @@
+package io.sandrift.deploy.disks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.sandrift.deploy.devices.Device;
+import io.sandrift.deploy.devices.DiskLook.Sight;
+import io.sandrift.deploy.devices.MadeUpDevices;
+import io.sandrift.load.json.Json;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.disks.DiskLabel;
+import io.sandrift.server.disks.DiskNeed;
+import io.sandrift.server.disks.DiskStatus;
+import io.sandrift.volume.cli.CommandFailure;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The device is in the machine of server a, and the catalog lists the disk b:d1. */
+class WipeCheckTest {
+  private static final UUID CLUSTER = new UUID(1, 1);
+  private static final UUID LISTED = new UUID(2, 1);
+  private static final Device DEVICE = MadeUpDevices.withXfs("sandrift-1", "S1");
+
+  @ParameterizedTest
+  @CsvSource({
+    "1, 1, running, db, 'b:d1, with copies of db, log, and the last copy of db'",
+    "1, 1, running, , disk remove b:d1",
+    "1, 1, down, , server remove b",
+    "1, 1, removed, db, recover or delete",
+    "9, 1, running, , disk remove b:d1",
+    "1, 9, down, , must run to tell"
+  })
+  void aDiskThatMayBeNeededIsRefused(
+      int cluster, int id, String server, String lastCopy, String words) {
+    assertThatThrownBy(
+            () -> check(server, lastCopy, "ok", "").require(DEVICE, labelled(cluster, id)))
+        .hasMessageContaining(words);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "1, 9, running, a former disk of server b",
+    "1, 1, removed, a former disk of server b",
+    "9, 9, down, server b of another cluster"
+  })
+  void aDiskThatIsNotNeededIsNamed(int cluster, int id, String server, String words) {
+    assertThat(check(server, null, "missing", "").require(DEVICE, labelled(cluster, id)))
+        .contains(words);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "sandrift-1, false, missing, S1, true",
+    "sandrift-1, false, missing, '', true",
+    "sandrift-1, false, ok, S1, true",
+    "sandrift-1, false, missing, S2, false",
+    "sandrift-1, true, missing, '', false",
+    "photos, false, missing, S1, true",
+    "photos, false, missing, '', false",
+    "photos, false, ok, S1, false"
+  })
+  void withoutALabelTheSerialNumberDecides(
+      String fileSystem, boolean isClean, String state, String serial, boolean isRefused) {
+    String said;
+    try {
+      said =
+          check("running", null, state, serial)
+              .require(
+                  MadeUpDevices.withXfs(fileSystem, "S1"),
+                  List.of(new Sight(Optional.empty(), false, isClean)));
+    } catch (CommandFailure e) {
+      said = e.getMessage();
+    }
+
+    assertThat(said.contains("may be the disk b:d1, with copies of db"))
+        .as(said)
+        .isEqualTo(isRefused);
+  }
+
+  @Test
+  void withoutAClusterNoServersDiskIsErased() {
+    assertThatThrownBy(
+            () -> WipeCheck.withoutCluster(MadeUpDevices.withXfs("tank", ""), labelled(9, 9)))
+        .hasMessageContaining("a disk of server b");
+  }
+
+  private static List<Sight> labelled(int cluster, int id) {
+    DiskLabel label =
+        new DiskLabel(
+            new UUID(2, id), new UUID(1, cluster), new ServerId("b"), new UUID(3, 1), "/");
+    return List.of(new Sight(Optional.of(label), false, true));
+  }
+
+  private static WipeCheck check(String server, String lastCopy, String state, String serial) {
+    DiskStatus listed =
+        Json.MAPPER.convertValue(
+            Map.of(
+                "server",
+                "b",
+                "name",
+                "d1",
+                "state",
+                state,
+                "drives",
+                List.of(Map.of("serial", serial))),
+            DiskStatus.class);
+    DiskNeed need =
+        new DiskNeed(
+            LISTED, "d1", List.of("db", "log"), lastCopy == null ? List.of() : List.of(lastCopy));
+    return new WipeCheck(
+        "a",
+        List.of(listed),
+        name ->
+            new DiskNeed.OfServer(
+                CLUSTER, server.equals("running"), server.equals("removed"), List.of(need)));
+  }
+}

@@ -1,0 +1,52 @@
+package io.sandrift.server.disks;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.block.KnownLineage;
+import io.sandrift.server.replication.disks.Homes;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.partition.PartitionMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+
+/**
+ * What the catalog expects of an added disk, whether its server runs or not.
+ *
+ * @param id as in its {@link DiskLabel}
+ * @param volumes those with copies on it
+ * @param lastCopies those with a partition that is in sync only there
+ */
+public record DiskNeed(UUID id, String name, List<String> volumes, List<String> lastCopies) {
+
+  /**
+   * The disks of one server that weren't given up.
+   *
+   * @param cluster as in their labels
+   */
+  public record OfServer(UUID cluster, boolean running, boolean removed, List<DiskNeed> disks) {}
+
+  static DiskNeed of(
+      ServerId server,
+      DiskList.Entry disk,
+      Map<VolumeId, Homes> homes,
+      List<KnownLineage> lineages) {
+    Set<String> volumes = new TreeSet<>();
+    Set<String> lastCopies = new TreeSet<>();
+    for (KnownLineage known : lineages) {
+      Homes its = homes.getOrDefault(known.id(), Homes.NOWHERE);
+      PartitionMap map = known.map().unpack();
+      for (int p = 0; p < map.size(); p++) {
+        boolean mayBeHere = its.diskOf(p) == disk.number() || its.diskOf(p) == Homes.UNKNOWN;
+        if (mayBeHere && map.entry(p).replicas().contains(server)) {
+          volumes.add(known.spec().name().toString());
+          if (map.entry(p).inSync().stream().allMatch(server::equals)) {
+            lastCopies.add(known.spec().name().toString());
+          }
+        }
+      }
+    }
+    return new DiskNeed(disk.id(), disk.name(), List.copyOf(volumes), List.copyOf(lastCopies));
+  }
+}
