@@ -176,7 +176,7 @@ final class LocalDisks {
                   "there are disks of the servers "
                       + Words.listed(servers)
                       + "; name this machine's with 'sandrift disk mount DEVICE'"));
-      return List.of();
+      free.clear();
     }
     return free;
   }

@@ -54,7 +54,7 @@ record WipeCheck(String self, List<DiskStatus> listed, Function<String, DiskNeed
   private static DiskNeed.OfServer ask(ServerDisks server, String name) {
     try {
       return Json.MAPPER.convertValue(
-          server.client().get(DiskCalls.DISKS + "/" + name), DiskNeed.OfServer.class);
+          server.client().get(DiskCalls.DISKS + "/needs?server=" + name), DiskNeed.OfServer.class);
     } catch (CommandFailure e) {
       if (e.exitCode() != ExitCode.NOT_FOUND) {
         throw e;

@@ -3,13 +3,17 @@ package io.sandrift.acceptance.disks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.acceptance.CheckedLoad;
 import io.sandrift.acceptance.RestartableNode;
 import io.sandrift.acceptance.SideBySide;
 import io.sandrift.acceptance.TestDisks;
+import io.sandrift.load.json.Json;
 import io.sandrift.server.disks.PlainDisks;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.volume.cli.ExitCode;
+import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
@@ -73,6 +77,7 @@ class DisksIT {
     a.eventually("volume show db", "can't be reached");
     assertThat(a.run(1, "snapshot changes db:first")).contains("missing");
     assertThat(a.run(ExitCode.CONFLICT, "disk remove a:d2")).contains("db", "--accept-loss");
+    assertThat(needs().at("/disks/1/lastCopies").toString()).contains("db");
     assertThat(a.run("volume why db --seconds 1")).contains("disk a:d2 is missing");
     a.eventually("cluster alerts", "DiskMissing.*a:d2");
     a.run("volume create other --size 4MiB --partitions 4");
@@ -220,6 +225,11 @@ class DisksIT {
     assertThat(a.run(ExitCode.CONFLICT, "disk undrain a:data-dir")).contains("--no-encrypt");
     assertThat(a.run("disk list -o json")).contains("unwanted").doesNotContain("allowed");
     assertThat(a.run("disk undrain a:data-dir --no-encrypt -o json")).contains("allowed");
+  }
+
+  private JsonNode needs() throws IOException {
+    return Json.MAPPER.readTree(
+        URI.create("http://" + a.admin + "/v1/disks/needs").toURL().openStream());
   }
 
   private void write(String volume, int pattern) throws Exception {

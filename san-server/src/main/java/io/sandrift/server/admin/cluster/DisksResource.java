@@ -80,7 +80,7 @@ public final class DisksResource implements AdminResource {
     routes
         .link("disks", PATH)
         .get(PATH, Role.VIEWER, this::list)
-        .get(PATH + "/{server}", Role.ADMIN, this::needs)
+        .get(PATH + "/needs", Role.ADMIN, this::needs)
         .post(PATH, Role.ADMIN, this::add)
         .post(ONE + "/drain", Role.OPERATOR, exchange -> change(exchange, order("drain")))
         .post(ONE + "/undrain", Role.OPERATOR, this::undrain)
@@ -99,7 +99,7 @@ public final class DisksResource implements AdminResource {
   private void needs(Exchange exchange) {
     ServerId server;
     try {
-      server = new ServerId(exchange.path("server"));
+      server = exchange.parameter("server").map(ServerId::new).orElse(status.self().id());
     } catch (IllegalArgumentException e) {
       throw new Problem(422, String.valueOf(e.getMessage()));
     }
