@@ -1,6 +1,7 @@
 package io.sandrift.deploy.machine;
 
 import io.netty.util.NetUtil;
+import io.sandrift.deploy.local.ServerData;
 import io.sandrift.load.ensemble.roster.Machine;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.iscsi.access.Network;
@@ -173,6 +174,10 @@ final class PlaceOptions {
 
   boolean namesZone() {
     return zone != null;
+  }
+
+  @Nullable String name() {
+    return name;
   }
 
   boolean namesAnother(Machine machine) {

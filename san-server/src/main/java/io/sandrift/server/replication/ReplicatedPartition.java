@@ -63,10 +63,10 @@ final class ReplicatedPartition implements Stage {
   }
 
   /** See {@link Replica#compare}. On any thread; never completes if the server stops meanwhile. */
-  CompletableFuture<Answer> compare(long unit) {
+  CompletableFuture<Answer> compare(long unit, boolean keepsPrimary) {
     CompletableFuture<Answer> answer = new CompletableFuture<>();
     loop.soon(
-        () -> replica.compare(copy.rangeOf(unit, 0, store.layout().unitBytes()), answer::complete));
+        () -> replica.compare(copy.rangeOf(unit, 0, store.layout().unitBytes()), keepsPrimary, answer::complete));
     return answer;
   }
 

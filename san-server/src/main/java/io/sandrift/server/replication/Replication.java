@@ -400,14 +400,14 @@ public final class Replication implements ReplicaControl, AutoCloseable {
   }
 
   /** Has a unit compared in all copies, and repaired; see {@link Replica#compare}. */
-  public CompletableFuture<Answer> compare(VolumeId id, long unit) {
+  public CompletableFuture<Answer> compare(VolumeId id, long unit, boolean keepsPrimary) {
     LineageReplicas volume = volumes.get(id);
     List<ReplicaLifecycle> all = volume == null ? List.of() : volume.lifecycles();
     ReplicatedPartition kept =
         all.isEmpty() ? null : all.get((int) (unit % all.size())).partition();
     return kept == null
         ? CompletableFuture.completedFuture(Answer.Plain.REFUSED)
-        : kept.compare(unit);
+        : kept.compare(unit, keepsPrimary);
   }
 
   @Override

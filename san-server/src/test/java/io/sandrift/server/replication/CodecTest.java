@@ -81,7 +81,7 @@ class CodecTest {
         new Message.ReturnReadLease(PARTITION, LINK),
         new Message.AskHistoryDigest(PARTITION, LINK, new Range(0, 1 << 16)),
         new Message.AskViewDigest(PARTITION, LINK, new Range(0, 1 << 20), List.of(0L, 7L), true),
-        new Message.AskComparison(PARTITION, new Range(0, 1 << 20)),
+        new Message.AskComparison(PARTITION, new Range(0, 1 << 20), true),
         new Message.AskSalvage(PARTITION, LINK, new Range(512, 1024), 16),
         new Message.AskRepair(PARTITION, new Range(512, 1024), 17),
         new Message.Write(PARTITION, LINK, 14, 13, new Range(512, 1024), SALVAGE, null),

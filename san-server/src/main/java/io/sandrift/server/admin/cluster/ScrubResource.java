@@ -71,7 +71,7 @@ public final class ScrubResource implements AdminResource {
   }
 
   private void begin(Exchange exchange) {
-    RequestBody body = exchange.body("server", "bytesPerSecond");
+    RequestBody body = exchange.body("server", "bytesPerSecond", "keepPrimary");
     long rate = body.integer("bytesPerSecond", 0);
     if (body.has("bytesPerSecond") && rate < LEAST_RATE) {
       throw new Problem(422, "the rate is " + rate + " bytes a second; give 1MiB or more");
@@ -79,7 +79,7 @@ public final class ScrubResource implements AdminResource {
     exchange.answer(
         ask(
             body.text("server", ""),
-            JsonNodeFactory.instance.objectNode().put("begin", true).put("bytesPerSecond", rate)));
+            JsonNodeFactory.instance.objectNode().put("begin", true).put("bytesPerSecond", rate).put("keepPrimary", body.bool("keepPrimary", false))));
   }
 
   /**
@@ -111,7 +111,7 @@ public final class ScrubResource implements AdminResource {
   }
 
   private JsonNode answer(JsonNode question) {
-    if (question.path("begin").asBoolean()) {
+    if (question.path("begin").asBoolean()) { if (question.path("keepPrimary").asBoolean()) { comparer.keepPrimaryOnce(); }
       scrubber.begin(question.path("bytesPerSecond").asLong());
     }
     // In this order, so that a pass which has ended is told with all that it has found.

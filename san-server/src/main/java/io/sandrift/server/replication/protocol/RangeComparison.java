@@ -1,5 +1,7 @@
 package io.sandrift.server.replication.protocol;
 
+import io.sandrift.volume.backup.retention.Marks;
+
 import io.sandrift.load.membership.ServerId;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,13 +22,15 @@ final class RangeComparison {
   private final PieceCopier copier;
   private final Range range;
   private final boolean wantsData;
+private final boolean keepsPrimary;
   private final Consumer<Answer> reply;
   private final List<SecondaryLink> members = new ArrayList<>();
   private final Map<ServerId, Digest> digests = new HashMap<>();
 
   /**
    * @param wantsData whether the data are hashed, if all members can; equal checksums prove nothing
-   * @param reply gets {@link Answer.Compared} once the repairs were tried, or REFUSED if some copy
+   * @param keepsPrimary whether the primary's data win where there is no majority
+ * @param reply gets {@link Answer.Compared} once the repairs were tried, or REFUSED if some copy
    *     can't be compared now
    */
   RangeComparison(
@@ -34,8 +38,7 @@ final class RangeComparison {
       PrimaryRole primaryRole,
       PieceCopier copier,
       Range range,
-      boolean wantsData,
-      Consumer<Answer> reply) {
+      boolean wantsData, boolean keepsPrimary, Consumer<Answer> reply) { this.keepsPrimary = keepsPrimary;
     this.wantsData = wantsData;
     this.replica = replica;
     this.primaryRole = primaryRole;
@@ -132,10 +135,9 @@ final class RangeComparison {
         differences.add(new Difference(replica.self(), piece));
         continue;
       }
-      for (SecondaryLink member : differing) {
-        differences.add(new Difference(member.server, piece));
-        repairs.computeIfAbsent(member, first -> new ArrayList<>()).addAll(copier.piecesOf(piece));
-      }
+      boolean mayRepair = keepsPrimary || isSecondedAt(i, own.words().get(i));
+for (SecondaryLink member : differing) { differences.add(new Difference(member.server, piece));
+if (mayRepair) { repairs.computeIfAbsent(member, first -> new ArrayList<>()).addAll(copier.piecesOf(piece)); } }
     }
     repair(differences, repairs);
   }
@@ -150,7 +152,9 @@ final class RangeComparison {
         .toList();
   }
 
-  private boolean isOutvotedAt(int piece, List<SecondaryLink> differing) {
+  private boolean isSecondedAt(int piece, long own) { return members.stream().anyMatch(member -> word(member, piece) == own); }
+
+private boolean isOutvotedAt(int piece, List<SecondaryLink> differing) {
     return differing.size() > 1
         && differing.size() == members.size()
         && differing.stream().map(member -> word(member, piece)).distinct().count() == 1;
@@ -161,14 +165,15 @@ final class RangeComparison {
   }
 
   /**
-   * Marks the differing pieces first, so that a resync repairs any replica that leaves the set
+   * Marks the pieces first, so that a resync repairs any replica that leaves the set
    * meanwhile.
    */
   private void repair(List<Difference> differences, Map<SecondaryLink, List<Range>> repairs) {
-    differences.forEach(difference -> replica.store().mark(difference.range()));
-    Answer compared = new Answer.Compared(differences);
-    if (differences.stream().anyMatch(difference -> difference.server().equals(replica.self()))) {
-      primaryRole.stepDown();
+    List<Difference> own = differences.stream().filter(difference -> difference.server().equals(replica.self())).toList();
+own.forEach(difference -> replica.store().mark(difference.range()));
+repairs.values().forEach(pieces -> pieces.forEach(replica.store()::mark));
+Answer compared = new Answer.Compared(differences);
+if (!own.isEmpty()) { primaryRole.stepDown();
       reply.accept(compared);
     } else {
       repairs.replaceAll((member, pieces) -> pieces.stream().distinct().toList());

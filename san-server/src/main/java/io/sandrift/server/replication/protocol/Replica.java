@@ -573,7 +573,7 @@ public final class Replica {
     if (primaryRole != null && message instanceof Message.AskReadLease ask) {
       primaryRole.vouchFor(from, ask, reply);
     } else if (primaryRole != null && message instanceof Message.AskComparison ask) {
-      primaryRole.compare(ask.range(), false, reply);
+      primaryRole.compare(ask.range(), false, ask.keepsPrimary(), reply);
     } else if (primaryRole != null && message instanceof Message.AskRepair ask) {
       primaryRole.repair(ask.range(), ask.view(), outcome -> reply.accept(Answer.Plain.DONE));
     } else {
@@ -632,17 +632,18 @@ public final class Replica {
    * primary's own call has the data read; the others' compare checksums, lest each scrub read every
    * copy.
    *
-   * @param then gets {@link Answer.Compared}, or another answer if that can't be done now
+   * @param keepsPrimary see {@link RangeComparison}; older primaries always do, so none is asked
+ * @param then gets {@link Answer.Compared}, or another answer if that can't be done now
    */
-  public void compare(Range range, Consumer<Answer> then) {
+  public void compare(Range range, boolean keepsPrimary, Consumer<Answer> then) {
     FollowedPrimary following = secondary.following();
     if (primaryRole != null) {
-      primaryRole.compare(range, true, then);
+      primaryRole.compare(range, true, keepsPrimary, then);
     } else if (following != null
         && following.isWhole
-        && environment().knowsDigests(following.primary.server())) {
+        && environment().knowsDigestsOfData(following.primary.server())) {
       environment()
-          .send(following.primary.server(), new Message.AskComparison(partition, range), then);
+          .send(following.primary.server(), new Message.AskComparison(partition, range, keepsPrimary), then);
     } else {
       then.accept(Answer.Plain.REFUSED);
     }

@@ -72,10 +72,10 @@ public record ComparisonReport(
                         .formatted(Words.listed(range.names), range.offset, range.server))
             .collect(Collectors.joining("; "));
     return Optional.of(
-        "found copies that differed in %s (%s), and %s; check these data, then run 'sandrift store scrub' again"
+        "found copies that differed in %s (%s), and %s"
             .formatted(
                 new ByteSize(differingBytes),
                 where,
-                unrepairedBytes == 0 ? "made them equal" : "couldn't make them all equal"));
+                unrepairedBytes == 0 ? "made them equal; check these data, then run 'sandrift store scrub' again" : "kept them as they are; check these data, then write them anew or run 'sandrift store scrub --keep-primary'"));
   }
 }

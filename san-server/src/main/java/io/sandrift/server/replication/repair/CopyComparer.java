@@ -1,5 +1,7 @@
 package io.sandrift.server.replication.repair;
 
+import java.util.concurrent.atomic.AtomicBoolean;
+
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.HostedLineage;
@@ -28,7 +30,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The part of a scrub that compares copies. For each unit that this server stores, it has the
- * primary compare all copies in sync, and repair what differs: by their data if this server leads,
+ * primary compare all copies in sync, and repair what a majority decides: by their data if this server leads,
  * else by their checksums. Since every server does so, a unit that only one copy has is found too.
  * Its methods are safe for all threads.
  */
@@ -53,6 +55,7 @@ public final class CopyComparer implements AutoCloseable {
   private final Worker worker = new Worker("copy-comparer");
   private final AtomicLong asked = new AtomicLong();
   private final AtomicLong foundBytes = new AtomicLong();
+private final AtomicBoolean nextKeepsPrimary = new AtomicBoolean();
 
   /** The value of {@link #asked} when the last complete pass began. */
   private volatile long served;
@@ -78,7 +81,10 @@ public final class CopyComparer implements AutoCloseable {
     worker.execute(this::run);
   }
 
-  public boolean isRunning() {
+  /** Lets the primary's data win in the next pass, where no majority decides. */
+public void keepPrimaryOnce() { nextKeepsPrimary.set(true); }
+
+public boolean isRunning() {
     return served != asked.get();
   }
 
@@ -109,7 +115,7 @@ public final class CopyComparer implements AutoCloseable {
   }
 
   private final class Pass {
-    private final ViewNames names = new ViewNames(catalog);
+    private final ViewNames names = new ViewNames(catalog); private final boolean keepsPrimary = nextKeepsPrimary.getAndSet(false);
     private ComparisonReport found = ComparisonReport.NONE;
     private int opened;
 
@@ -212,7 +218,7 @@ public final class CopyComparer implements AutoCloseable {
             Words.listed(range.names()),
             range.server(),
             range.offset(),
-            range.isRepaired() ? "was repaired" : "can't be repaired now");
+            range.isRepaired() ? "was repaired" : "still differs");
       }
     }
 
@@ -226,7 +232,7 @@ public final class CopyComparer implements AutoCloseable {
         long began = System.nanoTime();
         Answer answer =
             replication
-                .compare(id, unit)
+                .compare(id, unit, keepsPrimary)
                 .completeOnTimeout(Answer.Plain.LOST, PATIENCE.toSeconds(), TimeUnit.SECONDS)
                 .join();
         if (answer instanceof Answer.Compared compared) {

@@ -15,13 +15,13 @@ class RangeComparisonTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1})
-  void aSecondaryThatDiffersIsNamedAndRepairedWithinTheSet(int asker) {
+  void theAdministratorCanKeepThePrimarysData(int asker) {
     Copies copies = filled(2);
     PartitionEntry before = copies.entry();
     copies.disk(copies.b).falsify(3, 9);
     copies.disk(copies.b).falsify(40, 9);
 
-    assertThat(copies.compare(copies.world.servers().get(asker)))
+    assertThat(copies.compare(copies.world.servers().get(asker), true))
         .isEqualTo(
             new Answer.Compared(
                 List.of(
@@ -42,7 +42,24 @@ class RangeComparisonTest {
             new Answer.Compared(List.of(new Difference(copies.b.id, SimulatedCopy.range(3, 1)))));
   }
 
-  @Test
+  @Test void twoCopiesThatDifferBothStayEvenThroughAResync() {
+Copies copies = filled(2);
+copies.disk(copies.a).falsify(3, 9);
+
+assertThat(copies.compare(copies.a)).isNotEqualTo(EQUAL);
+copies.killB(); copies.b.start(); copies.awaitAllInSync();
+
+assertThat(copies.disk(copies.b).value(3)).isOne(); }
+
+@Test void thePrimaryAndASecondaryOutvoteTheOther() {
+Copies copies = filled(3);
+copies.disk(copies.b).falsify(3, 9);
+
+copies.compare(copies.a);
+
+assertThat(copies.difference()).isEmpty(); }
+
+@Test
   void twoSecondariesOutvoteThePrimary() {
     Copies copies = filled(3);
     copies.disk(copies.a).falsify(3, 9);
@@ -77,7 +94,8 @@ class RangeComparisonTest {
     Copies copies = filled(2);
     copies.disk(copies.b).falsify(3, 9);
     copies.disk(copies.b).isFull = true;
-    copies.compare(copies.a);
+
+ copies.compare(copies.a, true);
     copies.await(() -> copies.entry().inSync().size() == 1);
     copies.disk(copies.b).isFull = false;
     copies.awaitAllInSync();

@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
     name = "scrub",
     description = {
       "Check all stored blocks against their checksums, and mend them from other copies.",
-      "Compare the copies of replicated volumes, and repair those that differ.",
+      "Compare the copies of replicated volumes, and repair one that the others outvote.",
       "Volumes stay in use. The scrub goes on if this command is ended."
     },
     exitCodeList = {
@@ -43,7 +43,8 @@ import picocli.CommandLine.Parameters;
     footer = {
       "  sandrift store scrub",
       "  sandrift store scrub server-2 --rate 500MiB",
-      "  sandrift store scrub --status -o json"
+      "  sandrift store scrub --keep-primary",
+"  sandrift store scrub --status -o json"
     })
 final class StoreScrubCommand implements Runnable {
 
@@ -64,7 +65,10 @@ final class StoreScrubCommand implements Runnable {
       description = "Most that a server reads in a second (default: its store.scrub-rate).")
   private @Nullable ByteSize rate;
 
-  @Option(names = "--no-wait", description = "Only begin.")
+  @Option(names = "--keep-primary", description = "Where copies differ and no majority decides, overwrite the others with the primary's data.")
+private boolean keepsPrimary;
+
+@Option(names = "--no-wait", description = "Only begin.")
   private boolean isImpatient;
 
   @Option(names = "--status", description = "Begin nothing; show the progress and the damage.")
@@ -74,9 +78,9 @@ final class StoreScrubCommand implements Runnable {
 
   @Override
   public void run() {
-    if (onlyShows && rate != null) {
+    if (onlyShows && (rate != null || keepsPrimary)) {
       throw new ParameterException(
-          admin.command().commandLine(), "--status begins no scrub; leave out either it or --rate");
+          admin.command().commandLine(), "--status begins no scrub; leave out either it or " + (keepsPrimary ? "--keep-primary" : "--rate"));
     }
     AdminClient client = admin.connect();
     JsonNode first = onlyShows ? look(client) : begin(client);
@@ -104,7 +108,7 @@ final class StoreScrubCommand implements Runnable {
     if (sum(scrub, "unrepairedBytes") > 0) {
       throw new CommandFailure(
           ExitCode.FAILURE,
-          "some copies still differ; see 'sandrift cluster status', then scrub again");
+          "some copies still differ; check these data, then write them anew or add --keep-primary");
     }
     if (sum(scrub, "skippedPartitions") > 0 && !onlyShows) {
       throw new CommandFailure(
@@ -118,7 +122,7 @@ final class StoreScrubCommand implements Runnable {
   }
 
   private JsonNode begin(AdminClient client) {
-    ObjectNode body = JsonNodeFactory.instance.objectNode().put("server", server);
+    ObjectNode body = JsonNodeFactory.instance.objectNode().put("server", server); if (keepsPrimary) { body.put("keepPrimary", true); }
     return client.post(PATH, rate == null ? body : body.put("bytesPerSecond", rate.bytes()));
   }
 

@@ -1,5 +1,7 @@
-package io.sandrift.deploy.machine;
+package io.sandrift.deploy.disks;
 
+import io.sandrift.deploy.local.LocalMachine;
+import io.sandrift.deploy.local.MachineOptions;
 import io.sandrift.load.json.Json;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.disk.DiskCalls;
@@ -80,7 +82,8 @@ final class DiskAddCommand implements Runnable {
               .connect()
               .post(
                   DiskCalls.DISKS,
-                  DiskCalls.addition(paths, server, diskClass).put("directory", isDirectory)));
+                  DiskCalls.addition(paths, server, diskClass, format.refusesEncryption())
+                      .put("directory", isDirectory)));
       return;
     }
     String checked = DiskCalls.checkedClass(diskClass);
