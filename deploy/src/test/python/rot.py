@@ -72,22 +72,25 @@ def is_sealed(name):
 def rot_before_a_power_cut():
     data, lone = os.urandom(SIZE), os.urandom(SIZE)
     mirrored, single = volume("mirrored", data), volume("single", lone, replicas=1)
-    do("POST", "snapshots", {"names": ["single:before"]})
+    plain = volume("plain", own := os.urandom(SIZE))
+    for name in ("mirrored", "single"):
+        do("POST", "snapshots", {"names": [name + ":before"]})
     until(lambda: is_sealed("single"), 60, "the snapshot's seal")
     for number, server in enumerate("ab"):
         run("sync", "-f", f"{tmp}/{server}")
-        rotten, unwritten = (data[(2 * number + n) * MiB :][:BLOCK] for n in (0, 1))
-        assert replace(server, rotten, os.urandom(BLOCK)) and replace(server, unwritten, bytes(BLOCK))
+        for image in (data, own):
+            rotten, unwritten = (image[(2 * number + n) * MiB :][:BLOCK] for n in (0, 1))
+            assert replace(server, rotten, os.urandom(BLOCK)) and replace(server, unwritten, bytes(BLOCK))
         replace(server, lone[:BLOCK], b"rot")
-    store(mirrored, recent := os.urandom(MiB), SIZE)
+    store(plain, recent := os.urandom(MiB), SIZE)
 
     power_cut("ab", percent=0, hold=0)
     boot("ab")
 
-    assert content(mirrored) == data, "hosts read rotten blocks"
-    assert send(mirrored, [scsi.read(SIZE, MiB)]) == [(None, recent)], "good data are lost"
+    assert (content(mirrored), content(plain)) == (data, own), "hosts read rotten blocks"
+    assert send(plain, [scsi.read(SIZE, MiB)]) == [(None, recent)], "good data are lost"
     assert send(single, [scsi.read(0, BLOCK)])[0][0].startswith("sense 3/"), "a snapshot's rot is served"
-    until(lambda: is_whole("mirrored"), 120, "all copies")
+    until(lambda: is_whole("mirrored") and is_whole("plain"), 120, "all copies")
     store(single, lone[:BLOCK])
     assert not any(each["comparison"]["differingBytes"] for each in scrub()), "a copy has kept its rot"
 

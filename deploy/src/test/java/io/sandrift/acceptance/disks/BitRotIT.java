@@ -141,12 +141,13 @@ class BitRotIT {
     Server secondary = cluster.server(copies.primaryOf("split") == cluster.server(1) ? 2 : 1);
     Rot.flipUnnoticed(cluster.dataOf(secondary), image, BLOCK);
 
-    Tool.Result undecided = Sandrift.call("store", "scrub", "--rate", "1GiB", "--admin", cluster.server(1).admin());
-assertThat(undecided.exitCode()).isOne();
-assertThat(undecided.output()).containsPattern(secondary.id() + " +0 +65536 +no +split");
-assertThat(Rot.isWhole(cluster.dataOf(secondary), image, BLOCK)).isFalse();
+    Tool.Result undecided =
+        Sandrift.call("store", "scrub", "--rate", "1GiB", "--admin", cluster.server(1).admin());
+    assertThat(undecided.exitCode()).isOne();
+    assertThat(undecided.output()).containsPattern(secondary.id() + " +0 +65536 +no +split");
+    assertThat(Rot.isWhole(cluster.dataOf(secondary), image, BLOCK)).isFalse();
 
-String output = cluster.sandrift("store", "scrub", "--rate", "1GiB", "--keep-primary");
+    String output = cluster.sandrift("store", "scrub", "--rate", "1GiB", "--keep-primary");
 
     assertThat(output).containsPattern(secondary.id() + " +0 +65536 +yes +split");
     assertThat(Rot.isWhole(cluster.dataOf(secondary), image, BLOCK)).isTrue();

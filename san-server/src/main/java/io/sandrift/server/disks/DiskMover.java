@@ -135,7 +135,7 @@ final class DiskMover {
     return names.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            "it keeps copies of %s that 'sandrift volume recover' hasn't seen, and that may be newer than the data in use; to give them up, drain the disk, unmount it and remove it"
+            "it keeps copies of %s that 'sandrift volume recover' hasn't seen, and that may be newer than the data in use; to give them up, drain the disk, unmount it and remove it, or delete the volume"
                 .formatted(Words.listed(names)));
   }
 
@@ -359,9 +359,11 @@ final class DiskMover {
       return Outcome.DONE;
     }
     String pin = pinOf(id);
+    Map<Integer, Site> sites = new HashMap<>(sites());
+    sites.keySet().removeIf(other -> preserved.getOrDefault(other, Set.of()).contains(id));
     Map<Integer, Integer> targets =
         DiskBalance.toDrain(
-            sizes, sites(), pin.isEmpty() ? disks.classOf(disk.number()) : pin, random);
+            sizes, sites, pin.isEmpty() ? disks.classOf(disk.number()) : pin, random);
     if (targets.isEmpty()) {
       throw new StoreException("no other disk of this server has room; add one, or free space");
     }

@@ -269,7 +269,8 @@ public final class DiskService implements AutoCloseable {
             list ->
                 (sparesSystemDisk ? list.with(Disk.FIRST, DiskList.Use.DRAINING) : list)
                     .with(label.id(), NewDisks.nameOf(mount), mount)
-                    .withClass(list.nextNumber(), diskClass).allowingPlain(list.nextNumber(), allowsPlain));
+                    .withClass(list.nextNumber(), diskClass)
+                    .allowingPlain(list.nextNumber(), allowsPlain));
         LOG.info("{} is added as a disk", mount);
       }
       watcher.lookNow(OPEN_LIMIT);

@@ -12,8 +12,10 @@ import io.sandrift.server.replication.protocol.ChangedBlocks;
 import io.sandrift.server.replication.protocol.HomeChoice;
 import io.sandrift.server.replication.protocol.Range;
 import io.sandrift.server.store.LineageStore;
+import io.sandrift.server.store.StoreDamage;
 import io.sandrift.server.store.checksum.Recency;
 import io.sandrift.server.store.file.StoreException;
+import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
 import java.time.Duration;
@@ -118,6 +120,7 @@ final class HomeMove {
     if (source == null) {
       throw new StoreException("the disk doesn't answer");
     }
+    condemnSealed(source);
     Map<Integer, Home> targets = new TreeMap<>();
     for (Map.Entry<Integer, Disk> each : destinations.entrySet()) {
       repairFrom(each.getValue(), each.getKey(), arrival, goOn);
@@ -140,6 +143,17 @@ final class HomeMove {
         LockSupport.parkNanos(RETRY.toNanos());
       }
       throw new StoreException("hosts write faster than it can be copied");
+    }
+  }
+
+  /** Only the source knows which of its doubted blocks can't have been written. */
+  private void condemnSealed(Home source) throws StoreException {
+    StoreDamage damage = source.disk().store().damage();
+    VolumeId id = extents.spec().id();
+    for (long unit : source.disk().call(() -> damage.doubtedUnits(id))) {
+      source
+          .disk()
+          .call(() -> damage.doubts(id, unit, volume.owned().lineageGate().lineage().views()));
     }
   }
 

@@ -9,14 +9,17 @@ import io.sandrift.server.store.LineageStore;
 import io.sandrift.server.store.checksum.ReadableSectors;
 import io.sandrift.server.store.checksum.Recency;
 import io.sandrift.server.store.file.StoreException;
+import io.sandrift.server.store.layer.BlockMasks;
 import io.sandrift.volume.lineage.View;
 import io.sandrift.volume.stripe.StripeLayout;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,9 +66,14 @@ final class LeftoverRepair {
       beforeUnit.run();
       for (int piece = 0; piece < layout.unitBytes() / PIECE_BYTES; piece++) {
         if (isDamaged(unit, piece)) {
+          long start = unit * layout.unitBytes() + (long) piece * PIECE_BYTES;
+          // Before the first repair, which counts as a change.
+          List<Recency> known =
+              IntStream.range(0, BlockMasks.PER_PIECE)
+                  .mapToObj(block -> recency.apply(start + (long) block * BlockMasks.BYTES))
+                  .toList();
           for (long view : views.get().keySet()) {
-            repair(
-                () -> views.get().get(view), unit, piece * PIECE_BYTES, unit * layout.unitBytes());
+            repair(() -> views.get().get(view), unit, piece * PIECE_BYTES, start, known);
           }
         }
       }
@@ -103,7 +111,8 @@ final class LeftoverRepair {
                     }));
   }
 
-  private void repair(Supplier<@Nullable View> view, long unit, int offset, long unitStart)
+  private void repair(
+      Supplier<@Nullable View> view, long unit, int offset, long inVolume, List<Recency> known)
       throws StoreException {
     ReadableSectors here =
         await(home.disk(), then -> home.extents().salvage(view, unit, offset, PIECE_BYTES, then));
@@ -112,7 +121,7 @@ final class LeftoverRepair {
     }
     ReadableSectors old =
         await(oldDisk, then -> leftover.salvage(view, unit, offset, PIECE_BYTES, then));
-    ReadableSectors both = here.withOutdated(old, at -> recency.apply(unitStart + offset + at));
+    ReadableSectors both = here.withOutdated(old, at -> known.get(at / BlockMasks.BYTES));
     if (!both.flawed().equals(here.flawed())) {
       IoStatus status =
           await(home.disk(), then -> home.extents().repair(view, unit, offset, both, then::accept));
@@ -122,8 +131,8 @@ final class LeftoverRepair {
     }
     if (!both.withOutdated(old, at -> Recency.SAME).lost().equals(both.lost())) {
       throw new StoreException(
-          "they may have the good form of a damaged block near byte %d, or an outdated one; overwrite that block"
-              .formatted(unitStart + offset));
+          "they may have the good form of a damaged block near byte %d, or an outdated one; overwrite that block, or delete the snapshots that show it"
+              .formatted(inVolume));
     }
   }
 

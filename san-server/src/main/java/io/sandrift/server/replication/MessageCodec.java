@@ -52,8 +52,8 @@ final class MessageCodec {
   private static final int SYNC = 29;
 
   // Feature.DIGESTS_OF_DATA brought these two kinds.
-private static final int ASK_DATA_DIGEST = 30;
-private static final int ASK_EQUALIZING = 31;
+  private static final int ASK_DATA_DIGEST = 30;
+  private static final int ASK_EQUALIZING = 31;
 
   // Only a server that has answered an opening as sparse gets these two kinds.
   private static final int SKIP = 40;
@@ -129,7 +129,8 @@ private static final int ASK_EQUALIZING = 31;
       WireFields.putList(out, ask.views(), ByteBuf::writeLong);
 
     } else if (message instanceof Message.AskComparison ask) {
-      WireFields.putRange(begin(out, ask.keepsPrimary() ? ASK_EQUALIZING : ASK_COMPARISON, ask), ask.range());
+      WireFields.putRange(
+          begin(out, ask.keepsPrimary() ? ASK_EQUALIZING : ASK_COMPARISON, ask), ask.range());
     } else if (message instanceof Message.Settle settle) {
       WireFields.putEntry(begin(out, SETTLE, settle), settle.entry());
     }
@@ -237,7 +238,8 @@ private static final int ASK_EQUALIZING = 31;
               WireFields.range(in),
               WireFields.list(in, ByteBuf::readLong),
               kind == ASK_DATA_DIGEST);
-      case ASK_COMPARISON, ASK_EQUALIZING -> new Message.AskComparison(partition, WireFields.range(in), kind == ASK_EQUALIZING);
+      case ASK_COMPARISON, ASK_EQUALIZING ->
+          new Message.AskComparison(partition, WireFields.range(in), kind == ASK_EQUALIZING);
       case SETTLE -> new Message.Settle(partition, WireFields.entry(in));
       default -> throw new IllegalArgumentException("there is no message of kind " + kind);
     };

@@ -66,7 +66,9 @@ final class ReplicatedPartition implements Stage {
   CompletableFuture<Answer> compare(long unit, boolean keepsPrimary) {
     CompletableFuture<Answer> answer = new CompletableFuture<>();
     loop.soon(
-        () -> replica.compare(copy.rangeOf(unit, 0, store.layout().unitBytes()), keepsPrimary, answer::complete));
+        () ->
+            replica.compare(
+                copy.rangeOf(unit, 0, store.layout().unitBytes()), keepsPrimary, answer::complete));
     return answer;
   }
 
@@ -122,6 +124,7 @@ final class ReplicatedPartition implements Stage {
     request.onEnd(
         (same, status) -> {
           read.close();
+          same.setReportsDoubts(false);
           same.end(status);
         });
     request.onEnd(
@@ -141,6 +144,7 @@ final class ReplicatedPartition implements Stage {
   private void read(PrimaryRole primaryRole, BlockRequest request, boolean isRepaired) {
     request.onEnd(
         (same, status) -> {
+          same.setReportsDoubts(false);
           if (status == IoStatus.MEDIUM_ERROR && !isRepaired) {
             onLoop(same, () -> mendAndRead(primaryRole, same));
           } else {

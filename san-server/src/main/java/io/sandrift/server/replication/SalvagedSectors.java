@@ -69,6 +69,11 @@ record SalvagedSectors(long view, ReadableSectors sectors) implements SalvagedRa
   }
 
   @Override
+  public boolean hasSharedFlaw() {
+    return sectors.flaws().values().stream().anyMatch(ReadableSectors.Flaw::isShared);
+  }
+
+  @Override
   public SalvagedRange believed() {
     return new SalvagedSectors(view, sectors.believed());
   }

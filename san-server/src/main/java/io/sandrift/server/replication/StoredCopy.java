@@ -366,6 +366,7 @@ final class StoredCopy implements LocalCopy {
               done);
       request.setView(view);
       if (operation == Operation.READ) {
+        request.setReportsDoubts(true);
         store.watch().read(store.extents(), request);
       } else {
         store.watch().submit(store.extents(), request);

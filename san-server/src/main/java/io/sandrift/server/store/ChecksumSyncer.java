@@ -4,6 +4,7 @@ import io.sandrift.load.task.Rounds;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.store.checksum.CheckedFile;
+import io.sandrift.server.store.file.StoreException;
 import io.sandrift.server.store.slot.SlotPool;
 import java.io.IOException;
 import java.time.Duration;
@@ -28,6 +29,9 @@ public final class ChecksumSyncer {
 
   /** The least time between two syncs, so that a trickle of writes doesn't pay for one each. */
   private static final long REST_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** The pause after a seal was held up, since looking for doubts reads the index. */
+  private static final Duration RETRY = Duration.ofSeconds(30);
 
   private final ExtentStore store;
   private final Worker thread = new Worker("store-sums");
@@ -59,21 +63,30 @@ public final class ChecksumSyncer {
     if (isStarted && toSeal.add(lineage)) {
       thread.execute(
           () -> {
+            Duration rest = RETRY;
             try {
-              lineage.records().seal().raise(number, () -> prepareSeal(lineage));
-            } catch (RocksDBException e) {
+              if (isFreeOfDoubts(lineage)) {
+                lineage.records().seal().raise(number, () -> prepareSeal(lineage));
+                rest = Duration.ZERO;
+              }
+            } catch (StoreException | RocksDBException e) {
               LOG.debug("the snapshots of volume {} are sealed later", lineage.id(), e);
             } finally {
-              toSeal.remove(lineage);
+              thread.after(rest, () -> toSeal.remove(lineage));
             }
           });
     }
   }
 
   /** A doubted block may be good, and must not come under a seal. */
+  private boolean isFreeOfDoubts(LineageStore lineage) throws StoreException {
+    StoreDamage damage = store.damage();
+    return damage.doubtedBlocks() == 0
+        || (!damage.hasUnchecked() && damage.doubtedUnits(lineage.id()).isEmpty());
+  }
+
   private boolean prepareSeal(LineageStore lineage) {
-    return store.damage().doubtedBlocks() == 0
-        && store.hadRoom()
+    return store.hadRoom()
         && store.isCacheTrusted()
         && lineage.flushAndWait() == IoStatus.OK
         && sync();

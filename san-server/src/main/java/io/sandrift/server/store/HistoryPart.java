@@ -3,6 +3,8 @@ package io.sandrift.server.store;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.sandrift.server.store.checksum.BlockChecksum;
+import io.sandrift.server.store.layer.LayerKey;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -11,9 +13,15 @@ import org.jspecify.annotations.Nullable;
  * Only the first may go on from an earlier part, and only the last may be unfinished.
  *
  * @param firstPiece its number within the unit
- * @param hasDoubts whether the source doubts a block; only the source knows that
+ * @param doubts the blocks that a power cut has left in doubt; no other server is told of them
  */
-public record HistoryPart(int firstPiece, List<PieceHistory> pieces, boolean hasDoubts) {
+public record HistoryPart(int firstPiece, List<PieceHistory> pieces, List<Doubt> doubts) {
+
+  /**
+   * @param offset in the unit
+   * @param sum the block's {@link BlockChecksum}
+   */
+  public record Doubt(LayerKey layer, int offset, long sum) {}
 
   /** No part has more pieces (1 MiB). */
   public static final int MOST_PIECES = 16;
@@ -33,7 +41,7 @@ public record HistoryPart(int firstPiece, List<PieceHistory> pieces, boolean has
   }
 
   public HistoryPart(int firstPiece, List<PieceHistory> pieces) {
-    this(firstPiece, pieces, false);
+    this(firstPiece, pieces, List.of());
   }
 
   /** The piece behind its last. */
@@ -65,7 +73,7 @@ public record HistoryPart(int firstPiece, List<PieceHistory> pieces, boolean has
 
   /** Whether another copy may have better blocks. */
   public boolean isDamaged() {
-    return hasDoubts || pieces.stream().anyMatch(PieceHistory::isDamaged);
+    return !doubts.isEmpty() || pieces.stream().anyMatch(PieceHistory::isDamaged);
   }
 
   /** The same part, in buffers that stay valid until they are released. */
@@ -82,7 +90,8 @@ public record HistoryPart(int firstPiece, List<PieceHistory> pieces, boolean has
         pieces.stream()
             .map(piece -> ByteBufUtil.getBytes(piece.bytes()))
             .map(bytes -> PieceHistory.of(Unpooled.wrappedBuffer(bytes)))
-            .toList());
+            .toList(),
+        doubts);
   }
 
   /** All its bytes as one buffer. Releasing that releases the part. */

@@ -31,7 +31,7 @@ final class HistoryReader {
   private final HistoryPart.Place from;
   private final int end;
   private @Nullable HistoryPart part;
-  private boolean hasDoubts;
+  private final List<HistoryPart.Doubt> doubts = new ArrayList<>();
 
   /**
    * @param end the piece before which the part ends at the latest
@@ -86,7 +86,7 @@ final class HistoryReader {
         bytes += history.bytes().readableBytes();
         first = LayerKey.BASE;
       }
-      return new HistoryPart(from.piece(), pieces, hasDoubts);
+      return new HistoryPart(from.piece(), pieces, doubts);
     } catch (IOException | RuntimeException e) {
       pieces.forEach(piece -> piece.bytes().release());
       throw e;
@@ -142,7 +142,7 @@ final class HistoryReader {
     int held = 0;
     for (BlockMasks.Run run : BlockMasks.runs(piece, patch.held())) {
       if (!patch.isHome() || !records.isHoleInHome(unit, run)) {
-        held |= appendRun(out, patch.slot(), run, damage);
+        held |= appendRun(out, key, patch.slot(), run, damage);
       }
     }
     damage.values().forEach(sum -> out.writeInt(sum.intValue()));
@@ -160,7 +160,8 @@ final class HistoryReader {
    *
    * @param damage takes in the sums of the damaged ones, by their bit
    */
-  private int appendRun(ByteBuf out, int slot, BlockMasks.Run run, Map<Integer, Long> damage)
+  private int appendRun(
+      ByteBuf out, LayerKey key, int slot, BlockMasks.Run run, Map<Integer, Long> damage)
       throws IOException {
     int start = out.writerIndex();
     long[] sums =
@@ -171,7 +172,9 @@ final class HistoryReader {
     for (int at = 0; at < run.length(); at += BlockMasks.BYTES) {
       ByteBuffer block = out.nioBuffer(start + at, BlockMasks.BYTES);
       boolean isDamaged = false;
-      hasDoubts |= sums != null && BlockChecksum.isDoubted(sums[at / BlockMasks.BYTES]);
+      if (sums != null && BlockChecksum.isDoubted(sums[at / BlockMasks.BYTES])) {
+        doubts.add(new HistoryPart.Doubt(key, run.offset() + at, sums[at / BlockMasks.BYTES]));
+      }
       if (sums != null && BlockChecksum.isDamaged(sums[at / BlockMasks.BYTES])) {
         damage.put(BlockMasks.at(run.offset() + at), sums[at / BlockMasks.BYTES]);
         isDamaged = true;

@@ -97,10 +97,27 @@ final class HistoryRestorer {
       status =
           after(flush.get(), (edit, layer) -> edit.drop(layer.key, layer.piece, layer.surplus));
     }
+    if (status == IoStatus.OK && !part.doubts().isEmpty()) {
+      status = io.alone(unit, "restored", this::doubt);
+    }
     if (isPinned && (status != IoStatus.OK || !part.isUnfinished())) {
       records.merges().unpin(unit);
     }
     return status;
+  }
+
+  /** A block that is doubted at the source is doubted here. One of zeros may have no place here. */
+  private void doubt() throws IOException, RocksDBException {
+    UnitLayers layers = records.layers(unit);
+    for (HistoryPart.Doubt doubt : part.doubts()) {
+      Patch patch =
+          layers
+              .patches(BlockMasks.pieceOf(doubt.offset()))
+              .getOrDefault(doubt.layer(), Patch.NONE);
+      if ((patch.held() & BlockMasks.at(doubt.offset())) != 0) {
+        records.slots().doubt(records.home(unit), patch.slot(), doubt.offset(), doubt.sum());
+      }
+    }
   }
 
   private void begin() throws IOException, RocksDBException {

@@ -152,7 +152,8 @@ final class UnitDamage {
         if ((lost != 0 || BlockChecksum.isDoubted(sum))
             && within == 0
             && at + BlockMasks.BYTES <= offset + into.bytes().capacity()) {
-          into.flaws().put(sector, new ReadableSectors.Flaw(sum, map.isFrozenAt(at)));
+          into.flaws()
+              .put(sector, new ReadableSectors.Flaw(sum, view.isWritable() && map.isFrozenAt(at)));
         }
       }
       into.bytes().put(sector * ReadableSectors.BYTES, block, within, ReadableSectors.BYTES);

@@ -11,10 +11,14 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.LongFunction;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 
@@ -23,6 +27,9 @@ import org.rocksdb.RocksDBException;
  */
 final class UnitDigests {
   private static final int BLOCKS_PER_PIECE = BlockMasks.PIECE_BYTES / BlockMasks.BYTES;
+
+  /** Hosts' writes wait while a unit is read, so the data of only so many views are. */
+  private static final int MOST_VIEWS_READ = 16;
 
   /** A block of the unit, in one of its slots. */
   private record Place(int slot, int offset) {}
@@ -66,7 +73,8 @@ final class UnitDigests {
    * One word for each piece, or 0 if it has a damaged or doubted block. It goes by views and not by
    * layers, since each store merges layers in its own time.
    *
-   * @param readsData if not, checksums stand for the blocks, and miss some differences
+   * @param readsData whether the data of the volumes and the newest snapshots are read; elsewhere
+   *     checksums stand for the blocks, and miss some differences
    * @return null if a view isn't known
    */
   @Nullable List<Long> ofViews(
@@ -81,17 +89,42 @@ final class UnitDigests {
       }
       maps.add(ResolvedUnit.of(layers, view));
     }
+    Set<ResolvedUnit> read =
+        maps.stream()
+            .sorted(Comparator.comparingLong(map -> -map.view().to()))
+            .limit(readsData ? MOST_VIEWS_READ : 0)
+            .collect(Collectors.toSet());
     List<Long> words = new ArrayList<>();
     for (int piece = 0; piece < records.pieces(); piece++) {
-      words.add(ofPiece(piece, maps, readsData));
+      prefetch(piece, read);
+    }
+    for (int piece = 0; piece < records.pieces(); piece++) {
+      words.add(ofPiece(piece, maps, read));
     }
     return words;
   }
 
-  private long ofPiece(int piece, List<ResolvedUnit> maps, boolean readsData) throws IOException {
-    Map<Place, byte[]> known = new HashMap<>();
+  /** Asks for all slots at once, since each would otherwise take a turn at a busy disk. */
+  private void prefetch(int piece, Set<ResolvedUnit> maps) throws IOException {
+    Set<Integer> slots = new HashSet<>();
+    for (ResolvedUnit map : maps) {
+      for (int at = 0; at < BlockMasks.PIECE_BYTES; at += BlockMasks.BYTES) {
+        slots.add(map.slotAt(piece * BlockMasks.PIECE_BYTES + at));
+      }
+    }
+    for (int slot : slots) {
+      records.slots().prefetch(records.home(unit), slot, piece, BlockMasks.ALL);
+    }
+  }
+
+  private long ofPiece(int piece, List<ResolvedUnit> maps, Set<ResolvedUnit> read)
+      throws IOException {
+    Map<Place, byte[]> hashes = new HashMap<>();
+    Map<Place, byte[]> checksums = new HashMap<>();
     MessageDigest all = sha256();
     for (ResolvedUnit map : maps) {
+      boolean readsData = read.contains(map);
+      Map<Place, byte[]> known = readsData ? hashes : checksums;
       for (int block = 0; block < BLOCKS_PER_PIECE; block++) {
         int offset = piece * BlockMasks.PIECE_BYTES + block * BlockMasks.BYTES;
         Place place = new Place(map.slotAt(offset), offset);

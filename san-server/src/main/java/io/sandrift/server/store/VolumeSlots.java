@@ -194,6 +194,11 @@ final class VolumeSlots {
     family(slot).believe(number(home, slot), within(slot, offset), length);
   }
 
+  /** See {@link CheckedFile#doubt}. */
+  void doubt(long home, int slot, int offset, long sum) throws IOException {
+    family(slot).doubt(number(home, slot), within(slot, offset), sum);
+  }
+
   /** See {@link CheckedFile#condemn}. */
   void condemn(long home, int slot, int offset) throws IOException {
     family(slot).condemn(number(home, slot), within(slot, offset));

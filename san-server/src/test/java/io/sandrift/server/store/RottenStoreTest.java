@@ -310,6 +310,25 @@ class RottenStoreTest {
   }
 
   @Test
+  void aCopyOnAnotherDiskTakesADoubtAlong() throws Exception {
+    flipAtHome(0);
+    cutPower();
+
+    assertThat(salvage(copy()).doubted().stream()).containsExactly(0, 1, 2, 3, 4, 5, 6, 7);
+  }
+
+  @Test
+  void aWrittenSectorDoesNotVouchForTheRestOfItsDoubtedBlock() throws Exception {
+    flipAtHome(0);
+    cutPower();
+
+    write(volume, View.PLAIN, 512, 512, 2);
+
+    assertThat(salvage(volume).doubted().cardinality()).isEqualTo(8);
+    assertThat(read(volume, View.PLAIN, 512, 512)).isEqualTo(filled(512, 2));
+  }
+
+  @Test
   void aSealedSnapshotKeepsItsChecksumsThroughAPowerCut() throws Exception {
     seal();
     flipAtHome(0);

@@ -79,7 +79,11 @@ public final class ScrubResource implements AdminResource {
     exchange.answer(
         ask(
             body.text("server", ""),
-            JsonNodeFactory.instance.objectNode().put("begin", true).put("bytesPerSecond", rate).put("keepPrimary", body.bool("keepPrimary", false))));
+            JsonNodeFactory.instance
+                .objectNode()
+                .put("begin", true)
+                .put("bytesPerSecond", rate)
+                .put("keepPrimary", body.bool("keepPrimary", false))));
   }
 
   /**
@@ -111,7 +115,10 @@ public final class ScrubResource implements AdminResource {
   }
 
   private JsonNode answer(JsonNode question) {
-    if (question.path("begin").asBoolean()) { if (question.path("keepPrimary").asBoolean()) { comparer.keepPrimaryOnce(); }
+    if (question.path("begin").asBoolean()) {
+      if (question.path("keepPrimary").asBoolean()) {
+        comparer.keepPrimaryOnce();
+      }
       scrubber.begin(question.path("bytesPerSecond").asLong());
     }
     // In this order, so that a pass which has ended is told with all that it has found.

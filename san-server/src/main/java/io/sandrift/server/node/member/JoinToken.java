@@ -33,9 +33,9 @@ public record JoinToken(List<String> addresses, String fingerprint, String secre
   /** Ends the bytes with their checksum, for which they have room. */
   static String encoded(ByteBuffer bytes) {
     byte[] all = new byte[bytes.capacity()];
-bytes.get(0, all);
-ByteBuffer.wrap(all).putInt(bytes.position(), checksum(all));
-return Base64.getUrlEncoder().withoutPadding().encodeToString(all);
+    bytes.get(0, all);
+    ByteBuffer.wrap(all).putInt(bytes.position(), checksum(all));
+    return Base64.getUrlEncoder().withoutPadding().encodeToString(all);
   }
 
   /**

@@ -98,7 +98,8 @@ public sealed interface Message {
       implements OfPartition {}
 
   /** The sender scrubs its copy, and asks the primary to compare a range in all copies. */
-  record AskComparison(PartitionId partition, Range range, boolean keepsPrimary) implements OfPartition {}
+  record AskComparison(PartitionId partition, Range range, boolean keepsPrimary)
+      implements OfPartition {}
 
   /**
    * A secondary asks its primary whether it is still in the set; see {@link SecondaryReads}.

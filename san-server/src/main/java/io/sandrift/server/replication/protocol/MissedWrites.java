@@ -4,8 +4,10 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.store.checksum.Recency;
 import io.sandrift.volume.partition.PartitionEntry;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * A primary's record of what the replicas outside the set have missed. Marks tell that too, but
@@ -16,17 +18,23 @@ import java.util.Map;
 final class MissedWrites {
 
   private final Replica replica;
-  private final boolean hasLostPower;
   private final Map<ServerId, ChangedBlocks> missed = new HashMap<>();
 
   /**
+   * The replicas that left with a takeover after this one's power cut, which owes only flushed
+   * writes.
+   */
+  private final Set<ServerId> cutOff = new HashSet<>();
+
+  /**
    * @param replaced the set before the takeover
-   * @param hasLostPower whether this replica was unsure at its takeover, so that only flushed
-   *     writes are owed
+   * @param hasLostPower whether this replica was unsure at its takeover
    */
   MissedWrites(Replica replica, List<ServerId> replaced, boolean hasLostPower) {
     this.replica = replica;
-    this.hasLostPower = hasLostPower;
+    if (hasLostPower) {
+      cutOff.addAll(replaced);
+    }
     follow(replaced, replica.entry());
   }
 
@@ -35,6 +43,7 @@ final class MissedWrites {
     setBefore.forEach(server -> missed.put(server, new ChangedBlocks()));
     missed.keySet().removeAll(entry.inSync());
     missed.keySet().retainAll(entry.replicas());
+    cutOff.retainAll(missed.keySet());
   }
 
   /** To be called when a write ends, before its range is released. */
@@ -71,7 +80,7 @@ final class MissedWrites {
     if (!hasMissedNothing) {
       return Recency.UNKNOWN;
     }
-    return record.isUnsure() && !hasLostPower ? Recency.FLUSHED : Recency.ACKNOWLEDGED;
+    return record.isUnsure() && !cutOff.contains(server) ? Recency.FLUSHED : Recency.ACKNOWLEDGED;
   }
 
   /** Whether a member's marks show that it hasn't changed a piece since it equalled the other's. */

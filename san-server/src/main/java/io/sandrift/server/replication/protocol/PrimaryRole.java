@@ -273,7 +273,8 @@ public final class PrimaryRole {
   /** See {@link RangeComparison}. */
   void compare(Range range, boolean readsData, boolean keepsPrimary, Consumer<Answer> reply) {
     if (admits(since)) {
-      new RangeComparison(replica, this, copier, range, readsData, keepsPrimary, reply).begin(ranges, writes);
+      new RangeComparison(replica, this, copier, range, readsData, keepsPrimary, reply)
+          .begin(ranges, writes);
     } else {
       reply.accept(Answer.Plain.REFUSED);
     }

@@ -1,6 +1,5 @@
 package io.sandrift.server.replication.protocol;
 
-import io.sandrift.volume.backup.retention.Marks;
 
 import io.sandrift.load.membership.ServerId;
 import java.util.ArrayList;
@@ -13,8 +12,8 @@ import java.util.function.Consumer;
 
 /**
  * Compares a range in all in-sync replicas by their data or their checksums, while the primary has
- * it locked, and repairs the pieces that differ. The primary's replica is authoritative, since
- * hosts have been reading it, unless two secondaries agree against it. Used once.
+ * it locked, and repairs the pieces in which a majority outvotes one. Without a majority, nothing
+ * shows which is right, so both stay unless an administrator has chosen the primary's. Used once.
  */
 final class RangeComparison {
   private final Replica replica;
@@ -22,7 +21,7 @@ final class RangeComparison {
   private final PieceCopier copier;
   private final Range range;
   private final boolean wantsData;
-private final boolean keepsPrimary;
+  private final boolean keepsPrimary;
   private final Consumer<Answer> reply;
   private final List<SecondaryLink> members = new ArrayList<>();
   private final Map<ServerId, Digest> digests = new HashMap<>();
@@ -30,7 +29,7 @@ private final boolean keepsPrimary;
   /**
    * @param wantsData whether the data are hashed, if all members can; equal checksums prove nothing
    * @param keepsPrimary whether the primary's data win where there is no majority
- * @param reply gets {@link Answer.Compared} once the repairs were tried, or REFUSED if some copy
+   * @param reply gets {@link Answer.Compared} once the repairs were tried, or REFUSED if some copy
    *     can't be compared now
    */
   RangeComparison(
@@ -38,7 +37,10 @@ private final boolean keepsPrimary;
       PrimaryRole primaryRole,
       PieceCopier copier,
       Range range,
-      boolean wantsData, boolean keepsPrimary, Consumer<Answer> reply) { this.keepsPrimary = keepsPrimary;
+      boolean wantsData,
+      boolean keepsPrimary,
+      Consumer<Answer> reply) {
+    this.keepsPrimary = keepsPrimary;
     this.wantsData = wantsData;
     this.replica = replica;
     this.primaryRole = primaryRole;
@@ -136,8 +138,14 @@ private final boolean keepsPrimary;
         continue;
       }
       boolean mayRepair = keepsPrimary || isSecondedAt(i, own.words().get(i));
-for (SecondaryLink member : differing) { differences.add(new Difference(member.server, piece));
-if (mayRepair) { repairs.computeIfAbsent(member, first -> new ArrayList<>()).addAll(copier.piecesOf(piece)); } }
+      for (SecondaryLink member : differing) {
+        differences.add(new Difference(member.server, piece));
+        if (mayRepair) {
+          repairs
+              .computeIfAbsent(member, first -> new ArrayList<>())
+              .addAll(copier.piecesOf(piece));
+        }
+      }
     }
     repair(differences, repairs);
   }
@@ -152,9 +160,11 @@ if (mayRepair) { repairs.computeIfAbsent(member, first -> new ArrayList<>()).add
         .toList();
   }
 
-  private boolean isSecondedAt(int piece, long own) { return members.stream().anyMatch(member -> word(member, piece) == own); }
+  private boolean isSecondedAt(int piece, long own) {
+    return members.stream().anyMatch(member -> word(member, piece) == own);
+  }
 
-private boolean isOutvotedAt(int piece, List<SecondaryLink> differing) {
+  private boolean isOutvotedAt(int piece, List<SecondaryLink> differing) {
     return differing.size() > 1
         && differing.size() == members.size()
         && differing.stream().map(member -> word(member, piece)).distinct().count() == 1;
@@ -164,16 +174,17 @@ private boolean isOutvotedAt(int piece, List<SecondaryLink> differing) {
     return Objects.requireNonNull(digests.get(member.server)).words().get(piece);
   }
 
-  /**
-   * Marks the pieces first, so that a resync repairs any replica that leaves the set
-   * meanwhile.
-   */
+  /** Marks the pieces first, so that a resync repairs any replica that leaves the set meanwhile. */
   private void repair(List<Difference> differences, Map<SecondaryLink, List<Range>> repairs) {
-    List<Difference> own = differences.stream().filter(difference -> difference.server().equals(replica.self())).toList();
-own.forEach(difference -> replica.store().mark(difference.range()));
-repairs.values().forEach(pieces -> pieces.forEach(replica.store()::mark));
-Answer compared = new Answer.Compared(differences);
-if (!own.isEmpty()) { primaryRole.stepDown();
+    List<Difference> own =
+        differences.stream()
+            .filter(difference -> difference.server().equals(replica.self()))
+            .toList();
+    own.forEach(difference -> replica.store().mark(difference.range()));
+    repairs.values().forEach(pieces -> pieces.forEach(replica.store()::mark));
+    Answer compared = new Answer.Compared(differences);
+    if (!own.isEmpty()) {
+      primaryRole.stepDown();
       reply.accept(compared);
     } else {
       repairs.replaceAll((member, pieces) -> pieces.stream().distinct().toList());

@@ -34,6 +34,9 @@ final class RangeRepair {
   /** Whether the damage may be at a secondary, which then needs what the primary can read. */
   private boolean sendsAll;
 
+  /** Whether this repair is only for the snapshots' blocks of another one. */
+  private boolean skipsSharedFlaws;
+
   RangeRepair(
       Replica replica,
       PrimaryRole primaryRole,
@@ -100,6 +103,22 @@ final class RangeRepair {
     }
     Range part =
         new Range(offset, Math.min(range.end() - offset, STEP_BYTES - offset % STEP_BYTES));
+    look(part, view, false, then);
+  }
+
+  /** Repairs a snapshot's blocks in its own view, since that is the same in all replicas. */
+  private void repairSnapshots(Range part, Runnable then) {
+    RangeRepair snapshots = new RangeRepair(replica, primaryRole, writes, oldCopies, part);
+    snapshots.skipsSharedFlaws = true;
+    snapshots.next(
+        replica.store().views().iterator(),
+        () -> {
+          hasFound |= snapshots.hasFound;
+          then.run();
+        });
+  }
+
+  private void look(Range part, long view, boolean hasTriedSnapshots, Runnable then) {
     replica
         .store()
         .salvage(
@@ -111,8 +130,12 @@ final class RangeRepair {
                 outcome = RequestOutcome.DONE;
                 unread.add(replica.self());
                 then.run();
-              } else {
+              } else if (!own.hasSharedFlaw() || hasTriedSnapshots) {
                 new Gathering(part, view, own, then).askMembers();
+              } else if (skipsSharedFlaws) {
+                step(part.end(), view, then);
+              } else {
+                repairSnapshots(part, () -> look(part, view, true, then));
               }
             });
   }

@@ -633,7 +633,7 @@ public final class Replica {
    * copy.
    *
    * @param keepsPrimary see {@link RangeComparison}; older primaries always do, so none is asked
- * @param then gets {@link Answer.Compared}, or another answer if that can't be done now
+   * @param then gets {@link Answer.Compared}, or another answer if that can't be done now
    */
   public void compare(Range range, boolean keepsPrimary, Consumer<Answer> then) {
     FollowedPrimary following = secondary.following();
@@ -643,7 +643,10 @@ public final class Replica {
         && following.isWhole
         && environment().knowsDigestsOfData(following.primary.server())) {
       environment()
-          .send(following.primary.server(), new Message.AskComparison(partition, range, keepsPrimary), then);
+          .send(
+              following.primary.server(),
+              new Message.AskComparison(partition, range, keepsPrimary),
+              then);
     } else {
       then.accept(Answer.Plain.REFUSED);
     }

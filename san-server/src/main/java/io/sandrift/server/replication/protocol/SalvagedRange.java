@@ -24,6 +24,11 @@ public interface SalvagedRange extends Content {
     return flawedSectors() == 0;
   }
 
+  /** Whether this is a volume's view of a flawed block that belongs to a snapshot. */
+  default boolean hasSharedFlaw() {
+    return false;
+  }
+
   /** Adds the good sectors of a replica in sync. */
   SalvagedRange with(SalvagedRange other);
 

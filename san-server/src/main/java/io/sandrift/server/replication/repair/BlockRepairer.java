@@ -79,11 +79,14 @@ public final class BlockRepairer implements AutoCloseable {
               look();
               return damage.blocks() > 0 || !last.equals(Round.NONE);
             });
-    damage.watch(looks::wake);
-    looks.wake();
-    if (damage.doubtedBlocks() > 0) {
-      doubtThread.whileNeeded(LOOK, doubts::look).wake();
-    }
+    Rounds resolving = doubtThread.whileNeeded(LOOK, doubts::look);
+    Runnable wake =
+        () -> {
+          looks.wake();
+          resolving.wake();
+        };
+    damage.watch(wake);
+    wake.run();
   }
 
   public DamageReport report() {

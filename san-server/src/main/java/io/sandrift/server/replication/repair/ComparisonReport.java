@@ -76,6 +76,8 @@ public record ComparisonReport(
             .formatted(
                 new ByteSize(differingBytes),
                 where,
-                unrepairedBytes == 0 ? "made them equal; check these data, then run 'sandrift store scrub' again" : "kept them as they are; check these data, then write them anew or run 'sandrift store scrub --keep-primary'"));
+                unrepairedBytes == 0
+                    ? "made them equal; check these data, then run 'sandrift store scrub' again"
+                    : "kept them as they are; check these data, then write them anew or run 'sandrift store scrub --keep-primary'"));
   }
 }

@@ -1,7 +1,5 @@
 package io.sandrift.server.replication.repair;
 
-import java.util.concurrent.atomic.AtomicBoolean;
-
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.HostedLineage;
@@ -21,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
@@ -30,9 +29,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The part of a scrub that compares copies. For each unit that this server stores, it has the
- * primary compare all copies in sync, and repair what a majority decides: by their data if this server leads,
- * else by their checksums. Since every server does so, a unit that only one copy has is found too.
- * Its methods are safe for all threads.
+ * primary compare all copies in sync, and repair what a majority decides: by their data if this
+ * server leads, else by their checksums. Since every server does so, a unit that only one copy has
+ * is found too. Its methods are safe for all threads.
  */
 public final class CopyComparer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CopyComparer.class);
@@ -55,7 +54,7 @@ public final class CopyComparer implements AutoCloseable {
   private final Worker worker = new Worker("copy-comparer");
   private final AtomicLong asked = new AtomicLong();
   private final AtomicLong foundBytes = new AtomicLong();
-private final AtomicBoolean nextKeepsPrimary = new AtomicBoolean();
+  private final AtomicBoolean nextKeepsPrimary = new AtomicBoolean();
 
   /** The value of {@link #asked} when the last complete pass began. */
   private volatile long served;
@@ -82,9 +81,11 @@ private final AtomicBoolean nextKeepsPrimary = new AtomicBoolean();
   }
 
   /** Lets the primary's data win in the next pass, where no majority decides. */
-public void keepPrimaryOnce() { nextKeepsPrimary.set(true); }
+  public void keepPrimaryOnce() {
+    nextKeepsPrimary.set(true);
+  }
 
-public boolean isRunning() {
+  public boolean isRunning() {
     return served != asked.get();
   }
 
@@ -115,7 +116,8 @@ public boolean isRunning() {
   }
 
   private final class Pass {
-    private final ViewNames names = new ViewNames(catalog); private final boolean keepsPrimary = nextKeepsPrimary.getAndSet(false);
+    private final ViewNames names = new ViewNames(catalog);
+    private final boolean keepsPrimary = nextKeepsPrimary.getAndSet(false);
     private ComparisonReport found = ComparisonReport.NONE;
     private int opened;
 

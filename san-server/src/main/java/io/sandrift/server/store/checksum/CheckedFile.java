@@ -1,6 +1,5 @@
 package io.sandrift.server.store.checksum;
 
-
 import static io.sandrift.server.store.checksum.BlockChecksum.BLOCK_BYTES;
 
 import io.netty.buffer.ByteBuf;
@@ -423,6 +422,16 @@ public final class CheckedFile implements ExtentFile {
     }
   }
 
+  /** Gives a block the doubted sum that it has at its source. */
+  public void doubt(long position, long sum) throws IOException {
+    synchronized (lockOf(position)) {
+      doubts.set(blockAt(position), true);
+      sums.put(blockAt(position), sum);
+    }
+    marks.noteDamaged(upkeep::flawedRegions);
+    marks.askForUpkeep();
+  }
+
   // ---- Doubted blocks. Each call leaves a block alone that isn't doubted, or matches its sum.
 
   /** Takes a block to have been written before the power cut. */
@@ -477,7 +486,10 @@ public final class CheckedFile implements ExtentFile {
     marks.mark(StaleChecksumMap.regionOf(position));
   }
 
-  /** The part of a damaged block that the write doesn't cover stays lost. */
+  /**
+   * The part of a damaged block that the write doesn't cover stays lost, and a doubted block stays
+   * doubted unless it is written whole.
+   */
   @Override
   public void write(ByteBuffer source, long position) throws IOException {
     int limit = source.limit();
@@ -536,6 +548,9 @@ public final class CheckedFile implements ExtentFile {
     try {
       ByteBuffer block = scratch.nioBuffer(0, BLOCK_BYTES);
       long damaged = inspect(position - from, block);
+      if (BlockChecksum.isDoubted(damaged)) {
+        return damaged;
+      }
       int lost =
           damaged == BlockChecksum.NONE
               ? 0

@@ -1,5 +1,6 @@
 package io.sandrift.server.store.checksum;
 
+import io.sandrift.server.store.file.Zeros;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -30,7 +31,8 @@ public record ReadableSectors(
 
   /**
    * @param sum the block's {@link BlockChecksum}
-   * @param isShared whether a snapshot may show the block, which must then keep its version
+   * @param isShared whether a volume shows the block of a snapshot. Another copy of the volume may
+   *     have a later write there.
    */
   public record Flaw(long sum, boolean isShared) {}
 
@@ -97,26 +99,27 @@ public record ReadableSectors(
 
   private boolean isBeaten(int first, Flaw flaw, ReadableSectors old, Recency recency) {
     ByteBuffer theirs = old.block(first);
-    boolean matches = BlockChecksum.matches(flaw.sum, BlockChecksum.crc(theirs, 0));
-    if (!doubted.get(first)) {
-      return (matches && recency.isAtLeast(Recency.ACKNOWLEDGED))
-          || isUndamagedForm(theirs, block(first), flaw.sum);
+    boolean isAlike = isUndamagedForm(theirs, block(first), flaw.sum);
+    Recency proved =
+        flaw.isShared && recency != Recency.SAME && !isAlike ? Recency.UNKNOWN : recency;
+    if (doubted.get(first)) {
+      // A small write looks like small damage, so here likeness proves nothing by itself.
+      return !old.doubted.get(first) && proved.isAtLeast(Recency.FLUSHED);
     }
-    // The other copy's view may show a later write, or a trim, where this one's shows a snapshot.
-    boolean isThatVersion = matches && !BlockChecksum.fitsAHole(flaw.sum);
-    return !old.doubted.get(first)
-        && (recency == Recency.SAME
-            || (recency.isAtLeast(Recency.FLUSHED) && (!flaw.isShared || isThatVersion)));
+    return isAlike
+        || (proved.isAtLeast(Recency.ACKNOWLEDGED)
+            && BlockChecksum.matches(flaw.sum, BlockChecksum.crc(theirs, 0)));
   }
 
   /**
    * Whether a block matches a damaged one's sum, and equals that block but for a few bytes in one
-   * place.
+   * place. Zeros show nothing, since they stand for a block that can't be read.
    */
   public static boolean isUndamagedForm(ByteBuffer block, ByteBuffer damaged, long sum) {
     int behind = Math.min(block.remaining(), block.mismatch(damaged) + SMALL_DAMAGE_BYTES);
     int rest = block.remaining() - behind;
-    return BlockChecksum.matches(sum, BlockChecksum.crc(block, 0))
+    return !damaged.equals(Zeros.buffer(damaged.remaining()))
+        && BlockChecksum.matches(sum, BlockChecksum.crc(block, 0))
         && block.slice(behind, rest).equals(damaged.slice(behind, rest));
   }
 

@@ -358,6 +358,11 @@ public final class SlotPool implements Closeable {
     }
   }
 
+  /** See {@link CheckedFile#doubt}. */
+  public void doubt(long slot, int offset, long sum) throws IOException {
+    fileOf(slot).doubt(position(slot) + offset, sum);
+  }
+
   /** See {@link CheckedFile#condemn}. */
   public void condemn(long slot, int offset) throws IOException {
     fileOf(slot).condemn(position(slot) + offset);

@@ -123,11 +123,16 @@ final class Copies {
     return outcome.join();
   }
 
-  Answer compare(SimulatedServer asker) { return compare(asker, false); }
+  Answer compare(SimulatedServer asker) {
+    return compare(asker, false);
+  }
 
-Answer compare(SimulatedServer asker, boolean keepsPrimary) {
+  Answer compare(SimulatedServer asker, boolean keepsPrimary) {
     CompletableFuture<Answer> answer = new CompletableFuture<>();
-    asker.replicas().replica(PARTITION).compare(SimulatedCopy.range(0, PIECES), keepsPrimary, answer::complete);
+    asker
+        .replicas()
+        .replica(PARTITION)
+        .compare(SimulatedCopy.range(0, PIECES), keepsPrimary, answer::complete);
     await(answer::isDone);
     return answer.join();
   }

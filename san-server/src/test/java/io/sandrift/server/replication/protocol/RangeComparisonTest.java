@@ -42,24 +42,30 @@ class RangeComparisonTest {
             new Answer.Compared(List.of(new Difference(copies.b.id, SimulatedCopy.range(3, 1)))));
   }
 
-  @Test void twoCopiesThatDifferBothStayEvenThroughAResync() {
-Copies copies = filled(2);
-copies.disk(copies.a).falsify(3, 9);
+  @Test
+  void twoCopiesThatDifferBothStayEvenThroughAResync() {
+    Copies copies = filled(2);
+    copies.disk(copies.a).falsify(3, 9);
 
-assertThat(copies.compare(copies.a)).isNotEqualTo(EQUAL);
-copies.killB(); copies.b.start(); copies.awaitAllInSync();
+    assertThat(copies.compare(copies.a)).isNotEqualTo(EQUAL);
+    copies.killB();
+    copies.b.start();
+    copies.awaitAllInSync();
 
-assertThat(copies.disk(copies.b).value(3)).isOne(); }
+    assertThat(copies.disk(copies.b).value(3)).isOne();
+  }
 
-@Test void thePrimaryAndASecondaryOutvoteTheOther() {
-Copies copies = filled(3);
-copies.disk(copies.b).falsify(3, 9);
+  @Test
+  void thePrimaryAndASecondaryOutvoteTheOther() {
+    Copies copies = filled(3);
+    copies.disk(copies.b).falsify(3, 9);
 
-copies.compare(copies.a);
+    copies.compare(copies.a);
 
-assertThat(copies.difference()).isEmpty(); }
+    assertThat(copies.difference()).isEmpty();
+  }
 
-@Test
+  @Test
   void twoSecondariesOutvoteThePrimary() {
     Copies copies = filled(3);
     copies.disk(copies.a).falsify(3, 9);
@@ -95,7 +101,7 @@ assertThat(copies.difference()).isEmpty(); }
     copies.disk(copies.b).falsify(3, 9);
     copies.disk(copies.b).isFull = true;
 
- copies.compare(copies.a, true);
+    copies.compare(copies.a, true);
     copies.await(() -> copies.entry().inSync().size() == 1);
     copies.disk(copies.b).isFull = false;
     copies.awaitAllInSync();

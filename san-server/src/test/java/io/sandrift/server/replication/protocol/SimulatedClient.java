@@ -210,6 +210,7 @@ final class SimulatedClient {
           if (replica != null && replica.rules() == SafetyRule.Book.ALL) {
             replica.compare(
                 range(0, check.pieces()),
+                false,
                 answer -> {
                   if (answer instanceof Answer.Compared found && !found.differences().isEmpty()) {
                     check.fail("a scrub of %d finds %s", partition.number(), found.differences());

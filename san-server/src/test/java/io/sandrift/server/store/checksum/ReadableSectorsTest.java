@@ -72,6 +72,19 @@ class ReadableSectorsTest {
   }
 
   @Test
+  void aLostBlockOfASnapshotTakesNoLaterWriteWithTheSameChecksum() {
+    ReadableSectors here =
+        new ReadableSectors(
+            ByteBuffer.allocate(BLOCK),
+            BitSet.valueOf(new byte[] {-1}),
+            new BitSet(),
+            Map.of(0, new ReadableSectors.Flaw(SUM, true)));
+
+    assertThat(here.withOutdated(good(NEW), any -> Recency.ACKNOWLEDGED).lost().isEmpty())
+        .isFalse();
+  }
+
+  @Test
   void aMembersDoubtedBlockRepairsOnlyWhatItMatches() {
     ReadableSectors here = damaged(ByteBuffer.allocate(BLOCK));
 
@@ -81,7 +94,10 @@ class ReadableSectorsTest {
 
   private static ByteBuffer version(int number) {
     ByteBuffer block =
-        ByteBuffer.allocate(BLOCK).order(ByteOrder.LITTLE_ENDIAN).putInt(4000, number);
+        ByteBuffer.allocate(BLOCK)
+            .order(ByteOrder.LITTLE_ENDIAN)
+            .putLong(8, -1)
+            .putInt(4000, number);
     CRC32C crc = new CRC32C();
     crc.update(block.array(), 0, BLOCK - Integer.BYTES);
     return block.putInt(BLOCK - Integer.BYTES, (int) crc.getValue());

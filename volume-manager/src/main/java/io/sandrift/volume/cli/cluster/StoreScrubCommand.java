@@ -44,7 +44,7 @@ import picocli.CommandLine.Parameters;
       "  sandrift store scrub",
       "  sandrift store scrub server-2 --rate 500MiB",
       "  sandrift store scrub --keep-primary",
-"  sandrift store scrub --status -o json"
+      "  sandrift store scrub --status -o json"
     })
 final class StoreScrubCommand implements Runnable {
 
@@ -65,10 +65,13 @@ final class StoreScrubCommand implements Runnable {
       description = "Most that a server reads in a second (default: its store.scrub-rate).")
   private @Nullable ByteSize rate;
 
-  @Option(names = "--keep-primary", description = "Where copies differ and no majority decides, overwrite the others with the primary's data.")
-private boolean keepsPrimary;
+  @Option(
+      names = "--keep-primary",
+      description =
+          "Where copies differ and no majority decides, overwrite the others with the primary's data.")
+  private boolean keepsPrimary;
 
-@Option(names = "--no-wait", description = "Only begin.")
+  @Option(names = "--no-wait", description = "Only begin.")
   private boolean isImpatient;
 
   @Option(names = "--status", description = "Begin nothing; show the progress and the damage.")
@@ -80,7 +83,9 @@ private boolean keepsPrimary;
   public void run() {
     if (onlyShows && (rate != null || keepsPrimary)) {
       throw new ParameterException(
-          admin.command().commandLine(), "--status begins no scrub; leave out either it or " + (keepsPrimary ? "--keep-primary" : "--rate"));
+          admin.command().commandLine(),
+          "--status begins no scrub; leave out either it or "
+              + (keepsPrimary ? "--keep-primary" : "--rate"));
     }
     AdminClient client = admin.connect();
     JsonNode first = onlyShows ? look(client) : begin(client);
@@ -122,7 +127,10 @@ private boolean keepsPrimary;
   }
 
   private JsonNode begin(AdminClient client) {
-    ObjectNode body = JsonNodeFactory.instance.objectNode().put("server", server); if (keepsPrimary) { body.put("keepPrimary", true); }
+    ObjectNode body = JsonNodeFactory.instance.objectNode().put("server", server);
+    if (keepsPrimary) {
+      body.put("keepPrimary", true);
+    }
     return client.post(PATH, rate == null ? body : body.put("bytesPerSecond", rate.bytes()));
   }
 
