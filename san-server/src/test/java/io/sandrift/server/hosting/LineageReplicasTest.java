@@ -280,7 +280,7 @@ class LineageReplicasTest {
             await()
                 .atMost(Duration.ofSeconds(30))
                 .until(
-                    () -> servers.get(B).replication.compare(volume.id(), 3, false).join(),
+                    () -> servers.get(B).replication.compare(volume.id(), 3, true).join(),
                     Answer.Compared.class::isInstance))
         .isEqualTo(new Answer.Compared(List.of(new Difference(B, new Range(UNIT, 1 << 16)))));
     assertCopies(A, B);

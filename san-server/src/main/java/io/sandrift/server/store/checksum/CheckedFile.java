@@ -727,6 +727,9 @@ public final class CheckedFile implements ExtentFile {
     ByteBuffer scratch = ByteBuffer.allocate(Math.min(length, BLOCK_BYTES));
     for (int done = 0; done < length; ) {
       int part = Math.min(length - done, BLOCK_BYTES - (int) ((position + done) % BLOCK_BYTES));
+      if (part == BLOCK_BYTES && doubts.isAnyIn(blockAt(position + done), 1)) {
+        believe(position + done); // it may be a hole
+      }
       if (!readsAsZeros(scratch.clear().limit(part), position + done)) {
         write(Zeros.buffer(part), position + done);
       }

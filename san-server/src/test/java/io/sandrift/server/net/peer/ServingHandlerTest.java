@@ -130,7 +130,7 @@ class ServingHandlerTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1, 1, 1", "1, 2, 2", "2, 2, 2", "1, 9, 5"})
+  @CsvSource({"1, 1, 1", "1, 2, 2", "2, 2, 2", "1, 9, 6"})
   void theHighestVersionThatBothSpeakIsUsed(int oldest, int newest, int used) {
     EmbeddedChannel channel = channel();
     HelloFrame hello = new Handshake(PEER, SECRET, new PeerVersions(oldest, newest)).hello("");
@@ -139,7 +139,7 @@ class ServingHandlerTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"0, 0, version 0", "6, 6, version 6", "7, 9, versions 7 to 9"})
+  @CsvSource({"0, 0, version 0", "7, 7, version 7", "7, 9, versions 7 to 9"})
   void aPeerThatSpeaksNoneOfOursIsRefusedInWords(int oldest, int newest, String words) {
     EmbeddedChannel channel = channel();
     Frames.deliver(
