@@ -43,6 +43,7 @@ subtest 'an active disk is kept while it is open, and grows' => sub {
     my $login = activate('a', $disk);
     is activate('a', $disk), $login, 'a repeat keeps the session';
     is $login->{settings}{'node.startup'}, 'manual', 'nothing logs in at boot';
+    unlike "@{ node('a')->{commands} }", qr/\Q$login->{password}\E/x, 'no command shows the secret';
     ok !node('a')->can_write({ %$login, password => 'x' x 16 }), 'the target wants the secret';
     is_deeply on('a')->qemu_blockdev_options($scfg, 'san', $disk),
         { driver => 'host_device', filename => node('a')->path("/dev/sandrift/san/$disk") },
@@ -246,25 +247,38 @@ subtest "a fenced multipath disk's waiting I/O fails" => sub {
     ok !node('a')->{is_queueing}, 'its map no longer queues';
 };
 
-subtest 'other storage is spared, even if a discovery has bound it to an iface of version 0.4' => sub {
-    my $disk = allocate(260);
-    activate('a', $disk);
-    my $node = node('a');
-    my ($iface) = $node->names('/etc/iscsi/ifaces', qr/\w.*/x);
-    my ($file, $nas) = ("/etc/iscsi/ifaces/$iface", 'iqn.2004-10.com.example:nas');
-    unlike $node->text($file), qr/transport_name/x, 'discoveries skip a new iface';
-    $node->save($file, "iface.transport_name = tcp\n" . $node->text($file));
-    $node->save("/etc/iscsi/nodes/$nas/portal/$iface", "iface.iscsi_ifacename = $iface");
-    $node->save('/sys/class/iscsi_session/session900/ifacename', $iface);
-    $node->save('/sys/class/iscsi_session/session900/targetname', $nas);
-    local $node->{logins}{900} = { number => 900, device => 'nas', map => q{} };
-    on('a')->activate_storage('san', $scfg);
-    unlike $node->text($file), qr/transport_name/x, 'and an old one, after the update';
-    deactivate('a', $disk);
-    is_deeply [map { $_->{number} } $node->logins], [900], 'only its session stays';
-    ok $node->text("/etc/iscsi/nodes/$nas/portal/$iface") && $node->text($file), 'with its record and iface';
-    $node->remove($file);
-};
+my %others = (
+    'other storage' => sub ($own) { 'iqn.2004-10.com.example:nas' },
+    'a snapshot' => sub ($own) { "$own:monday" },
+    "another cluster's volume of the same name" => sub ($own) { $own },
+);
+my $vmid = 260;
+for my $kind (sort keys %others) {
+    subtest "$kind is spared, even if a discovery has bound it to an iface of version 0.4" => sub {
+        my $disk = allocate($vmid++);
+        my $login = activate('a', $disk);
+        my $other = $others{$kind}->($login->{target});
+        my $node = node('a');
+        my ($iface) = $node->names('/etc/iscsi/ifaces', qr/\w.*/x);
+        my ($file, $session) = ("/etc/iscsi/ifaces/$iface", '/sys/class/iscsi_session/session900');
+        unlike $node->text($file), qr/transport_name/x, 'discoveries skip a new iface';
+        $node->save($file, "iface.transport_name = tcp\n" . $node->text($file) =~ s/^[#].*\n//gxmr);
+        $node->save("/etc/iscsi/nodes/$other/portal/$iface", "iface.iscsi_ifacename = $iface");
+        $node->save("$session/ifacename", $iface);
+        $node->save("$session/targetname", $other);
+        $node->save("$session/device/target900:0:0/900:0:0:0/block/nas/dev", '8:0');
+        $node->save('/sys/class/block/nas/device/wwid', 'naa.1234');
+        local $node->{logins}{900} = { number => 900, device => 'nas', map => q{} };
+        on('a')->activate_storage('san', $scfg);
+        unlike $node->text($file), qr/transport_name/x, 'and an old one, after the update';
+        deactivate('a', $disk) for 1, 2;
+        is_deeply [map { $_->{number} } $node->logins], [900], 'only its session stays';
+        ok $node->text("/etc/iscsi/nodes/$other/portal/$iface") && $node->text($file), 'with its record and iface';
+        is attached_to($disk), q{}, 'the attachment is gone';
+        $node->remove($_) for $file, "$session/ifacename";
+        $node->{records} = {};
+    };
+}
 
 refused sub { on('a')->on_add_hook('san', { %$scfg, 'sandrift-adopt' => 0 }, 'sandrift-token' => $ENV{SANDRIFT_TOKEN}) },
     qr/already\ has\ disks/x, "a second Proxmox cluster doesn't take over these disks";

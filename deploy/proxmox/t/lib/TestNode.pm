@@ -64,6 +64,7 @@ sub keep_session ($self, $login) {
 
 sub run ($self, $program, @words) {
     my $line = "$program @words";
+    push $self->{commands}->@*, $line;
     return $self->_iscsiadm(@words) if $program eq 'iscsiadm';
     return $self->_multipathd(@words) if $program eq 'multipathd';
     return (0, q{}) if $program eq 'udevadm';
@@ -107,6 +108,9 @@ sub _iscsiadm ($self, @words) {
     }
     my $entry = $table->{$key} or return (21, 'no record');
     $entry->@{ keys %values } = values %values;
+    my $password = 'node.session.auth.password';
+    $self->save($file, "iface.iscsi_ifacename = $iface\n$password = $values{$password}") if $values{$password};
+    ($entry->{$password}) = $self->text($file) =~ /password\ =\ (.+)/x;
     return $operation eq 'login' ? $self->_log_in($entry, @option{qw(-I -T -p)}) : (0, q{});
 }
 

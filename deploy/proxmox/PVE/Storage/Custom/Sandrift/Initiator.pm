@@ -6,7 +6,7 @@ package PVE::Storage::Custom::Sandrift::Initiator;
 
 use v5.36;
 
-use List::Util qw(all any first pairmap);
+use List::Util qw(all any first none pairmap uniq);
 
 use PVE::Storage::Custom::Sandrift::Records;
 
@@ -33,13 +33,12 @@ sub new ($class, $host) {
     return bless { host => $host, records => PVE::Storage::Custom::Sandrift::Records->new($host) }, $class;
 }
 
-# Returns the sessions of all ifaces whose names begin so. It leaves out those of other storage, which
+# Returns the sessions of all ifaces whose names begin so. It leaves out those of other disks, which
 # a discovery may have bound to an iface that an earlier version has made.
 sub sessions ($self, $prefix) {
-    my $host = $self->{host};
-    return grep { $_->{target} =~ $OWN_TARGET } map { $self->_session($_) }
-        grep { index($host->text("$SESSIONS/$_/ifacename"), $prefix) == 0 }
-        $host->names($SESSIONS, qr/session\d+/x);
+    my @all = $self->_all_sessions($prefix);
+    my %owner = map { $_ => scalar $self->_owner_of($_) } uniq map { $_->{iface} } @all;
+    return grep { _shows($_, $owner{ $_->{iface} }) } @all;
 }
 
 # Logs in, unless that is done, and returns a path that can only ever lead to this disk.
@@ -48,18 +47,24 @@ sub log_in ($self, $iface, $login) {
     my $host = $self->{host};
     die "the disk is multipath, and multipathd doesn't run on this node; install multipath-tools\n"
         if $login->{multipath} && ($host->run(qw(multipathd show daemon)))[0];
-    $self->_require_no_former_map($login) if !$self->sessions($iface);
-    $self->_add_sessions($iface, $login);
+    my @earlier = $self->_all_sessions($iface);
+    my @present = grep { _shows($_, $login) } @earlier;
+    $self->_require_no_former_map($login) if !@present;
+    $self->_add_sessions($iface, $login, @present);
+    my %is_earlier = map { $_->{number} => 1 } @earlier;
+    my $sessions = sub {
+        grep { !$is_earlier{ $_->{number} } || _shows($_, $login) } $self->_all_sessions($iface);
+    };
     my $are_scanned = sub {
-        my @up = grep { $_->{is_up} } $self->sessions($iface);
+        my @up = grep { $_->{is_up} } $sessions->();
         return @up && all { $_->{wwid} } @up;
     };
     $self->_await("the disk of $login->{target}", $are_scanned);
-    my @paths = grep { $_->{wwid} } $self->sessions($iface);
-    for my $path (@paths) {
-        die "$path->{target} shows the disk $path->{wwid}, which isn't the expected one;"
-            . " check that $path->{portal} belongs to this cluster\n"
-            if $path->{target} ne $login->{target} || $path->{wwid} ne ($login->{wwid} // $path->{wwid});
+    my @paths = grep { $_->{wwid} } $sessions->();
+    if (my @wrong = grep { !_shows($_, $login) } @paths) {
+        $self->_end_session($_) for @wrong;
+        die "$wrong[0]{target} shows the disk $wrong[0]{wwid}, which isn't the expected one;"
+            . " check that $wrong[0]{portal} belongs to this cluster\n";
     }
     $host->run(qw(udevadm settle --timeout=10));
     if ($login->{multipath}) {
@@ -155,46 +160,87 @@ sub _map_named ($self, $wwid) {
     return $map ? $self->_name_of($map) : q{};
 }
 
-sub _end_sessions ($self, $iface) {
+# Oldest first.
+sub _all_sessions ($self, $prefix) {
     my $host = $self->{host};
-    for my $path ($self->sessions($iface)) {
-        my ($code, $output) = $host->run(qw(iscsiadm -m session -r), $path->{number}, '--logout');
-        die "can't log out of $path->{target}: $output\n" if $code && $code != $NO_SUCH_RECORD;
-    }
+    my @all = sort { $a->{number} <=> $b->{number} } map { $self->_session($_) }
+        grep { index($host->text("$SESSIONS/$_/ifacename"), $prefix) == 0 }
+        $host->names($SESSIONS, qr/session\d+/x);
+    return @all;
+}
+
+# An iface of version 0.4 names no owner. Its oldest session tells it, since only that login made the
+# iface known to discoveries.
+sub _owner_of ($self, $iface) {
+    return $self->{records}->owner_of($iface)
+        // first { $_->{target} =~ $OWN_TARGET } $self->_all_sessions($iface);
+}
+
+# Volumes of two clusters may have the same target. A session has no WWID until it is scanned.
+sub _shows ($session, $owner) {
+    return
+           $owner
+        && $session->{target} eq $owner->{target}
+        && (!$session->{wwid} || !$owner->{wwid} || $session->{wwid} eq $owner->{wwid});
+}
+
+sub _end_session ($self, $path) {
+    my ($code, $output) = $self->{host}->run(qw(iscsiadm -m session -r), $path->{number}, '--logout');
+    die "can't log out of $path->{target}: $output\n" if $code && $code != $NO_SUCH_RECORD;
+    return;
+}
+
+sub _end_sessions ($self, $iface) {
+    my @paths = $self->sessions($iface);
+
+    # Once these have ended, another session would be the oldest.
+    $self->{records}->write_iface($iface, $paths[0]) if @paths && !$self->{records}->owner_of($iface);
+    $self->_end_session($_) for @paths;
+    return $self->_remove_records($iface, scalar $self->{records}->owner_of($iface));
+}
+
+# Spares a target that is still logged in, which is another cluster's then.
+sub _remove_records ($self, $iface, $owner) {
     my $records = $self->{records};
+    my @others = map { $_->{target} } $self->_all_sessions($iface);
     $records->hide_ifaces;
-    $host->run(qw(iscsiadm -m node -T), $_, '-I', $iface, qw(-o delete))
-        for grep { $_ =~ $OWN_TARGET } $records->targets_of($iface);
+    for my $target (grep { $owner && $_ eq $owner->{target} } $records->targets_of($iface)) {
+        $self->{host}->run(qw(iscsiadm -m node -T), $target, '-I', $iface, qw(-o delete))
+            if none { $_ eq $target } @others;
+    }
 
     # Without the iface, iscsiadm can't manage the other storage that is bound to it.
-    my @others = $records->targets_of($iface);
+    push @others, $records->targets_of($iface);
     $records->delete_iface($iface) if !@others;
     return;
 }
 
-sub _add_sessions ($self, $iface, $login) {
-    my %present = map { $_->{portal} => 1 } $self->sessions($iface);
+sub _add_sessions ($self, $iface, $login, @sessions) {
+    my %present = map { $_->{portal} => 1 } @sessions;
     if (!%present) {
 
         # An earlier attachment's records would keep the iface's former name.
-        $self->log_out($iface);
+        $self->_remove_records($iface, $self->{records}->owner_of($iface) // $login);
 
         # On a new node, this creates the directory of the ifaces.
         $self->{host}->run(qw(iscsiadm -m iface));
     }
-    $self->{records}->write_iface($iface, $login->{initiator});
+    $self->{records}->write_iface($iface, $login);
     my $node = sub ($portal) {
         return (qw(iscsiadm -m node -T), $login->{target}, '-p', $portal, '-I', $iface);
     };
 
     # A discovery through an earlier version's iface may have replaced these records.
     $self->{host}->run($node->($_), qw(-o update), _settings($login)) for keys %present;
+    my @secret = ($login->{target}, _placeholder($login), $login->{secret});
+    $self->{records}->fill_in(@secret);
     my @failures;
     for my $portal (grep { !$present{$_} } $login->{portals}->@*) {
         last if keys %present >= ($login->{multipath} ? $MOST_PATHS : 1);
         my @node = $node->($portal);
         $self->_must('create a node record', @node, qw(-o new));
         $self->_must('set a node record', @node, qw(-o update), _settings($login));
+        $self->{records}->fill_in(@secret);
         my ($code, $output) = $self->{host}->run(@node, '--login');
         push @failures, "$portal: $output" if $code;
         $present{$portal} = 1 if !$code;
@@ -203,6 +249,10 @@ sub _add_sessions ($self, $iface, $login) {
         if !%present;
     warn "no login at $_\n" for @failures;
     return;
+}
+
+sub _placeholder ($login) {
+    return "secret-of-$login->{user}";
 }
 
 sub _settings ($login) {
@@ -215,7 +265,7 @@ sub _settings ($login) {
         'node.conn[0].timeo.noop_out_interval' => 5,
         'node.session.auth.authmethod' => 'CHAP',
         'node.session.auth.username' => $login->{user},
-        'node.session.auth.password' => $login->{secret},
+        'node.session.auth.password' => _placeholder($login),
 
         # A new record inherits these from the node's iscsid.conf, which may be set for other storage.
         'node.session.scan' => 'auto',
@@ -275,7 +325,6 @@ sub _await ($self, $what, $condition) {
         || die "$what didn't appear within $APPEAR_SECONDS s; see this node's journal\n";
 }
 
-# The error leaves out the arguments, which may hold a secret.
 sub _must ($self, $action, @command) {
     my ($code, $output) = $self->{host}->run(@command);
     die "can't $action: $command[0] isn't installed\n" if $code == $NO_SUCH_PROGRAM;

@@ -19,13 +19,24 @@ sub new ($class, $host) {
     return bless { host => $host }, $class;
 }
 
-sub write_iface ($self, $iface, $initiator) {
+# The owner is the disk that the iface is for: a target, and a wwid if that is known.
+sub write_iface ($self, $iface, $owner) {
     my @directories = $self->_directories('ifaces')
         or die "open-iscsi has no directory of ifaces in @DATABASES; is it installed?\n";
     my $text = join "\n",
         q{# Written by Sandrift. It names no transport, so that discoveries don't use it.},
-        "iface.iscsi_ifacename = $iface", "iface.initiatorname = $initiator";
+        "# For $owner->{target} " . ($owner->{wwid} // q{}),
+        "iface.iscsi_ifacename = $iface", "iface.initiatorname = $owner->{initiator}";
     $self->{host}->save("$_/$iface", $text) for @directories;
+    return;
+}
+
+# Returns nothing for an iface that a version up to 0.4 has made.
+sub owner_of ($self, $iface) {
+    for my $directory ($self->_directories('ifaces')) {
+        my @note = $self->{host}->text("$directory/$iface") =~ /^[#]\ For\ (\S+)\ (\S*)$/xm;
+        return { target => $note[0], wwid => $note[1] } if @note;
+    }
     return;
 }
 
@@ -58,6 +69,20 @@ sub targets_of ($self, $iface) {
         }
     }
     return uniq @targets;
+}
+
+# Puts a secret into a target's records, since all users can read iscsiadm's arguments.
+sub fill_in ($self, $target, $placeholder, $secret) {
+    my $host = $self->{host};
+    for my $file (map { $self->_files("$_/$target") } $self->_directories('nodes')) {
+        my $text = $host->text($file);
+        next if $text !~ s/\Q$placeholder\E/$secret/gx;
+
+        # In place, since iscsiadm would take a temporary file for a record.
+        open my $handle, '>', $host->path($file) or die "can't open $file: $!\n";
+        print {$handle} "$text\n" and close $handle or die "can't write $file: $!\n";
+    }
+    return;
 }
 
 sub _files ($self, $path) {

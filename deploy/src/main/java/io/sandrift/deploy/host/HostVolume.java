@@ -66,11 +66,17 @@ final class HostVolume {
 
   /** Brings what an earlier version has set up to this version's state. */
   void renew(Attachment attachment) throws IOException {
+    claim(attachment);
     disks.mend();
     boot.renew();
     if (isConnected()) {
       logIn(attachment);
     }
+  }
+
+  /** Keeps another volume from being taken for this one, if version 0.4 has attached it. */
+  void claim(Attachment attachment) {
+    Optional.ofNullable(attachment.login()).ifPresent(login -> disks.claim(key, login));
   }
 
   boolean isOfAnotherMachine(Attachment attachment) {

@@ -43,6 +43,9 @@ public interface Disks {
   /** Keeps what earlier versions have left on the machine from disturbing other storage. */
   default void mend() {}
 
+  /** Says which disk an earlier version has connected under this key, since it noted none. */
+  default void claim(String key, Login login) {}
+
   Optional<Disk> find(String key);
 
   List<Disk> all();

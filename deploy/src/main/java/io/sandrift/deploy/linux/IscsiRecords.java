@@ -8,6 +8,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
@@ -25,6 +27,20 @@ final class IscsiRecords {
   private static final Pattern OWN_IFACE = Pattern.compile("sandrift-(host-)?[0-9a-f]{20}");
   private static final Pattern TRANSPORT = Pattern.compile("(?m)^iface\\.transport_name\\b.*\\n?");
 
+  private static final Pattern OWNER = Pattern.compile("(?m)^# For (\\S+) (\\S*)$");
+
+  /**
+   * The disk that an iface was made for. Volumes of two clusters may have the same target.
+   *
+   * @param wwid empty if it isn't known
+   */
+  record Owner(String target, String wwid) {
+
+    static Owner of(Login login) {
+      return new Owner(login.target(), login.wwid());
+    }
+  }
+
   private interface Step {
     void run(Path directory) throws IOException;
   }
@@ -35,7 +51,7 @@ final class IscsiRecords {
     this.host = host;
   }
 
-  void writeIface(String iface, String initiator) {
+  void writeIface(String iface, String initiator, Owner owner) {
     if (directories("ifaces").isEmpty()) {
       throw HostFailure.permanent(
           "open-iscsi has neither /etc/iscsi/ifaces nor /var/lib/iscsi/ifaces; mount its database at one of these");
@@ -43,15 +59,25 @@ final class IscsiRecords {
     String text =
         """
         # Written by Sandrift. It names no transport, so that discoveries don't use it.
+        # For %s %s
         iface.iscsi_ifacename = %s
         iface.initiatorname = %s
         """
-            .formatted(iface, initiator);
+            .formatted(owner.target(), owner.wwid(), iface, initiator);
     inEach(
         "ifaces",
         directory ->
             DurableFiles.replacePrivate(
                 directory.resolve(iface), text.getBytes(StandardCharsets.ISO_8859_1), null));
+  }
+
+  /** Empty for an iface that a version up to 0.4 has made. */
+  Optional<Owner> ownerOf(String iface) {
+    List<MatchResult> notes = new ArrayList<>();
+    inEach(
+        "ifaces",
+        directory -> OWNER.matcher(text(directory.resolve(iface))).results().forEach(notes::add));
+    return notes.stream().findFirst().map(note -> new Owner(note.group(1), note.group(2)));
   }
 
   boolean hasIface(String iface) {

@@ -1,6 +1,6 @@
 package io.sandrift.deploy.linux;
 
-import io.sandrift.volume.catalog.VolumeName;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -31,18 +31,18 @@ final class IscsiSessions {
     this.host = host;
   }
 
-  /** A discovery may have bound other storage to an iface that an earlier version has made. */
-  static boolean isSandrifts(String target) {
-    return target.startsWith(VolumeName.TARGET_PREFIX);
-  }
-
-  /** Never returns a session of other storage. */
+  /** Oldest first. A discovery may have bound any storage to an iface of an earlier version. */
   List<Session> matching(Predicate<String> iface) {
     return host.list(SESSIONS).stream()
         .filter(name -> iface.test(attribute(name, "ifacename")))
-        .filter(name -> isSandrifts(attribute(name, "targetname")))
         .map(this::session)
+        .sorted(Comparator.comparing(session -> Long.parseLong(session.number())))
         .toList();
+  }
+
+  /** Whether another device lies on it, or on its multipath map. */
+  boolean isHeld(String device) {
+    return !host.list("/sys/class/block/" + mapOf(device).orElse(device) + "/holders").isEmpty();
   }
 
   String wwid(String device) {

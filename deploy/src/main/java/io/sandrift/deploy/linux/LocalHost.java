@@ -25,6 +25,9 @@ public final class LocalHost implements Host {
 
   private final boolean isInContainer;
 
+  /** Every look at a disk asks for iscsid's root, and a node has thousands of processes. */
+  private volatile String lastAsked = "1";
+
   /** As the CSI driver sees it, from its container. */
   public LocalHost() {
     this(true);
@@ -110,12 +113,21 @@ public final class LocalHost implements Host {
 
   @Override
   public Path rootOf(String daemon) {
-    return Path.of(isInContainer ? "/proc/" + oldest(daemon).orElse("1") + "/root" : "/");
+    if (!isInContainer) {
+      return Path.of("/");
+    }
+    String pid = oldest(daemon, List.of(lastAsked)).or(() -> oldest(daemon)).orElse("1");
+    lastAsked = pid;
+    return Path.of("/proc", pid, "root");
   }
 
   /** The id of the oldest process of a name. The clients of multipathd have their daemon's name. */
   private Optional<String> oldest(String name) {
-    return list("/proc").stream()
+    return oldest(name, list("/proc"));
+  }
+
+  private Optional<String> oldest(String name, List<String> pids) {
+    return pids.stream()
         .filter(pid -> Character.isDigit(pid.charAt(0)))
         .flatMap(pid -> read("/proc/" + pid + "/stat").stream())
         .map(line -> List.of(line.split(" ")))

@@ -1,11 +1,12 @@
 package io.sandrift.deploy.linux;
 
+import io.sandrift.deploy.linux.IscsiRecords.Owner;
+import io.sandrift.volume.catalog.VolumeName;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,13 +54,22 @@ public final class OpenIscsi implements Disks {
   }
 
   @Override
+  public void claim(String key, Login login) {
+    if (records.hasIface(key) && records.ownerOf(key).isEmpty()) {
+      records.writeIface(key, login.initiator(), Owner.of(login));
+    }
+  }
+
+  @Override
   public Disk connect(String key, Login login, String secret) {
     boolean usesMap = login.multipath() && hasMultipath();
     if (login.multipath() && !usesMap) {
       throw HostFailure.permanent(
           "the volume is multipath, and multipathd doesn't run on this node; start it, or use a class without multipath");
     }
-    boolean isNew = of(key).isEmpty();
+    List<String> earlier =
+        sessions.matching(key::equals).stream().map(IscsiSessions.Session::number).toList();
+    boolean isNew = of(key, Owner.of(login)).isEmpty();
     if (isNew) {
       removeFormerMap(login);
     }
@@ -69,7 +79,7 @@ public final class OpenIscsi implements Disks {
         () ->
             of(key).stream()
                 .noneMatch(session -> session.isUp() && sessions.wwid(session.device()).isEmpty()));
-    requireExpectedDisk(key, login, isNew);
+    requireExpectedDisk(key, login, earlier, isNew);
     if (usesMap) {
       Waiting.until("multipathd to make a map of " + login.wwid(), () -> addToMap(of(key)));
     }
@@ -98,10 +108,9 @@ public final class OpenIscsi implements Disks {
   @Override
   public List<Disk> all() {
     return sessions.matching(iface -> iface.matches("sandrift-[0-9a-f]{20}")).stream()
-        .collect(Collectors.groupingBy(IscsiSessions.Session::iface))
-        .values()
-        .stream()
-        .map(this::disk)
+        .map(IscsiSessions.Session::iface)
+        .distinct()
+        .flatMap(key -> find(key).stream())
         .toList();
   }
 
@@ -125,6 +134,7 @@ public final class OpenIscsi implements Disks {
   @Override
   public void cutOff(Disk disk) {
     List<IscsiSessions.Session> paths = of(disk.key());
+    keepOwner(disk.key(), paths);
     Waiting.until(
         "multipathd to release the paths of " + disk.target(), () -> removeFromMap(paths));
     Waiting.until(
@@ -136,6 +146,17 @@ public final class OpenIscsi implements Disks {
   @Override
   public void disconnect(String key) {
     List<IscsiSessions.Session> paths = of(key);
+    Optional<Owner> owner = ownerOf(key);
+    for (IscsiSessions.Session path : paths) {
+      if (records.ownerOf(key).isEmpty()
+          && !isNamedFor(key, path.target())
+          && sessions.isHeld(path.device())) {
+        throw HostFailure.permanent(
+            "%s may be another volume, and its disk is held; end what 'lsblk /dev/%s' shows"
+                .formatted(path.target(), path.device()));
+      }
+    }
+    keepOwner(key, paths);
     find(key)
         .filter(disk -> !disk.device().isEmpty())
         .ifPresent(disk -> host.run("blockdev", "--flushbufs", disk.path()));
@@ -146,36 +167,56 @@ public final class OpenIscsi implements Disks {
               multipathd("del", "map", map).require("remove the multipath map " + map);
             });
     paths.forEach(this::logOut);
+    removeRecords(key, owner, paths.stream().map(IscsiSessions.Session::portal).toList());
+  }
+
+  /**
+   * @param portals its own, in case another cluster's volume of the same name is logged in
+   */
+  private void removeRecords(String key, Optional<Owner> owner, List<String> portals) {
     mend();
-    if (records.hasIface(key)) {
-      for (String target : records.targetsOf(key)) {
-        if (IscsiSessions.isSandrifts(target)) {
-          tolerant(
-              iscsiadm("-m", "node", "-T", target, "-I", key, "-o", "delete"),
-              "remove the node records of " + target);
+    if (!records.hasIface(key)) {
+      return;
+    }
+    List<IscsiSessions.Session> others = sessions.matching(key::equals);
+    for (String target : records.targetsOf(key)) {
+      if (owner.map(own -> own.target().equals(target)).orElse(isNamedFor(key, target))) {
+        List<String> used =
+            others.stream()
+                .filter(other -> other.target().equals(target))
+                .map(IscsiSessions.Session::portal)
+                .toList();
+        List<String> delete = List.of("-m", "node", "-T", target, "-I", key, "-o", "delete");
+        String action = "remove the node records of " + target;
+        if (used.isEmpty()) {
+          tolerant(iscsiadm(delete, List.of()), action);
+        } else {
+          portals.stream()
+              .filter(portal -> !used.contains(portal))
+              .forEach(portal -> tolerant(iscsiadm(delete, List.of("-p", portal)), action));
         }
       }
-      // Without the iface, iscsiadm can't manage the other storage that is bound to it.
-      if (records.targetsOf(key).isEmpty()) {
-        records.deleteIface(key);
-      }
+    }
+    // Without the iface, iscsiadm can't manage the other storage that is bound to it.
+    if (others.isEmpty() && records.targetsOf(key).isEmpty()) {
+      records.deleteIface(key);
     }
   }
 
-  /** Ends the paths that show another disk. A repeated call may find the others mounted. */
-  private void requireExpectedDisk(String key, Login login, boolean isNew) {
+  /** Ends the new paths that show another disk. Earlier sessions may be mounted, and anybody's. */
+  private void requireExpectedDisk(String key, Login login, List<String> earlier, boolean isNew) {
     List<IscsiSessions.Session> wrong =
-        of(key).stream()
+        of(key, new Owner(login.target(), "")).stream()
+            .filter(path -> !earlier.contains(path.number()))
             .filter(path -> path.isUp() && !sessions.wwid(path.device()).equals(login.wwid()))
             .toList();
     if (wrong.isEmpty()) {
       return;
     }
     String shown = sessions.wwid(wrong.get(0).device());
+    wrong.forEach(this::logOut);
     if (isNew) {
       disconnect(key);
-    } else {
-      wrong.forEach(this::logOut);
     }
     throw HostFailure.permanent(
         "target %s shows the disk %s, and not %s; check that its portal belongs to this cluster"
@@ -233,16 +274,17 @@ public final class OpenIscsi implements Disks {
   }
 
   private void logIn(String key, Login login, String secret, int paths) {
-    List<String> present = of(key).stream().map(IscsiSessions.Session::portal).toList();
+    Owner owner = Owner.of(login);
+    List<String> present = of(key, owner).stream().map(IscsiSessions.Session::portal).toList();
     if (present.isEmpty()) {
       // An earlier attachment's records would keep the iface's former name.
-      disconnect(key);
+      removeRecords(key, records.ownerOf(key).or(() -> Optional.of(owner)), login.portals());
       // On a new machine, this creates the directory of the ifaces.
       iscsiadm("-m", "iface");
     } else {
       mend();
     }
-    records.writeIface(key, login.initiator());
+    records.writeIface(key, login.initiator(), owner);
     // A discovery through an earlier version's iface may have replaced these records.
     present.forEach(
         portal ->
@@ -254,6 +296,7 @@ public final class OpenIscsi implements Disks {
     for (String portal : login.portals()) {
       if (count < paths && !present.contains(portal)) {
         try {
+          requireNoOtherDisk(key, login, portal);
           logIn(node(key, login, portal), login, secret);
           count++;
         } catch (HostFailure refusal) {
@@ -264,6 +307,17 @@ public final class OpenIscsi implements Disks {
     }
     if (count == 0) {
       throw failure.orElseGet(() -> HostFailure.permanent("the publish context names no portal"));
+    }
+  }
+
+  /** Our node record would replace that session's. */
+  private void requireNoOtherDisk(String key, Login login, String portal) {
+    for (IscsiSessions.Session other : of(key, new Owner(login.target(), ""))) {
+      if (other.portal().equals(portal)) {
+        throw HostFailure.permanent(
+            "a session to %s at %s shows the disk %s; if nothing uses it, run 'iscsiadm -m session -r %s --logout'"
+                .formatted(login.target(), portal, sessions.wwid(other.device()), other.number()));
+      }
     }
   }
 
@@ -336,7 +390,45 @@ public final class OpenIscsi implements Disks {
   }
 
   private List<IscsiSessions.Session> of(String key) {
-    return sessions.matching(key::equals);
+    return ownerOf(key).map(owner -> of(key, owner)).orElse(List.of());
+  }
+
+  /** A session has no WWID until the kernel has scanned it. */
+  private List<IscsiSessions.Session> of(String key, Owner owner) {
+    return sessions.matching(key::equals).stream()
+        .filter(path -> path.target().equals(owner.target()))
+        .filter(
+            path ->
+                owner.wwid().isEmpty()
+                    || List.of("", owner.wwid()).contains(sessions.wwid(path.device())))
+        .toList();
+  }
+
+  /**
+   * An iface of version 0.4 names no owner. Its oldest session tells it, since that login made the
+   * iface, and that version refused to log in beside another disk.
+   */
+  private Optional<Owner> ownerOf(String key) {
+    return records
+        .ownerOf(key)
+        .or(
+            () ->
+                sessions.matching(key::equals).stream()
+                    .filter(path -> path.target().startsWith(VolumeName.TARGET_PREFIX))
+                    .findFirst()
+                    .map(path -> new Owner(path.target(), sessions.wwid(path.device()))));
+  }
+
+  /** A target has its volume's name, unless a volume was renamed. */
+  private static boolean isNamedFor(String key, String target) {
+    return key.endsWith(ShortHash.of(target.replace(VolumeName.TARGET_PREFIX, "")));
+  }
+
+  /** Once these paths have ended, another session would be the oldest. */
+  private void keepOwner(String key, List<IscsiSessions.Session> paths) {
+    if (!paths.isEmpty() && records.ownerOf(key).isEmpty()) {
+      ownerOf(key).ifPresent(owner -> records.writeIface(key, paths.get(0).initiator(), owner));
+    }
   }
 
   private static void tolerant(Host.Result result, String action) {

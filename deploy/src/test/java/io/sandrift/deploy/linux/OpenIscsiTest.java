@@ -24,6 +24,7 @@ class OpenIscsiTest {
   private static final String KEY = Disks.keyOf("k8s-db");
 
   private static final String TARGET = "iqn.2026-11.io.sandrift:k8s-db";
+  private static final String OTHER = "iqn.2026-11.io.sandrift:other";
   private static final String NAS = "iqn.2004-10.com.example:nas";
 
   private static final Login LOGIN =
@@ -51,16 +52,63 @@ class OpenIscsiTest {
     assertThat(iface).doesNotExist();
   }
 
-  @Test
-  void aDisconnectSparesOtherStorageThatADiscoveryHasBoundToTheIface() throws IOException {
-    host.addSession("3", NAS);
-    host.addRecord(NAS);
+  @ParameterizedTest
+  @ValueSource(strings = {NAS, OTHER, TARGET + ":monday", TARGET})
+  void disconnectsSpareWhatADiscoveryHasBoundToTheIface(String other) throws IOException {
+    host.addOtherDisk("3", other);
 
+    disks.disconnect(KEY);
     disks.disconnect(KEY);
 
     assertThat(host.list("/sys/class/iscsi_session")).containsExactly("session3");
-    assertThat(host.record(NAS)).exists();
+    assertThat(host.record(other)).exists();
     assertThat(iface).content().doesNotContain("transport_name");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {OTHER, TARGET + ":monday", TARGET})
+  void aRepeatedConnectNeitherEndsNorUsesAnotherVolume(String other) throws IOException {
+    host.addOtherDisk("0", other);
+    host.files.put("/sys/class/iscsi_session/session1/recovery_tmo", "15");
+    host.files.put("/sys/class/iscsi_session/session2/recovery_tmo", "15");
+
+    Disks.Disk disk = disks.connect(KEY, LOGIN, "");
+
+    assertThat(disk.portals()).hasSize(2);
+    assertThat(host.list("/sys/class/iscsi_session")).hasSize(3);
+  }
+
+  @Test
+  void aRenamedVolumeIsKnownByItsOldestSession() throws IOException {
+    host.addSession("1", TARGET + "-before");
+    host.addSession("2", TARGET + "-before");
+    host.addOtherDisk("10", OTHER);
+
+    disks.cutOff(disks.all().get(0));
+
+    assertThat(host.list("/sys/class/iscsi_session")).containsExactly("session10");
+    assertThat(disks.all()).isEmpty();
+  }
+
+  @Test
+  void aClaimedIfaceWithoutItsVolumeHasNoDisk() throws IOException {
+    host.files.clear();
+    host.addOtherDisk("3", OTHER);
+
+    disks.claim(KEY, LOGIN);
+
+    assertThat(disks.find(KEY)).isEmpty();
+  }
+
+  @Test
+  void aHeldDiskThatMayBeAnotherVolumeStays() throws IOException {
+    host.files.clear();
+    host.addOtherDisk("3", OTHER);
+    host.files.put("/sys/class/block/sd3/holders/dm-7", "");
+
+    assertThatThrownBy(() -> disks.disconnect(KEY)).hasMessageContaining("is held");
+
+    assertThat(host.list("/sys/class/iscsi_session")).containsExactly("session3");
   }
 
   @Test
@@ -123,12 +171,13 @@ class OpenIscsiTest {
   }
 
   @Test
-  void aPathThatLeadsToAnotherDiskIsEndedAlone() {
-    host.files.put("/sys/class/block/sd2/device/wwid", "naa.1234");
+  void aNewPathThatLeadsToAnotherDiskIsEndedAlone() {
+    Login login =
+        new Login("node", TARGET, LOGIN.wwid(), List.of("192.0.2.9:3260"), true, false, "");
 
-    assertThatThrownBy(() -> disks.connect(KEY, LOGIN, "")).hasMessageContaining("naa.1234");
+    assertThatThrownBy(() -> disks.connect(KEY, login, "")).hasMessageContaining("naa.1234");
 
-    assertThat(disks.find(KEY).orElseThrow().portals()).hasSize(1);
+    assertThat(host.list("/sys/class/iscsi_session")).containsExactly("session1", "session2");
   }
 
   private void assertIsCutOff() {
@@ -164,6 +213,12 @@ class OpenIscsiTest {
       files.put(session + "/device/target0:0:0/0:0:0:0/block/sd" + number, "");
     }
 
+    void addOtherDisk(String number, String target) throws IOException {
+      addSession(number, target);
+      addRecord(target);
+      files.put("/sys/class/block/sd" + number + "/device/wwid", "naa.1234");
+    }
+
     Path record(String target) {
       return root.resolve("etc/iscsi/nodes").resolve(target).resolve("192.0.2.1,3260");
     }
@@ -195,7 +250,10 @@ class OpenIscsiTest {
     public Result runBeside(String daemon, Duration limit, List<String> command) {
       String line = String.join(" ", command);
       commands.add(line);
-      if (line.startsWith("iscsiadm -m node -T ")) {
+      if (line.endsWith("--login")) {
+        addSession("9", TARGET);
+        files.put("/sys/class/block/sd9/device/wwid", "naa.1234");
+      } else if (line.startsWith("iscsiadm -m node -T ")) {
         changeRecord(record(command.get(4)), command);
       } else if (line.startsWith("multipathd del path ")) {
         removePath(command.get(3));
