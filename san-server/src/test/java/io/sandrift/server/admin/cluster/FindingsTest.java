@@ -41,10 +41,13 @@ class FindingsTest {
         .containsExactly(type.toString());
   }
 
-  @Test
-  void anAlertThatOutlastsItsVolumesTroubleDoesNotDelayTheHealth() {
-    assertThat(status(List.of(), Set.of(), AlertType.VOLUME_UNREACHABLE).path("health").asText())
-        .isEqualTo("ok");
+  @ParameterizedTest
+  @EnumSource(names = {"VOLUME_UNREACHABLE", "WRITES_WAITING", "ZOOKEEPER_AWAY"})
+  void anAlertThatOutlastsItsCauseIsCalledOver(AlertType type) {
+    JsonNode status = status(List.of(), Set.of(), type);
+
+    assertThat(status.path("health").asText()).isEqualTo("ok");
+    assertThat(status.path("warnings").path(0).asText()).startsWith("over");
   }
 
   @ParameterizedTest
