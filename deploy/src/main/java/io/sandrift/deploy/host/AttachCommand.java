@@ -84,6 +84,7 @@ final class AttachCommand extends HostVolumeCommand {
     try (lock) {
       Optional<Attachment> earlier = volume.file.read();
       earlier.ifPresent(volume::requireOwn);
+      earlier.ifPresent(volume::claim);
       String point = mountPoint(volume, earlier.map(Attachment::mountPoint).orElse(""));
       Attachment attachment =
           !volume.isSnapshot()
@@ -182,15 +183,24 @@ final class AttachCommand extends HostVolumeCommand {
               known.map(each -> each.path("exclusive").asBoolean()).orElse(!isShared),
               known.map(each -> each.path("readOnly").asBoolean()).orElse(isReadOnly));
     } else if (known.isPresent()) {
-      granted = known.get();
-    } else if (token != null) {
+      // Without an answer to the first request, other hosts may not be fenced yet.
       granted =
-          ClusterVolume.asHost(volume.name, token.cluster(), token.bearer())
-              .attach(attachment, !isShared, isReadOnly);
+          before != null
+              ? known.get()
+              : cluster.attach(
+                  attachment,
+                  known.get().path("exclusive").asBoolean(),
+                  known.get().path("readOnly").asBoolean());
+      if (token != null) {
+        tell(
+            "Warning: this host had its attachment already, so the token wasn't used now. If it is a new one, it stays valid until it expires.");
+      }
+    } else if (token != null) {
+      granted = spend(token, volume, attachment);
     } else {
       throw new CommandFailure(
           ExitCode.DENIED,
-          "volume '%1$s' isn't attached yet; give a token from 'sandrift attachment token %1$s' in place of its name"
+          "volume '%1$s' isn't attached yet; give a token from 'sandrift attachment token %1$s' in place of its name. To use an admin's token, run 'sandrift host detach %1$s' first"
               .formatted(volume.name));
     }
     Login login = Login.of(granted);
@@ -203,6 +213,20 @@ final class AttachCommand extends HostVolumeCommand {
     Attachment allowed = attachment.with(login);
     volume.file.write(allowed);
     return allowed;
+  }
+
+  /** A refused token leaves no file, which would make later commands ask as the host. */
+  private JsonNode spend(HostToken token, HostVolume volume, Attachment attachment)
+      throws IOException {
+    ClusterVolume cluster = ClusterVolume.asHost(volume.name, token.cluster(), token.bearer());
+    try {
+      return cluster.attach(attachment, !isShared, isReadOnly);
+    } catch (CommandFailure failure) {
+      if (cluster.hasSurelyRefused(failure)) {
+        volume.file.delete();
+      }
+      throw failure;
+    }
   }
 
   /** A repeat without options keeps the earlier ones. */

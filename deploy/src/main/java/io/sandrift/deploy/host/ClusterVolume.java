@@ -18,8 +18,10 @@ final class ClusterVolume {
   private final List<AdminClient> servers;
   private final String path;
 
-  /** Whether it asks as the host, which may only see and end its own attachment. */
+  /** Whether it asks as the host, which may only see, repeat and end its own attachment. */
   final boolean isAsHost;
+
+  private boolean hasLostAnswer;
 
   private ClusterVolume(List<AdminClient> servers, String name, boolean isAsHost) {
     this.servers = servers;
@@ -95,6 +97,13 @@ final class ClusterVolume {
                 : server.delete(target));
   }
 
+  /** A server whose answer was lost may have done what the next one refuses. */
+  boolean hasSurelyRefused(CommandFailure failure) {
+    return !hasLostAnswer
+        && failure.getCause() instanceof AdminClient.Refused refused
+        && refused.status() < 500;
+  }
+
   /** Asks the first server that can be reached. */
   private JsonNode ask(Function<AdminClient, JsonNode> question) {
     for (int index = 0; ; index++) {
@@ -104,6 +113,7 @@ final class ClusterVolume {
         if (failure.exitCode() != ExitCode.UNREACHABLE || index == servers.size() - 1) {
           throw failure;
         }
+        hasLostAnswer = true;
       }
     }
   }

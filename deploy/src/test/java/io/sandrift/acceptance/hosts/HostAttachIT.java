@@ -240,6 +240,7 @@ class HostAttachIT {
     one.alone(0, "attach", token);
 
     assertThat(two.alone(6, "attach", token)).contains("has been used");
+    assertThat(two.stored()).as("would keep an admin's token from being used").doesNotExist();
   }
 
   @Test
@@ -250,6 +251,27 @@ class HostAttachIT {
     one.sandrift(0, "detach");
 
     two.alone(0, "attach", token);
+  }
+
+  @Test
+  void aHostSaysThatItLeavesASecondTokenUnused() {
+    one.alone(0, "attach", token(""));
+
+    assertThat(one.alone(0, "attach", token(""))).contains("stays valid");
+  }
+
+  @Test
+  void aHostThatGotNoAnswerAsksAgain() throws IOException {
+    one.alone(0, "attach", token(""));
+    ObjectNode stored = (ObjectNode) Json.MAPPER.readTree(one.stored().toFile());
+    Json.MAPPER.writeValue(one.stored().toFile(), stored.without("login"));
+
+    one.alone(0, "attach", volume);
+
+    String holder = "\"host " + attachedHosts().get(0) + "\"";
+    await()
+        .atMost(Duration.ofSeconds(30))
+        .untilAsserted(() -> assertThat(admin("audit -o json")).contains(holder));
   }
 
   @Test
@@ -292,10 +314,10 @@ class HostAttachIT {
     String token = token(" --shared");
     one.alone(0, "attach", token);
     admin("attachment create " + volume + " other --shared");
-    Path stored = one.root.resolve("var/lib/sandrift-host/" + volume + ".json");
-    AdminClient host =
-        client(
-            HostToken.parse(token), Json.MAPPER.readTree(stored.toFile()).path("secret").asText());
+    String secret = Json.MAPPER.readTree(one.stored().toFile()).path("secret").asText();
+    AdminClient host = client(HostToken.parse(token), secret);
+    String own = attachments() + "/" + attachedHosts().get(0);
+    ObjectNode same = Json.MAPPER.createObjectNode().put("exclusive", false).put("secret", secret);
 
     assertThat(host.get(attachments()).findValuesAsText("host"))
         .containsExactly(attachedHosts().get(0));
@@ -303,6 +325,9 @@ class HostAttachIT {
     assertThat(status(() -> host.put(attachments() + "/more", Json.MAPPER.createObjectNode())))
         .isEqualTo(401);
     assertThat(status(() -> host.delete("/v1/volumes/" + volume))).isEqualTo(401);
+    assertThat(status(() -> host.put(own, same.deepCopy().put("exclusive", true)))).isEqualTo(403);
+    assertThat(status(() -> host.put(own, same.deepCopy().put("secret", "x".repeat(16)))))
+        .isEqualTo(403);
   }
 
   @Test
@@ -360,7 +385,11 @@ class HostAttachIT {
 
     one.alone(0, "unit", volume, "--renew");
 
-    assertThat(unit).content().contains("PartOf=open-iscsi.service");
+    // An upgrade of open-iscsi restarts iscsid, which must not reach the mount.
+    assertThat(unit)
+        .content()
+        .contains("PartOf=open-iscsi.service")
+        .doesNotContainPattern("(PartOf|Requires|BindsTo)=.*iscsid");
   }
 
   @Test
@@ -417,6 +446,10 @@ class HostAttachIT {
 
     TestHost() throws IOException {
       Files.createDirectories(root.resolve("run/systemd/system"));
+    }
+
+    Path stored() {
+      return root.resolve("var/lib/sandrift-host/" + volume + ".json");
     }
 
     String device() {

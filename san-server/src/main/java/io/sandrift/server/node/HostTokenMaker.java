@@ -13,9 +13,11 @@ import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.volume.files.Authorities;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
 import java.util.Base64;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -35,7 +37,10 @@ record HostTokenMaker(NodeSettings settings, ServerStatus status)
             .distinct()
             .limit(MOST_SERVERS)
             .toList();
-    String authority = certificate.isEmpty() ? "" : authority(Path.of(certificate));
+    String authority =
+        certificate.isEmpty()
+            ? ""
+            : authority(Path.of(certificate), settings.get(ServerSettings.PEER_TLS_AUTHORITY));
     HostToken token =
         new HostToken(
             volume,
@@ -54,12 +59,37 @@ record HostTokenMaker(NodeSettings settings, ServerStatus status)
         : admin;
   }
 
-  private static String authority(Path file) throws IOException {
+  /**
+   * The end of the server's chain, or its issuer if that is known. A server's own certificate fits
+   * no other server, and not its successor.
+   *
+   * @param peers the file of the servers' authorities; may be empty
+   */
+  static String authority(Path file, String peers) throws IOException {
     List<X509Certificate> chain = PemFiles.chain(Authorities.read(file));
+    X509Certificate last = chain.get(chain.size() - 1);
+    List<X509Certificate> known =
+        peers.isEmpty() || PemFiles.isRoot(last) ? List.of() : Authorities.read(Path.of(peers));
     try {
-      return Base64.getEncoder().encodeToString(chain.get(chain.size() - 1).getEncoded());
+      return Base64.getEncoder()
+          .encodeToString(
+              known.stream()
+                  .filter(issuer -> hasSigned(issuer, last))
+                  .max(Comparator.comparing(X509Certificate::getNotAfter))
+                  .orElse(last)
+                  .getEncoded());
     } catch (CertificateEncodingException e) {
       throw new IOException(file + " can't be used", e);
+    }
+  }
+
+  /** Names don't tell: all authorities from make-certificates have the same. */
+  private static boolean hasSigned(X509Certificate issuer, X509Certificate certificate) {
+    try {
+      certificate.verify(issuer.getPublicKey());
+      return true;
+    } catch (GeneralSecurityException e) {
+      return false;
     }
   }
 }

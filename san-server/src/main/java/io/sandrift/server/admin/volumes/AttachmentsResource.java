@@ -91,7 +91,7 @@ public final class AttachmentsResource implements AdminResource {
             attachments + "/{host}",
             Role.ADMIN
                 .orPrefix()
-                .orHost(tokens::newcomer)
+                .orHost(tokens::applicant)
                 .needing(Feature.ATTACHMENTS, "hosts can't be attached"),
             this::attach)
         .delete(
@@ -128,7 +128,13 @@ public final class AttachmentsResource implements AdminResource {
               clock.instant().truncatedTo(ChronoUnit.MILLIS));
       if (exchange.caller().isHost()) {
         String secret = body.text("secret");
-        tokens.spend(exchange, volume, wanted, () -> attach(exchange, volume, wanted, secret));
+        tokens
+            .heldBy(exchange, volume)
+            .ifPresentOrElse(
+                own -> repeat(exchange, volume, own, wanted, secret),
+                () ->
+                    tokens.spend(
+                        exchange, volume, wanted, () -> attach(exchange, volume, wanted, secret)));
       } else {
         attach(exchange, volume, wanted, body.has("secret") ? body.text("secret") : null);
       }
@@ -141,7 +147,25 @@ public final class AttachmentsResource implements AdminResource {
 
   private void attach(
       Exchange exchange, Volume volume, Attachment wanted, @Nullable String secret) {
-    Attachment attached = lists.attach(volume.id(), wanted, secret);
+    confirm(exchange, volume, lists.attach(volume.id(), wanted, secret));
+  }
+
+  /** Stores nothing, so that an attachment that has just been ended can't come back. */
+  private void repeat(
+      Exchange exchange, Volume volume, Attachment own, Attachment wanted, String secret) {
+    if (own.detaching()) {
+      throw Problem.ofHostToken();
+    }
+    if (!own.host().equals(wanted.host())
+        || own.exclusive() != wanted.exclusive()
+        || own.readOnly() != wanted.readOnly()
+        || !secret.equals(exchange.token())) {
+      throw new Problem(403, "a host may repeat its attachment, but not change it");
+    }
+    confirm(exchange, volume, own);
+  }
+
+  private void confirm(Exchange exchange, Volume volume, Attachment attached) {
     if (attached.exclusive() || lists.of(volume.id()).attachments().all().size() == 1) {
       ending.fenceUnattached(volume, attached.host(), () -> unattached(volume, attached));
     } else {

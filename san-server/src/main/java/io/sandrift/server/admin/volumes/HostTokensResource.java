@@ -29,7 +29,7 @@ import org.apache.curator.framework.CuratorFramework;
  * {@code /v1/volumes/{name}/tokens}: tokens with which one host attaches one volume, once.
  *
  * <p>The host then has only its attachment's secret. If that begins with {@link
- * Tokens#HOST_PREFIX}, it is the right to see and end this attachment, and so ends with it.
+ * Tokens#HOST_PREFIX}, it is the right to see, repeat and end this attachment, and so ends with it.
  */
 public final class HostTokensResource implements AdminResource, AutoCloseable {
 
@@ -131,8 +131,18 @@ public final class HostTokensResource implements AdminResource, AutoCloseable {
             .put("expires", grant.expires().toString()));
   }
 
+  /** Recognises who may ask for an attachment: a newcomer, or its holder once more. */
+  Optional<String> applicant(Map<String, String> path, String token) {
+    return newcomer(path, token).or(() -> holder(path, token));
+  }
+
+  /** The attachment whose secret the caller has brought. */
+  Optional<Attachment> heldBy(Exchange exchange, Volume volume) {
+    return lists.attachmentWith(volume.id(), exchange.token());
+  }
+
   /** Recognises the host that brings an unused token for the path's volume. */
-  Optional<String> newcomer(Map<String, String> path, String token) {
+  private Optional<String> newcomer(Map<String, String> path, String token) {
     return grants
         .cached(Tokens.hash(token))
         .flatMap(
@@ -158,8 +168,7 @@ public final class HostTokensResource implements AdminResource, AutoCloseable {
   /** Whether the caller may see and end this attachment. */
   boolean mayUse(Exchange exchange, Volume volume, Attachment attachment) {
     return !exchange.caller().isHost()
-        || lists
-            .attachmentWith(volume.id(), exchange.token())
+        || heldBy(exchange, volume)
             .filter(own -> own.initiator().equals(attachment.initiator()))
             .isPresent();
   }
