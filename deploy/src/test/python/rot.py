@@ -24,7 +24,9 @@ def file_system_before_and_after():
 
     def edit(*lines):
         command = ["debugfs", "-w", "-f", "-", image]
-        return subprocess.run(command, input="\n".join(lines), capture_output=True, text=True, check=True).stdout
+        return subprocess.run(
+            command, input="\n".join(lines), capture_output=True, text=True, check=True
+        ).stdout
 
     said = edit(f"write {file} file", *(f"punch file {n} {n}" for n in range(1, 16, 2)), "stat file")
     before = image.read_bytes()
@@ -87,6 +89,8 @@ def rot_before_a_power_cut():
     power_cut("ab", percent=0, hold=0)
     boot("ab")
 
+    sector = recent[:512]
+    assert send(plain, [scsi.compare_and_write(SIZE, sector, sector)])[0][0] is None, "good data fail"
     assert (content(mirrored), content(plain)) == (data, own), "hosts read rotten blocks"
     assert send(plain, [scsi.read(SIZE, MiB)]) == [(None, recent)], "good data are lost"
     assert send(single, [scsi.read(0, BLOCK)])[0][0].startswith("sense 3/"), "a snapshot's rot is served"

@@ -116,15 +116,17 @@ final class LeftoverRepair {
       throws StoreException {
     ReadableSectors here =
         await(home.disk(), then -> home.extents().salvage(view, unit, offset, PIECE_BYTES, then));
-    if (here.flawed().isEmpty()) {
+    if (here.lost().isEmpty()) {
       return;
     }
     ReadableSectors old =
         await(oldDisk, then -> leftover.salvage(view, unit, offset, PIECE_BYTES, then));
     ReadableSectors both = here.withOutdated(old, at -> known.get(at / BlockMasks.BYTES));
-    if (!both.flawed().equals(here.flawed())) {
+    // A doubted block stays as it is: hosts may be writing a part of it.
+    ReadableSectors good = new ReadableSectors(both.bytes(), both.lost(), here.doubted());
+    if (!both.lost().equals(here.lost())) {
       IoStatus status =
-          await(home.disk(), then -> home.extents().repair(view, unit, offset, both, then::accept));
+          await(home.disk(), then -> home.extents().repair(view, unit, offset, good, then::accept));
       if (status != IoStatus.OK || home.disk().call(home.extents()::flushAndWait) != IoStatus.OK) {
         throw new StoreException("a damaged block can't be written anew");
       }

@@ -171,15 +171,14 @@ final class HistoryReader {
     int held = 0;
     for (int at = 0; at < run.length(); at += BlockMasks.BYTES) {
       ByteBuffer block = out.nioBuffer(start + at, BlockMasks.BYTES);
-      boolean isDamaged = false;
+      boolean isFlawed = sums != null && BlockChecksum.isFlawed(sums[at / BlockMasks.BYTES]);
       if (sums != null && BlockChecksum.isDoubted(sums[at / BlockMasks.BYTES])) {
         doubts.add(new HistoryPart.Doubt(key, run.offset() + at, sums[at / BlockMasks.BYTES]));
       }
       if (sums != null && BlockChecksum.isDamaged(sums[at / BlockMasks.BYTES])) {
         damage.put(BlockMasks.at(run.offset() + at), sums[at / BlockMasks.BYTES]);
-        isDamaged = true;
       }
-      if (isDamaged || !block.equals(Zeros.buffer(BlockMasks.BYTES))) {
+      if (isFlawed || !block.equals(Zeros.buffer(BlockMasks.BYTES))) {
         held |= BlockMasks.at(run.offset() + at);
         if (out.writerIndex() != start + at) {
           out.setBytes(out.writerIndex(), block);

@@ -106,7 +106,7 @@ final class HistoryRestorer {
     return status;
   }
 
-  /** A block that is doubted at the source is doubted here. One of zeros may have no place here. */
+  /** A block that is doubted at the source is doubted here. */
   private void doubt() throws IOException, RocksDBException {
     UnitLayers layers = records.layers(unit);
     for (HistoryPart.Doubt doubt : part.doubts()) {
@@ -228,7 +228,11 @@ final class HistoryRestorer {
             damaged == null || !BlockChecksum.isDamaged(damaged[at / BlockMasks.BYTES]);
         ByteBuffer block = found.nioBuffer(at, BlockMasks.BYTES);
         int offset = run.offset() + at;
-        if (!isGood || !isWanted(block, offset, content)) {
+        boolean endsDoubt =
+            damaged != null
+                && BlockChecksum.isDoubted(damaged[at / BlockMasks.BYTES])
+                && (content.damaged() & BlockMasks.at(offset)) == 0;
+        if (!isGood || endsDoubt || !isWanted(block, offset, content)) {
           unequal |= BlockMasks.at(offset);
         } else if (!isCacheTrusted && (content.damaged() & BlockMasks.at(offset)) != 0) {
           // The only good copy may be in the page cache alone.

@@ -82,7 +82,7 @@ final class LayeredIo {
   }
 
   private void zeroPart(long home, ResolvedUnit map, UnitEdit edit, int from, int to)
-      throws IOException {
+      throws IOException, RocksDBException {
     if (from < to && map.slotAt(from) != Patch.NO_SLOT) {
       writeRun(home, map, edit, from, Zeros.buffer(to - from), System.nanoTime());
     }
@@ -110,7 +110,7 @@ final class LayeredIo {
 
   private void writeRun(
       long home, ResolvedUnit map, UnitEdit edit, int at, ByteBuffer source, long now)
-      throws IOException {
+      throws IOException, RocksDBException {
     LayerKey key = target(map, at);
     if (source.remaining() >= BlockMasks.BYTES
         || (edit.patch(key, BlockMasks.pieceOf(at)).held() & BlockMasks.at(at)) != 0) {
@@ -119,6 +119,7 @@ final class LayeredIo {
     }
     int start = at - at % BlockMasks.BYTES;
     ByteBuffer block = ByteBuffer.allocate(BlockMasks.BYTES);
+    records.condemnIfSealed(home, map, start);
     long[] damaged = records.slots().salvage(home, map.slotAt(start), start, block);
     if (damaged != null) {
       // The sectors that aren't written stay lost in the new layer.

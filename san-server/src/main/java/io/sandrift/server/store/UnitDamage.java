@@ -57,17 +57,12 @@ final class UnitDamage {
     return ranges(views, place -> slots.isDoubted(home, place.slot, place.offset));
   }
 
-  /** Goes by the map's own view, since a cached map may be from before the newest snapshot. */
   private void condemnSealed(ResolvedUnit map, int offset, int length)
       throws IOException, RocksDBException {
     for (int at = offset - offset % BlockMasks.BYTES;
         at < offset + length;
         at += BlockMasks.BYTES) {
-      if (slots.isDoubted(home, map.slotAt(at), at)
-          && map.isFrozenAt(at)
-          && records.seal().covers(map.view())) {
-        slots.condemn(home, map.slotAt(at), at);
-      }
+      records.condemnIfSealed(home, map, at);
     }
   }
 

@@ -125,6 +125,19 @@ final class UnitRecords {
     return seal;
   }
 
+  /**
+   * Condemns a doubted block that can't have been written. Goes by the map's own view, since a
+   * cached map may be from before the newest snapshot.
+   */
+  void condemnIfSealed(long home, ResolvedUnit map, int offset)
+      throws IOException, RocksDBException {
+    if (slots.isDoubted(home, map.slotAt(offset), offset)
+        && map.isFrozenAt(offset)
+        && seal.covers(map.view())) {
+      slots.condemn(home, map.slotAt(offset), offset);
+    }
+  }
+
   int unitBytes() {
     return slots.homes().slotBytes();
   }

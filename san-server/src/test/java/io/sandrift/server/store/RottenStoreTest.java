@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -336,6 +337,25 @@ class RottenStoreTest {
 
     assertThat(read(volume, SNAPSHOT, 0, BLOCK)).isNull();
     assertThat(read(volume, AFTER, 0, BLOCK)).isNull();
+  }
+
+  @Test
+  void aSectorWrittenOverASealedSnapshotTakesItsRotAlong() throws Exception {
+    seal();
+    flipAtHome(0);
+    cutPower();
+
+    write(volume, AFTER, 512, 512, 2);
+
+    assertThat(read(volume, AFTER, 0, 512)).isNull();
+  }
+
+  @Test
+  void aBlockThatHasRottedToZerosStaysDoubtedInACopy() throws Exception {
+    Files.write(directory.resolve("extents-1024k-0"), new byte[BLOCK], StandardOpenOption.WRITE);
+    cutPower();
+
+    assertThat(salvage(copy()).doubted().cardinality()).isEqualTo(8);
   }
 
   @Test

@@ -234,23 +234,30 @@ public final class PrimaryRole {
   public void repair(Range range, long view, Reply reply) {
     Request request = admit(since, reply);
     if (request != null) {
-      ranges.take(
-          range.inWholeBlocks(),
-          hold ->
-              repair(
-                  hold,
-                  view,
-                  outcome -> {
-                    ranges.release(hold);
-                    request.end(outcome);
-                  }));
+      repair(request, range, view, () -> request.end(RequestOutcome.DONE));
     }
   }
 
-  private void repair(RangeLocks.Hold hold, long view, Reply reply) {
-    if (!isOver) {
-      new RangeRepair(replica, this, writes, oldCopies, hold.range).inAllCopies(view, reply);
-    }
+  /**
+   * Locks whole blocks, since a checksum covers one. Ends the request if no replica has the data.
+   */
+  private void repair(Request request, Range range, long view, Runnable onRepaired) {
+    ranges.take(
+        range.inWholeBlocks(),
+        hold -> {
+          Reply reply =
+              outcome -> {
+                ranges.release(hold);
+                if (outcome == RequestOutcome.DONE) {
+                  onRepaired.run();
+                } else {
+                  request.end(outcome);
+                }
+              };
+          if (!isOver) {
+            new RangeRepair(replica, this, writes, oldCopies, hold.range).inAllCopies(view, reply);
+          }
+        });
   }
 
   /**
@@ -360,6 +367,16 @@ public final class PrimaryRole {
       return;
     }
     request.minInSync = change.minInSync();
+    attempt(request, first, range, change, id, false);
+  }
+
+  private void attempt(
+      Request request,
+      long first,
+      Range range,
+      Change change,
+      @Nullable RequestId id,
+      boolean isRepaired) {
     ranges.take(
         range,
         hold -> {
@@ -373,36 +390,24 @@ public final class PrimaryRole {
                 () -> request.end(isDone ? RequestOutcome.DONE : RequestOutcome.UNKNOWN));
             return;
           }
-          read(request, hold, change.view(), there -> change(request, hold, change, there, id));
+          replica
+              .store()
+              .read(
+                  range,
+                  change.view(),
+                  there -> {
+                    if (there != null || isRepaired) {
+                      change(request, hold, change, there, id);
+                    } else {
+                      ranges.release(hold);
+                      repair(
+                          request,
+                          range,
+                          change.view().branch(),
+                          () -> attempt(request, first, range, change, id, true));
+                    }
+                  });
         });
-  }
-
-  /**
-   * Reads a locked range, and repairs it if necessary. Ends the request if no replica has the data.
-   */
-  private void read(
-      Request request, RangeLocks.Hold hold, View view, Consumer<@Nullable Content> then) {
-    Reply repaired =
-        outcome -> {
-          if (outcome == RequestOutcome.DONE) {
-            replica.store().read(hold.range, view, then);
-          } else {
-            ranges.release(hold);
-            request.end(outcome);
-          }
-        };
-    replica
-        .store()
-        .read(
-            hold.range,
-            view,
-            there -> {
-              if (there != null) {
-                then.accept(there);
-              } else {
-                repair(hold, view.branch(), repaired);
-              }
-            });
   }
 
   private void change(
