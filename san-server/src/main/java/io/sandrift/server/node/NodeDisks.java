@@ -33,15 +33,11 @@ import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Wires this server's disks: their records and counters come first, their service with the volumes.
  */
 final class NodeDisks {
-
-  private static final Logger LOG = LoggerFactory.getLogger(NodeDisks.class);
 
   private final ClusterDirectory machine;
   private final DiskSetup setup;
@@ -120,17 +116,20 @@ final class NodeDisks {
   }
 
   /** A new server gets copies at once, and none of them may land in a plain data directory. */
-  private void addFirstDisks() {
+  private void addFirstDisks() throws SetupException {
     Path file = machine.firstDisksFile();
     try {
       if (Files.exists(file)) {
         List<Path> mounts = Files.readAllLines(file).stream().map(Path::of).toList();
-        Files.delete(file);
         service().add(mounts, false, null, false);
         service().drain(DiskList.DATA_DIRECTORY);
+        Files.delete(file);
       }
     } catch (IOException | StoreException | DiskRefusal e) {
-      LOG.warn("The first disks can't be added; use 'sandrift disk add': {}", e.getMessage());
+      throw new SetupException(
+          "the first disks can't be added: %s. Mend that, or delete %s to start without them, and with a data directory that isn't encrypted"
+              .formatted(e.getMessage(), file),
+          e);
     }
   }
 
