@@ -23,6 +23,8 @@ import java.util.stream.StreamSupport;
 
 /** Finds out what block devices hold, and whether they are in use. Writes nothing. */
 public record DeviceScan(Tools tools, BootFiles files) {
+  static final String MOUNTED = "it is in use, mounted at ";
+
   private static final String COLUMNS =
       "NAME,TYPE,SIZE,RO,ZONED,TRAN,VENDOR,MODEL,SERIAL,MOUNTPOINT,PARTUUID,WWN,LABEL";
   private static final int SAMPLE_BYTES = 16 << 20;
@@ -124,8 +126,15 @@ public record DeviceScan(Tools tools, BootFiles files) {
         hasBytes);
   }
 
-  private static boolean isLocalOnly(JsonNode node) {
-    return text(node, "tran").matches("sata|ata|usb|nvme") || text(node, "type").equals("loop");
+  private boolean isLocalOnly(JsonNode node) {
+    if (text(node, "tran").equals("nvme")) {
+      // A namespace that several controllers can reach hangs on its subsystem, which has no
+      // transport. The clouds' volumes don't tell.
+      String name = text(node, "name").replaceFirst(".*/", "");
+      return tools.host().read("/sys/block/" + name + "/device/transport").isPresent()
+          && !text(node, "model").matches("Amazon Elastic.*|nvme_card-pd|MSFT NVMe Accel.*");
+    }
+    return text(node, "tran").matches("sata|ata|usb") || text(node, "type").equals("loop");
   }
 
   private static String unfitness(JsonNode node) {
@@ -165,9 +174,7 @@ public record DeviceScan(Tools tools, BootFiles files) {
     for (JsonNode each : tree(node).toList()) {
       String mount = text(each, "mountpoint");
       if (!mount.isEmpty()) {
-        return mount.equals("[SWAP]")
-            ? "it is in use as swap space"
-            : "it is in use, mounted at " + mount;
+        return mount.equals("[SWAP]") ? "it is in use as swap space" : MOUNTED + mount;
       }
       names.addAll(List.of(resolved(text(each, "name")), "PARTUUID=" + text(each, "partuuid")));
     }

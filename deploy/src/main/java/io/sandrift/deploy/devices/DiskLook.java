@@ -1,5 +1,7 @@
 package io.sandrift.deploy.devices;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.load.json.Json;
 import io.sandrift.server.disks.DiskLabel;
 import io.sandrift.volume.files.DurableFiles;
 import java.io.Closeable;
@@ -23,8 +25,10 @@ public record DiskLook(Tools tools, BootFiles files) {
    * @param isSetAside whether the label is among what {@code cluster reset} has moved
    * @param isClean whether it was unmounted. If not, its log may have a label that doesn't show,
    *     and a machine may be using it
+   * @param dataOf the server whose data directory it holds
    */
-  public record Sight(Optional<DiskLabel> label, boolean isSetAside, boolean isClean) {}
+  public record Sight(
+      Optional<DiskLabel> label, boolean isSetAside, boolean isClean, Optional<String> dataOf) {}
 
   /**
    * At a device that Sandrift has formatted.
@@ -47,7 +51,7 @@ public record DiskLook(Tools tools, BootFiles files) {
         try {
           sights.add(at(device, each, keys));
         } catch (IOException unreadable) {
-          sights.add(new Sight(Optional.empty(), false, false));
+          sights.add(new Sight(Optional.empty(), false, false, Optional.empty()));
         }
       }
     }
@@ -98,22 +102,39 @@ public record DiskLook(Tools tools, BootFiles files) {
   private Sight read(String type, String fileSystem) throws IOException {
     boolean isXfs = type.equals("xfs");
     boolean isClean =
-        isXfs
-            && tools.succeeds(
-                "sh",
-                "-c",
-                "xfs_logprint -t \"$0\" | head -20 | grep -q 'state: <CLEAN>'",
-                fileSystem);
-    String options = "ro,norecovery,nodev,nosuid" + (isXfs ? ",nouuid" : "");
+        tools.succeeds(
+            "sh",
+            "-c",
+            isXfs
+                ? "xfs_logprint -t \"$0\" | head -20 | grep -q 'state: <CLEAN>'"
+                : "dumpe2fs -h \"$0\" | grep '^Filesystem features' | grep -qv needs_recovery",
+            fileSystem);
+    // ext4 deletes orphaned files unless the device itself is read-only, as this loop device is.
+    String options = "ro,norecovery,nodev,nosuid," + (isXfs ? "nouuid" : "loop");
     tools.run("mount", "-t", type, "-o", options, fileSystem, mount().toString());
     Optional<DiskLabel> label = DiskLabel.read(mount());
     for (Path entry : label.isPresent() ? List.<Path>of() : DiskLabel.mountsBelow(mount())) {
       if (String.valueOf(entry.getFileName()).startsWith(BootDisk.ASIDE)
           && DiskLabel.read(entry).isPresent()) {
-        return new Sight(DiskLabel.read(entry), true, isClean);
+        return new Sight(DiskLabel.read(entry), true, isClean, dataOf());
       }
     }
-    return new Sight(label, false, isClean);
+    return new Sight(label, false, isClean, dataOf());
+  }
+
+  /** The file system may have been mounted at the data directory, or anywhere above it. */
+  private Optional<String> dataOf() throws IOException {
+    for (String place : List.of("", "sandrift", "lib/sandrift", "var/lib/sandrift")) {
+      Path file = mount().resolve(place).resolve("server.json");
+      // A link may lead to this machine's own.
+      if (Files.isRegularFile(file) && file.toRealPath().startsWith(mount().toRealPath())) {
+        JsonNode identity = Json.MAPPER.readTree(Files.readAllBytes(file));
+        if (identity.hasNonNull("dataId")) {
+          return Optional.of(identity.path("id").asText());
+        }
+      }
+    }
+    return Optional.empty();
   }
 
   /** Undoes a look that was cut off, which would leave its device in use. */
@@ -127,8 +148,10 @@ public record DiskLook(Tools tools, BootFiles files) {
 
   private void end() throws IOException {
     tools.succeeds("umount", "--lazy", mount().toString());
-    tools.succeeds("cryptsetup", "close", MAPPING);
     Files.deleteIfExists(trialKey());
+    if (tools.succeeds("cryptsetup", "status", MAPPING)) {
+      tools.run("cryptsetup", "close", MAPPING);
+    }
     Files.deleteIfExists(mount());
   }
 

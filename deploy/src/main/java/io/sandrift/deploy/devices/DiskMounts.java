@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -62,22 +63,35 @@ public record DiskMounts(Tools tools, BootFiles files) {
   /**
    * Mounts a disk that an earlier system has formatted, now and at each boot.
    *
+   * @param isForced whether to take it also if only its log can have a label
    * @throws IOException if it is left alone; says why
    */
-  public BootDisk adopt(Device device, List<String> keys, Predicate<DiskLabel> isWanted)
+  public BootDisk adopt(
+      Device device, List<String> keys, Predicate<DiskLabel> isWanted, boolean isForced)
       throws IOException {
     Device.Signature signature =
         device.ownSignature().orElseThrow(() -> new IOException("Sandrift hasn't formatted it"));
-    if (files.disks().stream().noneMatch(known -> known.isOn(device))) {
-      if (!device.use().isEmpty()) {
-        throw new IOException(device.use());
-      }
+    Optional<BootDisk> listed =
+        files.disks().stream().filter(known -> known.isOn(device)).findFirst();
+    // A copy that is still being made has the disk's UUID too.
+    if (!device.use().isEmpty()
+        && listed
+            .filter(
+                known -> device.use().startsWith(DeviceScan.MOUNTED) && isMounted(known.mount()))
+            .isEmpty()) {
+      throw new IOException(device.use());
+    }
+    if (listed.isEmpty()) {
       DiskLook.Sight sight = new DiskLook(tools, files).at(device, keys);
-      if (!isWanted.test(
-          sight
-              .label()
-              .filter(any -> !sight.isSetAside())
-              .orElseThrow(() -> new IOException("it has no server's data")))) {
+      if (sight.isSetAside() || (sight.label().isEmpty() && sight.isClean())) {
+        throw new IOException("it has no server's data");
+      }
+      if (sight.label().isEmpty() && !isForced) {
+        throw new IOException(
+            "it shows no server's data, but wasn't unmounted; if no other machine has it, run 'sandrift disk mount %s --force'"
+                .formatted(device.path()));
+      }
+      if (sight.label().filter(isWanted.negate()).isPresent()) {
         throw new IOException("it belongs to another server or cluster");
       }
     }

@@ -29,12 +29,17 @@ import picocli.CommandLine.Spec;
       "For a reinstalled machine, or a disk that was put back; 'cluster join' does it by itself. Erases nothing. Needs root."
     },
     exitCodeList = "3:no disk could be mounted",
-    footer = {"  sandrift disk mount", "  sandrift disk mount --key-file disk.key"})
+    footer = {
+      "  sandrift disk mount",
+      "  sandrift disk mount /dev/sdb /dev/sdc",
+      "  sandrift disk mount --key-file disk.key"
+    })
 final class DiskMountCommand implements Runnable {
 
   @Parameters(
       paramLabel = "DEVICE",
-      description = "Only these (default: all that aren't network disks).")
+      description =
+          "Only these (default: all that aren't network disks). A reinstalled machine must name those that another machine could have too, such as SAS and virtual disks.")
   private List<String> names = new ArrayList<>();
 
   @Option(
@@ -69,7 +74,14 @@ final class DiskMountCommand implements Runnable {
       devices.add(disks.scan.named(name));
     }
     List<String> mounts =
-        disks.adopt(devices, keyFile.keys(), label -> true, label -> isForced).stream()
+        disks
+            .adopt(
+                devices,
+                keyFile.keys(),
+                label -> true,
+                sight -> isForced || (sight.isClean() && !names.isEmpty()),
+                isForced)
+            .stream()
             .map(disk -> disk.mount().toString())
             .toList();
     if (mounts.isEmpty()) {

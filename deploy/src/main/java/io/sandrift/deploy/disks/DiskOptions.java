@@ -77,14 +77,15 @@ public final class DiskOptions {
           found,
           Stream.concat(format.keyFile.keys().stream(), awaited.keys().stream()).toList(),
           label -> awaited.includes(label) && (name == null || name.equals(label.server().value())),
-          label ->
+          sight ->
               name != null
                   || briefing.machines().stream()
                       .map(JoinMessages.Known::machine)
                       .anyMatch(
                           each ->
-                              each.name().equals(label.server().value())
-                                  && own.contains(each.address())));
+                              each.name().equals(sight.label().orElseThrow().server().value())
+                                  && own.contains(each.address())),
+          false);
     }
   }
 

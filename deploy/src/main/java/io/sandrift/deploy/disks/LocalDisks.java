@@ -5,6 +5,7 @@ import io.sandrift.deploy.devices.BootFiles;
 import io.sandrift.deploy.devices.Device;
 import io.sandrift.deploy.devices.DeviceScan;
 import io.sandrift.deploy.devices.DiskLook;
+import io.sandrift.deploy.devices.DiskLook.Sight;
 import io.sandrift.deploy.devices.DiskMounts;
 import io.sandrift.deploy.devices.Tools;
 import io.sandrift.deploy.linux.LocalHost;
@@ -27,13 +28,16 @@ import io.sandrift.volume.cli.disk.ServerDisks;
 import io.sandrift.volume.text.Visible;
 import io.sandrift.volume.text.Words;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -136,49 +140,73 @@ final class LocalDisks {
    * Leaves out what a machine without data may not take for its own: on a shared shelf it also sees
    * other machines' disks, and a second mount would destroy their data.
    *
-   * @param isStopped whether a disk's server is known to run nowhere else
+   * @param isOwn whether no other machine can be meant to have a disk
    */
   private List<Device> unclaimed(
       List<Device> devices,
       List<String> keys,
       Predicate<DiskLabel> isWanted,
-      Predicate<DiskLabel> isStopped)
+      Predicate<Sight> isOwn)
       throws IOException {
-    List<Device> free = new ArrayList<>();
-    Set<String> servers = new TreeSet<>();
+    List<Device> free = new ArrayList<>(devices);
+    Map<Device, Sight> wanted = new LinkedHashMap<>();
     for (Device device : devices) {
-      if (files.disks().stream().anyMatch(known -> known.isOn(device))) {
-        free.add(device);
-        continue;
-      }
-      try {
-        DiskLook.Sight sight = look.at(device, keys);
-        Optional<DiskLabel> label = sight.label().filter(isWanted.and(any -> !sight.isSetAside()));
-        if (label.isPresent()
-            && device.mayBeShared()
-            && !sight.isClean()
-            && !isStopped.test(label.get())) {
-          throw new IOException(
-              "server %s hasn't unmounted it, and may be using it; if that server's machine is off, or is this one, run 'sandrift disk mount %s --force'"
-                  .formatted(label.get().server(), device.path()));
+      if (files.disks().stream().noneMatch(known -> known.isOn(device))) {
+        try {
+          Sight sight = look.at(device, keys);
+          if (!sight.isSetAside() && sight.label().filter(isWanted).isPresent()) {
+            wanted.put(device, sight);
+          }
+        } catch (IOException e) {
+          leave(device, String.valueOf(e.getMessage()));
+          free.remove(device);
         }
-        label.ifPresent(its -> servers.add(its.server().value()));
-        free.add(device);
-      } catch (IOException e) {
-        leave(device, String.valueOf(e.getMessage()));
       }
     }
-    if (servers.size() > 1) {
-      free.forEach(
-          device ->
-              leave(
-                  device,
-                  "there are disks of the servers "
-                      + Words.listed(servers)
-                      + "; name this machine's with 'sandrift disk mount DEVICE'"));
-      free.clear();
-    }
+    Map<Device, String> claimed = claimed(wanted, isOwn);
+    claimed.forEach(this::leave);
+    free.removeAll(claimed.keySet());
     return free;
+  }
+
+  /** Why labelled disks are left alone. A server's disks are taken or left together. */
+  static Map<Device, String> claimed(Map<Device, Sight> sights, Predicate<Sight> isOwn) {
+    Map<String, Map<Device, Sight>> servers = new TreeMap<>();
+    sights.forEach(
+        (device, sight) ->
+            servers
+                .computeIfAbsent(
+                    sight.label().orElseThrow().server().value(), any -> new LinkedHashMap<>())
+                .put(device, sight));
+    Map<Device, String> reasons = new LinkedHashMap<>();
+    List<String> takers = new ArrayList<>();
+    servers.forEach(
+        (server, its) -> {
+          List<Sight> doubted =
+              its.entrySet().stream()
+                  .filter(each -> each.getKey().mayBeShared())
+                  .map(Map.Entry::getValue)
+                  .filter(isOwn.negate())
+                  .toList();
+          if (doubted.isEmpty()) {
+            takers.add(server);
+            return;
+          }
+          String why =
+              "another machine may have the disks of server %s; if that server's machine is off for good, or is this one, run 'sandrift disk mount %s%s'"
+                  .formatted(
+                      server,
+                      its.keySet().stream().map(Device::path).collect(Collectors.joining(" ")),
+                      doubted.stream().allMatch(Sight::isClean) ? "" : " --force");
+          its.keySet().forEach(device -> reasons.put(device, why));
+        });
+    if (takers.size() > 1) {
+      String why =
+          "there are disks of the servers %s; name this machine's with 'sandrift disk mount DEVICE'"
+              .formatted(Words.listed(takers));
+      sights.keySet().forEach(device -> reasons.putIfAbsent(device, why));
+    }
+    return reasons;
   }
 
   private void leave(Device device, String why) {
@@ -190,20 +218,16 @@ final class LocalDisks {
       List<Device> devices,
       List<String> moreKeys,
       Predicate<DiskLabel> isWanted,
-      Predicate<DiskLabel> isStopped)
+      Predicate<Sight> isOwn,
+      boolean isForced)
       throws IOException, SetupException, SettingsException {
     List<BootDisk> adopted = new ArrayList<>();
+    // Labels don't prove whose machine this is: an earlier run may have mounted another's disk.
+    boolean isServer = Files.exists(ServerData.directory(settings()).resolve("server.json"));
     for (Device device :
-        data().isPresent() ? devices : unclaimed(devices, keys(moreKeys), isWanted, isStopped)) {
+        isServer ? devices : unclaimed(devices, keys(moreKeys), isWanted.and(fitsData()), isOwn)) {
       try {
-        Optional<ServerData> own = data();
-        BootDisk disk =
-            mounts.adopt(
-                device,
-                keys(moreKeys),
-                isWanted.and(
-                    label ->
-                        own.isEmpty() || own.get().dataId().equals(label.dataId().toString())));
+        BootDisk disk = mounts.adopt(device, keys(moreKeys), isWanted.and(fitsData()), isForced);
         handOver(disk);
         adopted.add(disk);
         machine.tell(Visible.line(device + " is mounted at " + disk.mount() + "."));
@@ -212,6 +236,11 @@ final class LocalDisks {
       }
     }
     return adopted;
+  }
+
+  private Predicate<DiskLabel> fitsData() throws IOException, SetupException, SettingsException {
+    Optional<ServerData> own = data();
+    return label -> own.isEmpty() || own.get().dataId().equals(label.dataId().toString());
   }
 
   /** These keys, and then all that this machine has. */

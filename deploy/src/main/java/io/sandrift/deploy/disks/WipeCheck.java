@@ -30,13 +30,18 @@ record WipeCheck(String self, List<DiskStatus> listed, Function<String, DiskNeed
 
   /** For {@code init} and {@code join}, which can't ask. Returns what the device holds. */
   static String withoutCluster(Device device, List<Sight> sights) {
-    List<DiskLabel> labels = labels(sights);
-    if (!labels.isEmpty()) {
+    Optional<String> server =
+        sights.stream()
+            .flatMap(
+                each -> each.label().map(label -> label.server().value()).or(each::dataOf).stream())
+            .findFirst();
+    if (server.isPresent()) {
       throw refusal(
           device,
           "it is a disk of server %s. Only 'sandrift disk add --wipe' erases it, since that asks the cluster"
-              .formatted(labels.get(0).server()));
+              .formatted(server.get()));
     }
+    requireUnmounted(device, sights);
     return device.contents();
   }
 
@@ -69,18 +74,40 @@ record WipeCheck(String self, List<DiskStatus> listed, Function<String, DiskNeed
   /** Returns what the device holds. */
   String require(Device device, List<Sight> sights) {
     List<String> holds = new ArrayList<>();
-    for (DiskLabel label : labels(sights)) {
-      holds.add(requireUnneeded(device, label));
+    for (Sight sight : sights) {
+      sight.label().ifPresent(label -> holds.add(requireUnneeded(device, label)));
+      sight.dataOf().ifPresent(server -> holds.add(requireGone(device, server)));
     }
-    if (sights.isEmpty()
+    // Without signatures, someone has run wipefs.
+    if ((holds.isEmpty() && !device.isSandrifts() && !device.signatures().isEmpty())
         || sights.stream().anyMatch(its -> its.label().isEmpty() && !its.isClean())) {
       requireUnsuspected(device);
     }
+    requireUnmounted(device, sights);
     return holds.isEmpty() ? device.contents() : String.join(", and ", holds);
   }
 
-  private static List<DiskLabel> labels(List<Sight> sights) {
-    return sights.stream().flatMap(each -> each.label().stream()).toList();
+  private static void requireUnmounted(Device device, List<Sight> sights) {
+    if (device.mayBeShared() && !sights.stream().allMatch(Sight::isClean)) {
+      throw doubt(
+          device, "nothing shows that it was unmounted, so it may be in use by another machine");
+    }
+  }
+
+  /** A data directory doesn't name its cluster, so the server's name decides. */
+  private String requireGone(Device device, String server) {
+    DiskNeed.OfServer its = needs.apply(server);
+    boolean isKnown =
+        its.running() || listed.stream().anyMatch(disk -> disk.server().equals(server));
+    for (DiskNeed disk : its.disks()) {
+      if (disk.name().equals(DiskList.DATA_DIRECTORY)
+          && (its.removed()
+              ? !disk.lastCopies().isEmpty()
+              : isKnown || !disk.volumes().isEmpty())) {
+        throw doubt(device, "it has a data directory, and seems to be " + described(server, disk));
+      }
+    }
+    return "a data directory of server %s, which this cluster doesn't need".formatted(server);
   }
 
   private String requireUnneeded(Device device, DiskLabel label) {
@@ -117,10 +144,8 @@ record WipeCheck(String self, List<DiskStatus> listed, Function<String, DiskNeed
       }
     }
     if (!suspects.isEmpty()) {
-      throw refusal(
-          device,
-          "its label can't be read, and it may be %s. If you are sure that it isn't, run 'wipefs --all %s' first"
-              .formatted(String.join("; or ", suspects), device.path()));
+      throw doubt(
+          device, "its label can't be read, and it may be " + String.join("; or ", suspects));
     }
   }
 
@@ -128,13 +153,13 @@ record WipeCheck(String self, List<DiskStatus> listed, Function<String, DiskNeed
   private boolean mayBe(Device device, DiskStatus disk) {
     boolean isAway = disk.lacksCopies() || disk.state() == DiskStatus.State.UNKNOWN;
     List<String> serials = disk.drives().stream().map(drive -> drive.serial()).toList();
-    if (disk.name().equals(DiskList.DATA_DIRECTORY)) {
+    if (!isAway && (!device.mayBeShared() || disk.server().equals(self))) {
       return false;
     }
     if (!device.isSandrifts()) {
-      return isAway && !device.serial().isEmpty() && serials.contains(device.serial());
+      return !device.serial().isEmpty() && serials.contains(device.serial());
     }
-    return (isAway || (device.mayBeShared() && !disk.server().equals(self)))
+    return !disk.name().equals(DiskList.DATA_DIRECTORY)
         && (serials.isEmpty()
             || serials.stream()
                 .anyMatch(its -> its.contains(device.serial()) || device.serial().contains(its)));
@@ -155,6 +180,13 @@ record WipeCheck(String self, List<DiskStatus> listed, Function<String, DiskNeed
             : "run 'sandrift server remove %s'".formatted(server);
     return "It belongs in the machine of server %s, where 'sandrift disk mount' brings it back; to give it up, first %s"
         .formatted(server, its.removed() ? "recover or delete those volumes" : otherwise);
+  }
+
+  private static CommandFailure doubt(Device device, String why) {
+    return refusal(
+        device,
+        "%s. If you are sure that it isn't, run 'wipefs --all %s' first"
+            .formatted(why, device.path()));
   }
 
   private static CommandFailure refusal(Device device, String why) {

@@ -77,7 +77,8 @@ class DisksIT {
     a.eventually("volume show db", "can't be reached");
     assertThat(a.run(1, "snapshot changes db:first")).contains("missing");
     assertThat(a.run(ExitCode.CONFLICT, "disk remove a:d2")).contains("db", "--accept-loss");
-    assertThat(needs().at("/disks/1/lastCopies").toString()).contains("db");
+    assertThat(needs().at("/disks/2/lastCopies").toString()).contains("db");
+    assertThat(needs().at("/disks/0/name").asText()).isEqualTo("data-dir");
     assertThat(a.run("volume why db --seconds 1")).contains("disk a:d2 is missing");
     a.eventually("cluster alerts", "DiskMissing.*a:d2");
     a.run("volume create other --size 4MiB --partitions 4");

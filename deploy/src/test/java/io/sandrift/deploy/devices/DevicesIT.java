@@ -150,10 +150,10 @@ class DevicesIT {
     DiskLabel label = fillAndReinstall();
 
     assertThatThrownBy(() -> plan(false)).hasMessageContaining("a Sandrift cluster's data");
-    assertThatThrownBy(() -> mounts().adopt(scan(), List.of("wrong"), any -> true))
+    assertThatThrownBy(() -> mounts().adopt(scan(), List.of("wrong"), any -> true, false))
         .hasMessageContaining("no known key");
     BootDisk disk =
-        mounts().adopt(mounts().formatted().get(0), List.of("wrong", KEY), label::equals);
+        mounts().adopt(mounts().formatted().get(0), List.of("wrong", KEY), label::equals, false);
 
     assertThat(DiskLabel.read(disk.mount())).contains(label);
     assertThat(machine.files.keys()).containsExactly(KEY);
@@ -181,7 +181,7 @@ class DevicesIT {
     machine.stop();
     Files.delete(fstab());
 
-    assertThatThrownBy(() -> mounts().adopt(scan(), List.of("wrong"), any -> true))
+    assertThatThrownBy(() -> mounts().adopt(scan(), List.of("wrong"), any -> true, false))
         .hasMessageContaining("no server's data");
     assertThat(machine.files.keyFile(disk)).hasContent(KEY);
   }
@@ -192,7 +192,7 @@ class DevicesIT {
     machine.stop();
     Files.delete(machine.files.keyFile(disk));
 
-    assertThat(mounts().adopt(scan(), List.of("wrong", KEY), any -> true)).isEqualTo(disk);
+    assertThat(mounts().adopt(scan(), List.of("wrong", KEY), any -> true, false)).isEqualTo(disk);
     assertThat(machine.files.keyFile(disk)).hasContent(KEY);
   }
 
@@ -200,7 +200,7 @@ class DevicesIT {
   void anotherServersDiskIsNotMounted() throws IOException {
     fillAndReinstall();
 
-    assertThatThrownBy(() -> mounts().adopt(scan(), List.of(KEY), any -> false))
+    assertThatThrownBy(() -> mounts().adopt(scan(), List.of(KEY), any -> false, false))
         .hasMessageContaining("another server");
     assertThat(machine.files.disks()).isEmpty();
   }
@@ -211,17 +211,18 @@ class DevicesIT {
     BootDisk disk = format(plan(false), Optional.of(KEY).filter(any -> encrypts));
     DiskLabel label = fill(disk.mount());
     machine.stop();
-    assertThat(look().at(scan(), List.of())).isEqualTo(new Sight(Optional.of(label), false, true));
+    assertThat(look().at(scan(), List.of()))
+        .isEqualTo(new Sight(Optional.of(label), false, true, Optional.empty()));
     mounts().mount(disk, scan());
     machine.run("xfs_io", "-x", "-fc", "pwrite 0 4k", "-c", "shutdown -f", disk.mount() + "/new");
     machine.reinstall();
     String before = writtenSectors();
 
-    assertThatThrownBy(() -> mounts().adopt(scan(), List.of(KEY), any -> false))
+    assertThatThrownBy(() -> mounts().adopt(scan(), List.of(KEY), any -> false, false))
         .hasMessageContaining("another server");
 
     assertThat(look().atAll(scan(), List.of(KEY)))
-        .containsExactly(new Sight(Optional.of(label), false, false));
+        .containsExactly(new Sight(Optional.of(label), false, false, Optional.empty()));
     assertThat(writtenSectors()).isEqualTo(before);
   }
 
@@ -234,7 +235,87 @@ class DevicesIT {
     machine.stop();
 
     assertThat(look().atAll(scan(), List.of()))
-        .containsExactly(new Sight(Optional.of(label), true, false));
+        .containsExactly(new Sight(Optional.of(label), true, true, Optional.empty()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "var/lib/sandrift"})
+  void aDataDirectoryIsRecognised(String place) throws IOException {
+    Path mount = format(plan(false), Optional.empty()).mount();
+    Files.writeString(
+        Files.createDirectories(mount.resolve(place)).resolve("server.json"),
+        "{\"id\": \"b\", \"dataId\": \"1\"}");
+    machine.stop();
+
+    assertThat(look().at(scan(), List.of()).dataOf()).contains("b");
+  }
+
+  @Test
+  void lookingAtAMountedExt4LeavesItsOrphansAlone() throws IOException {
+    machine.run("mkfs.ext4", "-q", device);
+    for (String change :
+        List.of("write /dev/null open", "ssv last_orphan 12", "feature needs_recovery")) {
+      machine.run("debugfs", "-w", "-R", change, device);
+    }
+    String before = writtenSectors();
+
+    assertThat(look().atAll(scan(), List.of())).extracting(Sight::isClean).containsExactly(false);
+    assertThat(writtenSectors()).isEqualTo(before);
+  }
+
+  @Test
+  void aMappingThatCannotBeClosedIsTidiedLater() throws IOException {
+    fillAndReinstall();
+    machine.fails = command -> command.contains("close");
+    assertThatThrownBy(() -> look().at(scan(), List.of(KEY)))
+        .hasMessageContaining("cryptsetup close");
+    machine.fails = command -> false;
+
+    look().tidy();
+
+    assertThat(machine.tools.succeeds("cryptsetup", "status", "sandrift-look")).isFalse();
+  }
+
+  @Test
+  void aDiskWhoseLabelIsOnlyInTheLogNeedsForce() throws IOException {
+    Path mount = format(plan(false), Optional.empty()).mount();
+    DiskLabel label = fill(mount);
+    machine.run("xfs_io", "-x", "-c", "fsync", "-c", "shutdown -f", mount + "/sandrift/disk.json");
+    machine.reinstall();
+
+    assertThatThrownBy(() -> mounts().adopt(scan(), List.of(), any -> true, false))
+        .hasMessageContaining("--force");
+    assertThat(DiskLabel.read(mounts().adopt(scan(), List.of(), any -> true, true).mount()))
+        .contains(label);
+  }
+
+  @Test
+  void aDiskInFstabIsNotMountedWhileAProgramHasItOpen() throws IOException {
+    BootDisk disk = format(plan(false), Optional.empty());
+    assertThat(mounts().adopt(scan(), List.of(), any -> true, false)).isEqualTo(disk);
+    machine.stop();
+
+    try (InputStream open = Files.newInputStream(Path.of(device))) {
+      assertThat(open.read()).isPositive();
+      assertThatThrownBy(() -> mounts().adopt(scan(), List.of(), any -> true, true))
+          .hasMessageContaining("in use by");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "transport, Some SSD, false",
+    "nvme9/transport, Some SSD, true",
+    "transport, Amazon Elastic Block Store, true"
+  })
+  void onlyAnNvmeDriveWithOneControllerIsNeverShared(String file, String model, boolean mayBeShared)
+      throws IOException {
+    Path link = Files.createSymbolicLink(directory.resolve("nvme9n1"), Path.of(device));
+    Map<String, ?> drive = Map.of("name", link.toString(), "tran", "nvme", "model", model);
+    machine.listing = Json.MAPPER.writeValueAsString(Map.of("blockdevices", List.of(drive)));
+    machine.madeUpFiles.put("/sys/block/nvme9n1/device/" + file, "pcie");
+
+    assertThat(scan().mayBeShared()).isEqualTo(mayBeShared);
   }
 
   @Test

@@ -26,6 +26,8 @@ final class LoopMachine implements Host, AutoCloseable {
   final Tools tools = new Tools(this);
   BootFiles files;
   Predicate<List<String>> cutsOffAfter = command -> false;
+  Predicate<List<String>> fails = command -> false;
+  final Map<String, String> madeUpFiles = new HashMap<>(Map.of("/proc/misc", "device-mapper"));
 
   /** Replaces the output of lsblk, unless it is empty. */
   String listing = "";
@@ -55,7 +57,8 @@ final class LoopMachine implements Host, AutoCloseable {
 
   @Override
   public Result run(Duration limit, List<String> command) {
-    Result result = imitate(limit, new ArrayList<>(command));
+    Result result =
+        fails.test(command) ? new Result(1, "", "busy") : imitate(limit, new ArrayList<>(command));
     if (cutsOffAfter.test(command)) {
       throw new CutOff();
     }
@@ -93,7 +96,7 @@ final class LoopMachine implements Host, AutoCloseable {
 
   @Override
   public Optional<String> read(String path) {
-    return path.equals("/proc/misc") ? Optional.of("device-mapper") : real.read(path);
+    return Optional.ofNullable(madeUpFiles.get(path)).or(() -> real.read(path));
   }
 
   /** Hides systemd and udev. */

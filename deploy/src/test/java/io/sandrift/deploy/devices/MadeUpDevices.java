@@ -10,6 +10,14 @@ public final class MadeUpDevices {
   public static Device withXfs(String label, String serial) {
     Device.Signature xfs =
         new Device.Signature("/dev/sdx", "xfs", label, new UUID(0, 1).toString());
+    return with(serial, List.of(xfs));
+  }
+
+  public static Device afterWipefs(String serial) {
+    return with(serial, List.of());
+  }
+
+  private static Device with(String serial, List<Device.Signature> signatures) {
     return new Device(
         "/dev/sdx",
         1L << 30,
@@ -19,7 +27,7 @@ public final class MadeUpDevices {
         true,
         List.of(),
         "",
-        List.of(xfs),
+        signatures,
         true);
   }
 }

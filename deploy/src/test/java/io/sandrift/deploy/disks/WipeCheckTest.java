@@ -62,7 +62,9 @@ class WipeCheckTest {
     "sandrift-1, true, missing, '', false",
     "photos, false, missing, S1, true",
     "photos, false, missing, '', false",
-    "photos, false, ok, S1, false"
+    "photos, false, ok, S1, true",
+    "photos, true, ok, S1, true",
+    "photos, false, ok, S2, false"
   })
   void withoutALabelTheSerialNumberDecides(
       String fileSystem, boolean isClean, String state, String serial, boolean isRefused) {
@@ -72,7 +74,7 @@ class WipeCheckTest {
           check("running", null, state, serial)
               .require(
                   MadeUpDevices.withXfs(fileSystem, "S1"),
-                  List.of(new Sight(Optional.empty(), false, isClean)));
+                  List.of(new Sight(Optional.empty(), false, isClean, Optional.empty())));
     } catch (CommandFailure e) {
       said = e.getMessage();
     }
@@ -89,11 +91,55 @@ class WipeCheckTest {
         .hasMessageContaining("a disk of server b");
   }
 
+  @Test
+  void wipefsOverrulesTheSerialNumber() {
+    assertThat(
+            check("down", "db", "missing", "S1")
+                .require(MadeUpDevices.afterWipefs("S1"), List.of()))
+        .contains("unknown kind");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"running,", "down,", "removed, db"})
+  void aDataDirectoryThatMayBeNeededIsRefused(String server, String lastCopy) {
+    assertThatThrownBy(() -> check(server, lastCopy, "ok", "").require(DEVICE, dataOf("b")))
+        .hasMessageContaining("b:data-dir, with copies of db, log");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"b, removed", "stranger, down"})
+  void aDataDirectoryFromOutsideTheClusterIsNamed(String name, String server) {
+    assertThat(check(server, null, "ok", "").require(DEVICE, dataOf(name)))
+        .contains("data directory of server " + name);
+  }
+
+  @Test
+  void withoutAClusterNoDataDirectoryIsErased() {
+    assertThatThrownBy(() -> WipeCheck.withoutCluster(DEVICE, dataOf("b")))
+        .hasMessageContaining("a disk of server b");
+  }
+
+  @Test
+  void aDiskThatAnotherMachineMayHaveMountedIsRefused() {
+    List<Sight> former =
+        List.of(new Sight(labelled(1, 9).get(0).label(), false, false, Optional.empty()));
+    List<Sight> foreign = List.of(new Sight(Optional.empty(), false, false, Optional.empty()));
+
+    assertThatThrownBy(() -> check("running", null, "ok", "").require(DEVICE, former))
+        .hasMessageContaining("in use by another machine");
+    assertThatThrownBy(() -> WipeCheck.withoutCluster(DEVICE, foreign))
+        .hasMessageContaining("wipefs --all /dev/sdx");
+  }
+
+  private static List<Sight> dataOf(String server) {
+    return List.of(new Sight(Optional.empty(), false, true, Optional.of(server)));
+  }
+
   private static List<Sight> labelled(int cluster, int id) {
     DiskLabel label =
         new DiskLabel(
             new UUID(2, id), new UUID(1, cluster), new ServerId("b"), new UUID(3, 1), "/");
-    return List.of(new Sight(Optional.of(label), false, true));
+    return List.of(new Sight(Optional.of(label), false, true, Optional.empty()));
   }
 
   private static WipeCheck check(String server, String lastCopy, String state, String serial) {
@@ -112,11 +158,16 @@ class WipeCheckTest {
     DiskNeed need =
         new DiskNeed(
             LISTED, "d1", List.of("db", "log"), lastCopy == null ? List.of() : List.of(lastCopy));
+    DiskNeed first = new DiskNeed(new UUID(0, 0), "data-dir", need.volumes(), need.lastCopies());
+    DiskNeed unused = new DiskNeed(first.id(), first.name(), List.of(), List.of());
     return new WipeCheck(
         "a",
         List.of(listed),
         name ->
             new DiskNeed.OfServer(
-                CLUSTER, server.equals("running"), server.equals("removed"), List.of(need)));
+                CLUSTER,
+                server.equals("running"),
+                server.equals("removed"),
+                name.equals("b") ? List.of(first, need) : List.of(unused)));
   }
 }

@@ -12,7 +12,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 
 /**
- * What the catalog expects of an added disk, whether its server runs or not.
+ * What the catalog expects of a disk, whether its server runs or not.
  *
  * @param id as in its {@link DiskLabel}
  * @param volumes those with copies on it
@@ -35,7 +35,8 @@ public record DiskNeed(UUID id, String name, List<String> volumes, List<String> 
     Set<String> volumes = new TreeSet<>();
     Set<String> lastCopies = new TreeSet<>();
     for (KnownLineage known : lineages) {
-      Homes its = homes.getOrDefault(known.id(), Homes.NOWHERE);
+      // A server without added disks records no homes.
+      Homes its = homes.getOrDefault(known.id(), Homes.FIRST_DISK);
       PartitionMap map = known.map().unpack();
       for (int p = 0; p < map.size(); p++) {
         boolean mayBeHere = its.diskOf(p) == disk.number() || its.diskOf(p) == Homes.UNKNOWN;

@@ -620,7 +620,7 @@ public final class DiskService implements AutoCloseable {
     return registry.ofAllServers();
   }
 
-  /** What the catalog expects of any server's added disks. Blocks. */
+  /** What the catalog expects of any server's disks. Blocks. */
   public DiskNeed.OfServer needsOf(ServerId server, boolean isRunning, boolean isRemoved) {
     volumes.known().catchUp();
     List<KnownLineage> lineages =
@@ -631,7 +631,7 @@ public final class DiskService implements AutoCloseable {
         isRunning,
         isRemoved,
         registry.listOf(server).disks().stream()
-            .filter(disk -> disk.number() != Disk.FIRST && !disk.use().isGivenUp())
+            .filter(disk -> !disk.use().isGivenUp())
             .map(disk -> DiskNeed.of(server, disk, homes, lineages))
             .toList());
   }
