@@ -137,6 +137,16 @@ class NodeIT {
   }
 
   @Test
+  void aServerDoesNotStartWithoutItsFirstDisks() throws Exception {
+    Path machine = Files.createDirectory(directory.resolve("machine"));
+    Path file = Files.writeString(machine.resolve("first-disks"), machine.resolve("d1") + "\n");
+    try (Node node = node(settings().flag(ServerSettings.CLUSTER_DIR, machine.toString()))) {
+      assertThatThrownBy(node::start).hasMessageContaining("the first disks can't be added");
+    }
+    assertThat(file).exists();
+  }
+
+  @Test
   void aSecondServerOnTheSameDirectoryIsRefused() throws Exception {
     try (Node first = node(settings());
         Node second = node(settings())) {
