@@ -43,7 +43,7 @@ public final class Sandrift {
     return assertTimeoutPreemptively(DEADLINE, () -> execute(arguments));
   }
 
-  private static Tool.Result execute(String... arguments) {
+  public static Tool.Result execute(String... arguments) {
     StringWriter said = new StringWriter();
     PrintWriter both = new PrintWriter(said);
     int exitCode =

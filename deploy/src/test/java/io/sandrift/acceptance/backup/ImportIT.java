@@ -13,16 +13,13 @@ import io.sandrift.client.InitiatorOptions;
 import io.sandrift.iscsi.text.IscsiName;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.PrintWriter;
 import java.io.RandomAccessFile;
-import java.io.StringWriter;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -313,14 +310,9 @@ class ImportIT {
   }
 
   private static String fail(String command, int exitCode) {
-    StringWriter said = new StringWriter();
-    int found =
-        io.sandrift.deploy.Sandrift.commandLineFor(words(command)[0], Map.of())
-            .setOut(new PrintWriter(said))
-            .setErr(new PrintWriter(said))
-            .execute(words(command));
-    assertThat(found).as("%s", said).isEqualTo(exitCode);
-    return said.toString();
+    Tool.Result result = Sandrift.execute(words(command));
+    assertThat(result.exitCode()).as("%s", result.output()).isEqualTo(exitCode);
+    return result.output();
   }
 
   private static String[] words(String command) {

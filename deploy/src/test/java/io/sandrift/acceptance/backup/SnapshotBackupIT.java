@@ -13,8 +13,6 @@ import io.sandrift.client.Initiator;
 import io.sandrift.client.InitiatorOptions;
 import io.sandrift.iscsi.text.IscsiName;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
@@ -366,13 +364,7 @@ class SnapshotBackupIT {
   }
 
   private static Tool.Result run(String command) {
-    StringWriter said = new StringWriter();
-    int exitCode =
-        io.sandrift.deploy.Sandrift.commandLineFor(words(command)[0], Map.of())
-            .setOut(new PrintWriter(said))
-            .setErr(new PrintWriter(said))
-            .execute(words(command));
-    return new Tool.Result(exitCode, said.toString());
+    return Sandrift.execute(words(command));
   }
 
   private static ProcessBuilder process(String command) {

@@ -2,13 +2,12 @@ package io.sandrift.acceptance.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.acceptance.Sandrift;
+import io.sandrift.acceptance.Tool;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -68,15 +67,11 @@ final class LoopbackMachine {
   }
 
   String run(int exitCode, String command) {
-    StringWriter said = new StringWriter();
-    PrintWriter both = new PrintWriter(said);
-    int ended =
-        io.sandrift.deploy.Sandrift.commandLineFor(command.split(" ", 2)[0], Map.of())
-            .setOut(both)
-            .setErr(both)
-            .execute(command.split(" ", -1));
-    assertThat(ended).as(() -> command + ":\n" + said + logs()).isEqualTo(exitCode);
-    return said.toString();
+    Tool.Result result = Sandrift.execute(command.split(" ", -1));
+    assertThat(result.exitCode())
+        .as(() -> command + ":\n" + result.output() + logs())
+        .isEqualTo(exitCode);
+    return result.output();
   }
 
   String logs() {
