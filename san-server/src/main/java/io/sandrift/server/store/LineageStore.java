@@ -1,6 +1,5 @@
 package io.sandrift.server.store;
 
-
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.ExtentUsage;
 import io.sandrift.server.block.IoCompletion;

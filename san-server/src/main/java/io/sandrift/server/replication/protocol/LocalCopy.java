@@ -1,6 +1,5 @@
 package io.sandrift.server.replication.protocol;
 
-
 import io.sandrift.volume.lineage.View;
 import java.util.List;
 import java.util.function.Consumer;

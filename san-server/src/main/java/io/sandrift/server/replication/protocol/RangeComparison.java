@@ -1,6 +1,5 @@
 package io.sandrift.server.replication.protocol;
 
-
 import io.sandrift.load.membership.ServerId;
 import java.util.ArrayList;
 import java.util.HashMap;
