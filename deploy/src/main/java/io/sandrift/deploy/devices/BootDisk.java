@@ -19,7 +19,7 @@ public record BootDisk(Path mount, String uuid, boolean isEncrypted) {
   public static final String ASIDE = "before-reset-";
 
   /** Whether it shows a former cluster's data and no others. No server accepts such a disk. */
-  boolean isSetAside() {
+  public boolean isSetAside() {
     String[] names = mount.toFile().list();
     return names != null
         && Stream.of(names).anyMatch(name -> name.startsWith(ASIDE))

@@ -12,6 +12,7 @@ import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.disk.ServerDisks;
 import io.sandrift.volume.text.Visible;
+import io.sandrift.volume.text.Words;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -172,12 +173,25 @@ final class DeviceAddition {
   }
 
   /** Has a new server add the encrypted disks while it starts, before it gets any copy. */
-  void announce() throws IOException {
-    if (chosen().findAny().isPresent() && chosen().allMatch(BootDisk::isEncrypted)) {
-      disks.machine.directory.write(
-          disks.machine.directory.firstDisksFile(),
-          chosen().map(disk -> disk.mount() + "\n").collect(Collectors.joining()));
+  void announce() throws IOException, SetupException, SettingsException {
+    if (chosen().findAny().isEmpty() || !chosen().allMatch(BootDisk::isEncrypted)) {
+      return;
     }
+    // The server doesn't start without these disks, and an earlier run may have left one half made.
+    for (Map.Entry<BootDisk, Device> kept : plan.kept().entrySet()) {
+      disks.mounts.mount(kept.getKey(), kept.getValue());
+      disks.handOver(kept.getKey());
+    }
+    List<Path> usable = chosen().filter(disk -> !disk.isSetAside()).map(BootDisk::mount).toList();
+    if (usable.isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.CONFLICT,
+          "the disks hold only the data from before 'cluster reset'; delete the folder before-reset-* in %s, or name a blank disk, and repeat"
+              .formatted(Words.listed(chosen().map(BootDisk::mount).toList())));
+    }
+    disks.machine.directory.write(
+        disks.machine.directory.firstDisksFile(),
+        usable.stream().map(mount -> mount + "\n").collect(Collectors.joining()));
   }
 
   private Stream<BootDisk> chosen() {

@@ -16,6 +16,7 @@ import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.disk.DiskCalls;
 import io.sandrift.volume.cli.disk.ServerDisks;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
@@ -163,7 +164,7 @@ public final class DiskOptions {
       throws IOException, SetupException, SettingsException {
     LocalMachine local = disks.machine;
     // A new server gets copies at once. An old one must first say which names its disks have.
-    boolean isNew = disks.data().isEmpty();
+    boolean isNew = disks.data().isEmpty() || Files.exists(local.directory.firstDisksFile());
     if (isNew) {
       addition.format(Set.of());
       addition.announce();
