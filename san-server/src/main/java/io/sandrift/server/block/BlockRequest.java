@@ -25,6 +25,9 @@ public class BlockRequest {
   /** The most units that one ALLOCATION asks about. */
   public static final int MAX_ALLOCATION_UNITS = 4096;
 
+  /** The longest WRITE that a write log takes. Writing longer ones twice would cost too much. */
+  public static final int MAX_LOGGED_BYTES = 64 << 10;
+
   /** See {@link #deadlineNanos}. */
   public static final long NO_DEADLINE = Long.MIN_VALUE;
 
@@ -276,7 +279,7 @@ public class BlockRequest {
     this.nexus = nexus;
   }
 
-  /** Whether the replicas may sync this WRITE at once, since a flush would follow it. */
+  /** Whether the replicas may log or sync this WRITE at once, since a flush would follow it. */
   public final boolean wantsDurability() {
     return wantsDurability;
   }
@@ -296,7 +299,7 @@ public class BlockRequest {
 
   // ---- The answer.
 
-  /** With OK, whether the replicas have synced this WRITE. Otherwise it needs a flush. */
+  /** With OK, whether the replicas have logged or synced this WRITE. Otherwise it needs a flush. */
   public final boolean isDurable() {
     return isDurable;
   }

@@ -10,15 +10,9 @@ public interface LoopCalls {
 
   /** One call, made after the loop has handled what it has received. */
   interface Call {
-    /** Whose data it concerns. */
-    Object volume();
 
-    /**
-     * May block. It must use nothing that belongs to the loop, and throw nothing.
-     *
-     * @param isAlone whether the loop has no other call to make, and lately none of another volume
-     */
-    void run(boolean isAlone);
+    /** May block. It must use nothing that belongs to the loop, and throw nothing. */
+    void run();
 
     /** Told on another thread that the loop goes on without this call. Must not block. */
     void leftBehind();

@@ -23,13 +23,6 @@ import java.util.function.BiConsumer;
  */
 public final class StripedDevice {
 
-  /** More writes than this share more syncs if they are flushed than if each brings its own. */
-  static final int FEW_DURABLE_WRITES = 4;
-
-  /** From this size on, the data take longer than the sync, so sharing one only adds a round. */
-  static final int LONG_WRITE_BYTES = 128 << 10;
-
-  private final AtomicInteger durableWrites;
   private final StripeLayout layout;
   private final Stage stage;
   private final boolean isReadOnly;
@@ -42,16 +35,10 @@ public final class StripedDevice {
    * @param stage the first stage that requests pass through
    */
   public StripedDevice(StripeLayout layout, long length, Stage stage) {
-    this(layout, new AtomicLong(length), stage, false, new AtomicInteger());
+    this(layout, new AtomicLong(length), stage, false);
   }
 
-  private StripedDevice(
-      StripeLayout layout,
-      AtomicLong length,
-      Stage stage,
-      boolean isReadOnly,
-      AtomicInteger durableWrites) {
-    this.durableWrites = durableWrites;
+  private StripedDevice(StripeLayout layout, AtomicLong length, Stage stage, boolean isReadOnly) {
     this.layout = layout;
     this.length = length;
     this.stage = stage;
@@ -65,18 +52,17 @@ public final class StripedDevice {
 
   /** The same volume through another stage. It grows when this device grows. */
   public StripedDevice by(Stage other) {
-    return new StripedDevice(layout, length, other, isReadOnly, new AtomicInteger());
+    return new StripedDevice(layout, length, other, isReadOnly);
   }
 
   /** The same volume for one command or job that writes and flushes; see {@link FlushCheck}. */
   public StripedDevice checkingFlushes() {
-    return new StripedDevice(
-        layout, length, new FlushCheck(stage, layout), isReadOnly, durableWrites);
+    return new StripedDevice(layout, length, new FlushCheck(stage, layout), isReadOnly);
   }
 
   /** A read-only view of this device. */
   public StripedDevice readOnly() {
-    return new StripedDevice(layout, length, stage, true, durableWrites);
+    return new StripedDevice(layout, length, stage, true);
   }
 
   /** See {@link Stage#abandon}. */
@@ -144,17 +130,9 @@ public final class StripedDevice {
     submit(Operation.WRITE, offset, size, source, index, completion);
   }
 
-  /**
-   * Writes, and makes that durable. Within one stripe unit, and long or beside few others, it
-   * mostly needs no flush for that.
-   */
-  public void writeDurably(long offset, ByteBuf source, int index, int size, IoCompletion asker) {
-    boolean isOneOfFew = durableWrites.incrementAndGet() <= FEW_DURABLE_WRITES;
-    IoCompletion completion =
-        status -> {
-          durableWrites.decrementAndGet();
-          asker.done(status);
-        };
+  /** Writes, and makes that durable. Within one stripe unit, it mostly needs no flush for that. */
+  public void writeDurably(
+      long offset, ByteBuf source, int index, int size, IoCompletion completion) {
     IoCompletion flush =
         status -> {
           if (status == IoStatus.OK) {
@@ -163,7 +141,7 @@ public final class StripedDevice {
             completion.done(status);
           }
         };
-    if ((!isOneOfFew && size < LONG_WRITE_BYTES) || layout.lengthInUnit(offset, size) < size) {
+    if (layout.lengthInUnit(offset, size) < size) {
       write(offset, source, index, size, flush);
       return;
     }

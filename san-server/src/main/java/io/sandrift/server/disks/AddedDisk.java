@@ -12,7 +12,6 @@ import io.sandrift.server.store.file.StoreException;
 import io.sandrift.server.store.file.Superblock;
 import io.sandrift.server.store.file.SystemFiles;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -21,12 +20,10 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** An added disk while it is open: its store and ledger, and the probe that finds it in trouble. */
 final class AddedDisk {
-  private static final Logger LOG = LoggerFactory.getLogger(AddedDisk.class);
+
   private static final Duration PROBE_PAUSE = Duration.ofMillis(250);
   private static final int PROBES_UNTIL_MEASURED = 4;
 
@@ -66,7 +63,7 @@ final class AddedDisk {
                   store::isHealthy,
                   store.run().hasUnreportedLoss()),
               store.run().cacheId());
-      ledger.setMarkAhead(options.markAheadBytes());
+      store.log().start(ledger.loggedMarks());
       AddedDisk opened =
           new AddedDisk(
               mount, new Disk(number, store, ledger), labelKey, BlockDevice.mountedAt(mount));
@@ -118,9 +115,8 @@ final class AddedDisk {
   }
 
   private void probe() {
-    DiskWatch watch = disk.store().health().watch();
-    if (watch.syncs.isBusy()) {
-      writeOneByte(watch);
+    if (disk.store().health().watch().syncs.isBusy()) {
+      disk.store().probeWhileSyncing();
     }
     if (++probes % PROBES_UNTIL_MEASURED == 0) {
       try {
@@ -130,19 +126,6 @@ final class AddedDisk {
       }
       disk.store().checkFileSystem();
       disk.measure();
-    }
-  }
-
-  /** A slow sync may take half a minute, but a disk that takes no write at all hangs. */
-  private void writeOneByte(DiskWatch watch) {
-    watch.writes.begin();
-    try (RandomAccessFile file =
-        new RandomAccessFile(DiskLabel.directory(mount).resolve("probe").toFile(), "rw")) {
-      file.write(0);
-    } catch (IOException e) {
-      LOG.debug("{} takes no write: {}", mount, e.toString());
-    } finally {
-      watch.writes.end();
     }
   }
 

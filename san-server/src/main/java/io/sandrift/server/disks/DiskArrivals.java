@@ -61,17 +61,25 @@ public final class DiskArrivals {
     counters.requireCatalogIsCurrent(entry.number(), added.mount());
     ExtentStore store = added.disk().store();
     BiPredicate<VolumeId, Integer> isOnIt = isOn(entry.number());
-    if (counters.isOld(entry.number(), added.mount())) {
+    boolean isOld = counters.isOld(entry.number(), added.mount());
+    if (isOld || store.log().isDamaged()) {
       OldCopies copies =
           new OldCopies(self, added.disk().ledger(), store, new PartitionMaps(zookeeper), mirror);
       String effect = copies.withdraw(isOnIt);
       copies.forgetDeleted(zookeeper);
       String words =
-          "disk %s:%s is older than it was when it was last used: %s"
-              .formatted(self, entry.name(), effect);
+          "disk %s:%s %s: %s"
+              .formatted(
+                  self,
+                  entry.name(),
+                  isOld
+                      ? "is older than it was when it was last used"
+                      : "has a damaged write log, and may lack its last writes",
+                  effect);
       LOG.warn("{}", words);
       restored.put(Instant.now(), words);
       refreshMaps();
+      store.log().noteDamageReported();
     }
     if (store.run().hasUnreportedLoss()) {
       mirror.catchUp();

@@ -50,9 +50,6 @@ public final class DiskLoop extends SingleThreadIoEventLoop {
   /** The same for calls. Else many slow ones, none of which hangs, would stop the loop. */
   private static final long CALL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-  /** A volume is alone after this many of its calls in a row. */
-  private static final int CALLS_UNTIL_ALONE = 8;
-
   /** A group of such loops. */
   public static class Group extends MultiThreadIoEventLoopGroup {
     /**
@@ -78,8 +75,6 @@ public final class DiskLoop extends SingleThreadIoEventLoop {
 
   // Owned by the driver.
   private final Queue<Call> calls = new ArrayDeque<>();
-  private @Nullable Object lastVolume;
-  private long callsInARow;
 
   private DiskLoop(Group group, Executor executor, IoHandlerFactory io) {
     super(group, executor, io);
@@ -182,13 +177,10 @@ public final class DiskLoop extends SingleThreadIoEventLoop {
   }
 
   private boolean make(Call call, Driver self) {
-    callsInARow = call.volume().equals(lastVolume) ? callsInARow + 1 : 1;
-    lastVolume = call.volume();
-    boolean isAlone = calls.isEmpty() && callsInARow >= CALLS_UNTIL_ALONE;
     self.isInCall = true;
     running.set(call);
     wakeWatcher();
-    call.run(isAlone);
+    call.run();
     if (running.compareAndSet(call, null)) {
       self.isInCall = false;
       safeExecute(() -> call.ended(false));

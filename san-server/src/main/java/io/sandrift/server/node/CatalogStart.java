@@ -77,7 +77,11 @@ record CatalogStart(
       Optional<String> replacement =
           DataIdentity.verify(zookeeper, self, directory.dataId(), settings);
       DataIdentity.noteVersion(zookeeper, self);
-      Optional<String> oldDisk = Optional.empty();
+      Optional<String> whyOld =
+          store.log().isDamaged()
+              ? Optional.of(
+                  "its data directory has a damaged write log, and may lack its last writes")
+              : Optional.empty();
       if (result instanceof CatalogCheck.Result.OldDisk old) {
         DiskRegistry disks = new DiskRegistry(zookeeper, self, () -> {});
         DiskCounters counters = new DiskCounters(zookeeper, self, files(directory));
@@ -88,15 +92,20 @@ record CatalogStart(
         // An empty replacement is behind, too, but the operator has accepted its zeros.
         // Beside added disks, those would be holes in volumes that look whole.
         if (replacement.isEmpty() || !store.volumes().isEmpty() || disks.hasAddedDisks()) {
-          requireNotRunning(self, zookeeper);
-          OldCopies copies =
-              new OldCopies(self, ledger, store, new PartitionMaps(zookeeper), mirror);
-          String effect = copies.withdraw(disks::mayBeOnFirstDisk);
-          copies.forgetDeleted(zookeeper);
-          oldDisk =
-              Optional.of("server " + self + " has started, but " + old.reason() + ": " + effect);
-          LOG.warn("{}", oldDisk.get());
+          whyOld = Optional.of(old.reason());
         }
+      }
+      Optional<String> oldDisk = Optional.empty();
+      if (whyOld.isPresent()) {
+        requireNotRunning(self, zookeeper);
+        OldCopies copies = new OldCopies(self, ledger, store, new PartitionMaps(zookeeper), mirror);
+        String effect =
+            copies.withdraw(new DiskRegistry(zookeeper, self, () -> {})::mayBeOnFirstDisk);
+        copies.forgetDeleted(zookeeper);
+        oldDisk =
+            Optional.of("server " + self + " has started, but " + whyOld.get() + ": " + effect);
+        LOG.warn("{}", oldDisk.get());
+        store.log().noteDamageReported();
       }
       check.begin();
       return new CatalogStart(check, Optional.empty(), replacement, oldDisk);

@@ -78,7 +78,7 @@ record StorageStage(
     }
     ExtentStore store = result(opening);
     Ledger ledger = openLedger(directory, store, parts);
-    ledger.setMarkAhead(settings.get(ServerSettings.STORE_MARK_AHEAD));
+    store.log().start(ledger.loggedMarks());
     CatalogStart catalog =
         CatalogStart.run(settings, directory, store, ledger, zookeeper, mirror, parts);
     gate.guardBy(catalog.check()::admits);
@@ -121,8 +121,7 @@ record StorageStage(
         settings.get(ServerSettings.STORE_CAPACITY),
         settings.get(ServerSettings.STORE_RESERVE),
         settings.get(ServerSettings.STORE_IO_THREADS),
-        settings.get(ServerSettings.STORE_FLUSH_TARGET),
-        settings.get(ServerSettings.STORE_MARK_AHEAD));
+        settings.get(ServerSettings.STORE_FLUSH_TARGET));
   }
 
   private static ExtentStore openStore(NodeSettings settings, Path path) {

@@ -25,7 +25,8 @@ final class AnswerCodec {
           Answer.Plain.FAILED,
           Answer.Standing.SURE,
           Answer.Standing.UNSURE,
-          Answer.Standing.NONE);
+          Answer.Standing.NONE,
+          Answer.Plain.DURABLE);
 
   private static final int GRANTED = 16;
   private static final int OPENED = 17;

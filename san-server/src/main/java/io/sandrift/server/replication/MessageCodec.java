@@ -55,6 +55,9 @@ final class MessageCodec {
   private static final int ASK_DATA_DIGEST = 30;
   private static final int ASK_EQUALIZING = 31;
 
+  // Feature.LOGGED_WRITES brought this kind.
+  private static final int DURABLE_WRITE = 32;
+
   // Only a server that has answered an opening as sparse gets these two kinds.
   private static final int SKIP = 40;
 
@@ -146,7 +149,9 @@ final class MessageCodec {
     }
     Payload data = (Payload) write.content();
     boolean isCopied = data.length() <= COPIED_BYTES;
-    ByteBuf out = beginWrite(WRITE, write, isCopied ? data.length() : 0);
+    ByteBuf out =
+        beginWrite(
+            write.wantsDurability() ? DURABLE_WRITE : WRITE, write, isCopied ? data.length() : 0);
     WireFields.putView(out, data.view());
     return isCopied
         ? out.writeBytes(data.buffer().nioBuffer(data.index(), data.length()))
@@ -195,7 +200,7 @@ final class MessageCodec {
     }
     PartitionId partition = WireFields.partition(in);
     return switch (kind) {
-      case WRITE, COPY, COPY_RUN, REPAIR -> decodeWrite(kind, partition, in);
+      case WRITE, DURABLE_WRITE, COPY, COPY_RUN, REPAIR -> decodeWrite(kind, partition, in);
       case CONFIRM -> new Message.Confirm(partition, WireFields.link(in));
       case SYNC -> new Message.Sync(partition, WireFields.link(in), in.readLong());
       case ASK_READ_LEASE ->
@@ -261,7 +266,8 @@ final class MessageCodec {
           case REPAIR -> SalvagedSectors.read(in);
           default -> payload(range, in);
         };
-    return new Message.Write(partition, link, number, finished, range, content, id);
+    return new Message.Write(
+        partition, link, number, finished, range, content, id, kind == DURABLE_WRITE);
   }
 
   private static Payload payload(Range range, ByteBuf in) {

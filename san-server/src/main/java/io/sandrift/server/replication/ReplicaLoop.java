@@ -87,6 +87,12 @@ final class ReplicaLoop {
     return drivers.get();
   }
 
+  /** The same for work that holds a buffer. If the server has stopped, {@code ifDropped} runs. */
+  Executor here(Runnable ifDropped) {
+    Driver driver = drivers.get();
+    return work -> driver.execute(work, ifDropped);
+  }
+
   /** Runs the work after a pause, on the loop's thread; false if that has ended. */
   boolean after(Duration pause, Runnable work) {
     try {
@@ -130,16 +136,27 @@ final class ReplicaLoop {
     /** On any thread. */
     @Override
     public void execute(Runnable work) {
+      execute(work, () -> {});
+    }
+
+    void execute(Runnable work, Runnable ifDropped) {
       try {
         if (guest != null) {
-          guest.execute(() -> run(work));
+          guest.execute(
+              () -> {
+                if (!run(work)) {
+                  ifDropped.run();
+                }
+              });
           return;
         }
       } catch (RejectedExecutionException e) {
         // This thread's sessions have ended, but sessions of other threads may wait for the
         // same work.
       }
-      soon(work);
+      if (!soon(work)) {
+        ifDropped.run();
+      }
     }
 
     boolean takeTurn(Runnable work) {

@@ -133,6 +133,11 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
   }
 
   @Override
+  public boolean knowsLoggedWrites(ServerId server) {
+    return messages.versionOf(server) >= Feature.LOGGED_WRITES.version();
+  }
+
+  @Override
   public boolean hasAbandonedWrites(PartitionId partition) {
     LineageReplicas volume = volumes.get(partition.volume());
     return volume == null || volume.owned().hasAbandonedWrites(partition.number());

@@ -11,6 +11,7 @@ import io.sandrift.server.block.IoCompletion;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.SnapshotGate;
 import io.sandrift.server.replication.ledger.PartitionLedger;
+import io.sandrift.server.replication.ledger.PartitionLedger.Writer;
 import io.sandrift.server.replication.protocol.Content;
 import io.sandrift.server.replication.protocol.Digest;
 import io.sandrift.server.replication.protocol.LocalCopy;
@@ -20,7 +21,9 @@ import io.sandrift.server.replication.protocol.ReplicaRecord;
 import io.sandrift.server.replication.protocol.SalvagedRange;
 import io.sandrift.server.store.DiskWatch;
 import io.sandrift.server.store.HistoryPart;
+import io.sandrift.server.store.LoggedWrite;
 import io.sandrift.server.store.checksum.ReadableSectors;
+import io.sandrift.server.store.log.LogRecord;
 import io.sandrift.volume.lineage.View;
 import io.sandrift.volume.stripe.StripeLayout;
 import java.time.Duration;
@@ -84,8 +87,12 @@ final class StoredCopy implements LocalCopy {
 
   @Override
   public boolean mark(Range range) {
+    return mark(range, Writer.UNLOGGED);
+  }
+
+  private boolean mark(Range range, Writer writer) {
     int first = pieceAt(range.offset());
-    return ledger.mark(first, pieceAt(range.end() - 1) - first + 1, this::isEmpty);
+    return ledger.mark(first, pieceAt(range.end() - 1) - first + 1, this::isEmpty, writer);
   }
 
   private boolean isEmpty(int firstPiece, int count) {
@@ -100,10 +107,43 @@ final class StoredCopy implements LocalCopy {
   }
 
   @Override
-  public void markAhead(Range range) {
-    if (!isClosed && isPossible(range)) {
-      mark(range);
+  public boolean isSmall(Range range) {
+    return range.length() <= BlockRequest.MAX_LOGGED_BYTES;
+  }
+
+  @Override
+  public Content prepare(Range range, Content content, boolean wantsDurability) {
+    if (isClosed
+        || !isPossible(range)
+        || !(content instanceof Payload payload)
+        || isHeldBack.getAsBoolean()) {
+      return content;
     }
+    if (isSmall(range) && !payload.isZeros()) {
+      // The marks come first, so that a checkpoint that finds the record saves them.
+      if (mark(range, wantsDurability ? Writer.LOGGED : Writer.CACHED)) {
+        return content;
+      }
+      LoggedWrite write = append(range, payload);
+      if (write != null) {
+        loop.afterTurn(write::commit);
+        return new LoggedPayload(payload, write);
+      }
+    }
+    mark(range);
+    return content;
+  }
+
+  private @Nullable LoggedWrite append(Range range, Payload payload) {
+    int first = pieceAt(range.offset());
+    return store
+        .extents()
+        .append(
+            payload.view(),
+            unitAt(range.offset()),
+            layout.offsetInUnit(range.offset()),
+            payload.buffer().nioBuffer(payload.index(), payload.length()),
+            new LogRecord.Pieces(partition, first, pieceAt(range.end() - 1) - first + 1));
   }
 
   @Override
@@ -263,7 +303,9 @@ final class StoredCopy implements LocalCopy {
 
   @Override
   public void write(Range range, Content content, Consumer<Written> then) {
-    if (isClosed || !isPossible(range)) {
+    if (content instanceof LoggedPayload logged) {
+      logged.write(range, then);
+    } else if (isClosed || !isPossible(range)) {
       then.accept(Written.FAILED);
     } else if (isHeldBack.getAsBoolean() && !content.isEmpty()) {
       loop.soon(() -> then.accept(Written.FULL));
@@ -489,6 +531,69 @@ final class StoredCopy implements LocalCopy {
   public void save(ReplicaRecord record, Runnable then) {
     if (!isClosed) {
       ledger.save(record, () -> loop.soon(then));
+    }
+  }
+
+  private final class LoggedPayload implements Logged {
+    private final Payload payload;
+    private final LoggedWrite logged;
+    private boolean isDurable;
+
+    LoggedPayload(Payload payload, LoggedWrite logged) {
+      this.payload = payload;
+      this.logged = logged;
+    }
+
+    /** Applies the write on this thread, once its record is durable. */
+    void write(Range range, Consumer<Written> then) {
+      ByteBuf data = payload.retainedSlice();
+      IoCompletion ended =
+          status -> {
+            if (status == IoStatus.UNAVAILABLE) {
+              // The store's queue is full, and the record is revoked.
+              StoredCopy.this.write(range, Payload.of(payload.view(), data), then);
+            } else {
+              then.accept(written(status));
+            }
+          };
+      Runnable apply = () -> loop.afterTurn(() -> apply(data, ended));
+      if (logged.written().isDone()) {
+        apply.run();
+      } else {
+        logged.written().thenRunAsync(apply, loop.here(data::release));
+      }
+    }
+
+    private void apply(ByteBuf data, IoCompletion then) {
+      LogRecord record = logged.record();
+      BlockRequest request =
+          new BlockRequest(
+              Operation.WRITE,
+              record.unit(),
+              record.offset(),
+              data,
+              0,
+              record.length(),
+              (same, status) -> {
+                store.watch().writes.end();
+                isDurable = same.isDurable();
+                if (!loop.run(() -> end(then, status, data))) {
+                  data.release();
+                }
+              });
+      request.setView(record.view());
+      store.watch().writes.begin();
+      store.watch().submit(logged::apply, request);
+    }
+
+    @Override
+    public boolean isDurable() {
+      return isDurable;
+    }
+
+    @Override
+    public void abandon(Runnable then) {
+      logged.abandon(() -> loop.soon(then));
     }
   }
 }

@@ -363,7 +363,7 @@ public final class ServerSettings {
           "store.mark-ahead",
           SettingType.size(512L << 20, 256L << 30),
           512L << 20,
-          "Writes scattered over this much of each disk rarely wait for their marks; a crash may leave all of it to compare.");
+          "Has no effect, since each disk has a write log. It is accepted so that older files of settings work.");
 
   public static final Setting<String> STORE_REPLACES =
       declare(

@@ -54,8 +54,15 @@ public final class DiskTimes {
   }
 
   void follow(VolumeId lineage, BlockRequest request) {
+    follow(lineage, request, 0);
+  }
+
+  /**
+   * @param earlierNanos how long it has waited for the write log
+   */
+  void follow(VolumeId lineage, BlockRequest request, long earlierNanos) {
     if (isOn) {
-      long began = System.nanoTime();
+      long began = System.nanoTime() - earlierNanos;
       request.onEnd(
           (same, status) -> {
             long nanos = System.nanoTime() - began;

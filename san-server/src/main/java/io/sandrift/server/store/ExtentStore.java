@@ -1,5 +1,7 @@
 package io.sandrift.server.store;
 
+import io.sandrift.load.task.Rounds;
+import io.sandrift.load.task.Worker;
 import io.sandrift.server.store.cache.StoreCache;
 import io.sandrift.server.store.checksum.CheckedFile;
 import io.sandrift.server.store.checksum.CheckedFiles;
@@ -18,6 +20,7 @@ import io.sandrift.server.store.slot.SlotPool;
 import io.sandrift.server.store.slot.Writeback;
 import io.sandrift.volume.catalog.VolumeId;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -76,6 +79,9 @@ public final class ExtentStore implements AutoCloseable {
   private final MarkClearer clearer;
   private final ChecksumSyncer checksumSyncer = new ChecksumSyncer(this);
   private final Scrubber scrubber;
+  private final StoreLog log;
+  private final Worker prober = new Worker("store-probe");
+  private final Rounds probes = prober.whileNeeded(Duration.ofMillis(250), this::probe);
 
   private final LongAdder unflushedBytes = new LongAdder();
 
@@ -119,7 +125,8 @@ public final class ExtentStore implements AutoCloseable {
     this.layers = new StoreLayers(directory, layer, index.writer());
     this.run = run;
     this.hasLostPower = hasLostPower;
-    this.syncer = new Syncer(index, inline, meter);
+    this.syncer = new Syncer(index, meter);
+    this.log = new StoreLog(this, layer, directory, options);
     this.reclaimer = new SlotReclaimer(syncer, new Pace(meter));
     this.writeback = new Writeback(options.flushTarget(), syncer::failed);
     this.writebackThread = new Thread(writeback, "store-writeback");
@@ -218,6 +225,7 @@ public final class ExtentStore implements AutoCloseable {
       throw new StoreException(
           "volume " + id + " can't be taken out of the extent index: " + e.getMessage(), e);
     }
+    volume.log().revokeAll().join();
     synchronized (this) {
       if (!volumes.remove(id, volume)) {
         return; // another thread has deleted it meanwhile, and its slots may be in use again
@@ -257,6 +265,30 @@ public final class ExtentStore implements AutoCloseable {
 
   public DiskHealth health() {
     return health;
+  }
+
+  /**
+   * A slow sync may take half a minute, but a disk that takes no write at all hangs. So one byte is
+   * written now and then, as long as syncs are under way.
+   */
+  public void probeWhileSyncing() {
+    probes.wake();
+  }
+
+  private boolean probe() {
+    DiskWatch watch = health.watch();
+    if (!watch.syncs.isBusy()) {
+      return false;
+    }
+    watch.writes.begin();
+    try (FileLayer.ExtentFile file = layer.open(directory.resolve("probe"))) {
+      file.write(ByteBuffer.allocate(1), 0);
+    } catch (IOException e) {
+      LOG.debug("{} takes no write: {}", directory, e.toString());
+    } finally {
+      watch.writes.end();
+    }
+    return true;
   }
 
   /** Finds a file system that has shut down, without waiting for I/O to fail. */
@@ -313,6 +345,11 @@ public final class ExtentStore implements AutoCloseable {
     return checksumSyncer;
   }
 
+  /** Takes no writes until it is started; it ends with the store. */
+  public StoreLog log() {
+    return log;
+  }
+
   /** Whether earlier runs have lost writes. */
   public RunRecord run() {
     return run;
@@ -331,6 +368,8 @@ public final class ExtentStore implements AutoCloseable {
       }
       isClosed = true;
     }
+    log.stop();
+    prober.close();
     scrubber.close();
     checksumSyncer.close();
     clearer.close();
@@ -351,7 +390,7 @@ public final class ExtentStore implements AutoCloseable {
     syncer.close();
     counter.close();
     closeFiles();
-    closeJournal();
+    lowerFormat();
     noteEnd();
     index.close();
     try {
@@ -512,19 +551,44 @@ public final class ExtentStore implements AutoCloseable {
    * Begins to serve, once everything was read and found whole.
    *
    * @param used the slots that have an owner, for each family that has any
+   * @param hasLog whether the last run has left a write log
    */
-  void start(Map<SlotPool, BitSet> used) throws IOException, RocksDBException {
+  void start(Map<SlotPool, BitSet> used, boolean hasLog) throws IOException, RocksDBException {
     for (SlotPool family : families.values()) {
       syncer.inherit(family, family.begin(used.getOrDefault(family, new BitSet())));
+      if (hasLog && hasLostPower) {
+        family.dropSumsBehindSlots();
+      }
     }
     index.noteSumsKept();
     counter.begin(used);
-    run.noteRunning();
-    counter.start();
     syncer.start(this::noteEnd);
+    try {
+      if (hasLog) {
+        log.recover();
+      }
+      run.noteRunning();
+    } catch (IOException | RuntimeException e) {
+      abortStart(e);
+      throw e;
+    }
+    counter.start();
     clearer.start();
     reclaimer.start();
     writebackThread.start();
+  }
+
+  /** A disk that can't start is tried again, or unmounted. So it must keep no thread or file. */
+  private void abortStart(Exception failure) {
+    syncer.close();
+    try {
+      for (SlotPool family : families()) {
+        family.close();
+      }
+      layers.lowerFormat();
+    } catch (IOException | RocksDBException e) {
+      failure.addSuppressed(e);
+    }
   }
 
   /** So that no block is pending, and lost by a power cut after the next start. */
@@ -532,12 +596,13 @@ public final class ExtentStore implements AutoCloseable {
     volumes.values().forEach(volume -> volume.flush(status -> {}));
   }
 
-  private void closeJournal() {
+  private void lowerFormat() {
     try {
       layers.lowerFormat();
+      log.lowerFormat();
     } catch (IOException | RocksDBException e) {
       hasLastSyncFailed = true;
-      LOG.error("the journal in {} could not be closed in order", directory, e);
+      LOG.error("the journal or write log in {} could not be closed in order", directory, e);
     }
   }
 

@@ -42,21 +42,15 @@ final class InlineIo {
   void attempt(
       VolumeId volume, Supplier<@Nullable IoStatus> work, Consumer<@Nullable IoStatus> then) {
     if (isIsolated) {
-      onLoop(new Call(volume, false, work, then));
+      onLoop(new Call(volume, work, then));
     } else {
       then.accept(work.get());
     }
   }
 
-  /** The same for work that surely waits for the disk. A loop does it only for its only volume. */
-  void attemptIfAlone(
-      VolumeId volume, Supplier<@Nullable IoStatus> work, Consumer<@Nullable IoStatus> then) {
-    onLoop(new Call(volume, true, work, then));
-  }
-
   /** Runs a task when the calling loop has handled what it has received; elsewhere at once. */
   void afterTurn(VolumeId volume, Runnable task) {
-    onLoop(new Call(volume, false, () -> null, none -> task.run()));
+    onLoop(new Call(volume, () -> null, none -> task.run()));
   }
 
   /** Turns a bug into a failed request, since each request must end. */
@@ -90,31 +84,21 @@ final class InlineIo {
 
   private final class Call implements LoopCalls.Call {
     private final VolumeId volume;
-    private final boolean waits;
     private final Supplier<@Nullable IoStatus> work;
     private final Consumer<@Nullable IoStatus> then;
     private @Nullable IoStatus status;
 
-    Call(
-        VolumeId volume,
-        boolean waits,
-        Supplier<@Nullable IoStatus> work,
-        Consumer<@Nullable IoStatus> then) {
+    Call(VolumeId volume, Supplier<@Nullable IoStatus> work, Consumer<@Nullable IoStatus> then) {
+
       this.volume = volume;
-      this.waits = waits;
       this.work = work;
       this.then = then;
     }
 
     @Override
-    public Object volume() {
-      return volume;
-    }
-
-    @Override
-    public void run(boolean isAlone) {
+    public void run() {
       underWay.incrementAndGet();
-      if (!isClosed && leftBehind.get() <= 0 && (isAlone || !waits)) {
+      if (!isClosed && leftBehind.get() <= 0) {
         status = guarded(volume, work);
       }
       underWay.decrementAndGet();

@@ -14,8 +14,10 @@ import org.rocksdb.RocksDBException;
 final class LayeredIo {
 
   private final UnitRecords records;
+  private final VolumeSlots slots;
 
-  LayeredIo(UnitRecords records) {
+  LayeredIo(UnitRecords records, VolumeSlots slots) {
+    this.slots = slots;
     this.records = records;
   }
 
@@ -31,7 +33,7 @@ final class LayeredIo {
         to += BlockMasks.BYTES;
       }
       ByteBuffer part = take(destination, Math.min(to, end) - at);
-      ReadResult run = records.slots().read(home, slot, at, part, mayWait);
+      ReadResult run = slots.read(home, slot, at, part, mayWait);
       all = run == ReadResult.ZEROS ? all : run;
       at = to;
     }
@@ -41,7 +43,7 @@ final class LayeredIo {
   void write(long unit, long home, ResolvedUnit map, int offset, ByteBuffer source, long now)
       throws IOException, RocksDBException {
     int end = offset + source.remaining();
-    try (UnitEdit edit = new UnitEdit(records, unit, home, map.open())) {
+    try (UnitEdit edit = new UnitEdit(records, slots, unit, home, map.open())) {
       for (int at = offset; at < end; ) {
         int to = endOfRun(map, at, end);
         writeRun(home, map, edit, at, take(source, to - at), now);
@@ -61,7 +63,7 @@ final class LayeredIo {
     // leave empty.
     int first = Math.min(end, BlockMasks.next(offset + BlockMasks.BYTES - 1) - BlockMasks.BYTES);
     int last = Math.max(first, end - end % BlockMasks.BYTES);
-    try (UnitEdit edit = new UnitEdit(records, unit, home, map.open())) {
+    try (UnitEdit edit = new UnitEdit(records, slots, unit, home, map.open())) {
       zeroPart(home, map, edit, offset, first);
       zeroPart(home, map, edit, last, end);
       for (int at = first; at < last; ) {
@@ -120,7 +122,7 @@ final class LayeredIo {
     int start = at - at % BlockMasks.BYTES;
     ByteBuffer block = ByteBuffer.allocate(BlockMasks.BYTES);
     records.condemnIfSealed(home, map, start);
-    long[] damaged = records.slots().salvage(home, map.slotAt(start), start, block);
+    long[] damaged = slots.salvage(home, map.slotAt(start), start, block);
     if (damaged != null) {
       // The sectors that aren't written stay lost in the new layer.
       edit.write(key, start, block.clear(), damaged, now);

@@ -9,6 +9,7 @@ import io.sandrift.server.store.checksum.ReadableSectors;
 import io.sandrift.server.store.index.VolumeSummary;
 import io.sandrift.server.store.layer.BlockMasks;
 import io.sandrift.server.store.layer.LiveViews;
+import io.sandrift.server.store.log.LogRecord;
 import io.sandrift.server.store.slot.SlotPool;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.View;
@@ -32,6 +33,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +61,7 @@ public final class LineageStore implements Stage, ExtentUsage {
   private final PartitionHeat heat = new PartitionHeat();
   private final StoreReads reads;
   private final AtomicRequests atomic;
+  private final LineageLog log;
   private volatile @Nullable WriteListener writeListener;
 
   /** Made on first use. Guarded by this. */
@@ -71,6 +74,7 @@ public final class LineageStore implements Stage, ExtentUsage {
     this.io = new UnitIo(id, records, store.layers(), store.failures());
     this.reads = new StoreReads(store, id, io, heat);
     this.atomic = new AtomicRequests(io, summary.unitBytes(), store.gate());
+    this.log = new LineageLog(this, store.log(), store.syncer());
   }
 
   VolumeId id() {
@@ -79,6 +83,10 @@ public final class LineageStore implements Stage, ExtentUsage {
 
   public PartitionHeat heat() {
     return heat;
+  }
+
+  LineageLog log() {
+    return log;
   }
 
   UnitRecords records() {
@@ -114,6 +122,11 @@ public final class LineageStore implements Stage, ExtentUsage {
   }
 
   private IoStatus written(long unit, int offset, int length, IoStatus status) {
+    log.changed(unit, offset, length);
+    return tellListener(unit, offset, length, status);
+  }
+
+  private IoStatus tellListener(long unit, int offset, int length, IoStatus status) {
     WriteListener listener = writeListener;
     if (listener != null) {
       listener.written(unit, offset, length);
@@ -131,15 +144,18 @@ public final class LineageStore implements Stage, ExtentUsage {
 
   @Override
   public void submit(BlockRequest request) {
+    if (request.wantsDurability() && logAndWrite(request)) {
+      return;
+    }
     store.times().follow(id, request);
     switch (request.operation()) {
       case READ -> reads.read(request);
-      case WRITE -> write(request);
+      case WRITE -> write(request, false);
       case WRITE_ATOMIC -> pooled(request, () -> atomic.write(request));
       case ZERO -> zero(request);
       case COMPARE_AND_WRITE -> pooled(request, () -> atomic.compareAndWrite(request));
       case OR -> pooled(request, () -> atomic.or(request));
-      case FLUSH -> flush(request::end);
+      case FLUSH -> log.flush(status -> request.end(unlessRetired(status)));
       case ALLOCATION -> allocation(request);
     }
   }
@@ -147,6 +163,7 @@ public final class LineageStore implements Stage, ExtentUsage {
   /** Has the next flush make durable that the store has this volume, even without an extent. */
   public void recordWithNextFlush() {
     dirty().markMap();
+    log.changed();
   }
 
   /** Whether the unit has anything, in any layer. */
@@ -176,18 +193,54 @@ public final class LineageStore implements Stage, ExtentUsage {
     return records.unitLimit();
   }
 
-  private void write(BlockRequest request) {
-    store.syncer().loneWriter().wrote(this);
+  /**
+   * Appends a write to the disk's log. Never waits for the disk.
+   *
+   * @param pieces which the caller has marked in memory
+   * @return null if the write must be submitted as usual
+   */
+  public @Nullable LoggedWrite append(
+      View view, long unit, int offset, ByteBuffer data, LogRecord.Pieces pieces) {
+    return data.remaining() > BlockRequest.MAX_LOGGED_BYTES || !view.isWritable() || io.isRetired()
+        ? null
+        : log.append(new LogRecord(id, view, unit, offset, data.remaining(), pieces), data);
+  }
+
+  /** For a partition with one copy. Returns false if the log doesn't take the write. */
+  private boolean logAndWrite(BlockRequest request) {
+    LoggedWrite write =
+        append(
+            request.view(), request.unit(), request.offset(), data(request), LogRecord.Pieces.NONE);
+    if (write != null) {
+      write.written().thenRun(() -> write.apply(request));
+      store.inline().afterTurn(id, write::commit);
+    }
+    return write != null;
+  }
+
+  IoStatus replay(LogRecord record, ByteBuffer data) {
+    return io.replay(record, data);
+  }
+
+  void writeLogged(BlockRequest request, long waitedNanos) {
+    store.times().follow(id, request, waitedNanos);
+    write(request, true);
+  }
+
+  private void write(BlockRequest request, boolean isLogged) {
     store.meter().wrote(request.length());
     heat.wrote(request);
     if (store.writeback().isBehind()) {
       time(request);
-      store.writeback().hold(request.length(), () -> writePooled(request));
+      store.writeback().hold(request.length(), () -> writePooled(request, isLogged));
     } else if (!store.gate().isInline()) {
       time(request);
-      writePooled(request);
+      writePooled(request, isLogged);
     } else {
-      store.inline().attempt(id, () -> writeAtOnce(request), status -> wrote(request, status));
+      store
+          .inline()
+          .attempt(
+              id, () -> writeAtOnce(request, isLogged), status -> wrote(request, isLogged, status));
     }
   }
 
@@ -201,26 +254,31 @@ public final class LineageStore implements Stage, ExtentUsage {
         });
   }
 
-  private @Nullable IoStatus writeAtOnce(BlockRequest request) {
+  private @Nullable IoStatus writeAtOnce(BlockRequest request, boolean isLogged) {
     IoStatus status =
         store.gate().isInline() // the writes that were queued before it may have been slow
-            ? io.writeAtOnce(store.gate(), request, data(request))
+            ? io.writeAtOnce(store.gate(), request, data(request), isLogged)
             : null;
     return status == null || isWorthWaiting(status) ? null : status;
   }
 
-  private void wrote(BlockRequest request, @Nullable IoStatus status) {
+  private void wrote(BlockRequest request, boolean isLogged, @Nullable IoStatus status) {
     if (status == null) {
-      writePooled(request);
+      writePooled(request, isLogged);
+    } else if (isLogged) {
+      request.end(tellListener(request.unit(), request.offset(), request.length(), status));
     } else {
       request.end(ended(request, status));
     }
   }
 
-  private void writePooled(BlockRequest request) {
-    pooled(
-        request,
-        () -> withFreedSpace(() -> io.prepareAndWrite(store.gate(), request, data(request))));
+  private void writePooled(BlockRequest request, boolean isLogged) {
+    later(
+        store.ioThreads(),
+        () ->
+            withFreedSpace(
+                () -> io.prepareAndWrite(store.gate(), request, data(request), isLogged)),
+        status -> wrote(request, isLogged, status));
   }
 
   private boolean isWorthWaiting(IoStatus status) {
@@ -239,20 +297,39 @@ public final class LineageStore implements Stage, ExtentUsage {
 
   private void zero(BlockRequest request) {
     if (records.isAllocated(request.unit())) {
-      pooled(request, () -> io.zero(request));
+      pooled(
+          request,
+          () ->
+              afterRecords(
+                  request.unit(),
+                  record -> !record.view().equals(request.view()),
+                  () -> io.zero(request)));
     } else {
       request.end(unlessRetired(IoStatus.OK));
     }
   }
 
-  void flush(IoCompletion completion) {
-    store.syncer().flush(this, status -> completion.done(unlessRetired(status)));
+  /**
+   * Syncs such logged writes of a unit first. A replay writes to the newest layer that has the
+   * block, and zeros can enter a newer layer durably without a sync. The snapshot would then lack
+   * the write.
+   */
+  private IoStatus afterRecords(
+      long unit, Predicate<LogRecord> isInTheWay, Supplier<IoStatus> change) {
+    IoStatus synced = log.hasApplied(unit, isInTheWay) ? flushAndWait() : IoStatus.OK;
+    return synced == IoStatus.OK ? change.get() : synced;
   }
 
-  /** Makes durable what was written. Blocks. */
+  /** Syncs, but revokes no record. */
+  void flush(IoCompletion completion) {
+    store.syncer().flush(this, false, status -> completion.done(unlessRetired(status)));
+  }
+
+  /** Makes durable what was written, so that no replay writes any of it again. Blocks. */
   public IoStatus flushAndWait() {
     CompletableFuture<IoStatus> flushed = new CompletableFuture<>();
-    flush(flushed::complete);
+    log.outdateAll();
+    log.flush(status -> flushed.complete(unlessRetired(status)));
     return flushed
         .completeOnTimeout(IoStatus.UNAVAILABLE, FLUSH_LIMIT_SECONDS, TimeUnit.SECONDS)
         .join();
@@ -406,7 +483,10 @@ public final class LineageStore implements Stage, ExtentUsage {
                 unit,
                 piece * BlockMasks.PIECE_BYTES,
                 part.pieces().size() * BlockMasks.PIECE_BYTES,
-                io.unsealed(unit, () -> restoring.restore(this::flushAndWait))),
+                afterRecords(
+                    unit,
+                    record -> isInSync,
+                    () -> io.unsealed(unit, () -> restoring.restore(this::flushAndWait)))),
         store.times().followCopy(part::lengthBytes, completion));
   }
 

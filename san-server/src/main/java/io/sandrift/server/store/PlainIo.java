@@ -15,8 +15,12 @@ final class PlainIo {
   private final VolumeSlots slots;
 
   PlainIo(UnitRecords records) {
+    this(records, records.slots());
+  }
+
+  PlainIo(UnitRecords records, VolumeSlots slots) {
     this.records = records;
-    this.slots = records.slots();
+    this.slots = slots;
   }
 
   ReadResult read(long home, int offset, ByteBuffer destination, boolean mayWait)

@@ -66,10 +66,15 @@ final class StoreLayers implements AutoCloseable {
       journal = Journal.create(layer, journalFile);
     }
     if (!isFormatRaised) {
-      Superblock.setFormat(superblock, Superblock.JOURNAL_FORMAT);
+      Superblock.setJournal(superblock, true);
       writer.useJournal(journal);
       isFormatRaised = true;
     }
+  }
+
+  /** Changes the other half of the format, under the same lock. */
+  synchronized void setLogFormat(boolean hasLog) throws IOException {
+    Superblock.setLog(superblock, hasLog);
   }
 
   /** Ends the journal, once the index was synced for the last time. */
@@ -80,7 +85,7 @@ final class StoreLayers implements AutoCloseable {
       } finally {
         journal.close();
       }
-      Superblock.setFormat(superblock, Superblock.LAYERED_FORMAT);
+      Superblock.setJournal(superblock, false);
     }
   }
 

@@ -82,12 +82,11 @@ final class StoreOpener {
       boolean hasLostPower = hasLostPower(run) && hasIndex;
       Map<VolumeId, Long> generations = hasIndex ? load(index) : Map.of();
       boolean hasJournal =
-          Files.exists(superblock)
-              && Superblock.readOrCreate(superblock, false).format() == Superblock.JOURNAL_FORMAT;
+          Files.exists(superblock) && Superblock.readOrCreate(superblock, false).hasJournal();
       List<ByteBuffer> journal = hasJournal && !hasLostPower ? readJournal() : List.of();
 
       index.begin();
-      Superblock.readOrCreate(superblock, !Files.exists(superblock));
+      boolean hasLog = Superblock.readOrCreate(superblock, !Files.exists(superblock)).hasLog();
       try {
         index.keepSummary();
         if (hasJournal) {
@@ -104,7 +103,7 @@ final class StoreOpener {
       for (VolumeSummary volume : index.summary().volumes()) {
         store.enter(volume, generations.getOrDefault(volume.id(), FlushGenerations.NONE));
       }
-      begin(store, index);
+      begin(store, index, hasLog);
       return store;
     } catch (StoreException | RuntimeException e) {
       if (index != null) {
@@ -205,7 +204,7 @@ final class StoreOpener {
   private static void replay(List<ByteBuffer> journal, ExtentIndex index, Path superblock)
       throws IOException, RocksDBException {
     index.writer().replay(journal);
-    Superblock.setFormat(superblock, Superblock.LAYERED_FORMAT);
+    Superblock.setJournal(superblock, false);
   }
 
   private static void dropPending(ExtentIndex index, Map<VolumeId, Long> generations)
@@ -219,7 +218,7 @@ final class StoreOpener {
   }
 
   /** Lets the store begin, which cuts off what nobody owns. */
-  private void begin(ExtentStore store, ExtentIndex index) throws StoreException {
+  private void begin(ExtentStore store, ExtentIndex index, boolean hasLog) throws StoreException {
     Map<SlotPool, BitSet> used = new HashMap<>();
     store
         .families()
@@ -248,7 +247,7 @@ final class StoreOpener {
           CheckedFiles.empty(layer, file);
         }
       }
-      store.start(used);
+      store.start(used, hasLog);
     } catch (IOException | RocksDBException e) {
       throw new StoreException(
           "the extent files in " + directory + " can't be opened: " + e.getMessage(), e);

@@ -12,7 +12,7 @@ import java.time.Duration;
  *     written
  * @param ioThreads how many threads do the I/O that the page cache doesn't answer, 1 or more
  * @param flushTarget writes are slowed down when a flush would take longer than this
- * @param markAheadBytes how much of it its ledger may mark in whole regions
+ * @param logBytes the size of its write log's ring, in whole pages
  * @param isIsolated whether a hang must stop only this store: no file is mapped, and no event loop
  *     waits for it
  * @param cache where its maps are kept, with those of the server's other stores
@@ -22,40 +22,28 @@ public record StoreOptions(
     long reserveBytes,
     int ioThreads,
     Duration flushTarget,
-    long markAheadBytes,
+    int logBytes,
     boolean isIsolated,
     StoreCache cache) {
 
   public static final StoreOptions DEFAULT = new StoreOptions(0, 256L * 1024 * 1024, 8);
 
   public StoreOptions(long capacityBytes, long reserveBytes, int ioThreads) {
-    this(capacityBytes, reserveBytes, ioThreads, Duration.ofSeconds(15), 512L << 20);
+    this(capacityBytes, reserveBytes, ioThreads, Duration.ofSeconds(15));
   }
 
-  public StoreOptions(
-      long capacityBytes,
-      long reserveBytes,
-      int ioThreads,
-      Duration flushTarget,
-      long markAheadBytes) {
-    this(
-        capacityBytes,
-        reserveBytes,
-        ioThreads,
-        flushTarget,
-        markAheadBytes,
-        false,
-        StoreCache.SHARED);
+  public StoreOptions(long capacityBytes, long reserveBytes, int ioThreads, Duration flushTarget) {
+    this(capacityBytes, reserveBytes, ioThreads, flushTarget, 64 << 20, false, StoreCache.SHARED);
   }
 
   public StoreOptions isolated() {
     return new StoreOptions(
-        capacityBytes, reserveBytes, ioThreads, flushTarget, markAheadBytes, true, cache);
+        capacityBytes, reserveBytes, ioThreads, flushTarget, logBytes, true, cache);
   }
 
   StoreOptions with(StoreCache other) {
     return new StoreOptions(
-        capacityBytes, reserveBytes, ioThreads, flushTarget, markAheadBytes, isIsolated, other);
+        capacityBytes, reserveBytes, ioThreads, flushTarget, logBytes, isIsolated, other);
   }
 
   public StoreOptions {

@@ -35,7 +35,7 @@ final class StoreReads {
   }
 
   void read(BlockRequest request) {
-    store.syncer().loneWriter().disturb();
+
     if (store.directReads().wantsNext() && suitsDirectRead(request)) {
       if (store.directReads().add(new Waiting(request, false))) {
         store.inline().afterTurn(id, store.directReads()::handOver);

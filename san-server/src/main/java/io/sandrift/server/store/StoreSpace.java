@@ -44,6 +44,9 @@ final class StoreSpace {
    */
   private volatile long stalledBytes;
 
+  /** Set while the write log is replayed, which may use the reserve. */
+  private volatile boolean isUnlimited;
+
   /** When a write was last refused; at first, long ago. */
   private volatile long refusedNanos = System.nanoTime() - TimeUnit.DAYS.toNanos(1);
 
@@ -71,6 +74,10 @@ final class StoreSpace {
     isEstimated = is;
   }
 
+  void setUnlimited(boolean is) {
+    isUnlimited = is;
+  }
+
   StoreUsage usage() throws IOException {
     long used = usedBytes.get();
     long reclaiming = pools.stream().mapToLong(SlotPool::freedDataBytes).sum();
@@ -89,6 +96,11 @@ final class StoreSpace {
   /** Whether there is no space for another slot of a pool. */
   boolean isFull(SlotPool pool) {
     return !isBelowCapacity(pool.slotBytes()) || !disk.hasRoom(System.nanoTime());
+  }
+
+  /** The same, without asking the disk. */
+  boolean wasFull(SlotPool pool) {
+    return !isBelowCapacity(pool.slotBytes()) || !disk.hadRoom();
   }
 
   /** A slot that reads as zeros, or -1 when the store or the disk is full. */
@@ -142,7 +154,7 @@ final class StoreSpace {
 
   /** Space that the file system has only preallocated for the store's files counts as free. */
   private boolean hasRoom(long now) {
-    if (disk.hasRoom(now)) {
+    if (disk.hasRoom(now) || isUnlimited) {
       return true;
     }
     for (SlotPool pool : pools) {
@@ -163,7 +175,7 @@ final class StoreSpace {
 
   /** Freed slots count only where they don't become holes: there the files would grow past them. */
   private boolean isBelowCapacity(int moreBytes) {
-    if (options.capacityBytes() == 0 || isEstimated) {
+    if (options.capacityBytes() == 0 || isEstimated || isUnlimited) {
       return true;
     }
     long used = usedBytes.get();

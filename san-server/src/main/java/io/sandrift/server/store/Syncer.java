@@ -24,9 +24,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
@@ -42,7 +40,9 @@ import org.slf4j.LoggerFactory;
  * <p>Volumes share files. So while others have much unsynced data, a round that changes no map
  * syncs only the slots from the lowest to the highest that its own volumes wrote.
  *
- * <p>The round of a {@link SingleWriterDetector} runs on the event loop that asks for it.
+ * <p>Logged writes leave no mark that their checksums may be stale. So those are synced with the
+ * data, before the writes' records go, and before newer layers become durable, which a replay would
+ * write instead.
  *
  * <p>An index without space keeps its changes, and the next flush tries again.
  *
@@ -53,8 +53,6 @@ import org.slf4j.LoggerFactory;
 final class Syncer implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(Syncer.class);
-
-  private static final int MAX_INLINE_BYTES = 64 << 10;
 
   /**
    * With less of other volumes' data, a sync of the whole file costs no more than one of a part.
@@ -67,7 +65,7 @@ final class Syncer implements AutoCloseable {
   /** How long after a flush its sync of the log is recorded. The flushes meanwhile share that. */
   private static final long RECORD_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  private record DataFile(SlotPool slots, int number) {}
+  private record DataFile(SlotPool slots, int number, boolean isOfSums) {}
 
   private interface Sync {
     void run() throws IOException;
@@ -79,22 +77,14 @@ final class Syncer implements AutoCloseable {
 
   private record FileSync(DataFile file, Sync sync) {}
 
-  private record Flush(LineageStore volume, IoCompletion completion) {}
+  private record Flush(LineageStore volume, boolean withSums, IoCompletion completion) {}
 
   private final ExtentIndex index;
-  private final InlineIo inline;
   private final DiskMeter meter;
   private final LinkedBlockingQueue<Runnable> requests = new LinkedBlockingQueue<>();
   private final List<Flush> waiting = new ArrayList<>();
-  private final SingleWriterDetector loneWriter = new SingleWriterDetector();
 
   private static final long STUCK_NANOS = TimeUnit.SECONDS.toNanos(15);
-
-  /** Held for a round: a flush relies on the rounds before it for the marks that they took. */
-  private final ReentrantLock round = new ReentrantLock();
-
-  /** Threads that sync a file, or wait to. */
-  private final AtomicInteger fileSyncs = new AtomicInteger();
 
   private final Thread thread = new Thread(this::run, "store-sync");
   private final LongAdder syncs = new LongAdder();
@@ -115,9 +105,8 @@ final class Syncer implements AutoCloseable {
   private volatile boolean isFailed;
   private volatile boolean isClosed;
 
-  Syncer(ExtentIndex index, InlineIo inline, DiskMeter meter) {
+  Syncer(ExtentIndex index, DiskMeter meter) {
     this.meter = meter;
-    this.inline = inline;
     this.index = index;
     thread.setDaemon(true);
   }
@@ -168,16 +157,23 @@ final class Syncer implements AutoCloseable {
     return since != null && System.nanoTime() - since > STUCK_NANOS;
   }
 
-  SingleWriterDetector loneWriter() {
-    return loneWriter;
+  /** Counts a sync that has ended, or an access of the write log. */
+  void count(long nanos) {
+    syncs.increment();
+    syncNanos.add(nanos);
   }
 
-  /** Makes durable what the volume has completed so far. */
-  void flush(LineageStore volume, IoCompletion completion) {
+  /**
+   * Makes durable what the volume has completed so far.
+   *
+   * @param withSums whether that includes the checksums of logged writes
+   */
+  void flush(LineageStore volume, boolean withSums, IoCompletion completion) {
     // Another flush may have taken the marks of a write, and not its generation.
     boolean isDurable =
         inherited.isEmpty()
             && !volume.records().generations().hasPending()
+            && !(withSums && volume.dirty().hasSums())
             && volume.dirty().isDurable();
     if (isClosed) {
       completion.done(IoStatus.UNAVAILABLE);
@@ -189,47 +185,24 @@ final class Syncer implements AutoCloseable {
     } else {
       volume.dirty().flushBegan();
       meter.begin(DiskMeter.Kind.SYNC);
-      Flush flush =
+      enqueue(
           new Flush(
               volume,
+              withSums,
               status -> {
                 volume.dirty().flushEnded();
                 meter.end(DiskMeter.Kind.SYNC);
                 completion.done(status);
-              });
-      if (isShort(volume)) {
-        inline.attemptIfAlone(volume.id(), () -> serveAlone(flush), status -> tried(flush, status));
-      } else {
-        tried(flush, null);
-      }
+              }));
     }
   }
 
-  private @Nullable IoStatus serveAlone(Flush flush) {
-    return round.tryLock() ? serveAndUnlock(List.of(flush)).get(0) : null;
-  }
-
-  /**
-   * @param status null if the flush is left to the syncing thread
-   */
-  private void tried(Flush flush, @Nullable IoStatus status) {
-    if (status != null) {
-      complete(flush, status);
-      return;
-    }
+  private void enqueue(Flush flush) {
     Runnable request = () -> waiting.add(flush);
     requests.add(request);
     if (isClosed && requests.remove(request)) {
       complete(flush, IoStatus.UNAVAILABLE); // the thread may have ended
     }
-  }
-
-  private boolean isShort(LineageStore volume) {
-    return loneWriter.mayFlushInline(volume)
-        && inherited.isEmpty()
-        && fileSyncs.get() == 0
-        && !volume.dirty().isMapDirty()
-        && volume.dirty().bytes() <= MAX_INLINE_BYTES;
   }
 
   private void run() {
@@ -257,13 +230,11 @@ final class Syncer implements AutoCloseable {
   }
 
   private void recordSync() {
-    round.lock();
     try {
       syncingSince = System.nanoTime();
       tryIndex(index::recordSync).ifPresent(e -> LOG.debug("the last sync isn't recorded", e));
     } finally {
       syncingSince = null;
-      round.unlock();
     }
   }
 
@@ -271,8 +242,7 @@ final class Syncer implements AutoCloseable {
     for (Runnable request = first; request != null; request = requests.poll()) {
       request.run();
     }
-    round.lock();
-    List<IoStatus> results = serveAndUnlock(waiting);
+    List<IoStatus> results = serve(waiting);
     for (int i = 0; i < waiting.size(); i++) {
       complete(waiting.get(i), results.get(i));
     }
@@ -280,7 +250,7 @@ final class Syncer implements AutoCloseable {
   }
 
   /** Returns the result of each flush. */
-  private List<IoStatus> serveAndUnlock(List<Flush> batch) {
+  private List<IoStatus> serve(List<Flush> batch) {
     long began = System.nanoTime();
     Set<LineageStore> mapped = new HashSet<>();
     IoStatus status;
@@ -289,16 +259,8 @@ final class Syncer implements AutoCloseable {
       status = sync(batch, mapped);
     } finally {
       syncingSince = null;
-      round.unlock();
     }
-    long nanos = System.nanoTime() - began;
-    syncs.increment();
-    syncNanos.add(nanos);
-    if (batch.size() == 1 && requests.isEmpty()) {
-      loneWriter.flushed(batch.get(0).volume, nanos);
-    } else {
-      loneWriter.disturb();
-    }
+    count(System.nanoTime() - began);
     List<IoStatus> results = new ArrayList<>(batch.size());
     for (Flush flush : batch) {
       boolean needsNoSpace = status == IoStatus.NO_SPACE && !mapped.contains(flush.volume);
@@ -322,6 +284,7 @@ final class Syncer implements AutoCloseable {
    */
   private IoStatus sync(List<Flush> batch, Set<LineageStore> mapped) {
     Map<SlotPool, Written> files = new HashMap<>();
+    Map<SlotPool, Written> sums = new HashMap<>();
     long foreignBytes = 0;
     Map<FlushGenerations, Long> ended = new HashMap<>();
     for (Flush flush : batch) {
@@ -331,6 +294,10 @@ final class Syncer implements AutoCloseable {
       ended.put(records.generations(), generation);
       files.merge(records.slots().homes(), flush.volume.dirty().takeFiles(), Written::and);
       files.merge(records.slots().pieces(), flush.volume.dirty().takePieceFiles(), Written::and);
+      if (flush.withSums || generation != FlushGenerations.NONE) {
+        sums.merge(records.slots().homes(), flush.volume.dirty().takeSums(), Written::and);
+        sums.merge(records.slots().pieces(), flush.volume.dirty().takePieceSums(), Written::and);
+      }
       foreignBytes = flush.volume.dirty().bytesOfStore();
       if (flush.volume.dirty().takeMap() || generation != FlushGenerations.NONE) {
         mapped.add(flush.volume);
@@ -341,6 +308,9 @@ final class Syncer implements AutoCloseable {
       boolean sparesOthers = mapped.isEmpty() && foreignBytes >= MANY_FOREIGN_BYTES;
       List<FileSync> all = new ArrayList<>();
       files.forEach((slots, written) -> all.addAll(syncsOf(slots, written, sparesOthers)));
+      sums.forEach(
+          (slots, written) ->
+              written.files().stream().forEach(file -> all.add(syncOfSums(slots, file))));
       if (mapped.isEmpty() && !hasNewLengths) {
         syncTogether(all);
       } else if (mayLogOvertake(all, ended.values())) {
@@ -389,7 +359,7 @@ final class Syncer implements AutoCloseable {
     if (sparesOthers && files.cardinality() == 1) {
       return List.of(
           new FileSync(
-              new DataFile(slots, files.nextSetBit(0)),
+              new DataFile(slots, files.nextSetBit(0), false),
               () -> slots.syncSlots(written.firstSlot(), written.lastSlot())));
     }
     return files.stream().mapToObj(file -> syncOf(slots, file)).toList();
@@ -413,9 +383,15 @@ final class Syncer implements AutoCloseable {
     }
   }
 
+  private static FileSync syncOfSums(SlotPool slots, int file) {
+    return new FileSync(
+        new DataFile(slots, file, true), () -> slots.file(file).upkeep().syncUnmarkedSums());
+  }
+
   private FileSync syncOf(SlotPool slots, int file) {
     return new FileSync(
-        new DataFile(slots, file), () -> index.fileSynced(slots.name(file), slots.sync(file)));
+        new DataFile(slots, file, false),
+        () -> index.fileSynced(slots.name(file), slots.sync(file)));
   }
 
   /**
@@ -426,7 +402,6 @@ final class Syncer implements AutoCloseable {
     if (all.isEmpty()) {
       return;
     }
-    fileSyncs.incrementAndGet();
     List<CompletableFuture<Void>> others = new ArrayList<>();
     try {
       for (FileSync other : all.subList(1, all.size())) {
@@ -435,7 +410,6 @@ final class Syncer implements AutoCloseable {
       syncLocked(all.get(0));
     } finally {
       others.forEach(other -> other.exceptionally(thrown -> null).join());
-      fileSyncs.decrementAndGet();
     }
     others.forEach(CompletableFuture::join); // passes a helper's unexpected error on
     if (isFailed) {

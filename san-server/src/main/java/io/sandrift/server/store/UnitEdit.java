@@ -42,14 +42,14 @@ final class UnitEdit implements AutoCloseable {
    * @param layers of the unit as it is: at least those that are going to change
    */
   UnitEdit(UnitRecords records, long unit, List<Layer> layers) {
-    this(records, unit, records.home(unit), layers);
+    this(records, records.slots(), unit, records.home(unit), layers);
   }
 
   /** For a caller that knows the unit's home. Such an edit reads nothing of the index. */
-  UnitEdit(UnitRecords records, long unit, long home, List<Layer> layers) {
+  UnitEdit(UnitRecords records, VolumeSlots slots, long unit, long home, List<Layer> layers) {
     this.home = home;
     this.records = records;
-    this.slots = records.slots();
+    this.slots = slots;
     this.unit = unit;
     this.layers = layers;
   }

@@ -10,6 +10,7 @@ import io.sandrift.server.store.index.UnitMap;
 import io.sandrift.server.store.layer.BlockMasks;
 import io.sandrift.server.store.layer.Patch;
 import io.sandrift.server.store.layer.ResolvedUnit;
+import io.sandrift.server.store.log.LogRecord;
 import io.sandrift.server.store.slot.SlotPool;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.View;
@@ -43,13 +44,19 @@ final class UnitIo {
     void run() throws IOException, RocksDBException;
   }
 
+  private record Paths(VolumeSlots slots, PlainIo plain, LayeredIo layered) {
+    Paths(UnitRecords records, VolumeSlots slots) {
+      this(slots, new PlainIo(records, slots), new LayeredIo(records, slots));
+    }
+  }
+
   private final VolumeId id;
   private final UnitRecords records;
   private final StoreLayers layers;
   private final DiskFailureDetector failures;
   private final UnitLocks locks;
-  private final PlainIo plain;
-  private final LayeredIo layered;
+  private final Paths usual;
+  private final Paths logged;
   private volatile boolean isRetired;
 
   UnitIo(VolumeId id, UnitRecords records, StoreLayers layers, DiskFailureDetector failures) {
@@ -58,8 +65,13 @@ final class UnitIo {
     this.locks = records.locks();
     this.layers = layers;
     this.failures = failures;
-    this.plain = new PlainIo(records);
-    this.layered = new LayeredIo(records);
+    this.usual = new Paths(records, records.slots());
+    this.logged = new Paths(records, records.slots().logged());
+  }
+
+  /** A replay can't tell the checksum of a block of which it has only a part. */
+  private Paths paths(boolean isLogged, int offset, int length) {
+    return isLogged && (offset | length) % BlockMasks.BYTES == 0 ? logged : usual;
   }
 
   UnitLocks locks() {
@@ -86,21 +98,23 @@ final class UnitIo {
    * Waits for the {@link StaleChecksumMap mark} of the region that the write is likely to begin in,
    * before it takes the unit's lock, which an event loop may want.
    */
-  IoStatus prepareAndWrite(IoDispatcher gate, BlockRequest write, ByteBuffer source) {
+  IoStatus prepareAndWrite(
+      IoDispatcher gate, BlockRequest write, ByteBuffer source, boolean isLogged) {
+    Paths paths = paths(isLogged, write.offset(), write.length());
     long unit = write.unit();
     try {
       if (!isRetired) {
         long home = records.home(unit);
         boolean isLayered = records.isLayered(unit);
         ResolvedUnit map = isLayered ? records.known(unit, write.view()) : null;
-        records.slots().prepare(home, likelySlot(write, home, isLayered, map));
+        paths.slots.prepare(home, likelySlot(write, home, isLayered, map));
       }
     } catch (IOException | UncheckedIOException e) {
       return failed(unit, "written", e);
     }
     long stamp = locks.of(unit).writeLock();
     try {
-      return writeLocked(gate, write.view(), unit, write.offset(), source);
+      return writeLocked(gate, paths, write.view(), unit, write.offset(), source);
     } finally {
       locks.of(unit).unlockWrite(stamp);
     }
@@ -278,8 +292,8 @@ final class UnitIo {
     try {
       fetch =
           map == null
-              ? plain.read(home, offset, destination, mayWait)
-              : layered.read(home, map, offset, destination, mayWait);
+              ? usual.plain.read(home, offset, destination, mayWait)
+              : usual.layered.read(home, map, offset, destination, mayWait);
     } finally {
       if (fetch == ReadResult.WOULD_WAIT) {
         gate.recordMiss(System.nanoTime() - began);
@@ -297,20 +311,24 @@ final class UnitIo {
    * Null if it would have to wait: for the index, for a mark, or for the unit's lock, which a read
    * may hold across the disk.
    */
-  @Nullable IoStatus writeAtOnce(IoDispatcher gate, BlockRequest request, ByteBuffer source) {
+  @Nullable IoStatus writeAtOnce(
+      IoDispatcher gate, BlockRequest request, ByteBuffer source, boolean isLogged) {
     long stamp = locks.of(request.unit()).tryWriteLock();
     if (stamp == 0) {
       return null;
     }
     try {
-      return isRetired ? IoStatus.UNAVAILABLE : writeIfKnown(gate, request, source);
+      return isRetired
+          ? IoStatus.UNAVAILABLE
+          : writeIfKnown(
+              gate, paths(isLogged, request.offset(), request.length()), request, source);
     } finally {
       locks.of(request.unit()).unlockWrite(stamp);
     }
   }
 
   private @Nullable IoStatus writeIfKnown(
-      IoDispatcher gate, BlockRequest write, ByteBuffer source) {
+      IoDispatcher gate, Paths paths, BlockRequest write, ByteBuffer source) {
     long unit = write.unit();
     View view = write.view();
     long home = records.knownHome(unit);
@@ -326,8 +344,8 @@ final class UnitIo {
         return null;
       }
     }
-    return records.slots().isPrepared(home, likelySlot(write, home, !isPlain, map))
-        ? write(gate, unit, home, map, write.offset(), source, System.nanoTime())
+    return paths.slots.isPrepared(home, likelySlot(write, home, !isPlain, map))
+        ? write(gate, paths, unit, home, map, write.offset(), source, System.nanoTime())
         : null;
   }
 
@@ -335,13 +353,29 @@ final class UnitIo {
    * @param gate learns how long it took, the index included
    */
   IoStatus writeLocked(IoDispatcher gate, View view, long unit, int offset, ByteBuffer source) {
+    return writeLocked(gate, usual, view, unit, offset, source);
+  }
+
+  /** Writes a record again, before anything else uses the store. */
+  IoStatus replay(LogRecord record, ByteBuffer data) {
+    return writeLocked(
+        new IoDispatcher(),
+        paths(true, record.offset(), record.length()),
+        record.view(),
+        record.unit(),
+        record.offset(),
+        data);
+  }
+
+  private IoStatus writeLocked(
+      IoDispatcher gate, Paths paths, View view, long unit, int offset, ByteBuffer source) {
     if (isRetired) {
       return IoStatus.UNAVAILABLE;
     }
     long began = System.nanoTime();
     try {
       ResolvedUnit map = staysPlain(unit, view) ? null : records.resolve(unit, view, true);
-      return write(gate, unit, records.home(unit), map, offset, source, began);
+      return write(gate, paths, unit, records.home(unit), map, offset, source, began);
     } catch (IOException | UncheckedIOException | RocksDBException e) {
       return failed(unit, "written", e);
     }
@@ -352,6 +386,7 @@ final class UnitIo {
    */
   private IoStatus write(
       IoDispatcher gate,
+      Paths paths,
       long unit,
       long home,
       @Nullable ResolvedUnit map,
@@ -361,9 +396,9 @@ final class UnitIo {
     int length = source.remaining();
     try {
       if (map == null) {
-        plain.write(unit, home, offset, source, began);
+        paths.plain.write(unit, home, offset, source, began);
       } else {
-        layered.write(unit, home, map, offset, source, began);
+        paths.layered.write(unit, home, map, offset, source, began);
       }
       failures.succeeded();
       return IoStatus.OK;
@@ -381,9 +416,9 @@ final class UnitIo {
         "zeroed",
         () -> {
           if (staysPlain(unit, request.view())) {
-            plain.zero(unit, request.offset(), request.length());
+            usual.plain.zero(unit, request.offset(), request.length());
           } else {
-            layered.zero(unit, request.view(), request.offset(), request.length());
+            usual.layered.zero(unit, request.view(), request.offset(), request.length());
           }
         });
   }

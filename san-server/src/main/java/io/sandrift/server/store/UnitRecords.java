@@ -7,6 +7,7 @@ import io.sandrift.server.store.index.UnitMap;
 import io.sandrift.server.store.index.VolumeSummary;
 import io.sandrift.server.store.layer.BlockMasks;
 import io.sandrift.server.store.layer.Layer;
+import io.sandrift.server.store.layer.Patch;
 import io.sandrift.server.store.layer.ResolvedUnit;
 import io.sandrift.server.store.layer.UnitLayers;
 import io.sandrift.server.store.slot.SlotPool;
@@ -318,5 +319,33 @@ final class UnitRecords {
   /** Reading a hole would fill the page cache with zeros. */
   boolean isHoleInHome(long unit, BlockMasks.Run run) throws IOException {
     return slots.homes().isKnownHole(home(unit), run.offset(), run.length());
+  }
+
+  /** Has the disk fetch the checksum that a write is going to replace, if memory tells where. */
+  void prefetchSums(long unit, View view, int offset) {
+    long home = knownHome(unit);
+    ResolvedUnit map = isKnownPlain(unit) ? null : known(unit, view);
+    try {
+      if (home >= 0 && map == null && view.from() == 0) {
+        slots.prefetchSum(home, Patch.HOME, offset);
+      } else if (home >= 0
+          && map != null
+          && !map.isFrozenAt(offset)
+          && map.slotAt(offset) != Patch.NO_SLOT) {
+        slots.prefetchSum(home, map.slotAt(offset), offset);
+      }
+    } catch (IOException e) {
+      return; // the write reports it
+    }
+  }
+
+  /** Has the next sync cover all of a unit, in which a killed process has applied logged writes. */
+  void noteUnsynced(long unit) throws RocksDBException {
+    VolumeSlots logged = slots.logged();
+    slots.dirty().markMap();
+    if (hasHome(unit)) {
+      logged.mark(home(unit), Patch.HOME);
+    }
+    layers(unit).ownSlots().forEach(slot -> logged.mark(UnitMap.NONE, slot));
   }
 }

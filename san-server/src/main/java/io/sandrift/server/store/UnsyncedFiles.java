@@ -16,6 +16,8 @@ final class UnsyncedFiles {
 
   private final FileMarks files = new FileMarks();
   private final FileMarks pieceFiles = new FileMarks();
+  private final FileMarks sums = new FileMarks();
+  private final FileMarks pieceSums = new FileMarks();
   private final AtomicBoolean isMapDirty = new AtomicBoolean();
   private final LongAdder bytes = new LongAdder();
   private final LongAdder bytesOfStore;
@@ -42,6 +44,23 @@ final class UnsyncedFiles {
     pieceFiles.mark(index, slot);
   }
 
+  /** A file in which a logged write has changed checksums. */
+  void markSums(boolean isOfPieces, int index) {
+    (isOfPieces ? pieceSums : sums).mark(index, 0);
+  }
+
+  boolean hasSums() {
+    return !sums.isEmpty() || !pieceSums.isEmpty();
+  }
+
+  Written takeSums() {
+    return sums.take();
+  }
+
+  Written takePieceSums() {
+    return pieceSums.take();
+  }
+
   /** Counts bytes that were written; says nothing of which file they are in. */
   void count(int written) {
     bytes.add(written);
@@ -64,10 +83,6 @@ final class UnsyncedFiles {
 
   void markMap() {
     isMapDirty.set(true);
-  }
-
-  boolean isMapDirty() {
-    return isMapDirty.get();
   }
 
   void flushBegan() {

@@ -32,6 +32,7 @@ final class VolumeSlots {
   private final SlotPool pieces;
   private final UnsyncedFiles dirty;
   private final VolumeSpace space;
+  private final boolean isLogged;
 
   VolumeSlots(ExtentStore store, VolumeSummary volume) {
     this.store = store;
@@ -39,6 +40,21 @@ final class VolumeSlots {
     this.pieces = store.family(BlockMasks.PIECE_BYTES);
     this.dirty = new UnsyncedFiles(store.unflushedBytes());
     this.space = new VolumeSpace(store.space(), volume.totals().bytes());
+    this.isLogged = false;
+  }
+
+  private VolumeSlots(VolumeSlots same) {
+    this.store = same.store;
+    this.homes = same.homes;
+    this.pieces = same.pieces;
+    this.dirty = same.dirty;
+    this.space = same.space;
+    this.isLogged = true;
+  }
+
+  /** The same slots for logged writes of whole blocks, which wait for no mark. */
+  VolumeSlots logged() {
+    return new VolumeSlots(this);
   }
 
   SlotPool homes() {
@@ -215,11 +231,18 @@ final class VolumeSlots {
    * @param slot {@link Patch#NO_SLOT} for a new one
    */
   boolean isPrepared(long home, int slot) {
-    return family(slot).isPrepared(numberOrNext(home, slot));
+    long number = numberOrNext(home, slot);
+    return isLogged ? family(slot).isPreparedIfLogged(number) : family(slot).isPrepared(number);
   }
 
   void prepare(long home, int slot) throws IOException {
-    family(slot).prepare(numberOrNext(home, slot));
+    if (!isLogged) {
+      family(slot).prepare(numberOrNext(home, slot));
+    }
+  }
+
+  void prefetchSum(long home, int slot, int offset) throws IOException {
+    family(slot).prefetchSum(number(home, slot), within(slot, offset));
   }
 
   private long numberOrNext(long home, int slot) {
@@ -292,17 +315,23 @@ final class VolumeSlots {
       space.add(
           0,
           damaged == null
-              ? family(slot).write(number, within(slot, offset), source)
+              ? family(slot).write(number, within(slot, offset), source, isLogged)
               : family(slot).writeSalvaged(number, within(slot, offset), source, damaged));
     } finally {
       // After the write, so that a flush that takes the mark syncs the data as well.
       mark(home, slot);
     }
     dirty.count(length);
-    store.checksumSyncer().wrote();
+    if (!isLogged) {
+      store.checksumSyncer().wrote();
+    }
   }
 
-  private void mark(long home, int slot) {
+  /** Has the next sync cover a slot. */
+  void mark(long home, int slot) {
+    if (isLogged) {
+      dirty.markSums(slot != Patch.HOME, family(slot).fileIndexOf(number(home, slot)));
+    }
     if (slot == Patch.HOME) {
       dirty.markFile(homes.fileIndexOf(home), home);
     } else {

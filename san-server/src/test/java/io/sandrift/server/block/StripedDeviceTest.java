@@ -27,8 +27,8 @@ class StripedDeviceTest {
   private final List<IoStatus> ends = new ArrayList<>();
 
   @Test
-  void longWritesAllCarryTheirDurability() {
-    int size = StripedDevice.LONG_WRITE_BYTES;
+  void writesWithinAUnitAllCarryTheirDurability() {
+    int size = UNIT;
     List<BlockRequest> writes = new ArrayList<>();
     StripedDevice held = new StripedDevice(new StripeLayout(size, 1), size, writes::add);
     for (int i = 0; i < 8; i++) {
@@ -36,23 +36,6 @@ class StripedDeviceTest {
     }
 
     assertThat(writes).hasSize(8).allMatch(BlockRequest::wantsDurability);
-  }
-
-  @Test
-  void onlyFewWritesCarryTheirDurability() {
-    List<BlockRequest> writes = new ArrayList<>();
-    StripedDevice held = device.by(writes::add);
-    for (int i = 0; i < 32; i++) {
-      held.checkingFlushes().writeDurably(0, Unpooled.buffer(512), 0, 512, ends::add);
-    }
-    assertThat(writes)
-        .filteredOn(BlockRequest::wantsDurability)
-        .hasSize(StripedDevice.FEW_DURABLE_WRITES);
-
-    writes.forEach(write -> write.end(IoStatus.NO_SPACE));
-    held.writeDurably(0, Unpooled.buffer(512), 0, 512, ends::add);
-
-    assertThat(writes.get(32).wantsDurability()).isTrue();
   }
 
   /** The same is done to an array; buffers begin anywhere, ranges cross units or don't. */

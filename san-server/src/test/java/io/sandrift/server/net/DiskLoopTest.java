@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,9 +32,9 @@ class DiskLoopTest {
 
   @Test
   void callsAndTasksGoOnBesideCallsThatHang() {
-    TestCall behind = new TestCall("b", AT_ONCE);
+    TestCall behind = new TestCall(AT_ONCE);
 
-    add(new TestCall("a", disk), new TestCall("a", disk), behind);
+    add(new TestCall(disk), new TestCall(disk), behind);
 
     assertThat(behind.endedOnLoop).succeedsWithin(LIMIT).isEqualTo(true);
     assertThat(loop.submit(() -> loop.inEventLoop())).succeedsWithin(LIMIT).isEqualTo(true);
@@ -43,7 +42,7 @@ class DiskLoopTest {
 
   @Test
   void aCallThatWasLeftBehindEndsOnTheLoopWhenTheDiskAnswers() {
-    TestCall hung = new TestCall("a", disk);
+    TestCall hung = new TestCall(disk);
     add(hung);
     assertThat(hung.leftBehind).succeedsWithin(LIMIT);
     assertThat(hung.endedOnLoop).isNotDone();
@@ -56,7 +55,7 @@ class DiskLoopTest {
 
   @Test
   void aHangIsNoticedAfterTheWatcherHasFallenAsleep() {
-    TestCall hung = new TestCall("a", disk);
+    TestCall hung = new TestCall(disk);
 
     loop.schedule(() -> add(hung), 500, TimeUnit.MILLISECONDS);
 
@@ -68,11 +67,11 @@ class DiskLoopTest {
     TestCall[] slow = new TestCall[20];
     for (int i = 0; i < slow.length; i++) {
       CompletableFuture<Boolean> answer = new CompletableFuture<>();
-      slow[i] = new TestCall("a", answer);
-      slow[i].wasAlone.thenRun(() -> answer.completeOnTimeout(true, 10, TimeUnit.MILLISECONDS));
+      slow[i] = new TestCall(answer);
+      slow[i].ranOnLoop.thenRun(() -> answer.completeOnTimeout(true, 10, TimeUnit.MILLISECONDS));
     }
     CompletableFuture<Boolean> cameLast =
-        slow[0].wasAlone.thenApplyAsync(begun -> slow[slow.length - 1].wasAlone.isDone(), loop);
+        slow[0].ranOnLoop.thenApplyAsync(begun -> slow[slow.length - 1].ranOnLoop.isDone(), loop);
 
     add(slow);
 
@@ -81,25 +80,11 @@ class DiskLoopTest {
 
   @Test
   void theLoopEndsAlthoughACallHangs() {
-    TestCall hung = new TestCall("a", disk);
+    TestCall hung = new TestCall(disk);
     add(hung);
     assertThat(hung.ranOnLoop).succeedsWithin(LIMIT);
 
     assertThat(group.shutdownGracefully(0, 0, TimeUnit.SECONDS)).succeedsWithin(LIMIT);
-  }
-
-  @Test
-  void aVolumeIsAloneOnlyAfterManyOfItsCallsInARow() {
-    List<TestCall> calls = Stream.generate(() -> new TestCall("a", AT_ONCE)).limit(9).toList();
-    TestCall other = new TestCall("b", AT_ONCE);
-    TestCall next = new TestCall("a", AT_ONCE);
-
-    add(calls.toArray(TestCall[]::new));
-    assertThat(calls.get(8).wasAlone).succeedsWithin(LIMIT).isEqualTo(true);
-    add(other, next);
-
-    assertThat(calls.get(7).wasAlone).as("with a call behind it").isCompletedWithValue(false);
-    assertThat(next.wasAlone).succeedsWithin(LIMIT).isEqualTo(false);
   }
 
   private void add(TestCall... calls) {
@@ -107,26 +92,18 @@ class DiskLoopTest {
   }
 
   private final class TestCall implements LoopCalls.Call {
-    private final String volume;
     private final CompletableFuture<Boolean> answer;
-    private final CompletableFuture<Boolean> wasAlone = new CompletableFuture<>();
     private final CompletableFuture<Boolean> ranOnLoop = new CompletableFuture<>();
     private final CompletableFuture<Boolean> leftBehind = new CompletableFuture<>();
     private final CompletableFuture<Boolean> endedOnLoop = new CompletableFuture<>();
 
-    TestCall(String volume, CompletableFuture<Boolean> answer) {
-      this.volume = volume;
+    TestCall(CompletableFuture<Boolean> answer) {
+
       this.answer = answer;
     }
 
     @Override
-    public Object volume() {
-      return volume;
-    }
-
-    @Override
-    public void run(boolean isAlone) {
-      wasAlone.complete(isAlone);
+    public void run() {
       ranOnLoop.complete(loop.inEventLoop());
       answer.join();
     }

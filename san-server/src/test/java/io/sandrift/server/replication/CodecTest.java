@@ -85,6 +85,8 @@ class CodecTest {
         new Message.AskSalvage(PARTITION, LINK, new Range(512, 1024), 16),
         new Message.AskRepair(PARTITION, new Range(512, 1024), 17),
         new Message.Write(PARTITION, LINK, 14, 13, new Range(512, 1024), SALVAGE, null),
+        new Message.Write(
+            PARTITION, LINK, 15, 13, new Range(0, 512), Payload.zeros(View.PLAIN), null, true),
         new Message.Clear(PARTITION, LINK, Message.Clear.Step.DROP, 15),
         new Message.Release(PARTITION, LINK, ENTRY, true, false),
         new Message.AskStanding(PARTITION, ENTRY),
@@ -94,6 +96,7 @@ class CodecTest {
   static List<Answer> answers() {
     return List.of(
         Answer.Plain.DONE,
+        Answer.Plain.DURABLE,
         Answer.Plain.REFUSED,
         Answer.Plain.FAILED,
         Answer.Plain.FULL,

@@ -21,6 +21,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -29,17 +30,22 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 
 /** A store with one lineage, which can be killed or lose power before any change of a file. */
 final class CrashingStore implements AutoCloseable {
 
   static final VolumeId ID = new VolumeId(new UUID(1, 1));
 
+  static final int LOG_BYTES = 1 << 20;
+
+  final TestMarks marks = new TestMarks();
   final VolatileFiles files = new VolatileFiles();
   ExtentStore store;
   LineageStore volume;
   Path directory;
   volatile boolean failsNextWrite;
+  volatile boolean failsNextLogWrite;
 
   private final Path parent;
   private final int unitBytes;
@@ -72,17 +78,41 @@ final class CrashingStore implements AutoCloseable {
   void open() throws StoreException {
     index = new SyncedFiles();
     store =
-        new StoreOpener(
-                directory,
-                StoreOptions.DEFAULT.with(cache),
-                watched(FileLayer.class, files),
-                List.of(index))
+        new StoreOpener(directory, options(), watched(FileLayer.class, files), List.of(index))
             .open();
+    store.log().start(marks);
     volume = store.replica(ID, unitBytes);
   }
 
+  private StoreOptions options() {
+    StoreOptions usual = StoreOptions.DEFAULT;
+    return new StoreOptions(
+        usual.capacityBytes(),
+        usual.reserveBytes(),
+        usual.ioThreads(),
+        usual.flushTarget(),
+        LOG_BYTES,
+        usual.isIsolated(),
+        cache);
+  }
+
+  /** Returns once the write log takes the volume's writes. */
+  void openLog() {
+    Awaitility.await()
+        .pollInSameThread()
+        .pollInterval(Duration.ofMillis(1))
+        .atMost(Duration.ofMinutes(1))
+        .until(volume.log()::prepare);
+  }
+
+  void withoutCheckpoints(Runnable work) {
+    synchronized (store.log()) {
+      work.run();
+    }
+  }
+
   private <T> T watched(Class<T> type, T real) {
-    Set<String> changes = Set.of("write", "punch", "sync");
+    Set<String> changes = Set.of("write", "punch", "sync", "writeDurably");
     return type.cast(
         Proxy.newProxyInstance(
             type.getClassLoader(),
@@ -100,10 +130,14 @@ final class CrashingStore implements AutoCloseable {
                 failsNextWrite = false;
                 throw new IOException("Input/output error");
               }
+              if (failsNextLogWrite && method.getName().equals("writeDurably")) {
+                failsNextLogWrite = false;
+                throw new IOException("Input/output error");
+              }
               try {
                 Object result = method.invoke(real, arguments);
                 return result instanceof FileLayer.ExtentFile file
-                        && arguments[0].toString().contains("extents-")
+                        && arguments[0].toString().matches(".*/(extents-.*|write-log)")
                     ? watched(FileLayer.ExtentFile.class, file)
                     : result;
               } catch (InvocationTargetException e) {
@@ -160,6 +194,13 @@ final class CrashingStore implements AutoCloseable {
   }
 
   void restart(End end, Random random) throws Exception {
+    restart(end, random, -1);
+  }
+
+  /**
+   * @param changes after so many the new run crashes too, perhaps during its start
+   */
+  void restart(End end, Random random, int changes) throws Exception {
     crashNow();
     store.close();
     files.thaw(directory, remains);
@@ -171,6 +212,7 @@ final class CrashingStore implements AutoCloseable {
     if (end != End.KILL) {
       files.cutPower(random);
     }
+    crashAfter(changes);
     open();
   }
 
@@ -184,6 +226,16 @@ final class CrashingStore implements AutoCloseable {
 
   /** Does a request at a byte of the volume, and expects success. */
   BlockRequest run(Operation operation, View view, int at, int length, byte[] data) {
+    return run(operation, view, at, length, data, false);
+  }
+
+  /** Returns whether the write needs no flush. */
+  boolean writeDurably(View view, int at, byte[] data) {
+    return run(Operation.WRITE, view, at, data.length, data, true).isDurable();
+  }
+
+  private BlockRequest run(
+      Operation operation, View view, int at, int length, byte[] data, boolean wantsDurability) {
     CompletableFuture<IoStatus> ended = new CompletableFuture<>();
     BlockRequest request =
         new BlockRequest(
@@ -195,6 +247,7 @@ final class CrashingStore implements AutoCloseable {
             length,
             (done, status) -> ended.complete(status));
     request.setView(view);
+    request.setWantsDurability(wantsDurability);
     volume.submit(request);
     assertThat(await(ended)).as("%s", operation).isEqualTo(IoStatus.OK);
     return request;

@@ -28,12 +28,12 @@ class InlineIoTest {
   @Test
   void loopsKeepAwayFromADiskUntilItsHungCallHasEnded() throws Exception {
     Call hung = call(() -> IoStatus.NO_SPACE);
-    hung.run(false);
+    hung.run();
     hung.leftBehind();
 
-    ManualLoop.make(call(() -> IoStatus.OK), false);
+    ManualLoop.make(call(() -> IoStatus.OK));
     hung.ended(true);
-    ManualLoop.make(call(() -> IoStatus.OK), false);
+    ManualLoop.make(call(() -> IoStatus.OK));
 
     assertThat(results).containsExactly(null, IoStatus.NO_SPACE, IoStatus.OK);
   }
@@ -43,7 +43,7 @@ class InlineIoTest {
     Call queued = call(() -> IoStatus.OK);
 
     assertThat(inline.close(0)).isTrue();
-    ManualLoop.make(queued, false);
+    ManualLoop.make(queued);
 
     assertThat(results).containsExactly((IoStatus) null);
   }
@@ -52,7 +52,7 @@ class InlineIoTest {
   void closingNoticesACallUnderWay() throws Exception {
     CompletableFuture<Boolean> isQuiet = new CompletableFuture<>();
 
-    ManualLoop.make(call(() -> isQuiet.complete(inline.close(0)) ? IoStatus.OK : null), false);
+    ManualLoop.make(call(() -> isQuiet.complete(inline.close(0)) ? IoStatus.OK : null));
 
     assertThat(isQuiet).isCompletedWithValue(false);
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.Seeded;
 import io.sandrift.server.block.BlockRequest.Operation;
+import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.store.CrashingStore.End;
 import io.sandrift.server.store.cache.StoreCache;
 import io.sandrift.server.store.layer.BlockMasks;
@@ -36,7 +37,6 @@ import org.rocksdb.RocksDBException;
 class LayerModelTest {
 
   private static final int SIZE = 4 * BlockMasks.PIECE_BYTES;
-  private static final int BLOCKS = SIZE / BlockMasks.BYTES;
 
   private record Version(long view, int block, ByteBuffer bytes) {}
 
@@ -54,6 +54,13 @@ class LayerModelTest {
   private CrashingStore store;
   private CrashingStore other;
   private final Map<LineageStore, LayerCollector> collectors = new HashMap<>();
+
+  /** Whether half of the changes are durable writes, which go through the write log. */
+  private boolean usesLog;
+
+  /** What a power cut keeps or takes as a whole. A replay may bring back a part of a block. */
+  private int atomBytes = BlockMasks.BYTES;
+
   private int disturbances;
   private int foldedBranches;
 
@@ -77,6 +84,22 @@ class LayerModelTest {
     assertThat(collect(store)).isTrue();
     verify();
     assertThat(store.volume.allocatedBytes()).isEqualTo(bytesOfUnitsWithData(last));
+  }
+
+  @Seeded(12)
+  void loggedWritesOutlastCrashesAndUndoNothing(long seed) throws Exception {
+    open(seed);
+    usesLog = true;
+    atomBytes = 512;
+    for (int step = 0; step < 150; step++) {
+      switch (random.nextInt(30)) {
+        case 0 -> store.store.log().checkpoint();
+        case 1, 2 -> crash();
+        case 3 -> replaceVolumeByItsClone();
+        default -> step();
+      }
+    }
+    fold();
   }
 
   /** Volumes are rolled back or cloned again and again, and the snapshots between are deleted. */
@@ -191,16 +214,19 @@ class LayerModelTest {
     long volume = any(lineage.volumes());
     View view = lineage.view(volume);
     byte[] bytes = expected.get(volume);
+    boolean isDurable = usesLog && random.nextBoolean();
     Operation operation =
-        any(
-            List.of(
-                Operation.WRITE,
-                Operation.WRITE,
-                Operation.WRITE,
-                Operation.ZERO,
-                Operation.ZERO,
-                Operation.OR,
-                Operation.COMPARE_AND_WRITE));
+        isDurable
+            ? Operation.WRITE
+            : any(
+                List.of(
+                    Operation.WRITE,
+                    Operation.WRITE,
+                    Operation.WRITE,
+                    Operation.ZERO,
+                    Operation.ZERO,
+                    Operation.OR,
+                    Operation.COMPARE_AND_WRITE));
     int grain =
         any(List.of(512, 512, BlockMasks.BYTES, BlockMasks.BYTES, BlockMasks.BYTES, unitBytes));
     int at = random.nextInt(SIZE / grain) * grain;
@@ -208,7 +234,7 @@ class LayerModelTest {
         Math.min(
             (1 + random.nextInt(20)) * grain,
             operation.mayCrossUnits() ? SIZE - at : unitBytes - at % unitBytes);
-    for (int block = at / BlockMasks.BYTES; block * BlockMasks.BYTES < at + length; block++) {
+    for (int block = at / atomBytes; block * atomBytes < at + length; block++) {
       beforeLastChange.add(new Version(volume, block, block(bytes, block)));
     }
     sinceFlush.addAll(beforeLastChange);
@@ -216,19 +242,34 @@ class LayerModelTest {
     for (int i = 0; i < length && operation != Operation.ZERO; i += 512) {
       Arrays.fill(data, i, i + 512, (byte) random.nextInt());
     }
-    store.run(
-        operation,
-        view,
-        at,
-        length,
-        operation == Operation.COMPARE_AND_WRITE
-            ? ByteBuffer.allocate(2 * length).put(bytes, at, length).put(data).array()
-            : data);
+    if (isDurable) {
+      writeDurably(volume, at, data);
+    } else {
+      store.run(
+          operation,
+          view,
+          at,
+          length,
+          operation == Operation.COMPARE_AND_WRITE
+              ? ByteBuffer.allocate(2 * length).put(bytes, at, length).put(data).array()
+              : data);
+    }
     for (int i = 0; i < length; i++) {
       bytes[at + i] = (byte) (operation == Operation.OR ? bytes[at + i] | data[i] : data[i]);
     }
     if (!store.hasCrashed()) {
       beforeLastChange.clear();
+    }
+  }
+
+  private void writeDurably(long volume, int at, byte[] data) {
+    store.openLog();
+    if (store.writeDurably(lineage.view(volume), at, data) && !store.hasCrashed()) {
+      sinceFlush.removeIf(
+          old ->
+              old.view == volume
+                  && old.block * atomBytes >= at
+                  && old.block * atomBytes < at + data.length);
     }
   }
 
@@ -340,7 +381,7 @@ class LayerModelTest {
     Runnable flush =
         () -> {
           disturb();
-          in.flush();
+          assertThat(in.volume.flushAndWait()).isEqualTo(IoStatus.OK);
           disturb();
         };
     return collectors
@@ -421,7 +462,7 @@ class LayerModelTest {
         (view, old) -> {
           byte[] found = other.read(lineage.view(view), SIZE);
           assertThat(
-                  IntStream.range(0, BLOCKS)
+                  IntStream.range(0, SIZE / atomBytes)
                       .filter(i -> block(old, i).equals(block(expected.get(view), i)))
                       .filter(i -> !block(old, i).equals(block(found, i))))
               .as("blocks of view %d that were equal, and aren't", view)
@@ -434,18 +475,26 @@ class LayerModelTest {
     for (int i = random.nextInt(4); i > 0 && !store.hasCrashed(); i--) {
       change();
     }
-    if (random.nextInt(4) > 0) {
+    if (usesLog && random.nextInt(4) == 0) {
+      store.store.log().checkpoint();
+    }
+    if (random.nextInt(usesLog ? 2 : 4) > 0) {
       deletable().limit(1).forEach(this::delete);
       collectBesideWrites();
     }
     End end = any(List.of(End.values()));
-    store.restart(end, random);
+    if (usesLog && random.nextInt(3) == 0) {
+      store.restart(end, random, random.nextInt(12));
+      store.restart(end == End.KILL ? end : any(List.of(End.values())), random);
+    } else {
+      store.restart(end, random);
+    }
     List<Version> allowed = end == End.KILL ? beforeLastChange : sinceFlush;
     expected.replaceAll(
         (view, latest) -> {
           byte[] found = store.read(lineage.view(view), SIZE);
           assertThat(
-                  IntStream.range(0, BLOCKS)
+                  IntStream.range(0, SIZE / atomBytes)
                       .filter(i -> !block(found, i).equals(block(latest, i)))
                       .filter(i -> !allowed.contains(new Version(view, i, block(found, i)))))
               .as("wrong blocks of view %d after a %s", view, end)
@@ -464,9 +513,8 @@ class LayerModelTest {
                 .isEqualTo(-1));
   }
 
-  private static ByteBuffer block(byte[] bytes, int block) {
-    return ByteBuffer.wrap(
-        Arrays.copyOfRange(bytes, block * BlockMasks.BYTES, (block + 1) * BlockMasks.BYTES));
+  private ByteBuffer block(byte[] bytes, int block) {
+    return ByteBuffer.wrap(Arrays.copyOfRange(bytes, block * atomBytes, (block + 1) * atomBytes));
   }
 
   private <T> T any(List<T> choices) {

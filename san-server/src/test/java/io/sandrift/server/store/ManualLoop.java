@@ -20,8 +20,8 @@ final class ManualLoop extends Thread implements LoopCalls {
     return loop.calls;
   }
 
-  static void make(Call call, boolean isAlone) {
-    call.run(isAlone);
+  static void make(Call call) {
+    call.run();
     call.ended(false);
   }
 

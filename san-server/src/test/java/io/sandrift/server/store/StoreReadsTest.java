@@ -32,8 +32,7 @@ class StoreReadsTest {
       files.evictUntil(answers);
       watch.read(volume, read(0));
       watch.isWell(0);
-      ManualLoop.callsOf(() -> watch.read(volume, read(1)))
-          .forEach(call -> ManualLoop.make(call, false));
+      ManualLoop.callsOf(() -> watch.read(volume, read(1))).forEach(call -> ManualLoop.make(call));
 
       boolean isWell = watch.isWell(TimeUnit.SECONDS.toNanos(2));
 

@@ -210,31 +210,6 @@ class SyncerTest {
     }
   }
 
-  @ParameterizedTest(name = "alone on the loop: {0}")
-  @ValueSource(booleans = {true, false})
-  void aLoneWritersFlushSyncsOnItsLoopUnlessOthersUseThat(boolean isAlone) throws Exception {
-    try (ExtentStore store = ExtentStore.open(directory, StoreOptions.DEFAULT, files)) {
-      LineageStore volume = store.replica(A, UNIT);
-      Disk disk = new Disk(volume);
-      disk.write(0, 0, filled(512, 1));
-      disk.flush();
-      disk.write(0, 0, filled(512, 2));
-      for (int i = 0; i <= SingleWriterDetector.PROOF; i++) {
-        store.syncer().loneWriter().flushed(volume, 0);
-      }
-      CompletableFuture<Thread> syncing = new CompletableFuture<>();
-      files.setSyncHook(() -> syncing.complete(Thread.currentThread()));
-
-      CompletableFuture<IoStatus> flushed = new CompletableFuture<>();
-
-      ManualLoop.callsOf(() -> volume.submit(Requests.flush(flushed::complete)))
-          .forEach(call -> ManualLoop.make(call, isAlone));
-
-      assertThat(flushed.get(1, TimeUnit.MINUTES)).isEqualTo(IoStatus.OK);
-      assertThat(syncing.get().equals(Thread.currentThread())).isEqualTo(isAlone);
-    }
-  }
-
   @Test
   void aFlushWithNothingToSyncIsOverAtOnce() throws Exception {
     try (ExtentStore store = ExtentStore.open(directory, StoreOptions.DEFAULT, files)) {

@@ -113,7 +113,7 @@ public final class ServerMetrics {
           "sandrift_disk_mark_waits",
           "",
           "disk",
-          "Writes and copies whose marks had to be synced first; see store.mark-ahead.");
+          "Writes and copies whose marks had to be synced first.");
   public static final Metric DISK_SLOW =
       gauge(
           "sandrift_disk_slow",

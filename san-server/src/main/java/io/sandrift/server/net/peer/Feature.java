@@ -64,7 +64,10 @@ public enum Feature {
   BALANCE(5),
 
   /** Comparing replicas by hashes of their data, instead of their checksums. */
-  DIGESTS_OF_DATA(6);
+  DIGESTS_OF_DATA(6),
+
+  /** Small writes that a secondary makes durable in its write log. */
+  LOGGED_WRITES(6);
 
   private final int version;
   private final @Nullable String ability;

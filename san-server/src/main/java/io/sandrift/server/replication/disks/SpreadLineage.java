@@ -180,7 +180,7 @@ public final class SpreadLineage implements Stage, ExtentUsage {
       if (request.operation() == BlockRequest.Operation.READ) {
         watch.read(home.extents(), request);
       } else {
-        submitWatched(watch.writes, home, request);
+        submitWatched(request.wantsDurability() ? watch.syncs : watch.writes, home, request);
       }
     }
   }

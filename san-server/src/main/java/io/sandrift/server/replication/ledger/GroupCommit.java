@@ -17,6 +17,9 @@ final class GroupCommit {
   /** Guarded by this. */
   private final Set<TableChange> waiting = new LinkedHashSet<>();
 
+  /** Changes that the write log stands for, until it asks. Guarded by this. */
+  private final Set<TableChange> deferred = new LinkedHashSet<>();
+
   GroupCommit(LedgerTable table, Runnable wake) {
     this(table, wake, () -> {});
   }
@@ -35,6 +38,16 @@ final class GroupCommit {
     if (add(change)) {
       wake.run();
     }
+  }
+
+  /** Leaves a change out of the runs until it is submitted. For any thread. */
+  synchronized void defer(TableChange change) {
+    deferred.add(change);
+  }
+
+  synchronized void submitDeferred() {
+    waiting.addAll(deferred);
+    deferred.clear();
   }
 
   /**
@@ -98,6 +111,7 @@ final class GroupCommit {
   }
 
   private synchronized boolean add(TableChange change) {
+    deferred.remove(change);
     return waiting.add(change);
   }
 

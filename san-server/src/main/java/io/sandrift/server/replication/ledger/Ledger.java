@@ -1,7 +1,9 @@
 package io.sandrift.server.replication.ledger;
 
 import io.sandrift.server.store.DiskMeter;
+import io.sandrift.server.store.StoreLog;
 import io.sandrift.server.store.file.BootId;
+import io.sandrift.server.store.log.LogRecord;
 import io.sandrift.volume.catalog.VolumeId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -153,9 +155,26 @@ public final class Ledger implements AutoCloseable {
     }
   }
 
-  /** Sets how much of the disk may be marked in whole regions, where writes don't wait. */
-  public void setMarkAhead(long bytes) {
-    writer.budget().setSpareBytes(bytes);
+  /** The marks as the disk's write log sees them. */
+  public StoreLog.Marks loggedMarks() {
+    return new StoreLog.Marks() {
+      @Override
+      public void restore(VolumeId lineage, LogRecord.Pieces pieces) {
+        volumes
+            .computeIfAbsent(lineage, key -> new LineageLedger(key, writer))
+            .stored(pieces.partition())
+            .mark(
+                pieces.first(),
+                pieces.count(),
+                (first, count) -> false,
+                PartitionLedger.Writer.LOGGED);
+      }
+
+      @Override
+      public void save() throws IOException {
+        writer.saveMarks();
+      }
+    };
   }
 
   /** How many writes and copies of this run needed a sync of their marks. */
@@ -164,7 +183,7 @@ public final class Ledger implements AutoCloseable {
   }
 
   void releaseIdleRegions() {
-    if (writer.budget().regions() < writer.budget().spare()) {
+    if (writer.budget().regions() < MarkBudget.SPARE_REGIONS) {
       return; // nobody lacks them
     }
     for (LineageLedger volume : volumes.values()) {

@@ -120,6 +120,15 @@ final class LedgerWriter {
     }
   }
 
+  /** Saves the marks of logged writes, and all others that wait. Blocks. */
+  void saveMarks() throws IOException {
+    call(
+        () -> {
+          regions.submitDeferred();
+          regions.run(new DiskMeter());
+        });
+  }
+
   /** Makes the last commit. For the ledger's thread. */
   void stop() {
     commit();

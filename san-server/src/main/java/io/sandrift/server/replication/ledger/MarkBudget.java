@@ -8,13 +8,14 @@ import java.util.concurrent.atomic.AtomicLong;
  * spares later writes a sync, and costs 16 MiB of comparing. Safe for all threads.
  */
 final class MarkBudget {
-  /** By default, so many regions (512 MiB) are marked whole for any write. */
+  /** So many regions (512 MiB) are marked whole for any write. */
   static final int SPARE_REGIONS = 32;
 
   /** So many more (1.5 GiB) stay marked whole through a clearing, if they are busy. */
   static final int BUSY_REGIONS = 96;
 
-  private static final int REGION_BYTES = Span.REGION_PIECES * PartitionLedger.PIECE_BYTES;
+  /** The most regions that stay marked whole through a clearing. */
+  static final int KEPT_REGIONS = SPARE_REGIONS + BUSY_REGIONS;
 
   /** So many spans have their empty regions marked. Each takes a row and a page. */
   static final int EMPTY_SPANS = 2048;
@@ -23,25 +24,6 @@ final class MarkBudget {
   private final AtomicInteger emptySpans = new AtomicInteger();
   private final AtomicLong pieces = new AtomicLong();
   private final AtomicLong waits = new AtomicLong();
-  private volatile int spare = SPARE_REGIONS;
-
-  void setSpareBytes(long bytes) {
-    spare = Math.toIntExact(bytes / REGION_BYTES);
-  }
-
-  int spare() {
-    return spare;
-  }
-
-  /** The most regions that stay marked whole through a clearing. */
-  int kept() {
-    return spare + BUSY_REGIONS;
-  }
-
-  /** Whether writes are taking the regions that were set beyond the default. */
-  boolean isSpreading() {
-    return regions() > SPARE_REGIONS && regions() <= spare;
-  }
 
   /** How many regions are marked whole now. */
   int regions() {
@@ -50,7 +32,7 @@ final class MarkBudget {
 
   /** Notes that a span's whole regions have changed. */
   void change(long before, long after) {
-    if (regions.addAndGet(Long.bitCount(after) - Long.bitCount(before)) > spare) {
+    if (regions.addAndGet(Long.bitCount(after) - Long.bitCount(before)) > SPARE_REGIONS) {
       add(Long.bitCount(after & ~before) * Span.REGION_PIECES);
     }
   }

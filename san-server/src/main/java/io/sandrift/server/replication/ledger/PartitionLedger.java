@@ -18,6 +18,21 @@ public interface PartitionLedger {
     boolean isEmpty(int firstPiece, int count);
   }
 
+  /** Whether a write waits for its marks. A logged one doesn't: its record stands for them. */
+  enum Writer {
+    /** It waits, so they are saved at once. */
+    UNLOGGED,
+    /**
+     * A cached write that is logged if it would wait. Only what spares later writes the log is
+     * saved at once.
+     */
+    CACHED,
+    /**
+     * A durable write. Only its own pieces are marked, and the log's next checkpoint saves them.
+     */
+    LOGGED
+  }
+
   /** Returns the record that was saved last; {@link ReplicaRecord#NONE} if there is none. */
   ReplicaRecord record();
 
@@ -34,11 +49,11 @@ public interface PartitionLedger {
    * @param first counted within the partition
    * @return whether they may be written at once; else see {@link #whenDurable}
    */
-  boolean mark(int first, int count, Allocation allocation);
+  boolean mark(int first, int count, Allocation allocation, Writer writer);
 
   /** The same, for pieces that no write waits for. */
   default boolean mark(int first, int count) {
-    return mark(first, count, (piece, length) -> false);
+    return mark(first, count, (piece, length) -> false, Writer.UNLOGGED);
   }
 
   /**

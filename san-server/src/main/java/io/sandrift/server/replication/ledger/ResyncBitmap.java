@@ -1,5 +1,6 @@
 package io.sandrift.server.replication.ledger;
 
+import io.sandrift.server.replication.ledger.PartitionLedger.Writer;
 import io.sandrift.server.replication.protocol.PieceSet;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -66,7 +67,7 @@ final class ResyncBitmap implements TableChange {
     return budget.piecesSoFar();
   }
 
-  boolean mark(int first, int count, PartitionLedger.Allocation allocation) {
+  boolean mark(int first, int count, PartitionLedger.Allocation allocation, Writer writer) {
     Objects.checkFromIndexSize(first, count, Integer.MAX_VALUE);
     boolean isWritable = true;
     int piece = first;
@@ -77,7 +78,7 @@ final class ResyncBitmap implements TableChange {
       int length = Math.min(end - piece, Span.PIECES - offset);
       Span span = find(number);
       if (span == null || !span.isWritable(offset, offset + length - 1)) {
-        isWritable &= markSpan(number, offset, offset + length - 1, allocation);
+        isWritable &= markSpan(number, offset, offset + length - 1, allocation, writer);
       }
       piece += length;
     }
@@ -91,6 +92,8 @@ final class ResyncBitmap implements TableChange {
         waiters.add(then);
         if (changed.isEmpty()) {
           waiters.stage(); // the running commit already includes all changes
+        } else {
+          commits.submit(this);
         }
         return;
       }
@@ -201,25 +204,38 @@ final class ResyncBitmap implements TableChange {
   }
 
   private synchronized boolean markSpan(
-      int number, int first, int last, PartitionLedger.Allocation allocation) {
+      int number, int first, int last, PartitionLedger.Allocation allocation, Writer writer) {
     if (isRetired) {
       return false;
     }
-    isInUse = true;
+    isInUse |= writer != Writer.LOGGED;
     Span span = provide(number);
-    if (span.mark(first, last, budget)) {
-      if (!span.isWritable(first, last)) {
-        budget.countWait();
-      }
-      submit(span);
-      int regionStart = number * Span.PIECES + first - first % Span.REGION_PIECES;
-      if ((!span.isInWholeRegion(first) || budget.isSpreading())
-          && !span.hasEmptyRegions()
-          && allocation.isEmpty(regionStart, Span.REGION_PIECES)) {
-        markEmptyRegionsAround(number, allocation);
-      }
+    long regionsBefore = span.wholeRegions();
+    boolean isRepeated = span.isMarked(first);
+    boolean isChanged = span.mark(first, last, writer != Writer.LOGGED, budget);
+    boolean isWritable = span.isWritable(first, last);
+    if (isChanged) {
+      addChanged(span);
+      commits.defer(this);
     }
-    return span.isWritable(first, last);
+    if (writer == Writer.LOGGED) {
+      return isWritable;
+    }
+    boolean isAwaited = !isWritable && (writer == Writer.UNLOGGED || isRepeated);
+    if ((isAwaited && changed.contains(span)) || span.wholeRegions() != regionsBefore) {
+      commits.submit(this);
+    }
+    if (isChanged && !isWritable && writer == Writer.UNLOGGED) {
+      budget.countWait();
+    }
+    int regionStart = number * Span.PIECES + first - first % Span.REGION_PIECES;
+    if ((isChanged || isAwaited)
+        && !span.isInWholeRegion(first)
+        && !span.hasEmptyRegions()
+        && allocation.isEmpty(regionStart, Span.REGION_PIECES)) {
+      markEmptyRegionsAround(number, allocation);
+    }
+    return isWritable;
   }
 
   /** One first write has to wait for its mark. The same commit spares its neighbours that wait. */

@@ -121,7 +121,7 @@ final class Span {
   }
 
   /** The regions that the row should have. */
-  private long wholeRegions() {
+  long wholeRegions() {
     return regions | emptyRegions;
   }
 
@@ -162,8 +162,12 @@ final class Span {
     return true;
   }
 
-  /** Marks pieces, the last included; returns whether the span has to be saved. */
-  boolean mark(int first, int last, MarkBudget budget) {
+  /**
+   * Marks pieces, the last included; returns whether the span has to be saved.
+   *
+   * @param mayWiden whether whole regions may be marked with them
+   */
+  boolean mark(int first, int last, boolean mayWiden, MarkBudget budget) {
     long before = wholeRegions();
     boolean needsPage = false;
     for (int word = first / Integer.SIZE; word <= last / Integer.SIZE; word++) {
@@ -174,7 +178,7 @@ final class Span {
       if (page != null) {
         page.set(word, marks.get(word));
       }
-      long wanted = regions | regionsFor(word, budget);
+      long wanted = mayWiden ? regions | regionsFor(word, budget) : regions;
       if (wanted != regions) {
         budget.change(regions, wanted);
         regions = wanted;
@@ -206,7 +210,7 @@ final class Span {
       // The stream's next regions become durable while it writes this one.
       return ((2L << (filled / WORDS_PER_REGION_AHEAD)) - 1) << region;
     }
-    int limit = own == firstRegion() ? budget.kept() : budget.spare();
+    int limit = own == firstRegion() ? MarkBudget.KEPT_REGIONS : MarkBudget.SPARE_REGIONS;
     return budget.regions() < limit || marks.countIn(region) >= BUSY_PIECES ? own : 0;
   }
 
@@ -245,9 +249,9 @@ final class Span {
     recentRegions[0] = marks.regionsWith(1);
     long recent = Arrays.stream(recentRegions).reduce(0, (a, b) -> a | b);
     long before = regions;
-    if (budget.regions() <= budget.spare()) {
+    if (budget.regions() <= MarkBudget.SPARE_REGIONS) {
       regions &= recent;
-    } else if (budget.regions() <= budget.kept()) {
+    } else if (budget.regions() <= MarkBudget.KEPT_REGIONS) {
       regions &= marks.regionsWith(BUSY_PIECES) | (recent & firstRegion());
     } else {
       regions = 0;

@@ -19,9 +19,10 @@ record StoredPartition(PartitionRecord saved, ResyncBitmap marked, CleanFlag fla
   }
 
   @Override
-  public boolean mark(int first, int count, Allocation allocation) {
-    boolean isDirty = flag.setDirty();
-    return marked.mark(first, count, allocation) && isDirty;
+  public boolean mark(int first, int count, Allocation allocation, Writer writer) {
+    // A power cut takes no logged write, so that leaves a replica clean.
+    boolean isDirty = writer != Writer.LOGGED && flag.setDirty();
+    return marked.mark(first, count, allocation, writer) && isDirty;
   }
 
   @Override

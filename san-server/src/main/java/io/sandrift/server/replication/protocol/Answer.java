@@ -9,6 +9,8 @@ public sealed interface Answer {
   /** Answers that carry no data. */
   enum Plain implements Answer {
     DONE,
+    /** A write that wants durability is stored, and needs no sync. */
+    DURABLE,
     /** The receiver doesn't follow this link, the epoch is outdated, or it can't do this now. */
     REFUSED,
     /** The receiver's store has failed. Version 0.2 also says so if it is full. */

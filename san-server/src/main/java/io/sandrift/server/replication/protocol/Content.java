@@ -17,4 +17,9 @@ public interface Content {
   default boolean isEmpty() {
     return false;
   }
+
+  /** Whether a {@link LocalCopy.Logged} content has been written, and needs no sync. */
+  default boolean isDurable() {
+    return false;
+  }
 }

@@ -4,7 +4,15 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The syncs of a write that carries its own durability, which saves its sender a round of flushes.
+ * A write that carries its own durability, which saves its sender a round of flushes. A small one
+ * goes through the log of each disk:
+ *
+ * <pre>
+ *   primary     Write ─▶ logs ───────────────────┬▶ stores ─▶ DURABLE
+ *   secondary            logs, stores ─ DURABLE ─┘
+ * </pre>
+ *
+ * <p>A large one is synced in its place:
  *
  * <pre>
  *   primary     Write, Sync ─▶             ┌▶ stores, syncs ──────┬▶ DURABLE
@@ -22,6 +30,7 @@ final class DurableWrite {
   private final Replica replica;
   private final ReplicaSet set;
   private final long epoch;
+  private final boolean usesLogs;
 
   /** The members' syncs and the primary's that haven't ended. */
   private int awaited = 1;
@@ -33,7 +42,8 @@ final class DurableWrite {
   private @Nullable Reply reply;
 
   /** To be made just before the write is sent. */
-  DurableWrite(Replica replica, ReplicaSet set) {
+  DurableWrite(Replica replica, ReplicaSet set, Range range) {
+    this.usesLogs = replica.store().isSmall(range);
     this.replica = replica;
     this.set = set;
     this.epoch = replica.entry().epoch();
@@ -43,10 +53,19 @@ final class DurableWrite {
     }
   }
 
+  boolean usesLogs() {
+    return usesLogs;
+  }
+
+  /** Tells whether one replica, which has answered the write, has it in its log. */
+  void logged(boolean isLogged) {
+    isPossible &= isLogged || !replica.rules().has(SafetyRule.DURABLE_WRITES_NEED_EVERY_LOG);
+  }
+
   /** Asks the members to sync the write with this number, which has just been sent. */
   void syncMembers(long number) {
     for (SecondaryLink member : set.members()) {
-      if (isPossible && member.isCounted) {
+      if (isPossible && !usesLogs && member.isCounted) {
         awaited++;
         replica
             .environment()
@@ -69,6 +88,10 @@ final class DurableWrite {
     until = replica.now() + PATIENCE;
     if (!isPossible) {
       end(RequestOutcome.DONE);
+      return;
+    }
+    if (usesLogs) {
+      synced(true);
       return;
     }
     replica

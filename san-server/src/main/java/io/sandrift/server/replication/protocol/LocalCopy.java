@@ -21,6 +21,13 @@ public interface LocalCopy {
     FAILED
   }
 
+  /** A write on its way into the disk's log. It must be passed to {@link #write}, or abandoned. */
+  interface Logged extends Content {
+
+    /** Runs {@code then} once no replay would make the write. */
+    void abandon(Runnable then);
+  }
+
   /**
    * @param then gets null if the range can't be read
    */
@@ -72,10 +79,16 @@ public interface LocalCopy {
   /** Marks the pieces that the range touches; returns whether the marks are durable already. */
   boolean mark(Range range);
 
-  /** Begins the marks of a write that is to follow, so that it needn't wait for them. */
-  default void markAhead(Range range) {
-    mark(range);
-  }
+  /** Whether a durable write of this range is small enough for the log. */
+  boolean isSmall(Range range);
+
+  /**
+   * Begins what a write that is to follow would wait for. That is its record in the log, if it is
+   * small, and durable or not marked yet. Otherwise it is its marks.
+   *
+   * @return what to write: the same content, or a {@link Logged} one
+   */
+  Content prepare(Range range, Content content, boolean wantsDurability);
 
   /**
    * Marks pieces that aren't written.

@@ -52,6 +52,7 @@ public sealed interface Message {
    * @param number the primary's sequence number for the write
    * @param finished all writes with smaller numbers have ended on all replicas
    * @param id identifies a request that must be executed at most once
+   * @param wantsDurability whether the receiver should log it
    */
   record Write(
       PartitionId partition,
@@ -60,8 +61,20 @@ public sealed interface Message {
       long finished,
       Range range,
       Content content,
-      @Nullable RequestId id)
-      implements OfPartition {}
+      @Nullable RequestId id,
+      boolean wantsDurability)
+      implements OfPartition {
+    public Write(
+        PartitionId partition,
+        LinkId link,
+        long number,
+        long finished,
+        Range range,
+        Content content,
+        @Nullable RequestId id) {
+      this(partition, link, number, finished, range, content, id, false);
+    }
+  }
 
   /** Travels behind a {@link DurableWrite}: the receiver syncs once it has stored that write. */
   record Sync(PartitionId partition, LinkId link, long number) implements OfPartition {}

@@ -338,7 +338,7 @@ public final class PrimaryRole {
   }
 
   private void writeDurably(Request request, RangeLocks.Hold hold, Content content) {
-    DurableWrite syncs = new DurableWrite(replica, membership);
+    DurableWrite syncs = new DurableWrite(replica, membership, hold.range);
     request.syncs = syncs;
     long number = writes.next();
     write(
@@ -473,6 +473,7 @@ public final class PrimaryRole {
         content,
         id,
         id == null ? refusal : ReplicatedWrites.WhenFull.DROP_THE_COPY,
+        request.syncs,
         written -> {
           missed.add(hold.range);
           if (refusal.isTakenBack) {
@@ -837,6 +838,7 @@ public final class PrimaryRole {
     isOver = true;
     publishLease();
     membership.closeAll();
+    writes.end();
     oldCopies.giveUp();
     ranges.releaseAll();
     for (Request request : new ArrayList<>(requests)) {

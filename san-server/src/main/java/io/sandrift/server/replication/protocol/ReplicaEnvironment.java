@@ -54,6 +54,11 @@ public interface ReplicaEnvironment {
     return true;
   }
 
+  /** Whether a server takes a {@link Message.Write} that wants durability. */
+  default boolean knowsLoggedWrites(ServerId server) {
+    return true;
+  }
+
   /**
    * Whether a write that its host may have given up is still under way here. Until it ends, nobody
    * may read the partition.

@@ -47,13 +47,25 @@ final class ReplicatedWrites {
     private final Consumer<LocalCopy.Written> then;
     private final WhenFull whenFull;
     private final List<SecondaryLink> awaited = new ArrayList<>(2);
+
+    /** Null unless the write is to become durable by the logs. */
+    private final @Nullable DurableWrite durable;
+
+    /** What {@link LocalCopy#prepare} has returned, until it is written or abandoned. */
+    private @Nullable Content prepared;
+
     private boolean isHere;
     private boolean isRefused;
     private boolean isTakingBack;
     private boolean isTakenBack;
     private LocalCopy.@Nullable Written written;
 
-    private UnderWay(Message.Write write, WhenFull whenFull, Consumer<LocalCopy.Written> then) {
+    private UnderWay(
+        Message.Write write,
+        WhenFull whenFull,
+        @Nullable DurableWrite durable,
+        Consumer<LocalCopy.Written> then) {
+      this.durable = durable;
       this.write = write;
       this.whenFull = whenFull;
       this.then = then;
@@ -61,10 +73,13 @@ final class ReplicatedWrites {
 
     private void sendTo(SecondaryLink member) {
       member.ask(
-          over(member.link),
+          over(member),
           SecondaryLink.PATIENCE_WITH_WRITES,
           answer -> {
-            if (answer == Answer.Plain.DONE || (answer == Answer.Plain.FULL && bearsFull(member))) {
+            noteLogged(answer == Answer.Plain.DURABLE);
+            if (answer == Answer.Plain.DONE
+                || answer == Answer.Plain.DURABLE
+                || (answer == Answer.Plain.FULL && bearsFull(member))) {
               awaited.remove(member);
               goOn();
             } else if (!member.isClosed()) {
@@ -86,15 +101,37 @@ final class ReplicatedWrites {
       return true;
     }
 
-    private Message.Write over(LinkId link) {
+    private Message.Write over(SecondaryLink member) {
       return new Message.Write(
           write.partition(),
-          link,
+          member.link,
           write.number(),
           finished(),
           write.range(),
           write.content(),
-          write.id());
+          write.id(),
+          durable != null && replica.environment().knowsLoggedWrites(member.server));
+    }
+
+    private void noteLogged(boolean isLogged) {
+      if (durable != null) {
+        durable.logged(isLogged);
+      }
+    }
+
+    private Content prepare() {
+      return replica.store().prepare(write.range(), write.content(), durable != null);
+    }
+
+    /** Revokes the record of a write that won't reach the primary's replica, if it has one. */
+    private void abandon(SafetyRule rule, Runnable onRevoked) {
+      Content unwritten = prepared;
+      prepared = null;
+      if (unwritten instanceof LocalCopy.Logged logged && replica.rules().has(rule)) {
+        replica.copy().abandon(logged, onRevoked);
+      } else {
+        onRevoked.run();
+      }
     }
 
     private void goOn() {
@@ -120,6 +157,13 @@ final class ReplicatedWrites {
         return;
       }
       isTakingBack = true;
+      abandon(SafetyRule.REFUSED_RECORDS_ARE_REVOKED, this::takeBackAtMembers);
+    }
+
+    private void takeBackAtMembers() {
+      if (isOver) {
+        return;
+      }
       List<SecondaryLink> counted = members.stream().filter(member -> member.isCounted).toList();
       whenFull.takeBack(
           counted,
@@ -134,12 +178,15 @@ final class ReplicatedWrites {
 
     private void writeHere() {
       isHere = true;
+      Content content = prepared != null ? prepared : prepare();
+      prepared = null;
       replica
           .copy()
           .write(
               write.range(),
-              write.content(),
+              content,
               result -> {
+                noteLogged(content.isDurable());
                 written = result;
                 isRefused |= result == LocalCopy.Written.FULL && whenFull.refuses(true);
                 goOn();
@@ -155,6 +202,7 @@ final class ReplicatedWrites {
   private final Queue<UnderWay> underWay = new ArrayDeque<>(2);
 
   private long next = 1;
+  private boolean isOver;
 
   /**
    * @param members the servers that the primary has links to; maintained by the primary
@@ -174,7 +222,7 @@ final class ReplicatedWrites {
    */
   void write(
       Range range, Content content, @Nullable RequestId id, Consumer<LocalCopy.Written> then) {
-    write(range, content, id, WhenFull.DROP_THE_COPY, then);
+    write(range, content, id, WhenFull.DROP_THE_COPY, null, then);
   }
 
   void write(
@@ -182,12 +230,14 @@ final class ReplicatedWrites {
       Content content,
       @Nullable RequestId id,
       WhenFull whenFull,
+      @Nullable DurableWrite durable,
       Consumer<LocalCopy.Written> then) {
     long number = next++;
     UnderWay write =
         new UnderWay(
             new Message.Write(replica.partition(), LinkId.NONE, number, number, range, content, id),
             whenFull,
+            durable != null && durable.usesLogs() ? durable : null,
             then);
     underWay.add(write);
     for (SecondaryLink member : members) {
@@ -203,9 +253,9 @@ final class ReplicatedWrites {
     if (!replica.rules().has(SafetyRule.THE_PRIMARY_WRITES_LAST)) {
       write.writeHere();
     }
-    if (mayMarkAhead(write)) {
-      // The syncs of new marks then run beside the members', instead of after them.
-      replica.store().markAhead(range);
+    if (mayPrepare(write)) {
+      // The record or the marks are then synced beside the members', instead of after them.
+      write.prepared = write.prepare();
     }
     for (SecondaryLink member : new ArrayList<>(write.awaited)) {
       if (member.step != SecondaryLink.Step.OPENING && !member.isLost) {
@@ -216,13 +266,13 @@ final class ReplicatedWrites {
   }
 
   /** Not while a link opens: a resumed primary would take its own mark for a difference. */
-  private static boolean mayMarkAhead(UnderWay write) {
+  private static boolean mayPrepare(UnderWay write) {
     for (SecondaryLink member : write.awaited) {
       if (member.step == SecondaryLink.Step.OPENING) {
         return false;
       }
     }
-    return !write.awaited.isEmpty() && !(write.write.content() instanceof SalvagedRange);
+    return !write.awaited.isEmpty() && !write.isHere;
   }
 
   /** Builds the message that copies a piece to a member. The caller has locked the range. */
@@ -237,6 +287,14 @@ final class ReplicatedWrites {
       if (write.awaited.contains(member)) {
         write.sendTo(member);
       }
+    }
+  }
+
+  /** Gives up the writes that still wait for members, since this replica leads no more. */
+  void end() {
+    isOver = true;
+    for (UnderWay write : new ArrayList<>(underWay)) {
+      write.abandon(SafetyRule.ABANDONED_RECORDS_ARE_REVOKED, () -> {});
     }
   }
 

@@ -204,6 +204,15 @@ enum SafetyRule {
   DURABLE_WRITES_NEED_EVERY_SYNC,
   /** A joining replica may have ended its own sync before the write, and enter the set after it. */
   DURABLE_WRITES_NEED_A_COMPLETE_SET,
+
+  /** A disk may pass its log by. The write then needs a flush, whatever the other disks did. */
+  DURABLE_WRITES_NEED_EVERY_LOG,
+
+  /** Otherwise the primary's replay makes a write that its host saw fail. */
+  REFUSED_RECORDS_ARE_REVOKED,
+
+  /** Otherwise a former primary's replay makes a write long after its marks were cleared. */
+  ABANDONED_RECORDS_ARE_REVOKED,
   /**
    * A write that the old primary had sent to only some members is on all or none when the next
    * primary serves.

@@ -129,9 +129,11 @@ final class SecondaryRole {
     }
     FollowedPrimary from = following;
     UnfinishedWrites.Received received = from == null ? null : from.unfinished.add(write);
+    Content content =
+        replica.store().prepare(write.range(), write.content(), write.wantsDurability());
     copy.write(
         write.range(),
-        write.content(),
+        content,
         written -> {
           if (from != null && received != null) {
             from.stored(received, written);
@@ -140,7 +142,9 @@ final class SecondaryRole {
             if (write.id() != null) {
               replica.ids().add(write.id());
             }
-            reply.accept(Answer.Plain.DONE);
+            boolean isDurable =
+                write.wantsDurability() && content.isDurable() && follows(write.link());
+            reply.accept(isDurable ? Answer.Plain.DURABLE : Answer.Plain.DONE);
           } else {
             reply.accept(
                 written == LocalCopy.Written.FULL ? Answer.Plain.FULL : Answer.Plain.FAILED);

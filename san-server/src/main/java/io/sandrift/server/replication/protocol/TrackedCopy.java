@@ -29,18 +29,23 @@ final class TrackedCopy {
   void write(Range range, Content content, Consumer<LocalCopy.Written> then) {
     writing++;
     writes++;
-    copy.write(
-        range,
-        content,
-        written -> {
-          writing--;
-          then.accept(written);
-          if (writing == 0) {
-            List<Runnable> waiting = whenQuiet;
-            whenQuiet = new ArrayList<>();
-            waiting.forEach(Runnable::run);
-          }
-        });
+    copy.write(range, content, written -> ended(() -> then.accept(written)));
+  }
+
+  /** Until its record is revoked, an abandoned write counts as in flight. */
+  void abandon(LocalCopy.Logged write, Runnable then) {
+    writing++;
+    write.abandon(() -> ended(then));
+  }
+
+  private void ended(Runnable then) {
+    writing--;
+    then.run();
+    if (writing == 0) {
+      List<Runnable> waiting = whenQuiet;
+      whenQuiet = new ArrayList<>();
+      waiting.forEach(Runnable::run);
+    }
   }
 
   /** Runs something once nothing is being written, perhaps at once. */

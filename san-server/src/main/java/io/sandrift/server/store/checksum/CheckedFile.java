@@ -481,6 +481,10 @@ public final class CheckedFile implements ExtentFile {
         && !damage.isAnyIn(blockAt(position), blocksIn(position, length));
   }
 
+  public void prefetchSum(long position) throws IOException {
+    sums.prefetch(blockAt(position));
+  }
+
   /** Marks a region. Each change does so itself, but with locks held. */
   public void prepare(long position) throws IOException {
     marks.mark(StaleChecksumMap.regionOf(position));
@@ -492,12 +496,23 @@ public final class CheckedFile implements ExtentFile {
    */
   @Override
   public void write(ByteBuffer source, long position) throws IOException {
+    write(source, position, false);
+  }
+
+  /**
+   * @param isLogged whether a replay after a power cut writes these whole blocks again, so that
+   *     their region needs no mark
+   */
+  public void write(ByteBuffer source, long position, boolean isLogged) throws IOException {
     int limit = source.limit();
     try {
       for (long at = position; source.position() < limit; ) {
         int length = lengthInSpan(at, limit - source.position());
         source.limit(source.position() + length);
         synchronized (lockOf(at)) {
+          if (!isLogged) {
+            prepare(at);
+          }
           replace(source, at, sumsAfter(source, at));
         }
         at += length;
@@ -515,6 +530,7 @@ public final class CheckedFile implements ExtentFile {
     long[] after = sumsAfter(source, position);
     Arrays.setAll(after, i -> BlockChecksum.isFlawed(damaged[i]) ? damaged[i] : after[i]);
     synchronized (lockOf(position)) {
+      prepare(position);
       replace(source, position, after);
       for (int i = 0; i < after.length; i++) {
         doubts.set(blockAt(position) + i, BlockChecksum.isDoubted(after[i]));
@@ -563,7 +579,6 @@ public final class CheckedFile implements ExtentFile {
   }
 
   private void replace(ByteBuffer source, long position, long[] after) throws IOException {
-    prepare(position);
     providePage(position);
     int first = blockAt(position);
     long[] before = sums.get(first, after.length);
@@ -749,8 +764,13 @@ public final class CheckedFile implements ExtentFile {
   /** At the end of a block, while nobody else uses the file. */
   @Override
   public void truncate(long size) throws IOException {
-    long end = Math.min(data.size(), FileLayer.FILE_BYTES);
-    for (long at = size; at < end; at += lengthInSpan(at, SPAN_BYTES)) {
+    dropSums(size, Math.min(data.size(), FileLayer.FILE_BYTES));
+    data.truncate(size);
+  }
+
+  /** Forgets the sums from a block on, while nobody else uses the file. */
+  public void dropSums(long from, long end) throws IOException {
+    for (long at = from; at < end; at += lengthInSpan(at, SPAN_BYTES)) {
       if (sums.hasPage(spanAt(at))) {
         forget(at, lengthInSpan(at, SPAN_BYTES));
         if (at % SPAN_BYTES == 0) {
@@ -758,7 +778,6 @@ public final class CheckedFile implements ExtentFile {
         }
       }
     }
-    data.truncate(size);
   }
 
   // ---- The file as a whole.

@@ -177,6 +177,12 @@ public final class ChecksumRecovery {
     return hasSyncFailed;
   }
 
+  /** Syncs the sums of logged writes. */
+  public void syncUnmarkedSums() throws IOException {
+    marks.saveIfNew();
+    syncChangedSums();
+  }
+
   /** Syncs the sums, unless none has changed since the last time. */
   public synchronized void syncChangedSums() throws IOException {
     if (sums.isChanged() || hasSyncFailed) {

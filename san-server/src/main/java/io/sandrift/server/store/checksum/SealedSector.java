@@ -20,15 +20,26 @@ public final class SealedSector {
 
   /** Null if the file is empty or damaged. */
   public static @Nullable ByteBuffer read(ExtentFile file) throws IOException {
+    return read(file, 0);
+  }
+
+  /** The same for a sector within a longer file. */
+  public static @Nullable ByteBuffer read(ExtentFile file, long position) throws IOException {
     ByteBuffer sector = empty();
-    file.read(sector, 0);
+    file.read(sector, position);
     return sector.getInt(CONTENT_BYTES) == crc(sector) ? sector.clear() : null;
   }
 
   /** Writes durably. */
   public static void write(ExtentFile file, ByteBuffer sector) throws IOException {
-    file.write(sector.clear().putInt(CONTENT_BYTES, crc(sector)), 0);
+    seal(sector);
+    file.write(sector, 0);
     file.sync();
+  }
+
+  /** Puts the CRC behind the content. */
+  public static void seal(ByteBuffer sector) {
+    sector.clear().putInt(CONTENT_BYTES, crc(sector));
   }
 
   private static int crc(ByteBuffer sector) {

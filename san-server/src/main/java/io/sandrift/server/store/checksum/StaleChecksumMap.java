@@ -120,6 +120,13 @@ public final class StaleChecksumMap implements Closeable {
     askForUpkeep();
   }
 
+  /** Writes the file of a map that was never saved, since all its regions would count as marked. */
+  synchronized void saveIfNew() throws IOException {
+    if (file.size() == 0) {
+      save(marked(), damaged);
+    }
+  }
+
   BitSet marked() {
     return where(state -> state != CLEAR);
   }

@@ -18,6 +18,15 @@ public interface FileLayer {
   /** Opens a file for reading and writing, and creates it if need be. */
   ExtentFile open(Path path) throws IOException;
 
+  /**
+   * Opens a file only for durable overwrites of whole pages, from buffers that begin on a page.
+   *
+   * @return null on a file system where an overwrite takes new space
+   */
+  default @Nullable ExtentFile openInPlace(Path path) throws IOException {
+    return open(path);
+  }
+
   /** How long a file is, or -1 if there is none. */
   long length(Path path) throws IOException;
 

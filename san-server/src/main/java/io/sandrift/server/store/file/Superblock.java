@@ -20,10 +20,23 @@ public record Superblock(int format, String id) {
   static final int FORMAT = 1;
 
   /** The layout with layer records, set before the first such record is written. */
-  public static final int LAYERED_FORMAT = 2;
+  private static final int LAYERED_FORMAT = 2;
 
   /** The same with a journal that a start must replay. An orderly stop goes back to format 2. */
-  public static final int JOURNAL_FORMAT = 3;
+  private static final int JOURNAL_FORMAT = 3;
+
+  /** Format 2 with a write log that a start must replay. An orderly stop goes back as well. */
+  private static final int LOG_FORMAT = 4;
+
+  private static final int JOURNAL_AND_LOG_FORMAT = 5;
+
+  public boolean hasJournal() {
+    return format == JOURNAL_FORMAT || format == JOURNAL_AND_LOG_FORMAT;
+  }
+
+  public boolean hasLog() {
+    return format >= LOG_FORMAT;
+  }
 
   /** Reads the file, or writes a new one if the directory has no store yet. */
   public static Superblock readOrCreate(Path file, boolean isNew) throws StoreException {
@@ -33,8 +46,8 @@ public record Superblock(int format, String id) {
         created.write(file);
         return created;
       }
-      Superblock read = Json.MAPPER.readValue(Files.readAllBytes(file), Superblock.class);
-      if (read.format < FORMAT || read.format > JOURNAL_FORMAT) {
+      Superblock read = read(file);
+      if (read.format < FORMAT || read.format > JOURNAL_AND_LOG_FORMAT) {
         throw new StoreException(
             file
                 + " says format "
@@ -42,7 +55,7 @@ public record Superblock(int format, String id) {
                 + ", and this version of Sandrift knows formats "
                 + FORMAT
                 + " to "
-                + JOURNAL_FORMAT
+                + JOURNAL_AND_LOG_FORMAT
                 + " only; start the version that wrote it, or a newer one");
       }
       return read;
@@ -58,10 +71,26 @@ public record Superblock(int format, String id) {
     }
   }
 
-  /** Changes the format, durably. */
-  public static void setFormat(Path file, int format) throws IOException {
-    new Superblock(format, Json.MAPPER.readValue(Files.readAllBytes(file), Superblock.class).id)
-        .write(file);
+  /** Changes the format durably, like the next method. One thread at a time calls them. */
+  public static void setJournal(Path file, boolean hasJournal) throws IOException {
+    Superblock now = read(file);
+    now.with(hasJournal, now.hasLog()).write(file);
+  }
+
+  public static void setLog(Path file, boolean hasLog) throws IOException {
+    Superblock now = read(file);
+    now.with(now.hasJournal(), hasLog).write(file);
+  }
+
+  private Superblock with(boolean hasJournal, boolean hasLog) {
+    if (hasLog) {
+      return new Superblock(hasJournal ? JOURNAL_AND_LOG_FORMAT : LOG_FORMAT, id);
+    }
+    return new Superblock(hasJournal ? JOURNAL_FORMAT : LAYERED_FORMAT, id);
+  }
+
+  private static Superblock read(Path file) throws IOException {
+    return Json.MAPPER.readValue(Files.readAllBytes(file), Superblock.class);
   }
 
   private void write(Path file) throws IOException {

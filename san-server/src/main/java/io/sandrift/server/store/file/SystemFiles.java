@@ -1,5 +1,11 @@
 package io.sandrift.server.store.file;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.DSYNC;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import com.sun.nio.file.ExtendedOpenOption;
 import io.sandrift.volume.files.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -7,13 +13,16 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The operating system's files. */
 public final class SystemFiles implements FileLayer {
+  private static final Logger LOG = LoggerFactory.getLogger(SystemFiles.class);
+  private static final int PAGE_BYTES = 4096;
 
   /** By directory, since each look-up reads the table of all mounts. */
   private final Map<Path, String> fileSystems = new ConcurrentHashMap<>();
@@ -34,12 +43,30 @@ public final class SystemFiles implements FileLayer {
 
   @Override
   public ExtentFile open(Path path) throws IOException {
-    FileChannel channel =
-        FileChannel.open(
-            path, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.CREATE);
+    return open(path, FileChannel.open(path, READ, WRITE, CREATE), false);
+  }
+
+  @Override
+  public @Nullable ExtentFile openInPlace(Path path) throws IOException {
+    if (CopyOnWrite.isUsedBy(fileSystemOf(path))) {
+      return null;
+    }
+    try {
+      if (Files.getFileStore(path.resolveSibling(".")).getBlockSize() <= PAGE_BYTES) {
+        return open(
+            path, FileChannel.open(path, WRITE, CREATE, DSYNC, ExtendedOpenOption.DIRECT), true);
+      }
+    } catch (IOException | UnsupportedOperationException e) {
+      LOG.debug("{} is written through the page cache", path, e);
+    }
+    return open(path, FileChannel.open(path, WRITE, CREATE, DSYNC), true);
+  }
+
+  private ExtentFile open(Path path, FileChannel channel, boolean isSynchronous)
+      throws IOException {
     try {
       String fileSystem = fileSystemOf(path);
-      return new SystemFile(path, channel, LinuxFile.open(path), fileSystem);
+      return new SystemFile(path, channel, LinuxFile.open(path), fileSystem, isSynchronous);
     } catch (IOException | RuntimeException e) {
       channel.close();
       throw e;
@@ -71,7 +98,7 @@ public final class SystemFiles implements FileLayer {
     Path directory = file.resolveSibling(".");
     String type = fileSystems.get(directory);
     if (type == null) {
-      type = Files.getFileStore(file).type();
+      type = Files.getFileStore(directory).type();
       fileSystems.put(directory, type);
     }
     return type;
@@ -90,6 +117,7 @@ public final class SystemFiles implements FileLayer {
     private final FileChannel channel;
     private final @Nullable LinuxFile linux;
     private final boolean isInPlace;
+    private final boolean isSynchronous;
     private final @Nullable GrowthAhead growth;
 
     /** Whether the file's name is known to be durable, which a sync of the file doesn't promise. */
@@ -100,7 +128,13 @@ public final class SystemFiles implements FileLayer {
 
     private volatile boolean isReopened;
 
-    SystemFile(Path path, FileChannel channel, @Nullable LinuxFile linux, String fileSystem) {
+    SystemFile(
+        Path path,
+        FileChannel channel,
+        @Nullable LinuxFile linux,
+        String fileSystem,
+        boolean isSynchronous) {
+      this.isSynchronous = isSynchronous;
       this.path = path;
       this.channel = channel;
       this.linux = linux;
@@ -161,10 +195,14 @@ public final class SystemFiles implements FileLayer {
     public void writeDurably(ByteBuffer source, long position) throws IOException {
       growFor(source, position);
       SimulatedSlowDisk.access(path);
+      if (isSynchronous) {
+        write(source, position);
+        syncName();
+        return;
+      }
       // A descriptor of its own also leaves the failures of others' writes for the next sync to
       // see.
-      try (FileChannel durable =
-          FileChannel.open(path, StandardOpenOption.WRITE, StandardOpenOption.DSYNC)) {
+      try (FileChannel durable = FileChannel.open(path, WRITE, DSYNC)) {
         long at = position;
         while (source.hasRemaining()) {
           at += durable.write(source, at);
@@ -176,7 +214,7 @@ public final class SystemFiles implements FileLayer {
     @Override
     public @Nullable ByteBuffer map(int lengthBytes) throws IOException {
       // A file system that makes holes also tells where they are.
-      if (!mayMap || !isInPlace || !punch(FILE_BYTES, 4096)) {
+      if (!mayMap || !isInPlace || !punch(FILE_BYTES, PAGE_BYTES)) {
         return null;
       }
       ByteBuffer mapping = channel.map(FileChannel.MapMode.READ_WRITE, 0, lengthBytes);

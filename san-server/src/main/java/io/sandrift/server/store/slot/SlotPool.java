@@ -150,6 +150,16 @@ public final class SlotPool implements Closeable {
     return dirty;
   }
 
+  /**
+   * After a power cut, before any write: the sums of a logged write may have outlasted its slot and
+   * the file's length, and would condemn the next owner's zeros.
+   */
+  public synchronized void dropSumsBehindSlots() throws IOException {
+    if (position(fresh) > 0) {
+      fileOf(fresh).dropSums(position(fresh), FileLayer.FILE_BYTES);
+    }
+  }
+
   /** No file from this one on has anything. */
   public int fileLimit() {
     return Math.max(openLimit, startLengths.size());
@@ -297,11 +307,16 @@ public final class SlotPool implements Closeable {
 
   /** Returns how many more bytes the slot takes, like the other calls that change it. */
   public int write(long slot, int offset, ByteBuffer source) throws IOException {
+    return write(slot, offset, source, false);
+  }
+
+  /** See {@link CheckedFile#write(ByteBuffer, long, boolean)}. */
+  public int write(long slot, int offset, ByteBuffer source, boolean isLogged) throws IOException {
     int index = fileIndexOf(slot);
     long position = position(slot) + offset;
     int length = source.remaining();
     boolean isOverwrite = file(index).hasData(position, length);
-    file(index).write(source, position);
+    file(index).write(source, position, isLogged);
     dirtyRegions.get(index).wrote(position, length);
     return isOverwrite ? 0 : noteWritten(slot, offset, length);
   }
@@ -378,6 +393,19 @@ public final class SlotPool implements Closeable {
   public boolean isPrepared(long slot) {
     CheckedFile file = files.get(fileIndexOf(slot));
     return file != null && file.isPrepared(position(slot), slotBytes);
+  }
+
+  /** The same for a logged write, which needs no mark. */
+  public boolean isPreparedIfLogged(long slot) {
+    return files.get(fileIndexOf(slot)) != null && !isDamaged(slot, 0, slotBytes);
+  }
+
+  /** Has the disk fetch a block's checksum. Opens no file. */
+  public void prefetchSum(long slot, int offset) throws IOException {
+    CheckedFile file = files.get(fileIndexOf(slot));
+    if (file != null) {
+      file.prefetchSum(position(slot) + offset);
+    }
   }
 
   /** Does the sync that the first write to a region needs. */

@@ -24,7 +24,7 @@ final class Durably {
   static CompletableFuture<Boolean> marking(
       PartitionLedger partition, int first, int count, PartitionLedger.Allocation allocation) {
     CompletableFuture<Boolean> done = new CompletableFuture<>();
-    if (partition.mark(first, count, allocation)) {
+    if (partition.mark(first, count, allocation, PartitionLedger.Writer.UNLOGGED)) {
       done.complete(true);
     } else {
       partition.whenDurable(done::complete);

@@ -42,7 +42,7 @@ class LedgerCrashTest {
           new Ledger.Store(STORE.id(), STORE.volumes(), () -> true, hasStoreLostWrites);
       try (Ledger ledger = Ledger.open(files, store, "boot " + boot)) {
         hasStoreLostWrites = false;
-        ledger.setMarkAhead(random.nextInt(4) == 0 ? 64L << 30 : 512L << 20);
+        models.forEach(model -> model.logged.clear());
         LineageLedger volume = ledger.volume(VOLUME, models.size());
         for (int number = 0; number < models.size(); number++) {
           models.get(number).checkStart(volume.partition(number));
@@ -54,6 +54,10 @@ class LedgerCrashTest {
           }
           if (random.nextInt(3) == 0) {
             ledger.releaseIdleRegions();
+          }
+          if (random.nextInt(6) == 0) {
+            ledger.loggedMarks().save();
+            models.forEach(model -> model.written.or(model.logged));
           }
           int number = random.nextInt(models.size());
           models.get(number).step(volume.partition(number), random, death);
@@ -83,6 +87,10 @@ class LedgerCrashTest {
     final BitSet marked = new BitSet();
     final BitSet young = new BitSet();
     final BitSet written = new BitSet();
+
+    /** Pieces for which the write log stands until its checkpoint. */
+    final BitSet logged = new BitSet();
+
     long savedEpoch;
     long sentEpoch;
     boolean mustBeUnsure;
@@ -140,7 +148,15 @@ class LedgerCrashTest {
       }
       marked.set(first, first + count);
       young.set(first, first + count);
-      if (Durably.marking(partition, first, count, (piece, length) -> piece / length % 3 != 0)
+      if (random.nextInt(3) == 0) {
+        partition.mark(
+            first,
+            count,
+            (piece, length) -> false,
+            random.nextBoolean() ? PartitionLedger.Writer.LOGGED : PartitionLedger.Writer.CACHED);
+        logged.set(first, first + count);
+      } else if (Durably.marking(
+              partition, first, count, (piece, length) -> piece / length % 3 != 0)
           .join()) {
         written.set(first, first + count);
         isDirty = true;
@@ -156,6 +172,7 @@ class LedgerCrashTest {
       partition.dropMarks();
       marked.and(young);
       written.and(young);
+      logged.and(young);
     }
   }
 }

@@ -98,42 +98,21 @@ class MarkBudgetTest {
 
     assertThat(written.without(partition().marks()).size()).as("lost").isZero();
     assertThat(partition().marks().size())
-        .isLessThanOrEqualTo(new MarkBudget().kept() * Span.REGION_PIECES + WRITES);
+        .isLessThanOrEqualTo(MarkBudget.KEPT_REGIONS * Span.REGION_PIECES + WRITES);
   }
 
   @Test
-  void writesWithinWhatIsMarkedAheadDoNotWaitAfterAClearing() throws IOException {
+  void aPowerCutLeavesExactlyThePiecesOfLoggedWrites() throws IOException {
     open(false);
-    ledger.setMarkAhead(64L << 30);
-    scatter(64 * Span.PIECES);
-
-    clear();
-
-    written.forEachRun((from, to) -> assertThat(partition().mark(from ^ 1, 1)).isTrue());
-    assertThat(partition().piecesMarkedOnDisk()).as("towards an early clearing").isZero();
-  }
-
-  @Test
-  void aPowerCutLeavesAtMostWhatIsMarkedAhead() throws IOException {
-    open(false);
-    ledger.setMarkAhead(1L << 30);
-    scatter(1 << 30);
+    for (int piece = 5; piece < 3 * Span.PIECES; piece += 1000) {
+      partition().mark(piece, 1, (first, count) -> true, PartitionLedger.Writer.LOGGED);
+      written.add(piece, piece + 1);
+    }
+    ledger.loggedMarks().save();
 
     cutPower();
 
-    assertThat(written.without(partition().marks()).size()).as("lost").isZero();
-    assertThat((long) partition().marks().size())
-        .isBetween((long) Span.PIECES, (long) Span.PIECES + WRITES);
-  }
-
-  @Test
-  void firstWritesRarelyWaitThoughMuchMayBeMarkedAhead() throws IOException {
-    open(false);
-    ledger.setMarkAhead(64L << 30);
-
-    assertThat(writeFirst(64 * Span.PIECES, new PieceSet()))
-        .as("of 200")
-        .isLessThan(MarkBudget.SPARE_REGIONS + 10);
+    assertThat(partition().marks().stream().toArray()).isEqualTo(written.stream().toArray());
   }
 
   @Test
@@ -255,7 +234,7 @@ class MarkBudgetTest {
         (first, count) -> data.next(first) < 0 || data.next(first) >= first + count;
     int waits = 0;
     for (int piece : new Random(1).ints(WRITES, 0, pieces).toArray()) {
-      waits += partition().mark(piece, 1, allocation) ? 0 : 1;
+      waits += partition().mark(piece, 1, allocation, PartitionLedger.Writer.UNLOGGED) ? 0 : 1;
       Durably.mark(partition(), piece);
       data.add(piece, piece + 1);
       written.add(piece, piece + 1);

@@ -19,7 +19,7 @@ class SpanTest {
     Span span = new Span(1);
     span.place(1, page);
     byte[] onDisk = mapping.array().clone();
-    span.mark(320, 320, usedUp);
+    span.mark(320, 320, true, usedUp);
 
     mapping.put(0, onDisk); // the kernel has evicted the page, and read it again
     RegionRow row = span.stage(new PartitionKey(VolumeId.random(), 0));

@@ -161,4 +161,14 @@ class FullCopyTest {
     copies.awaitAllInSync();
     return copies.difference();
   }
+
+  /** For {@link SafetyRuleTest}. */
+  static Optional<String> aRefusedWriteIsInThePrimarysLog(SafetyRule.Book rules) {
+    Copies copies = new Copies(2, rules);
+    copies.world.logsAllWrites = true;
+    copies.disk(copies.b).capacity = 0;
+    copies.write(0, 1, 2);
+    copies.a.cutPower();
+    return copies.difference();
+  }
 }

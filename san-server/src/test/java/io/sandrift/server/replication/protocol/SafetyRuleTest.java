@@ -78,11 +78,11 @@ class SafetyRuleTest {
       case JOINS_END_WITH_A_FLUSH -> seed(rule, 0);
       case FLUSHES_WAIT_FOR_ADDITIONS -> seed(rule, 34);
       case MEMBERS_ARE_WHOLE -> seed(rule, 0);
-      case AN_ADDITION_COUNTS_ONCE_SENT -> seed(rule, 180);
+      case AN_ADDITION_COUNTS_ONCE_SENT -> seed(rule, 190);
       case ONLY_MEMBERS_LEAD -> seed(rule, 25);
       case UNSURE_COPIES_WAIT -> seed(rule, 412);
       case OLD_DISKS_LEAVE_THEIR_SETS -> seedWithRestores(rule, 45);
-      case ZOOKEEPER_KNOWS_OLD_DISKS -> seedWithDisks(rule, 35);
+      case ZOOKEEPER_KNOWS_OLD_DISKS -> seedWithDisks(rule, 48);
       case DATA_DIRECTORIES_KNOW_OLD_DISKS -> seedWithDisks(rule, 53);
       case UNCOUNTED_DISKS_ARE_OLD -> seedWithDisks(rule, 79);
       case DISKS_REFUSE_OLD_HOMES -> seedWithDisks(rule, 207);
@@ -106,10 +106,14 @@ class SafetyRuleTest {
       case ONLY_EMPTY_COPIES_ARE_BLANK ->
           scene(Scene::ofNewVolume, NewVolumeTest::aMemberHasLeftovers);
       case RECOVERIES_KEEP_ENTRIES_BLANK -> NewVolumeTest::theCatalogIsRecoveredBeforeTheFirstUse;
-      case FLUSHES_ARE_CONFIRMED -> seed(rule, 326);
+      case FLUSHES_ARE_CONFIRMED -> seed(rule, 350);
       case SYNCS_FOLLOW_THEIR_WRITES -> seedWithDurableWrites(rule, 0);
-      case DURABLE_WRITES_NEED_EVERY_SYNC -> seedWithDurableWrites(rule, 0);
-      case DURABLE_WRITES_NEED_A_COMPLETE_SET -> seedWithDurableWrites(rule, 3);
+      case DURABLE_WRITES_NEED_EVERY_SYNC -> seedWithDurableWrites(rule, 2);
+      case DURABLE_WRITES_NEED_A_COMPLETE_SET -> seedWithDurableWrites(rule, 10);
+      case DURABLE_WRITES_NEED_EVERY_LOG -> seedWithDurableWrites(rule, 0);
+      case REFUSED_RECORDS_ARE_REVOKED -> FullCopyTest::aRefusedWriteIsInThePrimarysLog;
+      case ABANDONED_RECORDS_ARE_REVOKED ->
+          scene(2, SafetyRuleTest::aFormerPrimaryReplaysAnOldWrite);
       case ACKNOWLEDGEMENTS_NEED_THE_LEASE ->
           scene(2, SafetyRuleTest::aWriteEndsAfterTheSuccessorHasLostIt);
       case READS_END_WITH_THEIR_TERM -> scene(2, SafetyRuleTest::aStaleReadOutlastsItsPrimary);
@@ -122,7 +126,7 @@ class SafetyRuleTest {
       case UNFINISHED_WRITES_ARE_SETTLED ->
           scene(3, SafetyRuleTest::aPrimaryDiesBeforeAWriteIsEverywhere);
       case UNSURE_COPIES_LEAVE_A_GAP ->
-          search(rule, 8, Run.Cache.WRITE_THROUGH, ReplicaSimulation::violationWithPowerCuts);
+          search(rule, 29, Run.Cache.WRITE_THROUGH, ReplicaSimulation::violationWithPowerCuts);
       case LOSSES_ARE_COUNTED -> scene(2, UnsureCopiesTest::allCopiesLoseAWrite);
       case COPIES_ARE_SYNCED_BEFORE_THEY_COUNT_AS_CLEAN ->
           scene(2, UnsureCopiesTest::aCopyIsIdleBeforeAPowerCut);
@@ -297,5 +301,16 @@ class SafetyRuleTest {
     scene.b.kill();
     scene.awaitLead(c);
     scene.read(c);
+  }
+
+  private static void aFormerPrimaryReplaysAnOldWrite(Scene scene) {
+    scene.world.logsAllWrites = true;
+    scene.writeAtAllBut(scene.b);
+    scene.leading(scene.a).stepDown();
+    scene.giveUpWrite();
+    scene.awaitAllInSync();
+    scene.write(scene.b);
+    scene.disk(scene.a).isClean = true;
+    scene.cutPower(scene.a);
   }
 }

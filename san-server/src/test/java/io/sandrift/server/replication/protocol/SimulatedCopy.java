@@ -86,6 +86,64 @@ final class SimulatedCopy implements LocalCopy {
     }
   }
 
+  /**
+   * A record in the write log. Once it is applied, its value counts as on the disk; {@code
+   * StoreLogTest} shows that the store keeps that promise. Until then, a replay may make the write.
+   */
+  private final class LoggedValue implements Logged {
+    private final int piece;
+    private final Values content;
+    private final List<Runnable> whenWritten = new ArrayList<>();
+    private boolean isWritten;
+    private boolean isApplied;
+
+    LoggedValue(int piece, Values content) {
+      this.piece = piece;
+      this.content = content;
+      unapplied.add(this);
+      later(
+          () -> {
+            isWritten = true;
+            whenWritten.forEach(Runnable::run);
+          });
+    }
+
+    void apply(Consumer<Written> then) {
+      if (!isWritten) {
+        whenWritten.add(() -> apply(then));
+      } else if (!hasSpaceFor(piece, content.values())) {
+        abandon(() -> then.accept(Written.FULL));
+      } else {
+        store(
+            piece,
+            content,
+            content.values(),
+            written -> {
+              unapplied.remove(this);
+              writeBack(piece);
+              isApplied = true;
+              then.accept(written);
+            });
+      }
+    }
+
+    @Override
+    public boolean isDurable() {
+      return isApplied;
+    }
+
+    @Override
+    public void abandon(Runnable then) {
+      later(
+          () -> {
+            unapplied.remove(this);
+            then.run();
+          });
+    }
+  }
+
+  private final List<LoggedValue> unapplied = new ArrayList<>();
+
   /** Pieces that don't match a checksum from before a power cut. */
   final BitSet doubted = new BitSet();
 
@@ -286,7 +344,30 @@ final class SimulatedCopy implements LocalCopy {
   }
 
   @Override
+  public boolean isSmall(Range range) {
+    return range.length() == PIECE_BYTES;
+  }
+
+  /** The log takes most small durable writes, and some cached ones. */
+  @Override
+  public Content prepare(Range range, Content content, boolean wantsDurability) {
+    if (!(content instanceof Values values)) {
+      return content;
+    }
+    mark(range);
+    boolean isLogged =
+        world.logsAllWrites || (world.writesDurably && world.happens(wantsDurability ? 0.8 : 0.2));
+    return isLogged && isSmall(range) && isKnownToStore && !syncsFail && !values.isEmpty()
+        ? new LoggedValue(pieceAt(range.offset()), values)
+        : content;
+  }
+
+  @Override
   public void write(Range range, Content content, Consumer<Written> then) {
+    if (content instanceof LoggedValue logged) {
+      logged.apply(then);
+      return;
+    }
     if (content instanceof Remains good) {
       later(() -> repair(pieceAt(range.offset()), good, then));
       return;
@@ -306,6 +387,10 @@ final class SimulatedCopy implements LocalCopy {
     for (int i = 0; i < values.length; i++) {
       regions.set((first + i) / PIECES_IN_REGION);
     }
+    store(first, content, values, then);
+  }
+
+  private void store(int first, Content content, int[] values, Consumer<Written> then) {
     later(
         () -> {
           for (int i = 0; i < values.length; i++) {
@@ -443,6 +528,13 @@ final class SimulatedCopy implements LocalCopy {
     }
     record = record.isNone() || isClean ? record : record.unsure();
     world.touch(partition);
+    for (LoggedValue logged : unapplied) {
+      if (logged.isWritten || world.happens(0.5)) {
+        disk[logged.piece] = logged.content.values()[0];
+        mark(range(logged.piece, 1));
+      }
+    }
+    unapplied.clear();
     System.arraycopy(disk, 0, cache, 0, disk.length);
     Arrays.fill(isForgotten, false);
     BitSet marked = marked();
@@ -464,6 +556,7 @@ final class SimulatedCopy implements LocalCopy {
   void opened() {
     syncsFail = false;
     stuck.clear();
+    unapplied.clear();
     if (record.isUnsure() || record.isNone()) {
       Arrays.fill(isForgotten, false);
     }
@@ -471,6 +564,7 @@ final class SimulatedCopy implements LocalCopy {
 
   /** The disk is replaced by an empty one. */
   void replace() {
+    unapplied.clear();
     Arrays.fill(cache, 0);
     Arrays.fill(disk, 0);
     Arrays.fill(isForgotten, false);

@@ -462,6 +462,11 @@ final class SimulatedServer implements ReplicaEnvironment {
   }
 
   @Override
+  public boolean knowsLoggedWrites(ServerId server) {
+    return !server.equals(world.olderVersion);
+  }
+
+  @Override
   public boolean hasLeft(ServerId server) {
     return server.equals(world.left);
   }

@@ -72,6 +72,8 @@ final class World {
   /** Whether two writes in three carry their durability. */
   boolean writesDurably;
 
+  boolean logsAllWrites;
+
   /** Null while the cache is in use all the time. */
   Supplier<CompletableFuture<Boolean>> mayHaveCachedWrites;
 

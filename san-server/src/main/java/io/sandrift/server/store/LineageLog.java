@@ -1,0 +1,237 @@
+package io.sandrift.server.store;
+
+import io.sandrift.server.block.IoCompletion;
+import io.sandrift.server.block.IoStatus;
+import io.sandrift.server.store.log.LogRecord;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One lineage's records in the disk's log, and what they mean for its flushes. Safe for all
+ * threads.
+ *
+ * <p>Large writes, unmaps and resyncs bypass the log, and a replay of older records would undo
+ * them. So such a change <em>outdates</em> the records of its unit, if it overlaps one. The next
+ * flush syncs, and then revokes those. A flush after nothing but logged writes has no work.
+ */
+final class LineageLog {
+  private final LineageStore lineage;
+  private final StoreLog log;
+  private final Syncer syncer;
+  private final AtomicBoolean isBeingIndexed = new AtomicBoolean();
+
+  /** A replay skips a lineage that the index doesn't know, so its entry is synced first. */
+  private volatile boolean isIndexed;
+
+  /** Whether an unlogged change has ended since the last flush began. */
+  private volatile boolean isChanged = true;
+
+  private volatile boolean hasRecords;
+
+  // Guarded by this. Records are in their order in the log.
+  private final List<LoggedWrite> unapplied = new ArrayList<>(0);
+  private final Map<Long, Collection<LoggedWrite>> appliedByUnit = new HashMap<>();
+  private final Set<LoggedWrite> outdated = new LinkedHashSet<>();
+
+  /** Unapplied records that an unlogged change has raced with. */
+  private final Set<LoggedWrite> overtaken = new HashSet<>();
+
+  /** Counts the flushes that have found {@link #isChanged} set. */
+  private long wantedFlush;
+
+  private long completedFlush;
+
+  LineageLog(LineageStore lineage, StoreLog log, Syncer syncer) {
+    this.lineage = lineage;
+    this.log = log;
+    this.syncer = syncer;
+  }
+
+  /** Null if the write must do without the log. Never waits for the disk. */
+  @Nullable LoggedWrite append(LogRecord record, ByteBuffer data) {
+    if (!prepare()) {
+      return null;
+    }
+    synchronized (this) {
+      // Overlapping writes could be applied in one order, and replayed in the other.
+      if (isAnyAt(unapplied, record.unit(), record.offset(), record.length())) {
+        return null;
+      }
+      LoggedWrite write = log.append(lineage, record, data);
+      if (write != null) {
+        unapplied.add(write);
+        hasRecords = true;
+      }
+      return write;
+    }
+  }
+
+  /** Returns whether writes can be logged. If not, begins what that needs. */
+  boolean prepare() {
+    if (!log.prepare()) {
+      return false;
+    }
+    if (!isIndexed && isBeingIndexed.compareAndSet(false, true)) {
+      lineage.dirty().markMap();
+      sync(
+          status -> {
+            isIndexed |= status == IoStatus.OK;
+            isBeingIndexed.set(false);
+          });
+    }
+    return isIndexed;
+  }
+
+  /** Returns whether the write needs no flush. */
+  synchronized boolean applied(LoggedWrite write) {
+    long unit = write.record().unit();
+    unapplied.remove(write);
+    appliedByUnit.computeIfAbsent(unit, first -> new ArrayDeque<>(2)).add(write);
+    if (!overtaken.remove(write)) {
+      return true;
+    }
+    outdated.addAll(appliedByUnit.remove(unit));
+    changed();
+    return false;
+  }
+
+  /** For a record that is retired or revoked. */
+  synchronized void forget(LoggedWrite write) {
+    if (!outdated.remove(write) && !unapplied.remove(write)) {
+      appliedByUnit.computeIfPresent(
+          write.record().unit(), (unit, its) -> its.remove(write) && its.isEmpty() ? null : its);
+    }
+    overtaken.remove(write);
+    hasRecords = !unapplied.isEmpty() || !appliedByUnit.isEmpty() || !outdated.isEmpty();
+  }
+
+  /** Notes an unlogged change, after it was made and before it is answered. */
+  void changed(long unit, int offset, int length) {
+    if (hasRecords) {
+      outdate(unit, offset, length);
+    }
+    changed();
+  }
+
+  /** Gives the next flush work. */
+  void changed() {
+    if (!isChanged) {
+      isChanged = true;
+    }
+  }
+
+  private synchronized void outdate(long unit, int offset, int length) {
+    if (isAnyAt(appliedIn(unit), unit, offset, length)) {
+      outdated.addAll(appliedByUnit.remove(unit));
+    }
+    for (LoggedWrite write : unapplied) {
+      if (write.record().overlaps(unit, offset, length)) {
+        overtaken.add(write);
+      }
+    }
+  }
+
+  /** Has the next flush revoke all applied records, before work that renames or seals layers. */
+  synchronized void outdateAll() {
+    appliedByUnit.values().forEach(outdated::addAll);
+    appliedByUnit.clear();
+    changed();
+  }
+
+  /** Whether a replay would repeat such a write of a unit. */
+  synchronized boolean hasApplied(long unit, Predicate<LogRecord> isWanted) {
+    Predicate<LoggedWrite> matches =
+        write -> write.record().unit() == unit && isWanted.test(write.record());
+    return appliedIn(unit).stream().anyMatch(matches) || outdated.stream().anyMatch(matches);
+  }
+
+  /** Makes all completed changes outlast a power cut and its replay. */
+  void flush(IoCompletion completion) {
+    long number;
+    boolean hasWork;
+    List<LoggedWrite> toRevoke;
+    synchronized (this) {
+      if (isChanged) {
+        isChanged = false;
+        wantedFlush++;
+      }
+      number = wantedFlush;
+      hasWork = completedFlush < number;
+      toRevoke = List.copyOf(outdated);
+    }
+    if (!hasWork && hasRecords && !syncer.isFailed()) {
+      completion.done(IoStatus.OK);
+      return;
+    }
+    syncer.flush(
+        lineage,
+        !toRevoke.isEmpty(),
+        status -> {
+          if (status != IoStatus.OK || toRevoke.isEmpty()) {
+            completion.done(flushed(number, status));
+          } else {
+            revoke(toRevoke).thenAccept(revoked -> completion.done(flushed(number, revoked)));
+          }
+        });
+  }
+
+  private synchronized IoStatus flushed(long number, IoStatus status) {
+    if (status == IoStatus.OK) {
+      completedFlush = Math.max(completedFlush, number);
+    }
+    return status;
+  }
+
+  /** Makes the applied writes durable in their places, with their checksums. */
+  void sync(IoCompletion completion) {
+    syncer.flush(lineage, true, completion);
+  }
+
+  /** For a lineage that has left the store, and may return to it empty. */
+  CompletableFuture<IoStatus> revokeAll() {
+    List<LoggedWrite> all = new ArrayList<>();
+    synchronized (this) {
+      outdateAll();
+      all.addAll(outdated);
+      all.addAll(unapplied);
+    }
+    return revoke(all);
+  }
+
+  private CompletableFuture<IoStatus> revoke(List<LoggedWrite> writes) {
+    return log.revoke(writes)
+        .thenApply(
+            status -> {
+              if (status == IoStatus.OK) {
+                writes.forEach(this::forget);
+              }
+              return status;
+            });
+  }
+
+  private Collection<LoggedWrite> appliedIn(long unit) {
+    return appliedByUnit.getOrDefault(unit, List.of());
+  }
+
+  private static boolean isAnyAt(
+      Collection<LoggedWrite> writes, long unit, int offset, int length) {
+    for (LoggedWrite write : writes) {
+      if (write.record().overlaps(unit, offset, length)) {
+        return true;
+      }
+    }
+    return false;
+  }
+}

@@ -1,0 +1,89 @@
+package io.sandrift.server.store;
+
+import io.sandrift.server.block.BlockRequest;
+import io.sandrift.server.block.IoStatus;
+import io.sandrift.server.store.log.LogEntry;
+import io.sandrift.server.store.log.LogRecord;
+import io.sandrift.server.store.log.WriteLog;
+import java.util.List;
+
+/**
+ * A write that goes to the disk's log before it goes to its place. Its owner commits it, and then
+ * either applies or abandons it. Safe for all threads.
+ *
+ * <pre>
+ *   appended ─commit─▶ written ─apply─▶ applied ─checkpoint─▶ retired
+ *       └───abandon───────┴──▶ revoked ◀───┘ a flush after an unlogged change of its bytes
+ * </pre>
+ */
+public final class LoggedWrite extends LogEntry {
+  private final LineageStore lineage;
+  private final WriteLog<LoggedWrite> log;
+  private volatile boolean isSettled;
+
+  LoggedWrite(LineageStore lineage, WriteLog<LoggedWrite> log, LogRecord record) {
+    super(record);
+    this.lineage = lineage;
+    this.log = log;
+  }
+
+  LineageStore lineage() {
+    return lineage;
+  }
+
+  /** Has the record {@link #written}, with all others that wait. */
+  public void commit() {
+    log.commit();
+  }
+
+  /**
+   * Writes to the page cache, once {@link #written} has completed. A write that fails is revoked
+   * before it ends, so that no replay brings it back.
+   *
+   * @param write the same as the record's; it {@link BlockRequest#isDurable} if it needs no flush
+   */
+  public void apply(BlockRequest write) {
+    write.onEnd(this::applied);
+    if (written().getNow(false)) {
+      lineage.writeLogged(write, waitedNanos());
+    } else {
+      write.end(IoStatus.MEDIUM_ERROR);
+    }
+  }
+
+  private void applied(BlockRequest write, IoStatus status) {
+    if (status == IoStatus.OK) {
+      write.setDurable(lineage.log().applied(this));
+      isSettled = true;
+      write.end(status);
+    } else {
+      // A part may have been written, and only the record answers for its checksums.
+      lineage.log().sync(synced -> abandon(() -> write.end(status)));
+    }
+  }
+
+  /**
+   * Gives up a write that wasn't applied.
+   *
+   * @param then runs once no replay would write it, or the disk has failed
+   */
+  public void abandon(Runnable then) {
+    log.revoke(List.of(this))
+        .thenRun(
+            () -> {
+              lineage.log().forget(this);
+              isSettled = true;
+              then.run();
+            });
+  }
+
+  @Override
+  protected void prefetch() {
+    lineage.records().prefetchSums(record().unit(), record().view(), record().offset());
+  }
+
+  @Override
+  protected boolean isSettled() {
+    return isSettled;
+  }
+}

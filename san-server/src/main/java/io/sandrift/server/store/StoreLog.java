@@ -1,0 +1,289 @@
+package io.sandrift.server.store;
+
+import io.sandrift.load.task.Rounds;
+import io.sandrift.load.task.Worker;
+import io.sandrift.server.block.IoStatus;
+import io.sandrift.server.store.file.FileLayer;
+import io.sandrift.server.store.file.FileLayer.ExtentFile;
+import io.sandrift.server.store.log.LogRecord;
+import io.sandrift.server.store.log.WriteLog;
+import io.sandrift.volume.catalog.VolumeId;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs a store's {@link WriteLog}: opens it at the first small write, makes its checkpoints, and
+ * ends it with the store. Safe for all threads.
+ *
+ * <p>A checkpoint syncs the data, checksums, index entries and resync marks of the applied records,
+ * and then retires them. While the log may have records, the store's format shuts older versions
+ * out.
+ */
+public final class StoreLog {
+  private static final Logger LOG = LoggerFactory.getLogger(StoreLog.class);
+
+  private static final Duration CHECKPOINT_PAUSE = Duration.ofSeconds(5);
+  private static final Duration OPEN_AGAIN = Duration.ofSeconds(10);
+  private static final Duration CLOSE_LIMIT = Duration.ofSeconds(30);
+
+  /** A disk gets a log only if it has room for so many. */
+  private static final int ROOM_IN_LOGS = 8;
+
+  /** The resync marks of logged writes. Until they are saved, the records stand for them. */
+  public interface Marks {
+    /** Marks the pieces of a record that a crash has left. */
+    void restore(VolumeId lineage, LogRecord.Pieces pieces);
+
+    /** Makes the marks of all records so far durable. Blocks. */
+    void save() throws IOException;
+  }
+
+  private final ExtentStore store;
+  private final FileLayer layer;
+  private final Path directory;
+  private final Path path;
+  private final StoreOptions options;
+  private final Worker thread = new Worker("store-checkpoint");
+  private final Rounds timely = thread.whileNeeded(CHECKPOINT_PAUSE, this::checkpoint);
+  private final AtomicBoolean isOpening = new AtomicBoolean();
+  private final AtomicBoolean isHurried = new AtomicBoolean();
+
+  private volatile List<LogRecord> recovered = List.of();
+  private volatile boolean isDamaged;
+  private volatile boolean isFormatRaised;
+  private volatile @Nullable Marks marks;
+  private volatile @Nullable WriteLog<LoggedWrite> log;
+
+  StoreLog(ExtentStore store, FileLayer layer, Path directory, StoreOptions options) {
+    this.store = store;
+    this.layer = layer;
+    this.directory = directory;
+    this.path = directory.resolve("write-log");
+    this.options = options;
+  }
+
+  /** For a start that finds the format raised; see {@link LogReplay}. */
+  void recover() throws IOException {
+    isFormatRaised = true;
+    long began = System.nanoTime();
+    try (ExtentFile file = layer.open(path)) {
+      LogReplay replay = LogReplay.run(store, file);
+      recovered = replay.records();
+      isDamaged = replay.isDamaged();
+    }
+    LOG.info(
+        "{} had {} records, which took {} ms to recover",
+        path,
+        recovered.size(),
+        Duration.ofNanos(System.nanoTime() - began).toMillis());
+  }
+
+  /** Restores the marks that a crash has left, and allows logging. Before any replica opens. */
+  public void start(Marks ofLedger) {
+    for (LogRecord record : recovered) {
+      if (record.pieces().count() > 0 && store.find(record.lineage()).isPresent()) {
+        ofLedger.restore(record.lineage(), record.pieces());
+      }
+    }
+    recovered = List.of();
+    marks = ofLedger;
+    if (isFormatRaised) {
+      prepare();
+    }
+  }
+
+  /**
+   * Whether records were lost, so that the store may lack acknowledged writes. Every start says so
+   * until {@link #noteDamageReported}.
+   */
+  public boolean isDamaged() {
+    return isDamaged;
+  }
+
+  /** To be called once this disk's copies have left their sets, before any is served. */
+  public void noteDamageReported() throws IOException {
+    if (isDamaged) {
+      setFormat(false);
+      isDamaged = false;
+    }
+  }
+
+  /** Returns whether the log is open. If not, has it opened for later writes. */
+  boolean prepare() {
+    if (log == null && marks != null && !isDamaged && isOpening.compareAndSet(false, true)) {
+      thread.execute(this::open);
+    }
+    return log != null;
+  }
+
+  private void open() {
+    try {
+      // The new header drops the last run's records.
+      if (hasRoom() && store.isHealthy() && saveMarks()) {
+        log = begin();
+        return;
+      }
+    } catch (IOException e) {
+      LOG.warn("{} can't be opened, so small writes are slower: {}", path, e.toString());
+    }
+    thread.after(OPEN_AGAIN, () -> isOpening.set(false));
+  }
+
+  private boolean hasRoom() throws IOException {
+    return layer.length(path) > options.logBytes()
+        || layer.usableBytes(directory) - options.reserveBytes()
+            >= (long) ROOM_IN_LOGS * options.logBytes();
+  }
+
+  /** Null on a file system where an overwrite takes space: a revocation must never lack it. */
+  private @Nullable WriteLog<LoggedWrite> begin() throws IOException {
+    ExtentFile file = layer.openInPlace(path);
+    if (file == null) {
+      return null;
+    }
+    try (ExtentFile cached = layer.open(path)) {
+      WriteLog.fill(cached, options.logBytes());
+      WriteLog<LoggedWrite> begun = new WriteLog<>(file, options.logBytes(), new Accesses());
+      setFormat(true);
+      return begun;
+    } catch (IOException e) {
+      try (file) {
+        throw e;
+      }
+    }
+  }
+
+  private void setFormat(boolean hasLog) throws IOException {
+    isFormatRaised = true; // a change that fails may have been made
+    store.layers().setLogFormat(hasLog);
+    isFormatRaised = hasLog;
+  }
+
+  /** Null if the log doesn't take the write. */
+  @Nullable LoggedWrite append(LineageStore lineage, LogRecord record, ByteBuffer data) {
+    WriteLog<LoggedWrite> open = log;
+    if (open == null || !store.isHealthy() || store.space().wasFull(lineage.slots())) {
+      return null;
+    }
+    LoggedWrite write = new LoggedWrite(lineage, open, record);
+    if (!open.append(write, data)) {
+      return null;
+    }
+    DiskWatch watch = store.health().watch();
+    watch.syncs.begin();
+    store.probeWhileSyncing();
+    store.meter().begin(DiskMeter.Kind.SYNC);
+    write
+        .written()
+        .thenRun(
+            () -> {
+              store.meter().end(DiskMeter.Kind.SYNC);
+              watch.syncs.end();
+            });
+    return write;
+  }
+
+  /** See {@link WriteLog#revoke}. */
+  CompletableFuture<IoStatus> revoke(List<LoggedWrite> writes) {
+    WriteLog<LoggedWrite> open = log;
+    if (open == null) {
+      return CompletableFuture.completedFuture(IoStatus.OK);
+    }
+    return open.revoke(writes).thenApply(isDone -> isDone ? IoStatus.OK : failure());
+  }
+
+  private IoStatus failure() {
+    return store.isHealthy() ? IoStatus.UNAVAILABLE : IoStatus.MEDIUM_ERROR;
+  }
+
+  /** Blocks. Returns whether another checkpoint is needed. */
+  synchronized boolean checkpoint() {
+    WriteLog<LoggedWrite> open = log;
+    if (open == null || !store.isHealthy()) {
+      return false;
+    }
+    WriteLog.Settled<LoggedWrite> settled = open.settled();
+    CompletableFuture<IoStatus> synced =
+        syncAll(settled.entries().stream().map(LoggedWrite::lineage).distinct().toList());
+    if (saveMarks() && synced.join() == IoStatus.OK && open.retire(settled)) {
+      settled.entries().forEach(write -> write.lineage().log().forget(write));
+      if (!settled.entries().isEmpty()) {
+        isHurried.set(false);
+      }
+    }
+    return open.usedBytes() > 0;
+  }
+
+  /** Completes with a failure, if there is any. */
+  static CompletableFuture<IoStatus> syncAll(Collection<LineageStore> lineages) {
+    CompletableFuture<IoStatus> all = CompletableFuture.completedFuture(IoStatus.OK);
+    for (LineageStore lineage : lineages) {
+      CompletableFuture<IoStatus> synced = new CompletableFuture<>();
+      lineage.log().sync(synced::complete);
+      all = all.thenCombine(synced, (before, its) -> before == IoStatus.OK ? its : before);
+    }
+    return all;
+  }
+
+  private boolean saveMarks() {
+    Marks ofLedger = marks;
+    try {
+      if (ofLedger != null) {
+        ofLedger.save();
+      }
+      return ofLedger != null;
+    } catch (IOException e) {
+      LOG.debug("{} keeps its records until their marks can be saved", path, e);
+      return false;
+    }
+  }
+
+  /** Takes no more writes, and ends the threads. */
+  void stop() {
+    thread.close();
+    thread.awaitEnd(CLOSE_LIMIT);
+    WriteLog<LoggedWrite> open = log;
+    try {
+      if (open != null) {
+        open.close(CLOSE_LIMIT);
+      }
+    } catch (IOException e) {
+      LOG.warn("{} could not be closed", path, e);
+    }
+  }
+
+  /** Drops all records, once the store has synced everything for the last time. */
+  void lowerFormat() throws IOException {
+    if (isFormatRaised && !isDamaged && store.isHealthy() && saveMarks()) {
+      setFormat(false);
+    }
+  }
+
+  private final class Accesses implements WriteLog.Listener {
+    @Override
+    public void wrote(long nanos) {
+      store.syncer().count(nanos);
+      timely.wake();
+      WriteLog<LoggedWrite> open = log;
+      if (open != null
+          && open.usedBytes() > options.logBytes() / 2
+          && isHurried.compareAndSet(false, true)) {
+        thread.execute(StoreLog.this::checkpoint);
+      }
+    }
+
+    @Override
+    public void failed(Throwable failure) {
+      store.syncer().failed(failure);
+    }
+  }
+}

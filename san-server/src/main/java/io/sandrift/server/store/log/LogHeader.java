@@ -1,0 +1,70 @@
+package io.sandrift.server.store.log;
+
+import io.sandrift.server.store.checksum.SealedSector;
+import io.sandrift.server.store.file.FileLayer.ExtentFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The layout of a log's file, and where its records begin.
+ *
+ * <pre>
+ *   the header (a page)   its copy (a page)   the ring   room for a batch that passes its end
+ * </pre>
+ *
+ * <p>A <em>position</em> counts the ring's bytes over all laps.
+ *
+ * @param salt new in each run, so that neither old batches nor a host's data can pass for a batch
+ * @param tail the position of the oldest batch that counts
+ * @param isReplayed whether the store has the data of all records, so that only their marks count
+ */
+record LogHeader(long salt, int ringBytes, long tail, boolean isReplayed) {
+  static final int PAGE_BYTES = 4096;
+  private static final int COPIES = 2;
+
+  static long fileBytes(int ringBytes) {
+    return (long) COPIES * PAGE_BYTES + ringBytes + LogBatch.MOST_BYTES;
+  }
+
+  static int inPages(int bytes) {
+    return (bytes + PAGE_BYTES - 1) & -PAGE_BYTES;
+  }
+
+  /** A buffer that can be written past the page cache. */
+  static ByteBuffer aligned(int bytes) {
+    return ByteBuffer.allocateDirect(bytes + PAGE_BYTES).alignedSlice(PAGE_BYTES).slice(0, bytes);
+  }
+
+  long offsetOf(long position) {
+    return (long) COPIES * PAGE_BYTES + position % ringBytes;
+  }
+
+  /** Where the batch after one of this length begins. */
+  long after(long position, int length) {
+    return Math.min(position + inPages(length), position - position % ringBytes + ringBytes);
+  }
+
+  /** Writes one copy after the other, so that the first whole one is never outdated. */
+  void write(ExtentFile file, ByteBuffer page) throws IOException {
+    page.clear().putLong(salt).putInt(ringBytes).putLong(tail).put((byte) (isReplayed ? 1 : 0));
+    SealedSector.seal(page);
+    for (long copy = 0; copy < COPIES; copy++) {
+      file.writeDurably(page.clear(), copy * PAGE_BYTES);
+    }
+  }
+
+  /** Null if both copies are damaged. */
+  static @Nullable LogHeader read(ExtentFile file) throws IOException {
+    ByteBuffer sector;
+    try {
+      sector = SealedSector.read(file, 0);
+    } catch (IOException badSector) {
+      sector = null;
+    }
+    sector = sector != null ? sector : SealedSector.read(file, PAGE_BYTES);
+    return sector == null
+        ? null
+        : new LogHeader(sector.getLong(), sector.getInt(), sector.getLong(), sector.get() == 1);
+  }
+}

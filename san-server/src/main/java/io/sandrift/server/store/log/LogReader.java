@@ -1,0 +1,99 @@
+package io.sandrift.server.store.log;
+
+import io.sandrift.server.store.file.FileLayer.ExtentFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Reads the log that a crash has left. Used by one thread.
+ *
+ * <p>Only one batch is written at a time. So a bad batch at the end was torn, and never
+ * acknowledged, whereas a bad batch before a good one is damage.
+ */
+public final class LogReader {
+  /** Takes a write's data, which it borrows. */
+  public interface Replay {
+    void write(LogRecord record, ByteBuffer data) throws IOException;
+  }
+
+  private final ExtentFile file;
+  private final LogHeader header;
+  private final LogBatch batch = new LogBatch();
+  private final List<Long> positions = new ArrayList<>();
+  private final List<LogRecord> records = new ArrayList<>();
+  private final Set<Long> revoked = new HashSet<>();
+  private boolean isDamaged;
+
+  /** Reads the whole ring. The caller closes the file. */
+  public LogReader(ExtentFile file) throws IOException {
+    this.file = file;
+    file.sync(); // a killed process may have left a batch in the drive's cache
+    file.advise(0, file.size(), true);
+    LogHeader found = LogHeader.read(file);
+    this.header = found != null ? found : new LogHeader(0, 0, 0, true);
+    this.isDamaged = found == null || file.size() < LogHeader.fileBytes(header.ringBytes());
+    scan();
+  }
+
+  private void scan() throws IOException {
+    long expected = header.tail();
+    for (long at = expected; at < header.tail() + header.ringBytes(); ) {
+      if (tryToRead(at, at == expected)) {
+        isDamaged |= at != expected;
+        positions.add(at);
+        batch.forEach((number, record, data) -> records.add(record), revoked::add);
+        expected = header.after(at, batch.length());
+        at = expected;
+      } else {
+        at += LogHeader.PAGE_BYTES;
+      }
+    }
+  }
+
+  private boolean tryToRead(long position, boolean isNext) {
+    try {
+      return batch.read(file, header, position);
+    } catch (IOException badSector) {
+      isDamaged |= isNext;
+      return false;
+    }
+  }
+
+  /** Whether records may be missing. */
+  public boolean isDamaged() {
+    return isDamaged;
+  }
+
+  /** All records that could be read, the revoked ones too. */
+  public List<LogRecord> records() {
+    return records;
+  }
+
+  /** Hands over the writes that the store may lack, oldest first. */
+  public void replay(Replay store) throws IOException {
+    for (long position : header.isReplayed() ? List.<Long>of() : positions) {
+      if (!batch.read(file, header, position)) {
+        throw new IOException("the write log gives other bytes at each reading; check the disk");
+      }
+      batch.forEach(
+          (number, record, data) -> {
+            if (!revoked.contains(number)) {
+              store.write(record, data);
+            }
+          },
+          number -> {});
+    }
+  }
+
+  /** To be called once those writes are durable in the store, and before it takes new ones. */
+  public void noteReplayed() throws IOException {
+    if (!header.isReplayed()) {
+      new LogHeader(header.salt(), header.ringBytes(), header.tail(), true)
+          .write(file, ByteBuffer.allocate(LogHeader.PAGE_BYTES));
+    }
+  }
+}

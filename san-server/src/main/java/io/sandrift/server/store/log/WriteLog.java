@@ -1,0 +1,259 @@
+package io.sandrift.server.store.log;
+
+import static io.sandrift.server.store.log.LogHeader.PAGE_BYTES;
+
+import io.sandrift.load.task.Worker;
+import io.sandrift.server.store.file.FileLayer.ExtentFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Writes records to the ring. Those that arrive during one access share the next. Safe for all
+ * threads; one at a time retires records.
+ *
+ * <p>Nobody waits for room, so two servers' full rings can't block each other: a record that
+ * doesn't fit is refused. Each record reserves a page for its revocation, which thus always fits.
+ */
+public final class WriteLog<E extends LogEntry> {
+  /** Not zeros, which a file system or a backup may turn into holes. */
+  private static final byte FILLER = -1;
+
+  /** Longer writes stay out of a long batch: there, writing them twice costs more than a sync. */
+  private static final int SHORT_WRITE_BYTES = 16 << 10;
+
+  private static final int LONG_BATCH_BYTES = 128 << 10;
+
+  /** Is told of each access, on the log's thread. */
+  public interface Listener {
+    void wrote(long nanos);
+
+    /** The log takes nothing more. */
+    void failed(Throwable failure);
+  }
+
+  /** The oldest records, which are all settled, and the position behind them. */
+  public record Settled<E>(List<E> entries, long end) {}
+
+  private final ExtentFile file;
+  private final Listener listener;
+  private final Worker thread = new Worker("store-log");
+  private final ByteBuffer headerPage = LogHeader.aligned(PAGE_BYTES);
+
+  // Guarded by this.
+  private final Queue<E> inRing = new ArrayDeque<>();
+  private final List<E> appended = new ArrayList<>();
+  private final Queue<E> toRevoke = new ArrayDeque<>();
+  private LogBatch filling = new LogBatch();
+  private LogBatch spare = new LogBatch();
+  private LogHeader header;
+  private long head;
+  private long lastNumber;
+  private long reservedBytes;
+  private boolean isWriting;
+  private boolean isRefusing;
+
+  private volatile boolean hasFailed;
+
+  /** Begins an empty log in a file that was {@linkplain #fill filled}. */
+  public WriteLog(ExtentFile file, int ringBytes, Listener listener) throws IOException {
+    this.file = file;
+    this.listener = listener;
+    this.header = new LogHeader(new SecureRandom().nextLong(), ringBytes, 0, false);
+    header.write(file, headerPage);
+  }
+
+  /** Writes a log's file in advance, so that no record waits for the file system's journal. */
+  public static void fill(ExtentFile file, int ringBytes) throws IOException {
+    byte[] filler = new byte[LogBatch.MOST_BYTES];
+    Arrays.fill(filler, FILLER);
+    long end = LogHeader.fileBytes(ringBytes);
+    for (long at = file.size(); at < end; at += filler.length) {
+      file.write(ByteBuffer.wrap(filler, 0, (int) Math.min(filler.length, end - at)), at);
+    }
+    file.sync();
+    file.advise(0, end, false);
+  }
+
+  /** Copies a write into the next batch, unless there is no room. {@link #commit} must follow. */
+  public synchronized boolean append(E entry, ByteBuffer data) {
+    LogRecord record = entry.record();
+    int needed = LogBatch.mostBytesOf(record) + PAGE_BYTES;
+    if (isRefusing
+        || usedBytes() + needed + LogBatch.MOST_BYTES > header.ringBytes()
+        || (record.length() > SHORT_WRITE_BYTES && filling.length() > LONG_BATCH_BYTES)
+        || !filling.addWrite(lastNumber + 1, record, data)) {
+      return false;
+    }
+    entry.number = ++lastNumber;
+    reservedBytes += needed;
+    appended.add(entry);
+    return true;
+  }
+
+  /** What records and their reservations take of the ring. */
+  public synchronized long usedBytes() {
+    return head - header.tail() + reservedBytes;
+  }
+
+  /**
+   * Keeps a replay from writing these records. They are revoked in this order.
+   *
+   * @return completes with whether that is durable
+   */
+  public CompletableFuture<Boolean> revoke(List<E> entries) {
+    CompletableFuture<?>[] all;
+    synchronized (this) {
+      all =
+          entries.stream()
+              .filter(entry -> entry.position >= header.tail())
+              .map(this::revocationOf)
+              .toArray(CompletableFuture<?>[]::new);
+    }
+    commit();
+    return CompletableFuture.allOf(all).thenApply(done -> !hasFailed);
+  }
+
+  private CompletableFuture<Boolean> revocationOf(E entry) {
+    if (entry.revoked == null) {
+      entry.revoked = new CompletableFuture<>();
+      toRevoke.add(entry);
+    }
+    return entry.revoked;
+  }
+
+  /** Has the thread write what was appended. Doesn't wait. */
+  public void commit() {
+    synchronized (this) {
+      if (isWriting || !hasWork()) {
+        return;
+      }
+      isWriting = true;
+    }
+    if (!thread.offer(this::writeAll)) {
+      hasFailed = true; // the log is closed, so this only answers those who wait
+      writeAll();
+    }
+  }
+
+  private boolean hasWork() {
+    return !appended.isEmpty() || !toRevoke.isEmpty();
+  }
+
+  private void writeAll() {
+    do {
+      writeBatch();
+    } while (goesOn());
+  }
+
+  private synchronized boolean goesOn() {
+    isWriting = hasWork();
+    return isWriting;
+  }
+
+  private void writeBatch() {
+    List<CompletableFuture<Boolean>> waiting = new ArrayList<>();
+    List<E> entries;
+    LogBatch batch;
+    LogHeader layout;
+    long position;
+    synchronized (this) {
+      while (!toRevoke.isEmpty() && filling.addRevocation(toRevoke.element().number)) {
+        waiting.add(Objects.requireNonNull(toRevoke.remove().revoked));
+      }
+      entries = List.copyOf(appended);
+      appended.clear();
+      batch = filling;
+      filling = spare;
+      spare = batch;
+      filling.clear();
+      layout = header;
+      position = head;
+    }
+    long began = System.nanoTime();
+    try {
+      if (!hasFailed) {
+        entries.forEach(LogEntry::prefetch);
+        batch.write(file, layout, position);
+        advance(entries, layout.after(position, batch.length()));
+        listener.wrote(System.nanoTime() - began);
+      }
+    } catch (IOException | RuntimeException | Error e) {
+      fail(e);
+    }
+    entries.forEach(entry -> entry.noteWritten(!hasFailed));
+    waiting.forEach(revoked -> revoked.complete(!hasFailed));
+  }
+
+  private synchronized void advance(List<E> written, long newHead) {
+    for (E entry : written) {
+      entry.position = head;
+      reservedBytes -= LogBatch.mostBytesOf(entry.record());
+      inRing.add(entry);
+    }
+    head = newHead;
+  }
+
+  private void fail(Throwable failure) {
+    hasFailed = true;
+    synchronized (this) {
+      isRefusing = true;
+    }
+    listener.failed(failure);
+  }
+
+  /**
+   * What a checkpoint that begins now may retire: the batches before the first unsettled record.
+   */
+  public synchronized Settled<E> settled() {
+    long end =
+        inRing.stream()
+            .filter(entry -> !entry.isSettled())
+            .mapToLong(entry -> entry.position)
+            .findFirst()
+            .orElse(head);
+    return new Settled<>(inRing.stream().takeWhile(entry -> entry.position < end).toList(), end);
+  }
+
+  /** Drops records whose writes are durable in the store. Blocks; returns false if that failed. */
+  public boolean retire(Settled<E> settled) {
+    LogHeader next;
+    synchronized (this) {
+      if (settled.end == header.tail()) {
+        return true;
+      }
+      next = new LogHeader(header.salt(), header.ringBytes(), settled.end, false);
+    }
+    try {
+      next.write(file, headerPage);
+    } catch (IOException e) {
+      fail(e);
+      return false;
+    }
+    synchronized (this) {
+      header = next;
+      settled.entries.forEach(entry -> inRing.remove());
+      reservedBytes -= (long) PAGE_BYTES * settled.entries.size();
+    }
+    return true;
+  }
+
+  /** Writes what was appended, and closes the file. Later revocations fail. */
+  public void close(Duration limit) throws IOException {
+    synchronized (this) {
+      isRefusing = true;
+    }
+    commit();
+    thread.finish();
+    thread.awaitEnd(limit);
+    file.close();
+  }
+}

@@ -1,0 +1,451 @@
+package io.sandrift.server.store;
+
+import static io.sandrift.server.store.Disk.filled;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.buffer.Unpooled;
+import io.sandrift.server.block.BlockRequest;
+import io.sandrift.server.block.BlockRequest.Operation;
+import io.sandrift.server.block.IoStatus;
+import io.sandrift.server.block.Requests;
+import io.sandrift.server.store.CrashingStore.End;
+import io.sandrift.server.store.file.FileLayer.ExtentFile;
+import io.sandrift.server.store.file.Superblock;
+import io.sandrift.server.store.log.LogRecord.Pieces;
+import io.sandrift.volume.lineage.View;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The rules of the write log, one by one. {@link LayerModelTest} mixes them with all else. */
+@Tag("S11")
+class StoreLogTest {
+  private static final int BLOCK = 4096;
+  private static final int UNIT = 128 << 10;
+  private static final Pieces PIECE = new Pieces(3, 7, 1);
+  private static final View SNAPSHOT = new View(0, 1, 1, null);
+  private static final View AFTER_SNAPSHOT = new View(0, 1, View.NOW, null);
+
+  /** The page of the file that has the first batch. Each block in the log takes two. */
+  private static final int FIRST_BATCH = 2;
+
+  private static final Random KEEPS_NOTHING =
+      new Random(0) {
+        @Override
+        public boolean nextBoolean() {
+          return false;
+        }
+
+        @Override
+        public double nextDouble() {
+          return 0;
+        }
+      };
+
+  @TempDir Path directory;
+  private CrashingStore store;
+
+  /** The first unit is full of ones, and an orderly stop has cleared all marks of checksums. */
+  @BeforeEach
+  void open() throws Exception {
+    store = new CrashingStore(directory, UNIT);
+    store.write(View.PLAIN, 0, filled(UNIT, 1));
+    store.close();
+    store.open();
+    store.openLog();
+    store.flush();
+  }
+
+  @AfterEach
+  void close() {
+    store.close();
+  }
+
+  @Test
+  void aLoggedWriteAndItsFlushSyncNoExtents() {
+    AtomicInteger syncs = new AtomicInteger();
+    store.files.setSyncHook(syncs::incrementAndGet);
+
+    store.withoutCheckpoints(
+        () -> {
+          log(0, 2);
+          store.flush();
+          assertThat(syncs).hasValue(0);
+        });
+  }
+
+  @Test
+  void aLoggedWriteOutlastsAPowerCut() throws Exception {
+    log(0, 2);
+    log(UNIT, 3);
+
+    cutPower();
+
+    assertThat(valueAt(0)).isEqualTo(2);
+    assertThat(valueAt(UNIT)).isEqualTo(3);
+  }
+
+  @Test
+  void aLoggedWriteCastsNoDoubtOnItsNeighbours() throws Exception {
+    log(0, 2);
+    cutPower();
+
+    spoil("extents-128k-0", 1);
+
+    CompletableFuture<IoStatus> read = new CompletableFuture<>();
+    store.volume.submit(Requests.read(0, BLOCK, Unpooled.buffer(BLOCK), 0, BLOCK, read::complete));
+    assertThat(await(read)).isEqualTo(IoStatus.MEDIUM_ERROR);
+  }
+
+  @Test
+  void aWriteIsNotAppliedWithoutItsRecord() {
+    store.failsNextLogWrite = true;
+
+    assertThat(apply(append(0, 2), 2)).isEqualTo(IoStatus.MEDIUM_ERROR);
+
+    assertThat(valueAt(0)).isEqualTo(1);
+    assertThat(store.store.isHealthy()).isFalse();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"WRITE", "ZERO"})
+  void aReplayUndoesNoFlushedChange(Operation change) throws Exception {
+    log(0, 2);
+    store.run(change, View.PLAIN, 0, UNIT, new byte[UNIT]);
+    store.flush();
+
+    cutPower();
+
+    assertThat(valueAt(0)).isZero();
+  }
+
+  @Test
+  void revokedRecordsLeaveTheirChecksums() throws Exception {
+    log(0, 2);
+    assertThat(store.volume.flushAndWait()).isEqualTo(IoStatus.OK);
+
+    cutPower();
+
+    assertThat(valueAt(0)).isEqualTo(2);
+  }
+
+  @Test
+  void aCheckpointSyncsDataAndChecksums() throws Exception {
+    log(0, 2);
+    store.store.log().checkpoint();
+
+    cutPower();
+
+    assertThat(store.marks.restored).as("records").isEmpty();
+    assertThat(valueAt(0)).isEqualTo(2);
+  }
+
+  @Test
+  void aCheckpointKeepsARecordThatIsNotAppliedYet() throws Exception {
+    LoggedWrite write = append(0, 2);
+    store.store.log().checkpoint();
+    apply(write, 2);
+
+    cutPower();
+
+    assertThat(valueAt(0)).isEqualTo(2);
+  }
+
+  @Test
+  void aCheckpointRetiresNothingAfterAFailedSync() throws Exception {
+    log(0, 2);
+    store.files.setSyncFails(true);
+    store.store.log().checkpoint();
+    store.files.setSyncFails(false);
+
+    cutPower();
+
+    assertThat(valueAt(0)).isEqualTo(2);
+  }
+
+  @ParameterizedTest
+  @EnumSource(End.class)
+  void recordsStandForTheirMarksUntilThoseAreSaved(End end) throws Exception {
+    store.marks.isFull = true;
+    log(0, 2);
+    store.store.log().checkpoint();
+
+    store.restart(end, KEEPS_NOTHING);
+    store.close();
+    store.open();
+
+    assertThat(store.marks.restored).as("at both starts").containsExactly(PIECE, PIECE);
+  }
+
+  @Test
+  void recordsThatOnlyStandForMarksAreNotReplayedAgain() throws Exception {
+    store.marks.isFull = true;
+    log(0, 2);
+    cutPower();
+    store.write(View.PLAIN, 0, filled(BLOCK, 3));
+    store.flush();
+
+    cutPower();
+
+    assertThat(valueAt(0)).isEqualTo(3);
+  }
+
+  @Test
+  void anAbandonedWriteIsNotReplayed() throws Exception {
+    CompletableFuture<Boolean> revoked = new CompletableFuture<>();
+    append(0, 2).abandon(() -> revoked.complete(true));
+    await(revoked);
+
+    cutPower();
+
+    assertThat(valueAt(0)).isEqualTo(1);
+  }
+
+  @Test
+  void aWriteThatFindsNoSpaceIsNotReplayed() throws Exception {
+    store.files.setFull(true);
+    assertThat(apply(append(0, 2), 2)).isEqualTo(IoStatus.NO_SPACE);
+    store.files.setFull(false);
+
+    cutPower();
+
+    assertThat(valueAt(0)).isEqualTo(1);
+  }
+
+  @Test
+  void aKillKeepsNewerCachedWrites() throws Exception {
+    log(0, 2);
+    store.write(View.PLAIN, 0, filled(BLOCK, 3));
+
+    store.restart(End.KILL, KEEPS_NOTHING);
+
+    assertThat(valueAt(0)).isEqualTo(3);
+  }
+
+  @Test
+  void aStartAfterAKillSyncsWhatWasLogged() throws Exception {
+    log(0, 2);
+    store.restart(End.KILL, KEEPS_NOTHING);
+
+    cutPower();
+
+    assertThat(valueAt(0)).isEqualTo(2);
+  }
+
+  @ParameterizedTest
+  @EnumSource(End.class)
+  void anInterruptedReplayIsRepeated(End end) throws Exception {
+    log(0, 2);
+    log(BLOCK, 3);
+
+    store.restart(End.POWER_CUT, KEEPS_NOTHING, 2);
+    store.restart(end, KEEPS_NOTHING);
+
+    assertThat(valueAt(0)).isEqualTo(2);
+    assertThat(valueAt(BLOCK)).isEqualTo(3);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"WRITE", "ZERO"})
+  void aSnapshotKeepsALoggedWriteThatANewerLayerCovers(Operation change) throws Exception {
+    log(0, 2);
+    store.run(change, AFTER_SNAPSHOT, 0, BLOCK, new byte[BLOCK]);
+    CompletableFuture<IoStatus> synced = new CompletableFuture<>();
+    store.volume.flush(synced::complete);
+    await(synced);
+
+    cutPower();
+
+    assertThat(store.read(SNAPSHOT, BLOCK)).isEqualTo(filled(BLOCK, 2));
+  }
+
+  @Test
+  void overlappingWritesAreNotLoggedSideBySide() {
+    append(0, 2);
+
+    assertThat(store.writeDurably(View.PLAIN, 0, filled(BLOCK, 3))).isFalse();
+  }
+
+  @Test
+  void aVolumeThatReturnsGetsNoneOfItsFormerWrites() throws Exception {
+    log(0, 2);
+    store.store.delete(CrashingStore.ID);
+    store.volume = store.store.replica(CrashingStore.ID, UNIT);
+    store.write(View.PLAIN, BLOCK, filled(BLOCK, 3));
+    store.flush();
+
+    cutPower();
+
+    assertThat(valueAt(0)).isZero();
+  }
+
+  @Test
+  void aNewVolumeKeepsItsFirstLoggedWrite() throws Exception {
+    store.store.delete(CrashingStore.ID);
+    store.close();
+    store.open();
+    store.openLog();
+    log(0, 2);
+
+    cutPower();
+
+    assertThat(valueAt(0)).isEqualTo(2);
+  }
+
+  @Test
+  void checksumsThatOutlastTheirSlotsCondemnNothing() throws Exception {
+    LoggedWrite first = append(UNIT, 2);
+    log(2 * UNIT + BLOCK, 3); // takes the slot that the replay gives to the first
+    apply(first, 2);
+    store.files.open(store.directory.resolve("sums-128k-0")).sync();
+
+    cutPower();
+
+    assertThat(valueAt(UNIT + BLOCK)).isZero();
+  }
+
+  @Test
+  void aReplayMayUseTheReserve() throws Exception {
+    log(UNIT, 2);
+    store.files.setUsableBytes(UNIT);
+
+    cutPower();
+
+    assertThat(valueAt(UNIT)).isEqualTo(2);
+  }
+
+  @Test
+  void aFullRingRefusesWritesAndStillRevokes() throws Exception {
+    store.marks.isFull = true;
+    int logged = 0;
+    while (store.writeDurably(View.PLAIN, 0, filled(BLOCK, 2))) {
+      assertThat(++logged).isLessThan(CrashingStore.LOG_BYTES / BLOCK);
+    }
+    store.write(View.PLAIN, 0, filled(BLOCK, 3));
+    store.flush();
+
+    cutPower();
+
+    assertThat(valueAt(0)).isEqualTo(3);
+    assertThat(store.store.log().isDamaged()).isFalse();
+  }
+
+  @Test
+  void aReplayFollowsTheRingAroundItsEnd() throws Exception {
+    byte[] large = filled(16 * BLOCK, 2);
+    for (int i = 0; i < CrashingStore.LOG_BYTES / (17 * BLOCK); i++) {
+      assertThat(store.writeDurably(View.PLAIN, 0, large)).isTrue();
+      store.store.log().checkpoint();
+    }
+    assertThat(store.writeDurably(View.PLAIN, UNIT, large)).isTrue();
+    log(0, 3);
+
+    cutPower();
+
+    assertThat(valueAt(UNIT + 15 * BLOCK)).isEqualTo(2);
+    assertThat(valueAt(0)).isEqualTo(3);
+    assertThat(store.store.log().isDamaged()).isFalse();
+  }
+
+  @ParameterizedTest(name = "page {0}")
+  @ValueSource(ints = {0, 1, FIRST_BATCH + 2, FIRST_BATCH + 3})
+  void aTornEndOrOneBadHeaderIsNoDamage(int page) throws Exception {
+    log(0, 2);
+    append(BLOCK, 3);
+    spoil("write-log", page);
+
+    cutPower();
+
+    assertThat(store.store.log().isDamaged()).isFalse();
+    assertThat(valueAt(0)).isEqualTo(2);
+  }
+
+  @ParameterizedTest(name = "from page {0}")
+  @ValueSource(ints = {0, FIRST_BATCH})
+  void damageIsToldAtEachStartUntilItWasReported(int page) throws Exception {
+    store.marks.isFull = true; // which keeps the records
+    log(0, 2);
+    log(BLOCK, 3);
+    spoil("write-log", page);
+    spoil("write-log", page + 1);
+
+    cutPower();
+    store.marks.isFull = false;
+    store.close();
+    store.open();
+    assertThat(store.store.log().isDamaged()).isTrue();
+
+    store.store.log().noteDamageReported();
+    cutPower();
+    assertThat(store.store.log().isDamaged()).isFalse();
+  }
+
+  @Test
+  void olderVersionsAreShutOutUntilAnOrderlyStop() throws Exception {
+    Path superblock = store.directory.resolve("store.json");
+    log(0, 2);
+    assertThat(Superblock.readOrCreate(superblock, false).format()).isEqualTo(4);
+
+    store.close();
+
+    assertThat(Superblock.readOrCreate(superblock, false).format()).isEqualTo(2);
+  }
+
+  private void log(int at, int value) {
+    assertThat(apply(append(at, value), value)).isEqualTo(IoStatus.OK);
+  }
+
+  private LoggedWrite append(int at, int value) {
+    ByteBuffer data = ByteBuffer.wrap(filled(BLOCK, value));
+    LoggedWrite write = store.volume.append(View.PLAIN, at / UNIT, at % UNIT, data, PIECE);
+    write.commit();
+    await(write.written());
+    return write;
+  }
+
+  private static IoStatus apply(LoggedWrite write, int value) {
+    CompletableFuture<IoStatus> ended = new CompletableFuture<>();
+    BlockRequest request =
+        Requests.write(
+            write.record().unit(),
+            write.record().offset(),
+            Unpooled.wrappedBuffer(filled(BLOCK, value)),
+            0,
+            BLOCK,
+            ended::complete);
+    write.apply(request);
+    return await(ended);
+  }
+
+  private void cutPower() throws Exception {
+    store.restart(End.POWER_CUT, KEEPS_NOTHING);
+  }
+
+  private int valueAt(int at) {
+    byte[] block = new byte[BLOCK];
+    store.run(Operation.READ, View.PLAIN, at, BLOCK, block);
+    return block[0];
+  }
+
+  private void spoil(String name, long page) throws IOException {
+    try (ExtentFile file = store.files.open(store.directory.resolve(name))) {
+      file.writeDurably(ByteBuffer.wrap(filled(BLOCK, 99)), page * BLOCK);
+    }
+  }
+
+  private static <T> T await(CompletableFuture<T> future) {
+    return future.orTimeout(1, TimeUnit.MINUTES).join();
+  }
+}
