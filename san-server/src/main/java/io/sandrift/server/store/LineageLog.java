@@ -107,6 +107,30 @@ final class LineageLog {
     return false;
   }
 
+  /** Ends a record that wasn't written, and returns why. */
+  IoStatus unwritten(LoggedWrite write) {
+    forget(write);
+    return log.failure();
+  }
+
+  /** Revokes a record that wasn't applied. If that fails, so do flushes, until it is gone. */
+  CompletableFuture<?> abandon(LoggedWrite write) {
+    return revoke(List.of(write))
+        .thenAccept(
+            status -> {
+              if (status != IoStatus.OK) {
+                outdateUnapplied(write);
+              }
+            });
+  }
+
+  private synchronized void outdateUnapplied(LoggedWrite write) {
+    if (unapplied.remove(write)) {
+      outdated.add(write);
+      changed();
+    }
+  }
+
   /** For a record that is retired or revoked. */
   synchronized void forget(LoggedWrite write) {
     if (!outdated.remove(write) && !unapplied.remove(write)) {

@@ -5,7 +5,6 @@ import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.store.log.LogEntry;
 import io.sandrift.server.store.log.LogRecord;
 import io.sandrift.server.store.log.WriteLog;
-import java.util.List;
 
 /**
  * A write that goes to the disk's log before it goes to its place. Its owner commits it, and then
@@ -43,11 +42,11 @@ public final class LoggedWrite extends LogEntry {
    * @param write the same as the record's; it {@link BlockRequest#isDurable} if it needs no flush
    */
   public void apply(BlockRequest write) {
-    write.onEnd(this::applied);
     if (written().getNow(false)) {
+      write.onEnd(this::applied);
       lineage.writeLogged(write, waitedNanos());
     } else {
-      write.end(IoStatus.MEDIUM_ERROR);
+      write.end(lineage.log().unwritten(this));
     }
   }
 
@@ -65,13 +64,14 @@ public final class LoggedWrite extends LogEntry {
   /**
    * Gives up a write that wasn't applied.
    *
-   * @param then runs once no replay would write it, or the disk has failed
+   * @param then runs once no replay would write it, or the log can't be written
    */
   public void abandon(Runnable then) {
-    log.revoke(List.of(this))
+    lineage
+        .log()
+        .abandon(this)
         .thenRun(
             () -> {
-              lineage.log().forget(this);
               isSettled = true;
               then.run();
             });

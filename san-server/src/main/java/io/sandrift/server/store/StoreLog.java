@@ -201,8 +201,12 @@ public final class StoreLog {
     return open.revoke(writes).thenApply(isDone -> isDone ? IoStatus.OK : failure());
   }
 
-  private IoStatus failure() {
-    return store.isHealthy() ? IoStatus.UNAVAILABLE : IoStatus.MEDIUM_ERROR;
+  /** Why a record or a revocation wasn't written. */
+  IoStatus failure() {
+    if (!store.isHealthy()) {
+      return IoStatus.MEDIUM_ERROR;
+    }
+    return thread.isClosed() ? IoStatus.UNAVAILABLE : IoStatus.NO_SPACE;
   }
 
   /** Blocks. Returns whether another checkpoint is needed. */

@@ -5,6 +5,7 @@ import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.store.checksum.ChecksumException;
 import io.sandrift.server.store.checksum.StaleChecksumMap;
 import io.sandrift.server.store.file.AioQueue;
+import io.sandrift.server.store.file.DiskSpace;
 import io.sandrift.server.store.index.IndexDatabase;
 import io.sandrift.server.store.index.UnitMap;
 import io.sandrift.server.store.layer.BlockMasks;
@@ -17,7 +18,6 @@ import io.sandrift.volume.lineage.View;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.util.Locale;
 import java.util.concurrent.locks.StampedLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -490,8 +490,7 @@ final class UnitIo {
     if (e instanceof RocksDBException index && IndexDatabase.isNoSpace(index)) {
       return IoStatus.NO_SPACE; // the index has already logged this
     }
-    String message = String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT);
-    if (message.contains("no space left") || message.contains("quota exceeded")) {
+    if (DiskSpace.isLacking(e)) {
       LOG.warn(
           "volume {}: no space for unit {} in {}: {}", id, unit, place(unit, e), e.getMessage());
       return IoStatus.NO_SPACE;

@@ -45,7 +45,7 @@ final class CrashingStore implements AutoCloseable {
   LineageStore volume;
   Path directory;
   volatile boolean failsNextWrite;
-  volatile boolean failsNextLogWrite;
+  volatile boolean isNextWriteFull;
 
   private final Path parent;
   private final int unitBytes;
@@ -112,7 +112,7 @@ final class CrashingStore implements AutoCloseable {
   }
 
   private <T> T watched(Class<T> type, T real) {
-    Set<String> changes = Set.of("write", "punch", "sync", "writeDurably");
+    Set<String> changes = Set.of("write", "punch", "sync");
     return type.cast(
         Proxy.newProxyInstance(
             type.getClassLoader(),
@@ -130,9 +130,9 @@ final class CrashingStore implements AutoCloseable {
                 failsNextWrite = false;
                 throw new IOException("Input/output error");
               }
-              if (failsNextLogWrite && method.getName().equals("writeDurably")) {
-                failsNextLogWrite = false;
-                throw new IOException("Input/output error");
+              if (isNextWriteFull && method.getName().equals("write")) {
+                isNextWriteFull = false;
+                throw new IOException("No space left on device");
               }
               try {
                 Object result = method.invoke(real, arguments);

@@ -111,7 +111,7 @@ class StoreLogTest {
 
   @Test
   void aWriteIsNotAppliedWithoutItsRecord() {
-    store.failsNextLogWrite = true;
+    store.failsNextWrite = true;
 
     assertThat(apply(append(0, 2), 2)).isEqualTo(IoStatus.MEDIUM_ERROR);
 
@@ -314,6 +314,33 @@ class StoreLogTest {
     cutPower();
 
     assertThat(valueAt(UNIT + BLOCK)).isZero();
+  }
+
+  @Test
+  void aLogWithoutSpaceFailsOnlyThatWrite() throws Exception {
+    store.isNextWriteFull = true;
+    assertThat(apply(append(0, 2), 2)).isEqualTo(IoStatus.NO_SPACE);
+    log(BLOCK, 3);
+
+    cutPower();
+
+    assertThat(valueAt(0)).isEqualTo(1);
+    assertThat(valueAt(BLOCK)).isEqualTo(3);
+    assertThat(store.store.log().isDamaged()).isFalse();
+  }
+
+  @Test
+  void aFlushRepeatsARevocationThatLackedSpace() throws Exception {
+    LoggedWrite write = append(0, 2);
+    CompletableFuture<Boolean> abandoned = new CompletableFuture<>();
+    store.isNextWriteFull = true;
+    write.abandon(() -> abandoned.complete(true));
+    await(abandoned);
+    store.flush();
+
+    cutPower();
+
+    assertThat(valueAt(0)).isEqualTo(1);
   }
 
   @Test

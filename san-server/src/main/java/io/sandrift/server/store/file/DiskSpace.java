@@ -2,6 +2,7 @@ package io.sandrift.server.store.file;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
@@ -42,6 +43,12 @@ public final class DiskSpace {
     this.directory = directory;
     this.reserveBytes = reserveBytes;
     look(now);
+  }
+
+  /** Whether a write has failed for lack of space. */
+  public static boolean isLacking(Exception failure) {
+    String message = String.valueOf(failure.getMessage()).toLowerCase(Locale.ROOT);
+    return message.contains("no space left") || message.contains("quota exceeded");
   }
 
   /** Whether something may be written that takes space. */

@@ -19,7 +19,8 @@ public interface FileLayer {
   ExtentFile open(Path path) throws IOException;
 
   /**
-   * Opens a file only for durable overwrites of whole pages, from buffers that begin on a page.
+   * Opens a file only for overwrites of whole pages past the page cache, from buffers that begin on
+   * a page.
    *
    * @return null on a file system where an overwrite takes new space
    */

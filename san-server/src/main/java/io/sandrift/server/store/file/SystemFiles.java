@@ -43,7 +43,7 @@ public final class SystemFiles implements FileLayer {
 
   @Override
   public ExtentFile open(Path path) throws IOException {
-    return open(path, FileChannel.open(path, READ, WRITE, CREATE), false);
+    return open(path, FileChannel.open(path, READ, WRITE, CREATE));
   }
 
   @Override
@@ -53,20 +53,18 @@ public final class SystemFiles implements FileLayer {
     }
     try {
       if (Files.getFileStore(path.resolveSibling(".")).getBlockSize() <= PAGE_BYTES) {
-        return open(
-            path, FileChannel.open(path, WRITE, CREATE, DSYNC, ExtendedOpenOption.DIRECT), true);
+        return open(path, FileChannel.open(path, WRITE, CREATE, ExtendedOpenOption.DIRECT));
       }
     } catch (IOException | UnsupportedOperationException e) {
       LOG.debug("{} is written through the page cache", path, e);
     }
-    return open(path, FileChannel.open(path, WRITE, CREATE, DSYNC), true);
+    return open(path);
   }
 
-  private ExtentFile open(Path path, FileChannel channel, boolean isSynchronous)
-      throws IOException {
+  private ExtentFile open(Path path, FileChannel channel) throws IOException {
     try {
       String fileSystem = fileSystemOf(path);
-      return new SystemFile(path, channel, LinuxFile.open(path), fileSystem, isSynchronous);
+      return new SystemFile(path, channel, LinuxFile.open(path), fileSystem);
     } catch (IOException | RuntimeException e) {
       channel.close();
       throw e;
@@ -117,7 +115,6 @@ public final class SystemFiles implements FileLayer {
     private final FileChannel channel;
     private final @Nullable LinuxFile linux;
     private final boolean isInPlace;
-    private final boolean isSynchronous;
     private final @Nullable GrowthAhead growth;
 
     /** Whether the file's name is known to be durable, which a sync of the file doesn't promise. */
@@ -128,13 +125,7 @@ public final class SystemFiles implements FileLayer {
 
     private volatile boolean isReopened;
 
-    SystemFile(
-        Path path,
-        FileChannel channel,
-        @Nullable LinuxFile linux,
-        String fileSystem,
-        boolean isSynchronous) {
-      this.isSynchronous = isSynchronous;
+    SystemFile(Path path, FileChannel channel, @Nullable LinuxFile linux, String fileSystem) {
       this.path = path;
       this.channel = channel;
       this.linux = linux;
@@ -195,11 +186,6 @@ public final class SystemFiles implements FileLayer {
     public void writeDurably(ByteBuffer source, long position) throws IOException {
       growFor(source, position);
       SimulatedSlowDisk.access(path);
-      if (isSynchronous) {
-        write(source, position);
-        syncName();
-        return;
-      }
       // A descriptor of its own also leaves the failures of others' writes for the next sync to
       // see.
       try (FileChannel durable = FileChannel.open(path, WRITE, DSYNC)) {

@@ -64,10 +64,12 @@ final class LogBatch {
     bytes.clear().position(CONTENT);
   }
 
-  void write(ExtentFile file, LogHeader header, long position) throws IOException {
+  /** Returns false if it lacks space. */
+  boolean write(ExtentFile file, LogHeader header, long position) throws IOException {
     bytes.putInt(LENGTH, length()).putLong(SALT, header.salt()).putLong(POSITION, position);
     bytes.putInt(0, crc());
-    file.writeDurably(bytes.slice(0, LogHeader.inPages(length())), header.offsetOf(position));
+    return LogHeader.writeDurably(
+        file, bytes.slice(0, LogHeader.inPages(length())), header.offsetOf(position));
   }
 
   /** Returns whether a whole batch of this lap is at the position. */

@@ -1,6 +1,7 @@
 package io.sandrift.server.store.log;
 
 import io.sandrift.server.store.checksum.SealedSector;
+import io.sandrift.server.store.file.DiskSpace;
 import io.sandrift.server.store.file.FileLayer.ExtentFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -45,13 +46,38 @@ record LogHeader(long salt, int ringBytes, long tail, boolean isReplayed) {
     return Math.min(position + inPages(length), position - position % ringBytes + ringBytes);
   }
 
-  /** Writes one copy after the other, so that the first whole one is never outdated. */
-  void write(ExtentFile file, ByteBuffer page) throws IOException {
+  /**
+   * Writes one copy after the other, so that the first whole one is never outdated. See {@link
+   * #writeDurably}.
+   */
+  boolean write(ExtentFile file, ByteBuffer page) throws IOException {
     page.clear().putLong(salt).putInt(ringBytes).putLong(tail).put((byte) (isReplayed ? 1 : 0));
     SealedSector.seal(page);
-    for (long copy = 0; copy < COPIES; copy++) {
-      file.writeDurably(page.clear(), copy * PAGE_BYTES);
+    return writeDurably(file, page.clear(), 0) && writeDurably(file, page.clear(), PAGE_BYTES);
+  }
+
+  /** The same for a header without which the caller can't go on. */
+  void require(ExtentFile file, ByteBuffer page) throws IOException {
+    if (!write(file, page)) {
+      throw new IOException("no space left for the header of the write log");
     }
+  }
+
+  /**
+   * Returns false if the write lacks space, as in a file that shares its blocks with a copy. Unlike
+   * a failed sync, that loses nothing.
+   */
+  static boolean writeDurably(ExtentFile file, ByteBuffer pages, long offset) throws IOException {
+    try {
+      file.write(pages, offset);
+    } catch (IOException e) {
+      if (DiskSpace.isLacking(e)) {
+        return false;
+      }
+      throw e;
+    }
+    file.sync();
+    return true;
   }
 
   /** Null if both copies are damaged. */

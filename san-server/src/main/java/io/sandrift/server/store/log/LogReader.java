@@ -93,7 +93,7 @@ public final class LogReader {
   public void noteReplayed() throws IOException {
     if (!header.isReplayed()) {
       new LogHeader(header.salt(), header.ringBytes(), header.tail(), true)
-          .write(file, ByteBuffer.allocate(LogHeader.PAGE_BYTES));
+          .require(file, ByteBuffer.allocate(LogHeader.PAGE_BYTES));
     }
   }
 }

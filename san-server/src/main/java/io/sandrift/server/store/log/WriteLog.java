@@ -12,7 +12,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 
@@ -68,7 +67,7 @@ public final class WriteLog<E extends LogEntry> {
     this.file = file;
     this.listener = listener;
     this.header = new LogHeader(new SecureRandom().nextLong(), ringBytes, 0, false);
-    header.write(file, headerPage);
+    header.require(file, headerPage);
   }
 
   /** Writes a log's file in advance, so that no record waits for the file system's journal. */
@@ -110,16 +109,17 @@ public final class WriteLog<E extends LogEntry> {
    * @return completes with whether that is durable
    */
   public CompletableFuture<Boolean> revoke(List<E> entries) {
-    CompletableFuture<?>[] all;
+    List<CompletableFuture<Boolean>> all;
     synchronized (this) {
       all =
           entries.stream()
               .filter(entry -> entry.position >= header.tail())
               .map(this::revocationOf)
-              .toArray(CompletableFuture<?>[]::new);
+              .toList();
     }
     commit();
-    return CompletableFuture.allOf(all).thenApply(done -> !hasFailed);
+    return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new))
+        .thenApply(ended -> all.stream().allMatch(CompletableFuture::join));
   }
 
   private CompletableFuture<Boolean> revocationOf(E entry) {
@@ -160,14 +160,14 @@ public final class WriteLog<E extends LogEntry> {
   }
 
   private void writeBatch() {
-    List<CompletableFuture<Boolean>> waiting = new ArrayList<>();
     List<E> entries;
     LogBatch batch;
     LogHeader layout;
     long position;
+    int revocations = 0;
     synchronized (this) {
-      while (!toRevoke.isEmpty() && filling.addRevocation(toRevoke.element().number)) {
-        waiting.add(Objects.requireNonNull(toRevoke.remove().revoked));
+      for (E entry : toRevoke) {
+        revocations += filling.addRevocation(entry.number) ? 1 : 0;
       }
       entries = List.copyOf(appended);
       appended.clear();
@@ -178,28 +178,54 @@ public final class WriteLog<E extends LogEntry> {
       layout = header;
       position = head;
     }
-    long began = System.nanoTime();
-    try {
-      if (!hasFailed) {
-        entries.forEach(LogEntry::prefetch);
-        batch.write(file, layout, position);
-        advance(entries, layout.after(position, batch.length()));
-        listener.wrote(System.nanoTime() - began);
-      }
-    } catch (IOException | RuntimeException | Error e) {
-      fail(e);
-    }
-    entries.forEach(entry -> entry.noteWritten(!hasFailed));
-    waiting.forEach(revoked -> revoked.complete(!hasFailed));
+    boolean isDurable = !hasFailed && write(entries, batch, layout, position);
+    List<CompletableFuture<Boolean>> revoked =
+        isDurable
+            ? advance(entries, revocations, layout.after(position, batch.length()))
+            : drop(entries);
+    entries.forEach(entry -> entry.noteWritten(isDurable));
+    revoked.forEach(each -> each.complete(isDurable));
   }
 
-  private synchronized void advance(List<E> written, long newHead) {
+  private boolean write(List<E> entries, LogBatch batch, LogHeader layout, long position) {
+    long began = System.nanoTime();
+    try {
+      entries.forEach(LogEntry::prefetch);
+      return batch.write(file, layout, position);
+    } catch (IOException | RuntimeException | Error e) {
+      fail(e);
+      return false;
+    } finally {
+      listener.wrote(System.nanoTime() - began);
+    }
+  }
+
+  /** Returns the revocations that have ended, like the next method. */
+  private synchronized List<CompletableFuture<Boolean>> advance(
+      List<E> written, int revocations, long newHead) {
     for (E entry : written) {
       entry.position = head;
       reservedBytes -= LogBatch.mostBytesOf(entry.record());
       inRing.add(entry);
     }
     head = newHead;
+    List<CompletableFuture<Boolean>> ended = new ArrayList<>();
+    while (ended.size() < revocations) {
+      ended.add(revocationOf(toRevoke.remove()));
+    }
+    return ended;
+  }
+
+  /** Later revocations fail too, since they must not overtake those of this batch. */
+  private synchronized List<CompletableFuture<Boolean>> drop(List<E> unwritten) {
+    for (E entry : unwritten) {
+      entry.position = -1;
+      reservedBytes -= LogBatch.mostBytesOf(entry.record()) + PAGE_BYTES;
+    }
+    List<CompletableFuture<Boolean>> ended = toRevoke.stream().map(this::revocationOf).toList();
+    toRevoke.forEach(entry -> entry.revoked = null);
+    toRevoke.clear();
+    return ended;
   }
 
   private void fail(Throwable failure) {
@@ -233,7 +259,9 @@ public final class WriteLog<E extends LogEntry> {
       next = new LogHeader(header.salt(), header.ringBytes(), settled.end, false);
     }
     try {
-      next.write(file, headerPage);
+      if (!next.write(file, headerPage)) {
+        return false;
+      }
     } catch (IOException e) {
       fail(e);
       return false;

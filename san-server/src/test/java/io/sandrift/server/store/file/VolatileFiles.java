@@ -377,13 +377,6 @@ public final class VolatileFiles implements FileLayer {
     }
 
     @Override
-    public void writeDurably(ByteBuffer source, long position) throws IOException {
-      int length = source.remaining();
-      write(source, position);
-      sync(position, length);
-    }
-
-    @Override
     public void sync() throws IOException {
       sync(0, Long.MAX_VALUE / 2);
     }
