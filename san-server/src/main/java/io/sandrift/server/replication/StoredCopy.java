@@ -106,8 +106,13 @@ final class StoredCopy implements LocalCopy {
     return store.home().disk().store().hadRoom();
   }
 
+  /** Without a log, small writes beside others share more syncs if they are flushed. */
   @Override
-  public boolean isSmall(Range range) {
+  public boolean prefersSync(Range range) {
+    return !isSmall(range) || (!store.extents().prepareLog() && !store.watch().syncs.isBusy());
+  }
+
+  private static boolean isSmall(Range range) {
     return range.length() <= BlockRequest.MAX_LOGGED_BYTES;
   }
 

@@ -275,6 +275,13 @@ public final class ExtentStore implements AutoCloseable {
     probes.wake();
   }
 
+  /** Counts a sync that a write waits for, until the result is run. That wait is then no hang. */
+  Runnable beginWatchedSync() {
+    health.watch().syncs.begin();
+    probeWhileSyncing();
+    return health.watch().syncs::end;
+  }
+
   private boolean probe() {
     DiskWatch watch = health.watch();
     if (!watch.syncs.isBusy()) {

@@ -44,7 +44,7 @@ final class InlineIo {
     if (isIsolated) {
       onLoop(new Call(volume, work, then));
     } else {
-      then.accept(work.get());
+      then.accept(guarded(volume, work));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.sandrift.server.store;
 
+import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.IoCompletion;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.store.log.LogRecord;
@@ -52,6 +53,7 @@ final class LineageLog {
   private long wantedFlush;
 
   private long completedFlush;
+  private int zerosUnderWay;
 
   LineageLog(LineageStore lineage, StoreLog log, Syncer syncer) {
     this.lineage = lineage;
@@ -149,6 +151,21 @@ final class LineageLog {
     changed();
   }
 
+  /** Has flushes cover a ZERO before it ends: another one may find its unit free, and flush. */
+  synchronized void beginZero(BlockRequest zero) {
+    zerosUnderWay++;
+    outdate(zero.unit(), zero.offset(), zero.length());
+    zero.onEnd(
+        (same, status) -> {
+          endZero();
+          same.end(status);
+        });
+  }
+
+  private synchronized void endZero() {
+    zerosUnderWay--;
+  }
+
   /** Gives the next flush work. */
   void changed() {
     if (!isChanged) {
@@ -187,7 +204,7 @@ final class LineageLog {
     boolean hasWork;
     List<LoggedWrite> toRevoke;
     synchronized (this) {
-      if (isChanged) {
+      if (isChanged || zerosUnderWay > 0) {
         isChanged = false;
         wantedFlush++;
       }

@@ -4,6 +4,7 @@ import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.ExtentUsage;
 import io.sandrift.server.block.IoCompletion;
 import io.sandrift.server.block.IoStatus;
+import io.sandrift.server.block.LoopCalls;
 import io.sandrift.server.block.Stage;
 import io.sandrift.server.store.checksum.ReadableSectors;
 import io.sandrift.server.store.index.VolumeSummary;
@@ -33,7 +34,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.LongPredicate;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -193,6 +193,11 @@ public final class LineageStore implements Stage, ExtentUsage {
     return records.unitLimit();
   }
 
+  /** Returns whether its disk has a log for it. If not, has one made for later writes. */
+  public boolean prepareLog() {
+    return log.prepare();
+  }
+
   /**
    * Appends a write to the disk's log. Never waits for the disk.
    *
@@ -236,6 +241,8 @@ public final class LineageStore implements Stage, ExtentUsage {
     } else if (!store.gate().isInline()) {
       time(request);
       writePooled(request, isLogged);
+    } else if (isLogged && LoopCalls.ofThisThread() == null) {
+      writePooled(request, true); // the log's thread must not wait
     } else {
       store
           .inline()
@@ -295,29 +302,36 @@ public final class LineageStore implements Stage, ExtentUsage {
     return write.get();
   }
 
+  /**
+   * A replay writes to the newest layer that has a block, and zeros can enter a newer layer durably
+   * without a sync. So a write that was logged before the last snapshot is synced first.
+   */
   private void zero(BlockRequest request) {
-    if (records.isAllocated(request.unit())) {
-      pooled(
-          request,
-          () ->
-              afterRecords(
-                  request.unit(),
-                  record -> !record.view().equals(request.view()),
-                  () -> io.zero(request)));
-    } else {
+    if (!records.isAllocated(request.unit())) {
       request.end(unlessRetired(IoStatus.OK));
+      return;
+    }
+    log.beginZero(request);
+    if (log.hasApplied(
+        request.unit(),
+        record ->
+            !record.view().equals(request.view())
+                && record.overlaps(request.unit(), request.offset(), request.length()))) {
+      syncForWrite(
+          synced -> pooled(request, () -> synced == IoStatus.OK ? io.zero(request) : synced));
+    } else {
+      pooled(request, () -> io.zero(request));
     }
   }
 
-  /**
-   * Syncs such logged writes of a unit first. A replay writes to the newest layer that has the
-   * block, and zeros can enter a newer layer durably without a sync. The snapshot would then lack
-   * the write.
-   */
-  private IoStatus afterRecords(
-      long unit, Predicate<LogRecord> isInTheWay, Supplier<IoStatus> change) {
-    IoStatus synced = log.hasApplied(unit, isInTheWay) ? flushAndWait() : IoStatus.OK;
-    return synced == IoStatus.OK ? change.get() : synced;
+  /** Syncs the logged writes while another change waits for that. */
+  void syncForWrite(IoCompletion completion) {
+    Runnable endSync = store.beginWatchedSync();
+    log.sync(
+        status -> {
+          endSync.run();
+          completion.done(status);
+        });
   }
 
   /** Syncs, but revokes no record. */
@@ -483,11 +497,17 @@ public final class LineageStore implements Stage, ExtentUsage {
                 unit,
                 piece * BlockMasks.PIECE_BYTES,
                 part.pieces().size() * BlockMasks.PIECE_BYTES,
-                afterRecords(
-                    unit,
-                    record -> isInSync,
-                    () -> io.unsealed(unit, () -> restoring.restore(this::flushAndWait)))),
+                restore(unit, restoring, isInSync)),
         store.times().followCopy(part::lengthBytes, completion));
+  }
+
+  /** A history may bring zeros; see {@link #zero}. Only a copy that is in sync has data to lose. */
+  private IoStatus restore(long unit, HistoryRestorer restoring, boolean isInSync) {
+    IoStatus synced =
+        isInSync && log.hasApplied(unit, record -> true) ? flushAndWait() : IoStatus.OK;
+    return synced == IoStatus.OK
+        ? io.unsealed(unit, () -> restoring.restore(this::flushAndWait))
+        : synced;
   }
 
   /**

@@ -6,6 +6,7 @@ import io.sandrift.server.store.log.LogReader;
 import io.sandrift.server.store.log.LogRecord;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -24,18 +25,24 @@ record LogReplay(List<LogRecord> records, boolean isDamaged) {
   static LogReplay run(ExtentStore store, ExtentFile file) throws IOException {
     LogReader reader = new LogReader(file);
     Set<LineageStore> written = new HashSet<>();
+    Set<IoStatus> results = EnumSet.noneOf(IoStatus.class);
     store.space().setUnlimited(true); // these writes were acknowledged
     reader.replay(
         (record, data) -> {
           LineageStore lineage = store.find(record.lineage()).orElse(null);
           if (lineage != null) {
             written.add(lineage);
-            require(redo(lineage, record, data, store.hasLostPower()));
+            results.add(redo(lineage, record, data, store.hasLostPower()));
           }
         });
     store.space().setUnlimited(false);
-    require(StoreLog.syncAll(written).join());
-    reader.noteReplayed();
+    // A bad sector must not keep all other data from being served.
+    boolean hasLostWrites = results.remove(IoStatus.MEDIUM_ERROR);
+    results.add(StoreLog.syncAll(written).join());
+    for (IoStatus result : results) {
+      require(result);
+    }
+    reader.noteReplayed(hasLostWrites);
     return new LogReplay(reader.records(), reader.isDamaged());
   }
 

@@ -57,7 +57,7 @@ public final class LoggedWrite extends LogEntry {
       write.end(status);
     } else {
       // A part may have been written, and only the record answers for its checksums.
-      lineage.log().sync(synced -> abandon(() -> write.end(status)));
+      lineage.syncForWrite(synced -> abandon(() -> write.end(status)));
     }
   }
 

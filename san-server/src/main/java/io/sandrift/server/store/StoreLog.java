@@ -152,6 +152,9 @@ public final class StoreLog {
     }
     try (ExtentFile cached = layer.open(path)) {
       WriteLog.fill(cached, options.logBytes());
+      if (thread.isClosed()) {
+        throw new IOException("the store is closing");
+      }
       WriteLog<LoggedWrite> begun = new WriteLog<>(file, options.logBytes(), new Accesses());
       setFormat(true);
       return begun;
@@ -178,16 +181,14 @@ public final class StoreLog {
     if (!open.append(write, data)) {
       return null;
     }
-    DiskWatch watch = store.health().watch();
-    watch.syncs.begin();
-    store.probeWhileSyncing();
+    Runnable endSync = store.beginWatchedSync();
     store.meter().begin(DiskMeter.Kind.SYNC);
     write
         .written()
         .thenRun(
             () -> {
               store.meter().end(DiskMeter.Kind.SYNC);
-              watch.syncs.end();
+              endSync.run();
             });
     return write;
   }

@@ -334,7 +334,7 @@ final class UnitRecords {
           && map.slotAt(offset) != Patch.NO_SLOT) {
         slots.prefetchSum(home, map.slotAt(offset), offset);
       }
-    } catch (IOException e) {
+    } catch (IOException | RuntimeException e) {
       return; // the write reports it
     }
   }

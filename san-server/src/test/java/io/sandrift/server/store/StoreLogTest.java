@@ -344,6 +344,19 @@ class StoreLogTest {
   }
 
   @Test
+  void aRecordThatTheDiskRefusesIsDamageAlsoAtTheNextStart() throws Exception {
+    log(0, 2);
+    store.files.setFailures("Input/output error", null);
+    cutPower();
+    assertThat(store.store.log().isDamaged()).isTrue();
+
+    store.files.setFailures(null, null);
+    store.restart(End.KILL, KEEPS_NOTHING);
+
+    assertThat(store.store.log().isDamaged()).isTrue();
+  }
+
+  @Test
   void aReplayMayUseTheReserve() throws Exception {
     log(UNIT, 2);
     store.files.setUsableBytes(UNIT);

@@ -43,7 +43,7 @@ final class DurableWrite {
 
   /** To be made just before the write is sent. */
   DurableWrite(Replica replica, ReplicaSet set, Range range) {
-    this.usesLogs = replica.store().isSmall(range);
+    this.usesLogs = !replica.store().prefersSync(range);
     this.replica = replica;
     this.set = set;
     this.epoch = replica.entry().epoch();

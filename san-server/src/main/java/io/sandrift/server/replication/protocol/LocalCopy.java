@@ -79,8 +79,8 @@ public interface LocalCopy {
   /** Marks the pieces that the range touches; returns whether the marks are durable already. */
   boolean mark(Range range);
 
-  /** Whether a durable write of this range is small enough for the log. */
-  boolean isSmall(Range range);
+  /** Whether a durable write is best synced in its place at once, instead of logged or flushed. */
+  boolean prefersSync(Range range);
 
   /**
    * Begins what a write that is to follow would wait for. That is its record in the log, if it is

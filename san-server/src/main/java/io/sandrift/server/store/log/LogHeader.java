@@ -5,6 +5,7 @@ import io.sandrift.server.store.file.DiskSpace;
 import io.sandrift.server.store.file.FileLayer.ExtentFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,9 +19,18 @@ import org.jspecify.annotations.Nullable;
  *
  * @param salt new in each run, so that neither old batches nor a host's data can pass for a batch
  * @param tail the position of the oldest batch that counts
- * @param isReplayed whether the store has the data of all records, so that only their marks count
  */
-record LogHeader(long salt, int ringBytes, long tail, boolean isReplayed) {
+record LogHeader(long salt, int ringBytes, long tail, State state) {
+
+  enum State {
+    LIVE,
+    /** The store has the data of all records, so only their marks count. */
+    REPLAYED,
+    /** The same, but some writes are lost. */
+    DAMAGED
+  }
+
+  private static final List<State> STATES = List.of(State.LIVE, State.REPLAYED, State.DAMAGED);
   static final int PAGE_BYTES = 4096;
   private static final int COPIES = 2;
 
@@ -51,7 +61,7 @@ record LogHeader(long salt, int ringBytes, long tail, boolean isReplayed) {
    * #writeDurably}.
    */
   boolean write(ExtentFile file, ByteBuffer page) throws IOException {
-    page.clear().putLong(salt).putInt(ringBytes).putLong(tail).put((byte) (isReplayed ? 1 : 0));
+    page.clear().putLong(salt).putInt(ringBytes).putLong(tail).put((byte) STATES.indexOf(state));
     SealedSector.seal(page);
     return writeDurably(file, page.clear(), 0) && writeDurably(file, page.clear(), PAGE_BYTES);
   }
@@ -91,6 +101,7 @@ record LogHeader(long salt, int ringBytes, long tail, boolean isReplayed) {
     sector = sector != null ? sector : SealedSector.read(file, PAGE_BYTES);
     return sector == null
         ? null
-        : new LogHeader(sector.getLong(), sector.getInt(), sector.getLong(), sector.get() == 1);
+        : new LogHeader(
+            sector.getLong(), sector.getInt(), sector.getLong(), STATES.get(sector.get()));
   }
 }

@@ -1,6 +1,7 @@
 package io.sandrift.server.store.log;
 
 import io.sandrift.server.store.file.FileLayer.ExtentFile;
+import io.sandrift.server.store.log.LogHeader.State;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -34,8 +35,9 @@ public final class LogReader {
     file.sync(); // a killed process may have left a batch in the drive's cache
     file.advise(0, file.size(), true);
     LogHeader found = LogHeader.read(file);
-    this.header = found != null ? found : new LogHeader(0, 0, 0, true);
-    this.isDamaged = found == null || file.size() < LogHeader.fileBytes(header.ringBytes());
+    this.header = found != null ? found : new LogHeader(0, 0, 0, State.DAMAGED);
+    this.isDamaged =
+        header.state() == State.DAMAGED || file.size() < LogHeader.fileBytes(header.ringBytes());
     scan();
   }
 
@@ -75,7 +77,7 @@ public final class LogReader {
 
   /** Hands over the writes that the store may lack, oldest first. */
   public void replay(Replay store) throws IOException {
-    for (long position : header.isReplayed() ? List.<Long>of() : positions) {
+    for (long position : header.state() == State.LIVE ? positions : List.<Long>of()) {
       if (!batch.read(file, header, position)) {
         throw new IOException("the write log gives other bytes at each reading; check the disk");
       }
@@ -90,9 +92,14 @@ public final class LogReader {
   }
 
   /** To be called once those writes are durable in the store, and before it takes new ones. */
-  public void noteReplayed() throws IOException {
-    if (!header.isReplayed()) {
-      new LogHeader(header.salt(), header.ringBytes(), header.tail(), true)
+  public void noteReplayed(boolean hasLostWrites) throws IOException {
+    isDamaged |= hasLostWrites;
+    if (header.state() == State.LIVE) {
+      new LogHeader(
+              header.salt(),
+              header.ringBytes(),
+              header.tail(),
+              isDamaged ? State.DAMAGED : State.REPLAYED)
           .require(file, ByteBuffer.allocate(LogHeader.PAGE_BYTES));
     }
   }

@@ -66,7 +66,7 @@ public final class WriteLog<E extends LogEntry> {
   public WriteLog(ExtentFile file, int ringBytes, Listener listener) throws IOException {
     this.file = file;
     this.listener = listener;
-    this.header = new LogHeader(new SecureRandom().nextLong(), ringBytes, 0, false);
+    this.header = new LogHeader(new SecureRandom().nextLong(), ringBytes, 0, LogHeader.State.LIVE);
     header.require(file, headerPage);
   }
 
@@ -256,7 +256,7 @@ public final class WriteLog<E extends LogEntry> {
       if (settled.end == header.tail()) {
         return true;
       }
-      next = new LogHeader(header.salt(), header.ringBytes(), settled.end, false);
+      next = new LogHeader(header.salt(), header.ringBytes(), settled.end, header.state());
     }
     try {
       if (!next.write(file, headerPage)) {

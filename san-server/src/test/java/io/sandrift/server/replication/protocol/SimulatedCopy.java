@@ -344,8 +344,8 @@ final class SimulatedCopy implements LocalCopy {
   }
 
   @Override
-  public boolean isSmall(Range range) {
-    return range.length() == PIECE_BYTES;
+  public boolean prefersSync(Range range) {
+    return range.length() > PIECE_BYTES;
   }
 
   /** The log takes most small durable writes, and some cached ones. */
@@ -357,7 +357,7 @@ final class SimulatedCopy implements LocalCopy {
     mark(range);
     boolean isLogged =
         world.logsAllWrites || (world.writesDurably && world.happens(wantsDurability ? 0.8 : 0.2));
-    return isLogged && isSmall(range) && isKnownToStore && !syncsFail && !values.isEmpty()
+    return isLogged && !prefersSync(range) && isKnownToStore && !syncsFail && !values.isEmpty()
         ? new LoggedValue(pieceAt(range.offset()), values)
         : content;
   }
