@@ -325,17 +325,13 @@ final class UnitRecords {
   void prefetchSums(long unit, View view, int offset) {
     long home = knownHome(unit);
     ResolvedUnit map = isKnownPlain(unit) ? null : known(unit, view);
-    try {
-      if (home >= 0 && map == null && view.from() == 0) {
-        slots.prefetchSum(home, Patch.HOME, offset);
-      } else if (home >= 0
-          && map != null
-          && !map.isFrozenAt(offset)
-          && map.slotAt(offset) != Patch.NO_SLOT) {
-        slots.prefetchSum(home, map.slotAt(offset), offset);
-      }
-    } catch (IOException | RuntimeException e) {
-      return; // the write reports it
+    if (home >= 0 && map == null && view.from() == 0) {
+      slots.prefetchSum(home, Patch.HOME, offset);
+    } else if (home >= 0
+        && map != null
+        && !map.isFrozenAt(offset)
+        && map.slotAt(offset) != Patch.NO_SLOT) {
+      slots.prefetchSum(home, map.slotAt(offset), offset);
     }
   }
 

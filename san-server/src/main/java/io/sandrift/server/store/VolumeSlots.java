@@ -241,7 +241,7 @@ final class VolumeSlots {
     }
   }
 
-  void prefetchSum(long home, int slot, int offset) throws IOException {
+  void prefetchSum(long home, int slot, int offset) {
     family(slot).prefetchSum(number(home, slot), within(slot, offset));
   }
 

@@ -481,8 +481,9 @@ public final class CheckedFile implements ExtentFile {
         && !damage.isAnyIn(blockAt(position), blocksIn(position, length));
   }
 
-  public void prefetchSum(long position) throws IOException {
-    sums.prefetch(blockAt(position));
+  /** Has the disk fetch the page of a block's sum, which a write needs even if it knows the sum. */
+  public void prefetchSum(long position) {
+    sums.prefetch(spanAt(position), 1);
   }
 
   /** Marks a region. Each change does so itself, but with locks held. */

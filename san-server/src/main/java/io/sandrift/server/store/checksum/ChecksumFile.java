@@ -219,14 +219,6 @@ final class ChecksumFile implements Closeable {
     file.advise((long) firstPage * PAGE_BYTES, (long) count * PAGE_BYTES, true);
   }
 
-  /** Has the disk fetch a block's sum, unless that is known to be cached. */
-  void prefetch(int block) throws IOException {
-    int page = block / BLOCKS_PER_PAGE;
-    if (hasPage(page) && (mapping != null || get(block, 1, false) == null)) {
-      prefetch(page, 1);
-    }
-  }
-
   void putDurably(int first, long... sums) throws IOException {
     if (!hasPage(first / BLOCKS_PER_PAGE)) {
       addPage(first / BLOCKS_PER_PAGE, BlockChecksum.NONE);

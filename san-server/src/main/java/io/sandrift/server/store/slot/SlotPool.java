@@ -401,7 +401,7 @@ public final class SlotPool implements Closeable {
   }
 
   /** Has the disk fetch a block's checksum. Opens no file. */
-  public void prefetchSum(long slot, int offset) throws IOException {
+  public void prefetchSum(long slot, int offset) {
     CheckedFile file = files.get(fileIndexOf(slot));
     if (file != null) {
       file.prefetchSum(position(slot) + offset);
