@@ -470,10 +470,10 @@ class ExtentStoreTest {
     open().close();
     Path superblock = directory.resolve("store.json");
     Files.writeString(
-        superblock, Files.readString(superblock).replace("\"format\":1", "\"format\":6"));
+        superblock, Files.readString(superblock).replace("\"format\":1", "\"format\":7"));
     assertThatThrownBy(this::open)
         .isInstanceOf(StoreException.class)
-        .hasMessageContaining("format 6");
+        .hasMessageContaining("format 7");
   }
 
   @Test

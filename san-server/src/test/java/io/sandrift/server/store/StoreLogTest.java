@@ -440,7 +440,7 @@ class StoreLogTest {
 
     store.close();
 
-    assertThat(Superblock.readOrCreate(superblock, false).format()).isEqualTo(2);
+    assertThat(Superblock.readOrCreate(superblock, false).format()).isEqualTo(1);
   }
 
   private void log(int at, int value) {

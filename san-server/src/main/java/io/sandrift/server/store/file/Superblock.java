@@ -25,17 +25,21 @@ public record Superblock(int format, String id) {
   /** The same with a journal that a start must replay. An orderly stop goes back to format 2. */
   private static final int JOURNAL_FORMAT = 3;
 
-  /** Format 2 with a write log that a start must replay. An orderly stop goes back as well. */
-  private static final int LOG_FORMAT = 4;
+  /** Added to any of these while a start must replay the write log, until an orderly stop. */
+  private static final int WITH_LOG = 3;
 
-  private static final int JOURNAL_AND_LOG_FORMAT = 5;
+  private static final int NEWEST_FORMAT = JOURNAL_FORMAT + WITH_LOG;
 
   public boolean hasJournal() {
-    return format == JOURNAL_FORMAT || format == JOURNAL_AND_LOG_FORMAT;
+    return formatWithoutLog() == JOURNAL_FORMAT;
   }
 
   public boolean hasLog() {
-    return format >= LOG_FORMAT;
+    return format > JOURNAL_FORMAT;
+  }
+
+  private int formatWithoutLog() {
+    return hasLog() ? format - WITH_LOG : format;
   }
 
   /** Reads the file, or writes a new one if the directory has no store yet. */
@@ -47,7 +51,7 @@ public record Superblock(int format, String id) {
         return created;
       }
       Superblock read = read(file);
-      if (read.format < FORMAT || read.format > JOURNAL_AND_LOG_FORMAT) {
+      if (read.format < FORMAT || read.format > NEWEST_FORMAT) {
         throw new StoreException(
             file
                 + " says format "
@@ -55,7 +59,7 @@ public record Superblock(int format, String id) {
                 + ", and this version of Sandrift knows formats "
                 + FORMAT
                 + " to "
-                + JOURNAL_AND_LOG_FORMAT
+                + NEWEST_FORMAT
                 + " only; start the version that wrote it, or a newer one");
       }
       return read;
@@ -74,19 +78,16 @@ public record Superblock(int format, String id) {
   /** Changes the format durably, like the next method. One thread at a time calls them. */
   public static void setJournal(Path file, boolean hasJournal) throws IOException {
     Superblock now = read(file);
-    now.with(hasJournal, now.hasLog()).write(file);
+    now.with(hasJournal ? JOURNAL_FORMAT : LAYERED_FORMAT, now.hasLog()).write(file);
   }
 
   public static void setLog(Path file, boolean hasLog) throws IOException {
     Superblock now = read(file);
-    now.with(now.hasJournal(), hasLog).write(file);
+    now.with(now.formatWithoutLog(), hasLog).write(file);
   }
 
-  private Superblock with(boolean hasJournal, boolean hasLog) {
-    if (hasLog) {
-      return new Superblock(hasJournal ? JOURNAL_AND_LOG_FORMAT : LOG_FORMAT, id);
-    }
-    return new Superblock(hasJournal ? JOURNAL_FORMAT : LAYERED_FORMAT, id);
+  private Superblock with(int withoutLog, boolean hasLog) {
+    return new Superblock(hasLog ? withoutLog + WITH_LOG : withoutLog, id);
   }
 
   private static Superblock read(Path file) throws IOException {
