@@ -257,14 +257,24 @@ class StoreLogTest {
     assertThat(valueAt(BLOCK)).isEqualTo(3);
   }
 
-  @ParameterizedTest
-  @EnumSource(names = {"WRITE", "ZERO"})
-  void aSnapshotKeepsALoggedWriteThatANewerLayerCovers(Operation change) throws Exception {
+  @Test
+  void aSnapshotKeepsALoggedWriteBeneathANewerOne() throws Exception {
     log(0, 2);
-    store.run(change, AFTER_SNAPSHOT, 0, BLOCK, new byte[BLOCK]);
+    store.write(AFTER_SNAPSHOT, 0, filled(BLOCK, 3));
     CompletableFuture<IoStatus> synced = new CompletableFuture<>();
     store.volume.flush(synced::complete);
     await(synced);
+
+    cutPower();
+
+    assertThat(store.read(SNAPSHOT, BLOCK)).isEqualTo(filled(BLOCK, 2));
+  }
+
+  @Test
+  void aSnapshotKeepsALoggedWriteBeneathAnUnmap() throws Exception {
+    log(0, 2);
+    store.run(Operation.ZERO, AFTER_SNAPSHOT, 0, BLOCK, new byte[0]);
+    store.store.syncer().syncIndex();
 
     cutPower();
 
