@@ -11,6 +11,7 @@ The seed decides the choices, but not the timing.
 """
 
 import argparse
+import contextlib
 import itertools
 import json
 import random
@@ -31,6 +32,7 @@ from cluster import (
     do,
     is_whole,
     kill,
+    processes,
     reap,
     scrub,
     settings,
@@ -38,11 +40,11 @@ from cluster import (
     until,
     variables,
 )
-from drives import Drive, built, cleaning_up, power_cut, run
+from drives import Drive, built, cleaning_up, drives, power_cut, run
 from hosts import ZONES, Disk, Over, Volume, clock, order, resting, troubled
 from model import counts, fail, failures, log, say, spelled
 
-FAULTS = "all one again chain killed two lone rewritten".split()
+FAULTS = "all one again chain killed two lone rewritten checkpoint replay".split()
 parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
 parser.add_argument("faults", nargs="+", choices=FAULTS, help="a round for each")
 parser.add_argument("--seed", type=int, default=0)
@@ -127,6 +129,32 @@ def cut_after_lone_commands(rewrites):
         lock.release()
 
 
+def cut_when_changed(sign):
+    """Cuts all machines as soon as one server's sign changes. Its drives end no more flushes, so its work can't end."""
+    before, last = {server: sign(server) for server in SERVERS}, time.monotonic() + 120
+    while not (changed := [server for server in SERVERS if sign(server) != before[server]]):
+        assert time.monotonic() < last, f"no change of {sign.__name__}"
+        time.sleep(0.002)
+    time.sleep(rng.uniform(0, 0.02))
+    for drive in drives[changed[0]]:
+        drive.hold()
+    cut(*SERVERS, "zk", percent=50, hold=0.1)
+
+
+def checkpoint_times(server):
+    """The processor time of the threads that make checkpoints."""
+    times = []
+    for thread in Path(f"/proc/{processes[server].pid}/task").iterdir():
+        with contextlib.suppress(OSError):
+            if (thread / "comm").read_text().startswith("store-checkpoin"):
+                times.append((thread / "schedstat").read_text())
+    return times
+
+
+def replays(server):
+    return len(re.findall("Recovering [1-9]", Path(tmp, server + ".log").read_text()))
+
+
 def strike(fault):
     (one, other), everything, stay = rng.sample(SERVERS, 2), [*SERVERS, "zk"], rng.random() < 0.5
     if fault == "all":
@@ -142,6 +170,11 @@ def strike(fault):
         boot(SERVERS, wait=rng.random() < 0.6)
         time.sleep(rng.uniform(2, 8))
         cut(*everything)  # during the recovery
+    if fault in ("checkpoint", "replay"):
+        cut_when_changed(checkpoint_times)
+    if fault == "replay":
+        boot(SERVERS, wait=False)
+        cut_when_changed(replays)
     if fault == "chain":
         cut(one, hosts_stay=True)
         boot(SERVERS)

@@ -20,14 +20,16 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs the scripts in {@code src/test/python}, which need root, FUSE and loop devices. With {@code
- * -Dsandrift.proofs=true}, the busy cluster suffers all eight faults.
+ * -Dsandrift.proofs=true}, the busy cluster suffers all ten faults.
  */
 @Tag("S12")
 @Tag("long")
 class VolatileDrivesIT {
 
   private static final String FAULTS =
-      Proofs.sampleOrAll("--work 4 all rewritten", "all one again chain killed two lone rewritten");
+      Proofs.sampleOrAll(
+          "--work 4 all rewritten",
+          "all one again chain killed two lone rewritten checkpoint replay");
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   private Path directory;

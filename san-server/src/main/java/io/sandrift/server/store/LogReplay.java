@@ -1,29 +1,25 @@
 package io.sandrift.server.store;
 
 import io.sandrift.server.block.IoStatus;
-import io.sandrift.server.store.file.FileLayer.ExtentFile;
 import io.sandrift.server.store.log.LogReader;
 import io.sandrift.server.store.log.LogRecord;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.EnumSet;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 
 /**
- * What a start has found in the write log, after it has made those writes durable in their places.
+ * Makes the writes that a crash has left in the write log durable in their places.
  *
  * <p>After a power cut it writes them again. After a kill it only syncs, since the page cache has
  * them, and perhaps newer writes. An interrupted replay is repeated whole.
- *
- * @param records whose marks the ledger may lack
  */
-record LogReplay(List<LogRecord> records, boolean isDamaged) {
+final class LogReplay {
+  private LogReplay() {}
 
   /** Runs before the store forgets that it has lost power. */
-  static LogReplay run(ExtentStore store, ExtentFile file) throws IOException {
-    LogReader reader = new LogReader(file);
+  static void run(ExtentStore store, LogReader reader) throws IOException {
     Set<LineageStore> written = new HashSet<>();
     Set<IoStatus> results = EnumSet.noneOf(IoStatus.class);
     store.space().setUnlimited(true); // these writes were acknowledged
@@ -43,7 +39,6 @@ record LogReplay(List<LogRecord> records, boolean isDamaged) {
       require(result);
     }
     reader.noteReplayed(hasLostWrites);
-    return new LogReplay(reader.records(), reader.isDamaged());
   }
 
   private static IoStatus redo(

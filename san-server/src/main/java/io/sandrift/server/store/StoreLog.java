@@ -5,6 +5,7 @@ import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.store.file.FileLayer;
 import io.sandrift.server.store.file.FileLayer.ExtentFile;
+import io.sandrift.server.store.log.LogReader;
 import io.sandrift.server.store.log.LogRecord;
 import io.sandrift.server.store.log.WriteLog;
 import io.sandrift.volume.catalog.VolumeId;
@@ -74,17 +75,16 @@ public final class StoreLog {
   /** For a start that finds the format raised; see {@link LogReplay}. */
   void recover() throws IOException {
     isFormatRaised = true;
-    long began = System.nanoTime();
     try (ExtentFile file = layer.open(path)) {
-      LogReplay replay = LogReplay.run(store, file);
-      recovered = replay.records();
-      isDamaged = replay.isDamaged();
+      LogReader reader = new LogReader(file);
+      long began = System.nanoTime();
+      LOG.info("Recovering {} records of {}", reader.records().size(), path);
+      LogReplay.run(store, reader);
+      LOG.info(
+          "Recovered {} in {} ms", path, Duration.ofNanos(System.nanoTime() - began).toMillis());
+      recovered = reader.records();
+      isDamaged = reader.isDamaged();
     }
-    LOG.info(
-        "{} had {} records, which took {} ms to recover",
-        path,
-        recovered.size(),
-        Duration.ofNanos(System.nanoTime() - began).toMillis());
   }
 
   /** Restores the marks that a crash has left, and allows logging. Before any replica opens. */

@@ -59,7 +59,13 @@ final class DoubtResolver {
       dueNanos = System.nanoTime() + retryNanos;
       retryNanos = Math.min(2 * retryNanos, LONGEST_RETRY_NANOS);
     }
-    return damage.doubtedBlocks() > 0;
+    boolean hasDoubts = damage.doubtedBlocks() > 0;
+    if (!hasDoubts) {
+      // A move may bring new ones.
+      retryNanos = SHORTEST_RETRY_NANOS;
+      dueNanos = System.nanoTime();
+    }
+    return hasDoubts;
   }
 
   private void resolve(VolumeId id) throws StoreException {
