@@ -220,12 +220,17 @@ final class AttachCommand extends HostVolumeCommand {
       throws IOException {
     ClusterVolume cluster = ClusterVolume.asHost(volume.name, token.cluster(), token.bearer());
     try {
-      return cluster.attach(attachment, !isShared, isReadOnly);
+      return cluster.spendToken(attachment, !isShared, isReadOnly);
     } catch (CommandFailure failure) {
       if (cluster.hasSurelyRefused(failure)) {
         volume.file.delete();
+        throw failure;
       }
-      throw failure;
+      throw new CommandFailure(
+          failure.exitCode(),
+          failure.getMessage()
+              + ". A server may have made the attachment, so first repeat this command with the same token",
+          failure);
     }
   }
 

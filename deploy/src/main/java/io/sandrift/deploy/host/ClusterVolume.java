@@ -73,15 +73,32 @@ final class ClusterVolume {
   }
 
   JsonNode attach(Attachment attachment, boolean isExclusive, boolean isReadOnly) {
-    return ask(
-        server ->
-            server.put(
-                path + "/attachments/" + attachment.host(),
-                Json.MAPPER
-                    .createObjectNode()
-                    .put("exclusive", isExclusive)
-                    .put("readOnly", isReadOnly)
-                    .put("secret", attachment.secret())));
+    JsonNode request = request(attachment, isExclusive, isReadOnly);
+    return ask(server -> server.put(path + "/attachments/" + attachment.host(), request));
+  }
+
+  /** Attaches with a token that works once, so that a hidden repeat would look like a refusal. */
+  JsonNode spendToken(Attachment attachment, boolean isExclusive, boolean isReadOnly) {
+    JsonNode request = request(attachment, isExclusive, isReadOnly);
+    try {
+      return ask(server -> server.putOnce(path + "/attachments/" + attachment.host(), request));
+    } catch (CommandFailure failure) {
+      if (failure.getCause() instanceof AdminClient.Refused refused && refused.status() == 401) {
+        throw new CommandFailure(
+            ExitCode.DENIED,
+            "the token has been used or has expired; 'sandrift attachment token' makes a new one",
+            refused);
+      }
+      throw failure;
+    }
+  }
+
+  private static JsonNode request(Attachment attachment, boolean isExclusive, boolean isReadOnly) {
+    return Json.MAPPER
+        .createObjectNode()
+        .put("exclusive", isExclusive)
+        .put("readOnly", isReadOnly)
+        .put("secret", attachment.secret());
   }
 
   void detach(String host) {

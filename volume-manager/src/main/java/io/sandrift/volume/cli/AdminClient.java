@@ -182,6 +182,14 @@ public final class AdminClient {
     return exchange("PUT", path, body).body();
   }
 
+  /**
+   * Unlike {@link #put}, which Java silently repeats after a broken connection. Java drops the
+   * server's words if the answer is 401.
+   */
+  public JsonNode putOnce(String path, JsonNode body) {
+    return exchange("PUT", path, body, true).body();
+  }
+
   public JsonNode delete(String path) {
     return exchange("DELETE", path, null).body();
   }
@@ -194,6 +202,10 @@ public final class AdminClient {
   private record Answer(JsonNode body, byte[] bytes, @Nullable String location) {}
 
   private Answer exchange(String method, String path, @Nullable JsonNode body) {
+    return exchange(method, path, body, false);
+  }
+
+  private Answer exchange(String method, String path, @Nullable JsonNode body, boolean isOnce) {
     try {
       HttpURLConnection connection =
           (HttpURLConnection) server.resolve(path).toURL().openConnection();
@@ -211,8 +223,12 @@ public final class AdminClient {
       if (body != null) {
         connection.setRequestProperty("Content-Type", "application/json");
         connection.setDoOutput(true);
+        byte[] bytes = body.toString().getBytes(StandardCharsets.UTF_8);
+        if (isOnce) {
+          connection.setFixedLengthStreamingMode(bytes.length);
+        }
         try (OutputStream out = connection.getOutputStream()) {
-          out.write(body.toString().getBytes(StandardCharsets.UTF_8));
+          out.write(bytes);
         }
       }
       int status = connection.getResponseCode();
