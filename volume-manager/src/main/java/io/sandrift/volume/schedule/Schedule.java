@@ -59,14 +59,27 @@ public record Schedule(Interval every, TimeOfDay start, int keep, Instant next, 
 
   /**
    * Returns the snapshot's name. It is the same throughout a period, so that two servers can't take
-   * two snapshots for one period.
+   * two snapshots at once. In a period of several days it has the present day, since people choose
+   * snapshots by their names.
    */
   String snapshotName(Instant now) {
+    var period = start.periodOf(every, now);
+    // The end of summer time makes one day longer than 24 hours.
+    boolean isLong = Duration.between(period.begin(), period.end()).toHours() > 26;
+    long days = isLong ? Duration.between(period.begin(), now).toDays() : 0;
+    return nameAt(period.begin().plus(Duration.ofDays(days)));
+  }
+
+  /** Whether the snapshot is this period's, from an earlier day. */
+  boolean hasTakenEarlier(Point snapshot, Instant now) {
+    return hasTaken(snapshot)
+        && snapshot.name().compareTo(nameAt(start.periodOf(every, now).begin())) >= 0
+        && snapshot.name().compareTo(snapshotName(now)) < 0;
+  }
+
+  private String nameAt(Instant time) {
     DateTimeFormatter form = every.isWholeDays() && start.isDefault() ? DAY : MINUTE;
-    return "auto-"
-        + every
-        + "-"
-        + form.format(start.periodOf(every, now).begin().atOffset(ZoneOffset.UTC));
+    return "auto-" + every + "-" + form.format(time.atOffset(ZoneOffset.UTC));
   }
 
   boolean hasTimesOf(Schedule other) {

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * Takes the snapshots that are due, and deletes those that have expired. Safe for all threads.
  *
  * <p>The runner keeps no state. Any server may continue where another has died, and two may run at
- * once: a period's snapshot has one name, and the lineage accepts each name only once.
+ * once: both give a snapshot the same name, and the lineage accepts each name only once.
  */
 public final class ScheduleRunner {
 
@@ -108,7 +108,10 @@ public final class ScheduleRunner {
       // Prune before taking, too: a lowered keep may be needed to make room for the next
       // snapshot.
       prune(volume, schedule.every());
-      take(volume, schedule, schedule.snapshotName(begun));
+      if (lineages.read(volume.lineage()).snapshotsOf(volume.id()).stream()
+          .noneMatch(snapshot -> schedule.hasTakenEarlier(snapshot, begun))) {
+        take(volume, schedule, schedule.snapshotName(begun));
+      }
       prune(volume, schedule.every());
       if (!schedule.lastError().isEmpty()) {
         log.info("Schedule {} of volume '{}' works again", schedule.every(), volume.name());

@@ -71,6 +71,16 @@ class ScheduleRunnerTest extends WithZooKeeper implements ScheduleRunner.Actions
   }
 
   @Test
+  void aRunThatIsRepeatedOnALaterDayOfItsPeriodTakesNoSecondSnapshot() {
+    Schedule yearly = Schedule.starting(Interval.parse("365d"), TimeOfDay.MIDNIGHT_UTC, 2, now);
+    String yesterdays = yearly.snapshotName(now.minusSeconds(86_400));
+    take(name(yesterdays), "365d");
+    schedules.change(db, all -> all.replaced(List.of(yearly)));
+    runAt("09:30");
+    assertThat(snapshots()).containsExactly(yesterdays);
+  }
+
+  @Test
   void missedPeriodsAreNotMadeUp() {
     runAt("09:30", "15:20", "15:21");
     assertThat(snapshots()).containsExactly(auto("0900"), auto("1500"));

@@ -25,7 +25,7 @@ class ScheduleTest {
     "15m, auto-15m-20261201-0930, 2026-12-01T09:45:00Z",
     "60m, auto-1h-20261201-0900, 2026-12-01T10:00:00Z",
     "24h, auto-1d-20261201, 2026-12-02T00:00:00Z",
-    "7d, auto-1w-20261130, 2026-12-07T00:00:00Z"
+    "7d, auto-1w-20261201, 2026-12-07T00:00:00Z"
   })
   void periodsFollowTheCalendar(String every, String name, Instant next) {
     assertThat(schedule(every, 1).snapshotName(TUESDAY)).isEqualTo(name);
