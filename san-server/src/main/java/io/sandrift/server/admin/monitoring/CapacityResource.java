@@ -86,10 +86,14 @@ public final class CapacityResource implements AdminResource {
   }
 
   private ObjectNode ownForecast() {
-    ObjectNode view = withForecast(JsonNodeFactory.instance.objectNode(), capacity.forecast());
+    ObjectNode view =
+        withForecast(JsonNodeFactory.instance.objectNode(), capacity.settledForecast());
     for (DiskSpaces.OfClass its : disks.classes()) {
       view.withArray(CLASSES)
-          .add(withForecast(view(its.space()).put("diskClass", its.diskClass()), its.forecast()));
+          .add(
+              withForecast(
+                  view(its.space()).put("diskClass", its.diskClass()),
+                  its.forecast().filter(forecast -> !forecast.isTooEarlyFor(its.space()))));
     }
     return view;
   }

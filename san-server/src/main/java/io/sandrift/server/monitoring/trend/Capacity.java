@@ -138,6 +138,11 @@ public final class Capacity {
     return forecast().flatMap(Forecast::fullIn).orElse(Forecast.HORIZON);
   }
 
+  /** The forecast, once there is enough history to show it to people. */
+  public Optional<Forecast> settledForecast() {
+    return own().flatMap(space -> forecast().filter(its -> !its.isTooEarlyFor(space)));
+  }
+
   public synchronized Optional<Forecast> forecast() {
     Instant now = clock.instant();
     if (forecast.isEmpty()

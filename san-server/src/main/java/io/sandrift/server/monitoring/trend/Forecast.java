@@ -30,6 +30,9 @@ public record Forecast(long freeBytes, double bytesPerSecond, Duration basis) {
   /** Longer growth may pause and go on, as that of a nightly job does. */
   private static final Duration LONGEST_BURST = Duration.ofHours(3);
 
+  /** Imports and rebuilds fill an empty server fast for up to this long, and then end. */
+  private static final Duration FIRST_FILLING = Duration.ofHours(12);
+
   private record Window(Duration length, Duration step) {}
 
   private static final List<Window> WINDOWS =
@@ -53,6 +56,11 @@ public record Forecast(long freeBytes, double bytesPerSecond, Duration basis) {
                 shorter.isReliable() && shorter.bytesPerSecond > longer.bytesPerSecond
                     ? shorter
                     : longer);
+  }
+
+  /** Whether the growth may only be the first filling of a space that is under half full. */
+  public boolean isTooEarlyFor(Space space) {
+    return space.usedBytes() < space.freeBytes() && basis.compareTo(FIRST_FILLING) < 0;
   }
 
   /** The time until the server is full; empty if it isn't filling. */

@@ -20,9 +20,6 @@ final class SpaceRules {
   /** An alert's text may be this old, so a shorter time could be over when it is read. */
   private static final Duration SHORTEST = Duration.ofMinutes(1);
 
-  /** Imports and rebuilds fill an empty server fast for up to this long, and then end. */
-  private static final Duration BURST = Duration.ofHours(12);
-
   private static final String MAKE_ROOM =
       "; delete snapshots or volumes, run fstrim on the hosts, or add space. If other servers have"
           + " room, the planner moves data there in the mode full ('sandrift balance status')";
@@ -130,7 +127,7 @@ final class SpaceRules {
 
   private static Optional<Finding> fullSoon(
       String where, Space space, Forecast forecast, String remedy) {
-    if (space.usedBytes() < space.freeBytes() && forecast.basis().compareTo(BURST) < 0) {
+    if (forecast.isTooEarlyFor(space)) {
       return Optional.empty();
     }
     // What is full has its own alert, and the rate that filled it says nothing any more.
