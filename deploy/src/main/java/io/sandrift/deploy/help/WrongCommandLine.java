@@ -28,14 +28,23 @@ public final class WrongCommandLine implements CommandLine.IParameterExceptionHa
           List.of("resize", "grow", "extend", "expand"),
           List.of("restore", "rollback", "revert", "undelete"),
           List.of("attach", "mount"),
-          List.of("detach", "unmount", "umount"));
+          List.of("detach", "unmount", "umount"),
+          List.of("replicas", "copies"),
+          List.of("--replicas", "--copies"));
+
+  private static final List<String> AT_A_HOST = List.of("attach", "detach");
 
   @Override
   public int handleParseException(ParameterException failure, String[] arguments) {
     CommandLine line = failure.getCommandLine();
+    // Picocli reads on after an unknown word, as in 'create volume x'. The first mistake counts.
+    for (CommandLine above = line.getParent(); above != null; above = above.getParent()) {
+      line = above.getUnmatchedArguments().isEmpty() ? line : above;
+    }
     CommandSpec command = line.getCommandSpec();
     List<String> stray =
         failure instanceof UnmatchedArgumentException unmatched
+                && line.equals(failure.getCommandLine())
             ? unmatched.getUnmatched()
             : line.getUnmatchedArguments();
     String problem = reworded(String.valueOf(failure.getMessage()), line);
@@ -45,7 +54,12 @@ public final class WrongCommandLine implements CommandLine.IParameterExceptionHa
       if (word.startsWith("-")) {
         String option = word.split("=", 2)[0];
         problem = "Unknown option: '" + option + "'";
-        meant = Nearest.to(option, new TreeSet<>(command.optionsMap().keySet()));
+        var known = new TreeSet<>(command.optionsMap().keySet());
+        meant =
+            synonyms(option)
+                .filter(known::contains)
+                .findFirst()
+                .or(() -> Nearest.to(option, known));
       } else if (!command.subcommands().isEmpty() && command.positionalParameters().isEmpty()) {
         problem = "there is no command '" + command.qualifiedName() + " " + word + "'";
         meant = commandFor(line, word, List.of(arguments));
@@ -77,7 +91,10 @@ public final class WrongCommandLine implements CommandLine.IParameterExceptionHa
         .replaceAll("is not a double$", "is not a number");
   }
 
-  /** Tries swapped words, a synonym, commands further down, and then a typing error. */
+  /**
+   * Tries swapped words, a synonym, commands further down, an option, a typing error, and then a
+   * host's commands.
+   */
   private static Optional<String> commandFor(CommandLine line, String word, List<String> typed) {
     Optional<CommandLine> swapped =
         typed.stream()
@@ -91,19 +108,30 @@ public final class WrongCommandLine implements CommandLine.IParameterExceptionHa
                 .or(() -> synonym(line, word).filter(found -> line.getParent() != null))
                 .stream())
         .or(() -> quoted(below(line).filter(each -> each.getCommandSpec().names().contains(word))))
+        .or(() -> Optional.of("--" + word).filter(line.getCommandSpec().optionsMap()::containsKey))
         .or(() -> quoted(nearest(line, word).stream()))
         .or(
             () ->
                 quoted(
                     Stream.concat(Stream.of(line), below(line))
                         .flatMap(each -> synonym(each, word).stream())))
-        .or(() -> optionFor(line.getCommandSpec(), word));
+        .or(() -> optionFor(line.getCommandSpec(), word))
+        .or(
+            () ->
+                synonyms(word)
+                    .filter(AT_A_HOST::contains)
+                    .findFirst()
+                    .map(verb -> "'sandrift host " + verb + "'"));
+  }
+
+  private static Stream<String> synonyms(String word) {
+    return Stream.concat(
+        Stream.of(word),
+        SYNONYMS.stream().filter(words -> words.contains(word)).flatMap(List::stream));
   }
 
   private static Optional<CommandLine> synonym(CommandLine group, String word) {
-    return Stream.concat(
-            Stream.of(word),
-            SYNONYMS.stream().filter(words -> words.contains(word)).flatMap(List::stream))
+    return synonyms(word)
         .flatMap(name -> Stream.ofNullable(group.getSubcommands().get(name)))
         .findFirst();
   }

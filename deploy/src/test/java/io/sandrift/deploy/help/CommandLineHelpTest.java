@@ -47,6 +47,11 @@ class CommandLineHelpTest {
           init                          | Did you mean 'sandrift cluster init'?
           volume grow db                | Did you mean 'sandrift volume resize'?
           volume craete db              | Did you mean 'sandrift volume create'?
+          version                       | Did you mean --version?
+          create volume x               | Did you mean 'sandrift volume create'?
+          volume mount db               | Did you mean 'sandrift host attach'?
+          volume create db --copies 3   | Did you mean --replicas?
+          volume create db --size 100   | add a unit, as in 100GiB
           trash                         | say what to do: list, empty
           snapshot create db            | write VOLUME:NAME
           volume replicas db two        | 'two' is not a whole number

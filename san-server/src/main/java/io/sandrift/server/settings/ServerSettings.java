@@ -64,8 +64,7 @@ public final class ServerSettings {
   public static final Setting<String> PORTALS_GROUP_MODE =
       declare(
           "portals.group-mode",
-          SettingType.text(
-              "-", "auto, interface, hook, none", Pattern.compile("auto|interface|hook|none")),
+          SettingType.choice("-", "auto", "interface", "hook", "none"),
           "auto",
           "How a group portal's address moves; auto: hook if one is set, none if forwarded or loopback, else interface.");
 
@@ -283,7 +282,7 @@ public final class ServerSettings {
   public static final Setting<String> ZOOKEEPER_SCHEME =
       declare(
           "zookeeper.scheme",
-          SettingType.text("-", "sasl, digest", Pattern.compile("sasl|digest")),
+          SettingType.choice("-", "sasl", "digest"),
           "sasl",
           "How zookeeper.user authenticates: by SASL (DIGEST-MD5) or by ZooKeeper's digest scheme.");
 
@@ -396,24 +395,21 @@ public final class ServerSettings {
   public static final Setting<String> VOLUME_REPLICAS =
       declare(
           "volume.replicas",
-          SettingType.text("-", "auto, 1, 2, 3", Pattern.compile("auto|[123]")),
+          SettingType.choice("-", "auto", "1", "2", "3"),
           "auto",
           "Default number of replicas of a new volume; auto: 2 with two servers or more, else 1.");
 
   public static final Setting<String> VOLUME_CACHE_MODE =
       declare(
           "volume.cache-mode",
-          SettingType.text(
-              "-",
-              "write-through, write-back, auto",
-              Pattern.compile("write-through|write-back|auto")),
+          SettingType.choice("-", "write-through", "write-back", "auto"),
           "write-through",
           "Default cache mode of a new volume; with the others, hosts that never flush lose writes in a power cut.");
 
   public static final Setting<String> VOLUME_LOCALITY =
       declare(
           "volume.locality",
-          SettingType.text("-", "auto, local, striped", Pattern.compile("auto|local|striped")),
+          SettingType.choice("-", "auto", "local", "striped"),
           "auto",
           "Default locality of a new volume; auto keeps a whole copy at its host's server after half an hour's use.");
 
@@ -441,7 +437,7 @@ public final class ServerSettings {
   public static final Setting<String> REPLICATION_LEASE =
       declare(
           "replication.lease",
-          SettingType.text("-", "auto, on, off", Pattern.compile("auto|on|off")),
+          SettingType.choice("-", "auto", "on", "off"),
           "auto",
           "Whether reads rely on this machine's clock, or ask the other replicas; auto: off in a virtual machine.");
 
@@ -564,8 +560,7 @@ public final class ServerSettings {
   public static final Setting<List<String>> ISCSI_DIGESTS =
       declare(
           "iscsi.digests",
-          SettingType.listOf(
-              SettingType.text("digest", "none, crc32c", Pattern.compile("none|crc32c")), 2),
+          SettingType.listOf(SettingType.choice("digest", "none", "crc32c"), 2),
           List.of("none", "crc32c"),
           "Header and data digests that an initiator may choose.");
 
@@ -666,7 +661,7 @@ public final class ServerSettings {
   public static final Setting<String> LOG_FORMAT =
       declare(
           "log.format",
-          SettingType.text("-", "text, json", Pattern.compile("text|json")),
+          SettingType.choice("-", "text", "json"),
           "text",
           "How the log is written: lines for people, or one JSON object a line for programs.");
 

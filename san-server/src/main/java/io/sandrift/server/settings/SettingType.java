@@ -134,6 +134,17 @@ record SettingType<T>(
         Function.identity());
   }
 
+  /** One of these lower-case words, typed in any case. */
+  static SettingType<String> choice(String unit, String... words) {
+    SettingType<String> exact =
+        text(unit, String.join(", ", words), Pattern.compile(String.join("|", words)));
+    return new SettingType<>(
+        unit,
+        exact.range(),
+        text -> exact.parse().apply(text.toLowerCase(Locale.ROOT)),
+        exact.print());
+  }
+
   static SettingType<HostPort> address() {
     return new SettingType<>(
         "host:port", "port 0 to 65535, 0 is any free one", HostPort::parse, HostPort::toString);

@@ -44,6 +44,11 @@ class SettingsReaderTest {
   }
 
   @Test
+  void aChoiceIsTakenInAnyLetterCase() {
+    assertThat(ServerSettings.VOLUME_LOCALITY.parse("LOCAL")).isEqualTo("local");
+  }
+
+  @Test
   void valuesAreTakenAsPeopleWriteThem() throws Exception {
     NodeSettings settings =
         new SettingsReader()

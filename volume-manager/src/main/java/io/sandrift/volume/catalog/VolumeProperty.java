@@ -129,7 +129,12 @@ public final class VolumeProperty {
       return LongNode.valueOf(Bandwidth.parse(text).bytes());
     }
     if (isSize()) {
-      return LongNode.valueOf(ByteSize.parse(text).bytes());
+      long bytes = ByteSize.parse(text).bytes();
+      if (field().equals("sizeBytes") && text.matches("[1-9][0-9]{0,5}")) {
+        throw new IllegalArgumentException(
+            "%1$s bytes are too few; add a unit, as in %1$sGiB".formatted(text));
+      }
+      return LongNode.valueOf(bytes);
     }
     if (isNumber()) {
       return LongNode.valueOf(Counts.parse(text));
