@@ -47,4 +47,22 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <!-- Servers show the manual, so that alerts can link to it. -->
+      <resource>
+        <directory>../docs</directory>
+        <targetPath>io/sandrift/volume/dashboard/manual</targetPath>
+        <includes>
+          <include>*.md</include>
+          <include>*.png</include>
+          <include>*.svg</include>
+        </includes>
+      </resource>
+    </resources>
+  </build>
 </project>

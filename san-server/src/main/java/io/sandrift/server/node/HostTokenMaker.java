@@ -33,7 +33,7 @@ record HostTokenMaker(NodeSettings settings, ServerStatus status)
     String certificate = settings.get(ServerSettings.ADMIN_TLS_CERTIFICATE);
     List<String> servers =
         Stream.concat(Stream.of(status.self()), status.members().stream())
-            .map(member -> (certificate.isEmpty() ? "http://" : "https://") + address(member))
+            .map(member -> adminUrl(settings, member))
             .distinct()
             .limit(MOST_SERVERS)
             .toList();
@@ -49,6 +49,11 @@ record HostTokenMaker(NodeSettings settings, ServerStatus status)
             new HostToken.Cluster(servers, authority),
             Secrets.random(JoinToken.SECRET_BYTES));
     return new HostTokensResource.Made(token.text(), token.bearer());
+  }
+
+  static String adminUrl(NodeSettings settings, Member member) {
+    return (settings.get(ServerSettings.ADMIN_TLS_CERTIFICATE).isEmpty() ? "http://" : "https://")
+        + address(member);
   }
 
   /** A server that listens on all addresses is reached where hosts log in. */

@@ -40,7 +40,14 @@ record Reporting(Notifications notifications, ServerReport report) {
       OpenParts parts)
       throws SetupException {
     byte[] clusterSecret = ClusterSecret.find(settings, storage.zookeeper());
-    ChannelSender sender = parts.add(new ChannelSender(storage.self(), clusterSecret));
+    Supplier<String> dashboard =
+        () ->
+            cluster
+                .membership()
+                .find(storage.self())
+                .map(self -> HostTokenMaker.adminUrl(settings, self))
+                .orElse("");
+    ChannelSender sender = parts.add(new ChannelSender(storage.self(), dashboard, clusterSecret));
     Notifications notifications =
         parts.add(
             new Notifications(

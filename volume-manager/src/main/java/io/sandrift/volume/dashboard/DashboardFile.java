@@ -40,6 +40,8 @@ public record DashboardFile(String name, String contentType, byte[] bytes) {
           "html", "text/html; charset=utf-8",
           "css", "text/css; charset=utf-8",
           "js", "text/javascript; charset=utf-8",
+          "md", "text/plain; charset=utf-8",
+          "png", "image/png",
           "svg", "image/svg+xml");
 
   /** The page, and every file that it refers to, directly or through its modules. */
@@ -75,7 +77,7 @@ public record DashboardFile(String name, String contentType, byte[] bytes) {
     }
   }
 
-  private static DashboardFile read(String name, String resource) {
+  static DashboardFile read(String name, String resource) {
     try (InputStream in = open(resource)) {
       String type = TYPES.getOrDefault(name.substring(name.indexOf('.') + 1), "text/plain");
       return new DashboardFile(name, type, in.readAllBytes());

@@ -9,6 +9,7 @@ import { backupsPage, backupTargetPage } from "./pages/backups.js";
 import { classesPage } from "./pages/classes.js";
 import { historyPage } from "./pages/history.js";
 import { loadPage } from "./pages/load.js";
+import { manualPage } from "./pages/manual.js";
 import { overviewPage } from "./pages/overview.js";
 import { recoveryPage } from "./pages/recovery.js";
 import { repartitionPage } from "./pages/repartition.js";
@@ -39,16 +40,19 @@ const SECTIONS = new Map([
   ["alerts", { title: "Alerts", page: alertsPage }],
   ["history", { title: "History", page: historyPage, one: historyPage }],
   ["users", { title: "Users", page: usersPage, role: "admin" }],
+  ["manual", { title: "Manual" }],
 ]);
 
 /** Names from the address go into API paths and commands, so nothing else is taken. */
 const NAME = /^\w[\w.-]*$/;
 
 function content() {
+  const [first = "", name, tab] = route().parts;
+  // A link in a mail must work without a token, and during a recovery.
+  if (first === "manual") return manualPage(name, tab);
   if (connection.needsToken) return signInPage();
   if (!connection.me) return loading();
   if (connection.me.prefix) return prefixPage(connection.me);
-  const [first = "", name, tab] = route().parts;
   const section = SECTIONS.get(first);
   if (section && !hasRole(section.role)) return notAllowed(section);
   if (awaitsRecovery()) return recoveryPage();

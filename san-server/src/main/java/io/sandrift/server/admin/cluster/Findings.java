@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.monitoring.alert.Alert;
 import io.sandrift.server.monitoring.alert.AlertType;
+import io.sandrift.volume.dashboard.Manual;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,12 +43,13 @@ final class Findings {
     this.causes = causes;
     causes.forEach(cause -> add(new Entry(true, cause, null)));
     for (Alert alert : alerts) {
+      boolean isCritical = alert.severity().equals("critical");
       if (SEEN_BY_A_LOOK.stream().anyMatch(alert::is)) {
         if (causes.isEmpty()) {
-          add(new Entry(false, "over, and its alert clears soon: " + alert.summary(), alert));
+          add(new Entry(isCritical, "over, and its alert clears soon: " + alert.summary(), alert));
         }
       } else if (!isToldAlready(alert, gone)) {
-        add(new Entry(alert.severity().equals("critical"), alert.summary(), alert));
+        add(new Entry(isCritical, alert.summary(), alert));
       }
     }
     warnings.forEach(warning -> add(new Entry(false, warning, null)));
@@ -85,6 +87,7 @@ final class Findings {
       Alert alert = entry.alert();
       if (alert != null) {
         view.put("alert", alert.name())
+            .put("procedure", Manual.procedure(alert.name()))
             .put("since", Instant.ofEpochMilli(alert.sinceMillis()).toString());
       }
     }

@@ -9,6 +9,7 @@ import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.monitoring.alert.Alert;
 import io.sandrift.server.monitoring.alert.Alerts;
+import io.sandrift.volume.dashboard.Manual;
 import java.time.Instant;
 
 /** {@code /v1/alerts}: the alerts that are open now. Past ones are in the audit log. */
@@ -35,7 +36,8 @@ public final class AlertsResource implements AdminResource {
           .put("severity", alert.severity())
           .put("server", alert.server())
           .put("since", Instant.ofEpochMilli(alert.sinceMillis()).toString())
-          .put("summary", alert.summary());
+          .put("summary", alert.summary())
+          .put("procedure", Manual.procedure(alert.name()));
     }
     exchange.answer(answer);
   }

@@ -3,8 +3,10 @@ package io.sandrift.server.admin.monitoring;
 import io.javalin.http.Context;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
+import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.volume.dashboard.DashboardFile;
+import io.sandrift.volume.dashboard.Manual;
 
 /**
  * {@code /}: the dashboard. Its files are public; it gets its data from the API with the viewer's
@@ -23,6 +25,14 @@ public final class DashboardResource implements AdminResource {
       String path = file.name().equals(DashboardFile.INDEX) ? "/" : "/" + file.name();
       routes.page(path, Role.ANYONE, exchange -> answer(exchange.context(), file));
     }
+    routes.page(
+        "/manual/{file}",
+        Role.ANYONE,
+        exchange ->
+            answer(
+                exchange.context(),
+                Manual.file(exchange.path("file"))
+                    .orElseThrow(() -> new Problem(404, "the manual has no such page"))));
   }
 
   private static void answer(Context context, DashboardFile file) {

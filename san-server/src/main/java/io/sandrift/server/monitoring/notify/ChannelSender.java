@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,8 +30,8 @@ public final class ChannelSender implements AutoCloseable {
   private final SecretCipher cipher;
   private final Worker threads = new Worker("notify-send", MOST_CHANNELS);
 
-  public ChannelSender(ServerId self, byte[] clusterSecret) {
-    this.courier = new Courier(self, STEP_LIMIT);
+  public ChannelSender(ServerId self, Supplier<String> dashboard, byte[] clusterSecret) {
+    this.courier = new Courier(self, dashboard, STEP_LIMIT);
     this.cipher = new SecretCipher(clusterSecret);
   }
 

@@ -43,11 +43,11 @@ class FindingsTest {
 
   @ParameterizedTest
   @EnumSource(names = {"VOLUME_UNREACHABLE", "WRITES_WAITING", "ZOOKEEPER_AWAY"})
-  void anAlertThatOutlastsItsCauseIsCalledOver(AlertType type) {
+  void aCriticalAlertThatOutlastsItsCauseCountsUntilItClears(AlertType type) {
     JsonNode status = status(List.of(), Set.of(), type);
 
-    assertThat(status.path("health").asText()).isEqualTo("ok");
-    assertThat(status.path("warnings").path(0).asText()).startsWith("over");
+    assertThat(status.path("health").asText()).isEqualTo("degraded");
+    assertThat(status.path("problems").path(0).asText()).startsWith("over");
   }
 
   @ParameterizedTest

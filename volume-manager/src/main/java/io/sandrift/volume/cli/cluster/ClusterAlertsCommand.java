@@ -1,6 +1,7 @@
 package io.sandrift.volume.cli.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
@@ -26,23 +27,27 @@ final class ClusterAlertsCommand implements Runnable {
 
   @Override
   public void run() {
-    JsonNode answer = shared.connect().get("/v1/alerts");
+    AdminClient server = shared.connect();
+    JsonNode answer = server.get("/v1/alerts");
     JsonNode alerts = answer.path("alerts");
-    shared.print(answer, () -> table(alerts));
+    shared.print(answer, () -> table(alerts, server));
     if (check && !alerts.isEmpty()) {
       throw new CommandFailure(
           ExitCode.FAILURE, Words.counted(alerts.size(), "alert is", "alerts are") + " open");
     }
   }
 
-  private static TextTable table(JsonNode alerts) {
+  private static TextTable table(JsonNode alerts, AdminClient server) {
     TextTable table = TextTable.headed("ALERT", "SEVERITY", "SINCE", "WHAT");
     for (JsonNode alert : alerts) {
       table.row(
           alert.path("name").asText(),
           alert.path("severity").asText(),
           PeriodOptions.shown(Instant.parse(alert.path("since").asText())),
-          alert.path("summary").asText());
+          alert.path("summary").asText()
+              + (alert.has("procedure")
+                  ? "; see " + server + alert.path("procedure").asText()
+                  : ""));
     }
     return table;
   }

@@ -78,6 +78,7 @@ export const undrainDisk = {
       fields: [disk.plain === "unwanted" && plainField()],
       plan: ({ allowPlain }) => ({
         notes: ["It takes new copies again."],
+        warnings: [disk.name === "data-dir" && "The data directory is usually on the system disk. If that fills or hangs, the whole server is affected."],
         command: ["disk", "undrain", name, { "no-encrypt": allowPlain }],
         async run() {
           await change(name, "undrain", allowPlain ? { allowPlain } : undefined);

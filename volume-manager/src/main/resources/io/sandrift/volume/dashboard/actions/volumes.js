@@ -282,6 +282,30 @@ export const setCacheMode = {
   },
 };
 
+export const setLocality = {
+  id: "locality",
+  label: "Change locality",
+  role: "operator",
+  async open(name) {
+    const volume = await getVolume(name);
+    const { mode } = await get("/v1/balance");
+    const hint = "Local keeps a whole copy at its host's server. Auto does so after half an hour's use.";
+    return {
+      title: `Locality of ${name}`,
+      fields: [choiceField("locality", "Locality", asChoices(["auto", "local", "striped"]), { value: volume.locality, hint })],
+      plan: ({ locality }) => ({
+        numbers: [["Locality", volume.locality, locality]],
+        warnings: [mode !== "full" && locality !== "striped" && "Its data move only once the mode on the Load page is full."],
+        command: ["volume", "set", name, { locality }],
+        async run() {
+          const { warnings } = await send("PATCH", `/v1/volumes/${name}`, { locality });
+          return { text: `${name} has the locality ${locality}.`, warnings };
+        },
+      }),
+    };
+  },
+};
+
 function replicaProgress(name) {
   const redundancy = read(`/v1/volumes/${name}`, ["maps"], { seconds: 1 })?.redundancy;
   return redundancy && row(stateBadge(redundancy.state), redundancy.summary);

@@ -10,12 +10,12 @@ import { buttonColumn, column, table } from "../ui/table.js";
 import { badge, empty, link, loading, moment, notice, pageHead, panel, prose, row, small, soft } from "../ui/widgets.js";
 
 function alertLine(alert) {
-  const { name, severity, server, since, summary } = alert;
+  const { name, severity, server, since, summary, procedure } = alert;
   return make(
     "li",
     { "data-key": `${name} ${server}` },
     moment(since),
-    box("", row(badge(name, severity === "critical" ? "bad" : "warn"), actionButton(silence, alert, "quiet")), make("p", {}, prose(summary))),
+    box("", row(badge(name, severity === "critical" ? "bad" : "warn"), actionButton(silence, alert, "quiet")), make("p", {}, prose(summary), " ", procedure && link(procedure, "What to do"))),
   );
 }
 

@@ -70,12 +70,12 @@ function volumesPanel({ volumeCounts, zookeeper }) {
 
 function alertsPanel(cluster) {
   const alerts = findingsOf(cluster).filter(({ alert }) => alert);
-  const line = ({ alert, level, since, summary }) =>
+  const line = ({ alert, level, since, summary, procedure }) =>
     make(
       "li",
       {},
       moment(since),
-      make("p", {}, badge(alert, level === "problem" ? "bad" : "warn"), " ", prose(summary)),
+      make("p", {}, badge(alert, level === "problem" ? "bad" : "warn"), " ", prose(summary), " ", link(procedure, "What to do")),
     );
   return (
     alerts.length > 0 &&

@@ -12,7 +12,7 @@ import { readCapacity, readCluster, readServers, serverIds } from "../data/clust
 import { IDLE_PRESSURE, loadPoints, throughputOf } from "../data/load.js";
 import { errorOf, read } from "../data/queries.js";
 import { capacityFigures, usedCell } from "../parts/capacity.js";
-import { disksPanel } from "../parts/disks.js";
+import { deadDiskBadges, disksPanel } from "../parts/disks.js";
 import { partsChart, PRESSURE_PARTS } from "../parts/live-charts.js";
 import { membersPanel } from "../parts/members.js";
 import { scrubPanel } from "../parts/scrub.js";
@@ -20,6 +20,7 @@ import { box, make } from "../ui/dom.js";
 import { ago, count, many, micros, rate, ratio, time } from "../ui/format.js";
 import {
   badge,
+  button,
   facts,
   figures,
   gauge,
@@ -37,8 +38,8 @@ import {
 
 const CHART_SECONDS = 300;
 
-const badges = ({ state, maintenanceUntil, roles = [] }) => [
-  stateBadge(state),
+const badges = ({ id, state, maintenanceUntil, roles = [] }) => [
+  deadDiskBadges(id).length > 0 ? [badge(state, "warn"), deadDiskBadges(id)] : stateBadge(state),
   maintenanceUntil && badge("maintenance", "info"),
   state !== "gone" && roles.filter((role) => role !== "draining").map((role) => badge(role, "info")),
 ];
@@ -102,7 +103,8 @@ const card = (server) =>
 export function serversPage() {
   const servers = readServers();
   const cards = servers ? box("cards", servers.map(card)) : loading();
-  return [pageHead("Servers"), cards, disksPanel(), membersPanel(), scrubPanel()];
+  const toDisks = button("Go to the disks", () => document.querySelector('[data-key="Disks"]').scrollIntoView(), { class: "narrow" });
+  return [pageHead("Servers", { actions: toDisks }), cards, disksPanel(), membersPanel(), scrubPanel()];
 }
 
 function stopPanel(id) {

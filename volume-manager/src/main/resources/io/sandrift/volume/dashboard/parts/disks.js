@@ -38,8 +38,14 @@ function buttons(disk, all) {
   );
 }
 
+const readDisks = () => read("/v1/disks", ["servers", "alerts", "maps"]);
+
+/** A badge for each disk of a server that doesn't work. */
+export const deadDiskBadges = (server) =>
+  (readDisks()?.disks ?? []).filter((disk) => disk.server === server && isDead(disk)).map(({ name, state }) => badge(`${name} ${state}`, "bad"));
+
 export function disksPanel(server) {
-  const all = read("/v1/disks", ["servers", "alerts", "maps"]);
+  const all = readDisks();
   const disks = all?.disks.filter((each) => !server || each.server === server);
   const columns = [
     column("Disk", ({ name, path, drives }) => [box("drive", name, small(path)), onPhone(drives?.map(drive))], { kind: "text" }),

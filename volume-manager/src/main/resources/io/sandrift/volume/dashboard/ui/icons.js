@@ -18,6 +18,7 @@ const PATHS = {
   backups: "M3 3h14v4H3zM4 7v10h12V7M8 11h4",
   disks: `${RING}M10 9a1 1 0 1 0 .01 0z`,
   trash: "M3 5h14M8 5V3h4v2M5 5l1 12h8l1-12",
+  manual: "M10 5C8 3 5 3 2 4v12c3-1 6-1 8 1 2-2 5-2 8-1V4c-3-1-6-1-8 1v12",
   menu: "M3 5h14M3 10h14M3 15h14",
   good: `${RING}M7 10l2 2.5 4-5`,
   info: `${RING}M10 9.5V14M10 6.5v.1`,

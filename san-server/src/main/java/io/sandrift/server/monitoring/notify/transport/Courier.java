@@ -5,13 +5,15 @@ import io.sandrift.server.monitoring.notify.policy.Channel;
 import io.sandrift.server.monitoring.notify.policy.Delivery;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.function.Supplier;
 
 /**
  * Delivers to any kind of channel.
  *
+ * @param dashboard the sender's URL, without a path
  * @param timeout for connecting, and for each answer
  */
-public record Courier(ServerId sender, Duration timeout) {
+public record Courier(ServerId sender, Supplier<String> dashboard, Duration timeout) {
 
   /**
    * @param secret the channel's URL or password
@@ -19,9 +21,9 @@ public record Courier(ServerId sender, Duration timeout) {
   public void deliver(Delivery delivery, String secret) throws DeliveryException {
     Channel channel = delivery.channel();
     if (channel.kind() == Channel.Kind.MAIL) {
-      Mail.send(channel, secret, Objects.requireNonNull(delivery.message()), sender, timeout);
+      Mail.send(channel, secret, Objects.requireNonNull(delivery.message()), this);
     } else {
-      new Webhook(secret).call(channel, delivery.message(), sender, timeout);
+      new Webhook(secret).call(channel, delivery.message(), this);
     }
   }
 }

@@ -1,6 +1,5 @@
 package io.sandrift.server.monitoring.notify.transport;
 
-import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.monitoring.notify.policy.Channel;
 import io.sandrift.server.monitoring.notify.policy.Delivery;
 import io.sandrift.server.monitoring.notify.policy.Message;
@@ -113,16 +112,16 @@ public final class Mail {
             + "' is no mail address, such as ops@example.com");
   }
 
-  static void send(
-      Channel channel, String password, Message message, ServerId sender, Duration timeout)
+  static void send(Channel channel, String password, Message message, Courier courier)
       throws DeliveryException {
+    Duration timeout = courier.timeout();
     Channel.Smtp smtp = Objects.requireNonNull(channel.smtp());
     String place = "mail server " + smtp.host() + ":" + smtp.port();
     Session session = Session.getInstance(properties(smtp, channel.authority(), timeout));
     boolean isSent = false;
     try (Transport transport = session.getTransport("smtp")) {
       MimeMessage mail =
-          compose(session, smtp, message, MessageText.of(message, channel.label(), sender));
+          compose(session, smtp, message, MessageText.of(message, channel.label(), courier));
       session.getProperties().put("mail.smtp.localhost", greeting(smtp));
       boolean logsIn = !smtp.user().isEmpty();
       transport.connect(

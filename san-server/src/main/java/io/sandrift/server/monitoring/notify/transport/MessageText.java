@@ -1,8 +1,8 @@
 package io.sandrift.server.monitoring.notify.transport;
 
-import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.monitoring.alert.Alert;
 import io.sandrift.server.monitoring.notify.policy.Message;
+import io.sandrift.volume.dashboard.Manual;
 import io.sandrift.volume.text.Visible;
 import io.sandrift.volume.text.Words;
 import java.time.Duration;
@@ -25,16 +25,17 @@ record MessageText(String subject, List<String> lines) {
   /** Chat services refuse long messages. */
   private static final int MOST_LINES = 15;
 
-  static MessageText of(Message message, String label, ServerId sender) {
+  static MessageText of(Message message, String label, Courier courier) {
     List<String> lines = new ArrayList<>();
     for (Alert alert : message.opened()) {
       lines.add(
-          "%s %s, since %s: %s"
+          "%s %s, since %s: %s. What to do: %s"
               .formatted(
                   alert.severity().toUpperCase(Locale.ROOT),
                   name(alert),
                   time(alert.sinceMillis()),
-                  alert.summary()));
+                  alert.summary(),
+                  courier.dashboard().get() + Manual.procedure(alert.name())));
     }
     for (Alert alert : message.ended()) {
       lines.add(
@@ -52,7 +53,7 @@ record MessageText(String subject, List<String> lines) {
     } else if (lines.isEmpty()) {
       lines.add("This is a test. Alerts will arrive in the same way.");
     }
-    lines.add("As of " + time(message.atMillis()) + ", sent by server " + sender + ".");
+    lines.add("As of " + time(message.atMillis()) + ", sent by server " + courier.sender() + ".");
     return new MessageText(
         Visible.line("[" + label + "] " + headline(message)),
         lines.stream().map(Visible::line).toList());

@@ -1,7 +1,6 @@
 package io.sandrift.server.monitoring.notify.transport;
 
 import io.sandrift.load.json.Json;
-import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.monitoring.notify.policy.Channel;
 import io.sandrift.server.monitoring.notify.policy.Delivery;
 import io.sandrift.server.monitoring.notify.policy.Message;
@@ -62,8 +61,8 @@ public final class Webhook {
   }
 
   /** Posts the message; a heartbeat is a GET. Follows no redirect. */
-  void call(Channel channel, @Nullable Message message, ServerId sender, Duration timeout)
-      throws DeliveryException {
+  void call(Channel channel, @Nullable Message message, Courier courier) throws DeliveryException {
+    Duration timeout = courier.timeout();
     HttpURLConnection connection = null;
     try {
       String query = url.getRawQuery() == null ? "" : "?" + url.getRawQuery();
@@ -82,7 +81,7 @@ public final class Webhook {
             "Authorization", "Basic " + Base64.getEncoder().encodeToString(login));
       }
       if (message != null) {
-        post(connection, message.id(), Json.bytes(WebhookBody.of(channel, message, sender)));
+        post(connection, message.id(), Json.bytes(WebhookBody.of(channel, message, courier)));
       }
       requireAccepted(connection.getResponseCode(), message);
     } catch (HttpRetryException e) {

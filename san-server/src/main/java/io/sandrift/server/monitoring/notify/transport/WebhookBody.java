@@ -18,13 +18,13 @@ final class WebhookBody {
 
   private WebhookBody() {}
 
-  static ObjectNode of(Channel channel, Message message, ServerId sender) {
-    MessageText text = MessageText.of(message, channel.label(), sender);
+  static ObjectNode of(Channel channel, Message message, Courier courier) {
+    MessageText text = MessageText.of(message, channel.label(), courier);
     String whole = Words.shortened(text.subject() + "\n\n" + text.body(), MOST_CHAT_CHARACTERS);
     ObjectNode body = Json.MAPPER.createObjectNode();
     return switch (channel.format()) {
       case JSON ->
-          plain(body, channel, message, sender)
+          plain(body, channel, message, courier.sender())
               .put("subject", text.subject())
               .put("text", text.body());
       case SLACK ->

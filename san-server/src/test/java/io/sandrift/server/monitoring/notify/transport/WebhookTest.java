@@ -90,7 +90,7 @@ class WebhookTest {
             0,
             null);
     Alert alert = Alert.since(Instant.EPOCH, AlertType.STORE_FULL, "two", MARKUP);
-    new Courier(new ServerId("one"), Duration.ofMinutes(1))
+    new Courier(new ServerId("one"), () -> "https://one:8480", Duration.ofMinutes(1))
         .deliver(
             new Delivery(channel, new Message("m1", 0, List.of(alert), List.of(), false)), url);
     return Json.MAPPER.readTree(requests.get(0).body());
@@ -106,6 +106,12 @@ class WebhookTest {
 
     assertThat(body.path("id").asText()).isEqualTo("m1");
     assertThat(body.at("/opened/0/summary").asText()).isEqualTo(MARKUP);
+  }
+
+  @Test
+  void anAlertLinksToItsProcedure() throws Exception {
+    assertThat(send(Channel.Format.JSON).path("text").asText())
+        .contains("What to do: https://one:8480/#/manual/maintenance/a-full-cluster");
   }
 
   @Test

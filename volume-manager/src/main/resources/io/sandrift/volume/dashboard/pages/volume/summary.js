@@ -2,7 +2,7 @@
 import { actionButton } from "../../actions/dialog.js";
 import { labelVolume } from "../../actions/life.js";
 import { describeLimits, limitVolume } from "../../actions/limits.js";
-import { setCacheMode, setClass, setDiskClass } from "../../actions/volumes.js";
+import { setCacheMode, setClass, setDiskClass, setLocality } from "../../actions/volumes.js";
 import { usedBytesOf } from "../../data/cluster.js";
 import { age, backupState, readBackups } from "../../parts/backups.js";
 import { labelLinks, limitMeter } from "../../parts/volumes.js";
@@ -98,7 +98,7 @@ function propertiesPanel(volume) {
   const { origin, relatives } = volume;
   return panel(
     "Properties",
-    [labelVolume, setClass, setCacheMode, setDiskClass].map((action) => actionButton(action, volume.name)),
+    [labelVolume, setClass, setCacheMode, setDiskClass, setLocality].map((action) => actionButton(action, volume.name)),
     facts({
       Size: `${size(volume.sizeBytes)}, in blocks of ${size(volume.blockBytes)}`,
       Replicas: volume.redundancy?.summary ?? volume.replicas,
@@ -126,13 +126,16 @@ function propertiesPanel(volume) {
   );
 }
 
-function mountPanel({ urls, target }) {
+function mountPanel({ name, urls, target }) {
   if (!urls.length) return panel("Mount it", null, empty("It is not online at this server."));
   const portal = urls[0].split("/")[2];
   return panel(
     "Mount it",
     null,
-    small("On a Linux host, as root"),
+    small("As root: the first line on a server, and the second on a Linux host with Sandrift"),
+    copyable(`sandrift attachment token ${name}`),
+    copyable(`sandrift host attach HOST_TOKEN --format ext4 --mount /mnt/${name}`),
+    small("On an allowed Linux host without Sandrift"),
     copyable(`iscsiadm -m discovery -t sendtargets -p ${portal}\niscsiadm -m node -T ${target} --login`),
     small("For QEMU, libiscsi and the Sandrift client"),
     copyable(urls.join("\n")),
