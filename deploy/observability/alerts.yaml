@@ -216,7 +216,7 @@ groups:
 
       # These two pass on the alerts that have no rule of their own.
       - alert: SandriftCriticalAlert
-        expr: max by (job, alert) (sandrift_alerts{alert=~"DiskMissing|DiskHung|DiskFailed|DiskFull|BackupVerificationFailed|BackupAfterLoss|TokenExpired"}) > 0
+        expr: max by (job, alert) (sandrift_alerts{alert=~"LinkFaulty|DiskMissing|DiskHung|DiskFailed|DiskFull|BackupVerificationFailed|BackupAfterLoss|TokenExpired"}) > 0
         for: 1m
         labels:
           severity: critical

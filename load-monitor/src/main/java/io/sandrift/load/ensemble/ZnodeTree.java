@@ -62,6 +62,8 @@ public enum ZnodeTree {
   INTAKES("intakes", Recovery.LEAVES),
   DESIGNATIONS("designations", Recovery.LEAVES),
   GROUP_PORTALS("group-portals", Recovery.LEAVES),
+  PATHS("paths", Recovery.LEAVES),
+  SPLITS("splits", Recovery.LEAVES),
   ALERTS("alerts", Recovery.LEAVES),
   OUTBOXES("outboxes", Recovery.LEAVES),
   RESTART_LOCK("restart-lock", Recovery.LEAVES),

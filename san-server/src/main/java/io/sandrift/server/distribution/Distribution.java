@@ -100,6 +100,7 @@ public final class Distribution
   private final ServedSessions served;
   private final SessionLocator locator;
   private final ClientLinks links;
+  private final HostPaths paths;
   private final SlaveRole slave;
   private final Handover handover;
   private final SessionMover moves;
@@ -140,6 +141,7 @@ public final class Distribution
     this.served = new ServedSessions(environment.self(), targets);
     this.locator = new SessionLocator(rpc, thread, clock);
     this.links = new ClientLinks(environment, thread, limits, clock);
+    this.paths = new HostPaths(environment, clock);
     ServerSelector selection =
         new ServerSelector(environment, allocator, rpc, thread, limits, clock);
     this.slave =
@@ -152,7 +154,7 @@ public final class Distribution
         new Drainer(
             drains,
             served,
-            new Drainer.Means(environment.self(), allocator, handover, moves),
+            new Drainer.Means(environment.self(), allocator, handover, moves, paths),
             links,
             rpc,
             waiting,
@@ -231,14 +233,14 @@ public final class Distribution
 
   @Override
   public CompletableFuture<LoginRoute> route(
-      LoginQuery query, Target target, TargetAddress reached) {
-    return route(query, target, new Reached(reached, false));
+      LoginQuery query, Target target, TargetAddress reached, InetAddress client) {
+    return route(query, target, new Reached(reached, false), client);
   }
 
   @Override
   public CompletableFuture<LoginRoute> redirect(
-      LoginQuery query, Target target, TargetAddress reached) {
-    return route(query, target, new Reached(reached, true))
+      LoginQuery query, Target target, TargetAddress reached, InetAddress client) {
+    return route(query, target, new Reached(reached, true), client)
         .thenApply(
             route ->
                 route instanceof LoginRoute.Here
@@ -263,17 +265,19 @@ public final class Distribution
         .orElse(server);
   }
 
-  private CompletableFuture<LoginRoute> route(LoginQuery query, Target target, Reached reached) {
+  private CompletableFuture<LoginRoute> route(
+      LoginQuery query, Target target, Reached reached, InetAddress client) {
     DistributionMessages.Who who =
         new DistributionMessages.Who(
-            SessionIdentity.idOf(
+                SessionIdentity.idOf(
+                    query.initiatorName().value(),
+                    query.isid(),
+                    target.port(PortalGroup.of(environment.self()))),
                 query.initiatorName().value(),
-                query.isid(),
-                target.port(PortalGroup.of(environment.self()))),
-            query.initiatorName().value(),
-            query.isid().toString(),
-            target.name(),
-            Trace.begin().toString());
+                query.isid().toString(),
+                target.name(),
+                Trace.begin().toString())
+            .at(client);
     CompletableFuture<LoginRoute> route = new CompletableFuture<>();
     LoginRoute here = new LoginRoute.Here(who.session(), who.tracing());
     boolean isTaken =
@@ -364,11 +368,22 @@ public final class Distribution
       DistributionMessages.Who who, Target target, Reached reached) {
     String id = who.session();
     ServerId self = environment.self();
+    if (reached.isGroup()) {
+      paths.asks(who);
+    }
     ServerId to = locator.isExpected(id) ? self : locator.destination(id);
+    // A host at this server's own portal has reached it, whatever was feared.
+    boolean mayStay = target.multipath() && !takesNoSessions(self);
+    if (reached.isGroup() || !(mayStay || self.equals(to))) {
+      ServerId planned = mayStay ? self : to;
+      if (planned != null && paths.avoidedBy(who, target.service()).contains(planned)) {
+        return decide(who, target, reached);
+      }
+    }
     if (self.equals(to)) {
       return CompletableFuture.completedFuture(new LoginRoute.Here(id, who.tracing()));
     }
-    if (target.multipath() && !takesNoSessions(self)) {
+    if (mayStay) {
       return CompletableFuture.completedFuture(
           here(who, assignment(who, target, self, "multipath", "the host has chosen this path")));
     }
@@ -398,7 +413,7 @@ public final class Distribution
       DistributionMessages.Who who, Target target, Reached reached) {
     locator.giveUp(who.session());
     return slave
-        .decide(who, target)
+        .decide(who, target, paths.avoidedBy(who, target.service()))
         .thenApplyAsync(decision -> route(who, target, reached, decision), thread);
   }
 
@@ -420,6 +435,9 @@ public final class Distribution
               who, target, self, "local", "no server was selected; " + self + " was reached"));
     }
     LoginDecision made = decision.get();
+    if (reached.isGroup() && made.server().equals(self)) {
+      paths.redirected(who, self);
+    }
     return made.server().equals(self)
         ? here(who, made.assignment())
         : link(who, target, made.server(), reached);
@@ -440,6 +458,7 @@ public final class Distribution
   private LoginRoute link(
       DistributionMessages.Who who, Target target, ServerId to, Reached reached) {
     if (reached.isGroup()) {
+      paths.redirected(who, to);
       return redirect(to, reached.portal(), who.tracing());
     }
     boolean mustRelay = environment.isOutOfReach(to, reached.portal());
@@ -518,6 +537,10 @@ public final class Distribution
     if (refusal != null) {
       return new DistributionMessages.Done(false, refusal);
     }
+    if (target != null && paths.isBadHere(asked.who(), target.service())) {
+      return new DistributionMessages.Done(
+          false, environment.self() + " has a faulty link; see 'sandrift cluster alerts'");
+    }
     Instant expires = clock.instant().plusMillis(asked.validMillis());
     locator.expect(asked, expires);
     environment.expect(
@@ -568,6 +591,7 @@ public final class Distribution
       remember(move, server);
     }
     links.arrived(session);
+    paths.arrived(session);
     log.began(session);
     handover.arrived(session, server);
     return DistributionMessages.Done.OK;
@@ -739,6 +763,11 @@ public final class Distribution
                                     TransferException.Reason.NO_SUCH_SESSION,
                                     "there is no session " + session))),
             thread);
+  }
+
+  /** Moves the sessions away that suffer from this server's faulty paths. Any thread. */
+  public void pathsAreFaulty() {
+    wakeDrainer.run();
   }
 
   /** Has these slow servers give up their sessions, and take no new ones. Any thread. */

@@ -30,6 +30,16 @@ public interface DistributionEnvironment extends Nodes {
     return false;
   }
 
+  /** Whether a fault of the network makes a server worse than others for the host at an address. */
+  default boolean isBadFor(String host, ServerId server) {
+    return false;
+  }
+
+  /** The server on the machine of the host at an address. */
+  default Optional<ServerId> serverAt(String host) {
+    return Optional.empty();
+  }
+
   /** Tells a listener of each server that registers from now on, on any thread. */
   default void onNewMember(Runnable listener) {}
 

@@ -1,8 +1,10 @@
 package io.sandrift.server.distribution;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sandrift.server.net.Trace;
 import io.sandrift.server.net.peer.Topic;
+import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -114,8 +116,29 @@ final class DistributionMessages {
    * @param session the session's lasting id
    * @param isid of its last login
    * @param trace of the login or the move that this is part of
+   * @param address the host's IP address; null if it is that of loopback, or unknown
    */
-  record Who(String session, String initiator, String isid, String target, @Nullable String trace) {
+  record Who(
+      String session,
+      String initiator,
+      String isid,
+      String target,
+      @Nullable String trace,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String address) {
+
+    Who(String session, String initiator, String isid, String target, @Nullable String trace) {
+      this(session, initiator, isid, target, trace, null);
+    }
+
+    Who at(InetAddress host) {
+      return new Who(
+          session,
+          initiator,
+          isid,
+          target,
+          trace,
+          host.isLoopbackAddress() ? null : host.getHostAddress());
+    }
 
     Trace tracing() {
       return Trace.of(trace);

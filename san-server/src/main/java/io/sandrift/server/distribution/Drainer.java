@@ -6,6 +6,7 @@ import io.sandrift.server.net.peer.PeerRpc;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -13,8 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Empties this server during a drain. Sessions are moved a few at a time, and relayed clients are
- * redirected to their servers. Confined to distribution's thread.
+ * Empties this server during a drain, and of hosts to which its path is faulty. Sessions are moved
+ * a few at a time, and relayed clients are redirected to their servers. Confined to distribution's
+ * thread.
  */
 final class Drainer {
 
@@ -24,9 +26,11 @@ final class Drainer {
   private static final Logger LOG = LoggerFactory.getLogger(Drainer.class);
 
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(3);
+  private static final Duration HEARD_LATELY = Duration.ofSeconds(1);
 
   /** How sessions leave this server: where each goes, and the two steps that take it there. */
-  record Means(ServerId self, Allocator allocator, Handover handover, SessionMover moves) {}
+  record Means(
+      ServerId self, Allocator allocator, Handover handover, SessionMover moves, HostPaths paths) {}
 
   private final ServerId self;
   private final DrainFlags flags;
@@ -34,6 +38,7 @@ final class Drainer {
   private final Allocator allocator;
   private final Handover handover;
   private final SessionMover moves;
+  private final HostPaths paths;
   private final ClientLinks links;
   private final PeerRpc rpc;
   private final Executor waiting;
@@ -59,6 +64,7 @@ final class Drainer {
     this.allocator = means.allocator();
     this.handover = means.handover();
     this.moves = means.moves();
+    this.paths = means.paths();
     this.links = links;
     this.rpc = rpc;
     this.waiting = waiting;
@@ -74,19 +80,31 @@ final class Drainer {
     Drain drain = flags.find(self);
     if (drain != null) {
       tellWhetherEmpty(drain);
-    } else if (!isAside) {
-      return false;
     }
-    links.end(this::askToLogInAgain);
+    boolean isEmptied = drain != null || isAside;
+    if (isEmptied) {
+      links.end(this::askToLogInAgain);
+    }
+    String reason =
+        drain != null
+            ? "is being drained"
+            : isAside ? "is slow, and set aside" : "has a faulty link";
     for (ServedSessions.Served each : served.all()) {
       if (!handover.hasRoom()) {
         break;
       }
-      if (handover.mayTry(each.id())) {
-        moveAway(each);
+      if (handover.mayTry(each.id()) && (isEmptied || suffersHere(each))) {
+        moveAway(each, reason);
       }
     }
-    return true;
+    return isEmptied;
+  }
+
+  /** A silent host can't be asked to move, and one with several paths chooses for itself. */
+  private boolean suffersHere(ServedSessions.Served each) {
+    return !each.target().multipath()
+        && each.session().silence().compareTo(HEARD_LATELY) < 0
+        && paths.isBadHere(Handover.who(each.session(), Trace.NONE), each.target().service());
   }
 
   private void tellWhetherEmpty(Drain drain) {
@@ -120,15 +138,13 @@ final class Drainer {
             });
   }
 
-  private void moveAway(ServedSessions.Served each) {
+  private void moveAway(ServedSessions.Served each, String reason) {
+    DistributionMessages.Who who = Handover.who(each.session(), Trace.NONE);
+    Set<ServerId> avoided = new HashSet<>(paths.avoidedBy(who, each.target().service()));
+    avoided.add(self);
     allocator
         .allocate(
-            allocator.request(
-                Handover.who(each.session(), Trace.NONE),
-                each.target().alias(),
-                each.target().service(),
-                self,
-                Set.of(self)))
+            allocator.request(who, each.target().alias(), each.target().service(), self, avoided))
         .ifPresent(
             to ->
                 moves.carryOut(
@@ -136,11 +152,7 @@ final class Drainer {
                         each.id(),
                         to.server().value(),
                         POLICY,
-                        self
-                            + (flags.find(self) == null
-                                ? " is slow, and set aside; "
-                                : " is being drained; ")
-                            + to.reason(),
+                        self + " " + reason + "; " + to.reason(),
                         to.numbers(),
                         Trace.begin().toString())));
   }

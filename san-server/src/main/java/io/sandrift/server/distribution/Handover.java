@@ -285,11 +285,12 @@ final class Handover {
   static DistributionMessages.Who who(Session session, Trace trace) {
     SessionIdentity identity = session.identity();
     return new DistributionMessages.Who(
-        identity.id(),
-        identity.initiatorName(),
-        identity.isid().toString(),
-        String.valueOf(identity.targetName()),
-        trace.toString());
+            identity.id(),
+            identity.initiatorName(),
+            identity.isid().toString(),
+            String.valueOf(identity.targetName()),
+            trace.toString())
+        .at(session.clientAddress());
   }
 
   /** The answer for a session that stays where it is. */

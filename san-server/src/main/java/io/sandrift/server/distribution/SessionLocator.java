@@ -120,7 +120,7 @@ final class SessionLocator {
       led = move.who();
     }
     return new DistributionMessages.Who(
-        who.session(), who.initiator(), who.isid(), who.target(), led.trace());
+        who.session(), who.initiator(), who.isid(), who.target(), led.trace(), who.address());
   }
 
   /** Where a session is on its way to, or null. */
@@ -210,6 +210,6 @@ final class SessionLocator {
 
   static DistributionMessages.Who renamed(DistributionMessages.Who who, String session) {
     return new DistributionMessages.Who(
-        session, who.initiator(), who.isid(), who.target(), who.trace());
+        session, who.initiator(), who.isid(), who.target(), who.trace(), who.address());
   }
 }

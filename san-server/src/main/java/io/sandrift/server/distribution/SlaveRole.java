@@ -66,18 +66,19 @@ final class SlaveRole {
   }
 
   /** Selects the server for a login; empty if no server reserves a place for it. */
-  CompletableFuture<Optional<LoginDecision>> decide(DistributionMessages.Who who, Target target) {
-    return decide(who, target, new HashSet<>());
+  CompletableFuture<Optional<LoginDecision>> decide(
+      DistributionMessages.Who who, Target target, Set<ServerId> avoided) {
+    return decide(who, target, new HashSet<>(avoided), ServerSelector.MAX_REFUSALS);
   }
 
   private CompletableFuture<Optional<LoginDecision>> decide(
-      DistributionMessages.Who who, Target target, Set<ServerId> refused) {
+      DistributionMessages.Who who, Target target, Set<ServerId> refused, int tries) {
     boolean asksMaster = allocator.policy(target.service()).isTheMasters();
     CompletableFuture<Optional<LoginDecision>> decision =
         asksMaster && refused.isEmpty()
             ? askMaster(who, target)
             : CompletableFuture.completedFuture(decideHere(who, target, refused));
-    return decision.thenComposeAsync(made -> reserved(who, target, made, refused), thread);
+    return decision.thenComposeAsync(made -> reserved(who, target, made, refused, tries), thread);
   }
 
   /** Reserves a place at the selected server, and selects again if that server refuses. */
@@ -85,7 +86,8 @@ final class SlaveRole {
       DistributionMessages.Who who,
       Target target,
       Optional<LoginDecision> decision,
-      Set<ServerId> refused) {
+      Set<ServerId> refused,
+      int tries) {
     if (decision.isEmpty()
         || decision.get().isReserved()
         || decision.get().server().equals(environment.self())) {
@@ -105,9 +107,9 @@ final class SlaveRole {
                   .on(LOG.atInfo())
                   .log("{} does not take {}: {}", made.server(), who.session(), place.detail());
               refused.add(made.server());
-              return refused.size() >= ServerSelector.MAX_REFUSALS
+              return tries == 1
                   ? CompletableFuture.completedFuture(Optional.<LoginDecision>empty())
-                  : decide(who, target, refused);
+                  : decide(who, target, refused, tries - 1);
             },
             thread);
   }

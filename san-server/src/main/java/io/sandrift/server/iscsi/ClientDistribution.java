@@ -21,7 +21,7 @@ public interface ClientDistribution {
       new ClientDistribution() {
         @Override
         public CompletableFuture<LoginRoute> route(
-            LoginQuery query, Target target, TargetAddress reached) {
+            LoginQuery query, Target target, TargetAddress reached, InetAddress client) {
           return CompletableFuture.completedFuture(
               new LoginRoute.Here(
                   SessionIdentity.idOf(query.initiatorName().value(), query.isid(), target.name()),
@@ -43,14 +43,15 @@ public interface ClientDistribution {
    *     network if possible
    * @return completes within a few seconds on any thread, never with a failure
    */
-  CompletableFuture<LoginRoute> route(LoginQuery query, Target target, TargetAddress reached);
+  CompletableFuture<LoginRoute> route(
+      LoginQuery query, Target target, TargetAddress reached, InetAddress client);
 
   /**
    * As {@link #route}, for a login at a group portal. The login is neither served nor relayed
    * there, as the address may move at any time.
    */
   default CompletableFuture<LoginRoute> redirect(
-      LoginQuery query, Target target, TargetAddress reached) {
+      LoginQuery query, Target target, TargetAddress reached, InetAddress client) {
     return CompletableFuture.completedFuture(
         new LoginRoute.Unavailable("no server is known to redirect to"));
   }

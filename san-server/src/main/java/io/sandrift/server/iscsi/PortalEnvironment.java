@@ -127,14 +127,15 @@ final class PortalEnvironment implements LoginEnvironment {
       // Refused when the login is complete: it would add a connection to a session.
       return found(query, target);
     }
+    InetAddress host = client();
     CompletableFuture<LoginRoute> decision =
         queue.submit(
             channel,
             LoginQueue.Step.ROUTE,
             () ->
                 isGroupPortal
-                    ? distribution.redirect(query, target, reached)
-                    : distribution.route(query, target, reached));
+                    ? distribution.redirect(query, target, reached, host)
+                    : distribution.route(query, target, reached, host));
     // Also when the decision is there at once: a connection can be carried on from one point only.
     return new TargetLookup.Undecided(decision.thenApply(route -> answer(route, query, target)));
   }

@@ -50,6 +50,7 @@ record BalancingStage(
                     storage.self(),
                     cluster.membership(),
                     cluster.portals().networks(),
+                    cluster.paths(),
                     load,
                     volumes.access().targets(),
                     volumes.data().online()),

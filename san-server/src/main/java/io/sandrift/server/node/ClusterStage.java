@@ -6,6 +6,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.hosting.ColdResets;
 import io.sandrift.server.hosting.VolumeTargets;
 import io.sandrift.server.hosting.lun.ClusterUnits;
+import io.sandrift.server.net.path.PathWatch;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.settings.NodeSettings;
 import java.time.Duration;
@@ -24,6 +25,7 @@ record ClusterStage(
     Membership membership,
     TargetPortals portals,
     Peers peers,
+    PathWatch paths,
     ClusterUnits units,
     ColdResets resets,
     ExecutorService longWork) {
@@ -57,7 +59,8 @@ record ClusterStage(
             () -> membership.members().stream().map(Member::id).toList(),
             peers.calls());
     resets.hear(target -> portals.server().dropSessions(target, "the target was reset"));
-    return new ClusterStage(membership, portals, peers, units, resets, longWork);
+    PathWatch paths = parts.add(new PathWatch(storage.self(), storage.zookeeper()));
+    return new ClusterStage(membership, portals, peers, paths, units, resets, longWork);
   }
 
   /** The servers that run now. */

@@ -175,7 +175,10 @@ final class GroupPortals {
             storage.zookeeper(),
             cluster.peers().calls(),
             cluster::servers,
-            isCutOff);
+            () ->
+                isCutOff.getAsBoolean()
+                    || (wanted.contains(one)
+                        && cluster.paths().view().hasBetterHolderThan(storage.self())));
     parts.add(portal);
     if (wanted.contains(one)) {
       elected.add(portal);

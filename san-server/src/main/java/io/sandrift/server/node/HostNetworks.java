@@ -5,7 +5,9 @@ import io.sandrift.iscsi.text.TargetAddress;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.iscsi.portal.Portals;
+import io.sandrift.server.net.path.PathWatch;
 import io.sandrift.server.node.setup.LocalAddress;
+import io.sandrift.server.node.setup.MachineSettings;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.settings.HostPort;
 import io.sandrift.server.settings.NodeSettings;
@@ -117,6 +119,43 @@ record HostNetworks(List<LocalAddress> own, String peerHost, List<String> groupH
         : Optional.of(
             "the portal of %s is in the servers' network, not the hosts'; run 'sandrift cluster address --host-address' there, or set portals"
                 .formatted(Words.listed(astray)));
+  }
+
+  /** Where another server is pinged. One whose peers are on loopback has no network to watch. */
+  PathWatch.Addresses addressesOf(Member server) {
+    String peer = HostPort.parse(server.peer()).host();
+    boolean isHere =
+        peer.equals("localhost")
+            || Portals.isLoopback(new TargetAddress(peer, MachineSettings.PEER_PORT));
+    return new PathWatch.Addresses(
+        spelled(peer),
+        hostsOf(server.portals()).stream()
+            .filter(host -> !isHere && own.stream().anyMatch(each -> each.adjoins(host)))
+            .map(HostNetworks::spelled)
+            .toList());
+  }
+
+  boolean isGroupPortal(String host) {
+    return groupHosts.stream().map(HostNetworks::spelled).anyMatch(host::equals);
+  }
+
+  /** The server on a host's own machine, if there is just one. */
+  static Optional<ServerId> serverAt(String host, List<Member> members) {
+    List<ServerId> found =
+        members.stream()
+            .filter(
+                each ->
+                    Stream.concat(each.portals().stream(), Stream.of(each.peer()))
+                        .anyMatch(address -> spelled(HostPort.parse(address).host()).equals(host)))
+            .map(Member::id)
+            .toList();
+    return found.size() == 1 ? Optional.of(found.get(0)) : Optional.empty();
+  }
+
+  /** An IP address as Java writes it; a name stays as it is. */
+  private static String spelled(String host) {
+    InetAddress address = NetUtil.createInetAddressFromIpAddressString(host);
+    return address == null ? host : address.getHostAddress();
   }
 
   private boolean areOutOfReachOfAll(List<String> portals, List<String> reached) {

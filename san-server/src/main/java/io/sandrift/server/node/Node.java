@@ -3,6 +3,7 @@ package io.sandrift.server.node;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.MembershipException;
+import io.sandrift.load.task.Rounds;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.net.peer.Feature;
@@ -198,6 +199,14 @@ public final class Node implements AutoCloseable {
     cluster.agreeOnUnits(volumes, parts);
     load.start(distribution, distribution::announcedIntakes);
     balancing.startDistribution();
+    Rounds pings =
+        cluster
+            .paths()
+            .start(
+                new NodePaths(storage.self(), cluster, volumes.data(), balancing.isolation()),
+                distribution::pathsAreFaulty);
+    cluster.onMembersChanged(pings::wake);
+    pings.wake();
     InstantSource earliest = volumes.upkeep().clock()::earliest;
     volumes.forgetDeleted(storage, cluster, earliest.withZone(clock.getZone()), parts);
     parts.add(new MapUpgrade(storage, cluster, volumes)).start();

@@ -4,6 +4,7 @@ import io.sandrift.server.balance.BalanceTable;
 import io.sandrift.server.hosting.OnlineVolumes;
 import io.sandrift.server.hosting.SpaceRequests;
 import io.sandrift.server.hosting.isolation.SplitWatch;
+import io.sandrift.server.hosting.isolation.ZooKeeperRelay;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.versions.ClusterVersions;
 import io.sandrift.server.node.setup.SetupException;
@@ -57,12 +58,15 @@ record NodeData(
     OnlineVolumes online =
         new OnlineVolumes(
             mirror, disks.open(), new SpaceRequests(new PeerRpc(cluster.peers().calls())));
+    ZooKeeperRelay relay = parts.add(new ZooKeeperRelay(storage.self(), storage.zookeeper()));
     SplitWatch splits =
         new SplitWatch(
             storage.self(),
             cluster::servers,
             cluster.peers().calls(),
-            storage.zookeeper().getZookeeperClient()::isConnected);
+            relay,
+            storage.zookeeper().getZookeeperClient()::isConnected,
+            () -> cluster.paths().view().flapsAt(storage.self()));
     Replication replication =
         new Replication(
             storage.self(),

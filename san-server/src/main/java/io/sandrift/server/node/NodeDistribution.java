@@ -15,6 +15,7 @@ import io.sandrift.server.distribution.DistributionEnvironment;
 import io.sandrift.server.hosting.VolumeTargets;
 import io.sandrift.server.iscsi.portal.PortalGroup;
 import io.sandrift.server.iscsi.session.SessionIdentity;
+import io.sandrift.server.net.path.PathWatch;
 import io.sandrift.server.settings.HostPort;
 import io.sandrift.volume.partition.PartitionMap;
 import java.io.IOException;
@@ -39,6 +40,7 @@ final class NodeDistribution implements DistributionEnvironment {
   private final ServerId self;
   private final Membership membership;
   private final HostNetworks networks;
+  private final PathWatch paths;
   private final NodeLoad load;
   private final VolumeTargets targets;
   private final HostedLineages volumes;
@@ -47,12 +49,14 @@ final class NodeDistribution implements DistributionEnvironment {
       ServerId self,
       Membership membership,
       HostNetworks networks,
+      PathWatch paths,
       NodeLoad load,
       VolumeTargets targets,
       HostedLineages volumes) {
     this.self = self;
     this.membership = membership;
     this.networks = networks;
+    this.paths = paths;
     this.load = load;
     this.targets = targets;
     this.volumes = volumes;
@@ -84,6 +88,19 @@ final class NodeDistribution implements DistributionEnvironment {
   @Override
   public CompletableFuture<Optional<ServerId>> serverOfLogin(SessionIdentity login) {
     return targets.serverOfLogin(String.valueOf(login.targetName()), login.nexusId().name());
+  }
+
+  @Override
+  public boolean isBadFor(String host, ServerId server) {
+    return paths.view().isBadFor(host, server);
+  }
+
+  /** A host on this machine calls a group portal that is here from that very address. */
+  @Override
+  public Optional<ServerId> serverAt(String host) {
+    return networks.isGroupPortal(host)
+        ? Optional.of(self)
+        : HostNetworks.serverAt(host, membership.members());
   }
 
   @Override

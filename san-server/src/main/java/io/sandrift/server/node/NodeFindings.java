@@ -11,6 +11,7 @@ import io.sandrift.server.monitoring.alert.Finding;
 import io.sandrift.server.monitoring.alert.HostFindings;
 import io.sandrift.server.monitoring.alert.LoadFindings;
 import io.sandrift.server.monitoring.alert.VolumeFindings;
+import io.sandrift.server.net.path.PathWatch;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,6 +31,7 @@ final class NodeFindings {
   private final StorageStage storage;
   private final VolumeStage volumes;
   private final NodeStatus status;
+  private final PathWatch paths;
   private final VolumeFindings volumeFindings;
   private final ChecksumFindings checksums = new ChecksumFindings();
   private final BackupHealth backups;
@@ -51,6 +53,7 @@ final class NodeFindings {
     this.storage = storage;
     this.volumes = volumes;
     this.status = queries.status();
+    this.paths = queries.paths();
     this.volumeFindings =
         new VolumeFindings(
             queries.redundancies()::all,
@@ -106,6 +109,11 @@ final class NodeFindings {
         .map(load -> LoadFindings.of(load, heapShare))
         .ifPresent(findings::addAll);
     findings.addAll(ofCatalog());
+    findings.addAll(
+        Finding.joined(
+            paths.view().faultsAt(self).stream()
+                .map(words -> new Finding(AlertType.LINK_FAULTY, words))
+                .toList()));
     List<Finding> ofDrives = new ArrayList<>(volumes.data().balance().findings(self));
     findings.addAll(balancer.findings());
     HostFindings.neverFlushing(

@@ -9,6 +9,7 @@ import io.sandrift.server.admin.volumes.ReplicaAdmission;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.monitoring.metrics.Measurements;
 import io.sandrift.server.monitoring.metrics.ServerMetrics;
+import io.sandrift.server.net.path.PathWatch;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.volume.mirror.CatalogMirror;
@@ -19,6 +20,7 @@ import java.time.Clock;
 record NodeQueries(
     NodeStatus status,
     ZooKeeperLink link,
+    PathWatch paths,
     PeerQuestions questions,
     UsageQuery usage,
     RedundancyQuery redundancies,
@@ -76,10 +78,12 @@ record NodeQueries(
             questions,
             settings.get(ServerSettings.REPLICATION_REBUILD_AFTER));
 
+    redundancies.knowLinks(server -> cluster.paths().view().isBehindFault(server));
     measure(volumes, cluster, redundancies);
     return new NodeQueries(
         status,
         link,
+        cluster.paths(),
         questions,
         usageQuery,
         redundancies,

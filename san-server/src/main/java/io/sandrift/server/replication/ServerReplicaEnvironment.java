@@ -97,6 +97,10 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
 
   @Override
   public void send(ServerId server, Message message, Consumer<Answer> then) {
+    if (splits.hasYieldedTo(server)) {
+      loop.soon(() -> then.accept(Answer.Plain.LOST));
+      return;
+    }
     // Encode within the turn: afterwards the request may end, and release its buffer.
     ByteBuf encoded = MessageCodec.encode(message);
     Consumer<byte @Nullable []> answered =

@@ -5,8 +5,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * What replication needs to know about splits. Two servers are split if they can't reach each
- * other, but a third reaches both. One of them then steps aside. Safe for all threads; never
- * blocks.
+ * other, but a third or ZooKeeper reaches both. One of them then steps aside. Safe for all threads;
+ * never blocks.
  */
 public interface Splits {
 
@@ -26,6 +26,14 @@ public interface Splits {
 
   /** Whether this server should leave its sets to the others. */
   boolean standsAside();
+
+  /**
+   * Whether this server has stepped aside for that one. Its replicas then send nothing there: over
+   * a link that carries only small messages, their leases would keep the other from taking over.
+   */
+  default boolean hasYieldedTo(ServerId server) {
+    return false;
+  }
 
   /**
    * Completes when this server may remove another from an in-sync set. If this server is the one

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -116,7 +117,7 @@ class SlaveRoleTest {
   }
 
   private Optional<LoginDecision> decide() {
-    CompletableFuture<Optional<LoginDecision>> decision = slave.decide(WHO, TARGET);
+    CompletableFuture<Optional<LoginDecision>> decision = slave.decide(WHO, TARGET, Set.of());
     assertThat(decision).isDone();
     return decision.join();
   }

@@ -17,6 +17,7 @@ import io.sandrift.server.iscsi.login.LoginQuery;
 import io.sandrift.server.iscsi.session.Session;
 import io.sandrift.server.net.Trace;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -228,7 +229,7 @@ class LoginRoutingIT {
             new ClientDistribution() {
               @Override
               public CompletableFuture<LoginRoute> route(
-                  LoginQuery query, Target wanted, TargetAddress reached) {
+                  LoginQuery query, Target wanted, TargetAddress reached, InetAddress client) {
                 return route.apply(reached);
               }
 

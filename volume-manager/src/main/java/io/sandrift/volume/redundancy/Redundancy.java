@@ -278,6 +278,13 @@ public final class Redundancy {
     return new TreeSet<>(away);
   }
 
+  /** The servers that should have a copy, and don't answer or lack writes. */
+  public Set<ServerId> outOfSync() {
+    Set<ServerId> all = away();
+    all.addAll(servers(cases(), each -> each.having(CopyState.STALE)));
+    return all;
+  }
+
   /** The servers that should have a copy, and answer that they can't serve it. */
   public Set<ServerId> failed() {
     return servers(cases(), each -> each.having(CopyState.FAILED));

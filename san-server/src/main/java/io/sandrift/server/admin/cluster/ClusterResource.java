@@ -293,6 +293,7 @@ public final class ClusterResource implements AdminResource {
     return redundancies
         .maintenanceUntil(server)
         .map(until -> "it is in maintenance until " + until)
+        .or(() -> redundancies.linkAdvice(Set.of(server)))
         .orElse("start that server");
   }
 

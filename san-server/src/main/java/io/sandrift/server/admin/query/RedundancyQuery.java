@@ -23,6 +23,7 @@ import io.sandrift.volume.redundancy.PartitionCopies;
 import io.sandrift.volume.redundancy.Redundancy;
 import io.sandrift.volume.redundancy.RedundancyWords;
 import io.sandrift.volume.redundancy.Report;
+import io.sandrift.volume.text.Words;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -72,6 +73,7 @@ public final class RedundancyQuery {
   private final Assessments assessments = new Assessments();
   private final Predicate<ServerId> isRemoved;
   private final Supplier<Map<ServerId, Instant>> maintenanceEnds;
+  private volatile Predicate<ServerId> isBehindFault = server -> false;
 
   /**
    * Answers the others from now on.
@@ -107,10 +109,26 @@ public final class RedundancyQuery {
     return isRemoved.test(server);
   }
 
+  /** Names the servers whose machines run, behind a faulty link. */
+  public void knowLinks(Predicate<ServerId> isBehindFault) {
+    this.isBehindFault = isBehindFault;
+  }
+
+  /** What to do about these servers, if the network is why they are missed. */
+  public Optional<String> linkAdvice(Set<ServerId> missed) {
+    return missed.isEmpty() || !missed.stream().allMatch(isBehindFault)
+        ? Optional.empty()
+        : Optional.of(
+            "mend the link to "
+                + Words.listed(missed)
+                + "; the alert LinkFaulty says what is wrong with it");
+  }
+
   /** Advice for the administrator; empty if the volume needs none. */
   public Optional<String> advice(Redundancy volume) {
     return maintenance()
         .advice(volume)
+        .or(() -> volume.failed().isEmpty() ? linkAdvice(volume.outOfSync()) : Optional.empty())
         .or(() -> RedundancyWords.advice(volume, rebuildAfter, isRemoved));
   }
 

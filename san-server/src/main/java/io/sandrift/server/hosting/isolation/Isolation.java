@@ -39,7 +39,9 @@ final class Isolation {
     /** The others go on without it, and what its sessions have begun at the disk doesn't end. */
     DISK_HANGS,
     /** This server must yield to one that it can't reach; see {@link SplitRule}. */
-    SPLIT
+    SPLIT,
+    /** Its copies have left their sets, and stay out until its link is steady. */
+    FLAPS
   }
 
   private final ServerId self;
@@ -80,6 +82,25 @@ final class Isolation {
       return Verdict.SERVES;
     }
     return hasHungForLong ? Verdict.DISK_HANGS : Verdict.LEFT_BEHIND;
+  }
+
+  /** Whether most of this server's copies are out of their sets. */
+  boolean isBehind(Stream<PartitionEntry> partitions) {
+    return partitions
+            .filter(entry -> entry.replicas().contains(self))
+            .mapToInt(entry -> entry.inSync().contains(self) ? -1 : 1)
+            .sum()
+        > 0;
+  }
+
+  /** Whether a volume lacks no other copy than this server's, and takes writes without that. */
+  boolean isSpare(List<PartitionEntry> volume, int copies, int minInSync) {
+    return volume.stream()
+        .filter(entry -> entry.replicas().contains(self))
+        .allMatch(
+            entry ->
+                entry.inSync().stream().filter(server -> !server.equals(self)).count()
+                    >= Math.max(copies - 1, minInSync));
   }
 
   /** Whether it gives up a volume with these partitions when it steps aside. */

@@ -101,7 +101,8 @@ public final class IsolationWatch implements AutoCloseable {
       case REACHES_NOBODY -> Optional.of(advice("neither another server nor ZooKeeper answers"));
       case SPLIT ->
           Optional.of(
-              advice("it can't reach " + Words.listed(splitFrom) + ", although other servers can"));
+              advice("it can't reach " + Words.listed(splitFrom) + ", although others can"));
+      case FLAPS -> Optional.of(advice("its link to another server keeps going down"));
       case DISK_HANGS ->
           Optional.of("its disk doesn't answer: replicated volumes aren't served here; check it");
     };
@@ -123,9 +124,11 @@ public final class IsolationWatch implements AutoCloseable {
     boolean isLoopBlocked = needsOthers && targets.eventLoops().probe();
     boolean hasHungForLong = disk.hasHungForLong() || isLoopBlocked;
     rule.endRound(needsOthers ? probes.nextRound(registered) : Heard.A_SERVER, hasHungForLong);
+    splits.noteCopies(() -> rule.isBehind(partitions()), this::isSpare);
     followSplits(splits.nextRound(!volumes.allHosted().isEmpty()));
     Verdict alone = rule.judge(partitions(), registered);
-    transition(alone == Verdict.SERVES && splits.standsAside() ? Verdict.SPLIT : alone);
+    Verdict aside = splits.staysOut() ? Verdict.FLAPS : Verdict.SPLIT;
+    transition(alone == Verdict.SERVES && splits.standsAside() ? aside : alone);
     boolean wasTurningAway = isTurningAway;
     isTurningAway = standsAside() || !splitFrom.isEmpty();
     if (isTurningAway || wasTurningAway) {
@@ -135,6 +138,12 @@ public final class IsolationWatch implements AutoCloseable {
       targets.eventLoops().abandonBlocked();
     }
     return needsOthers || hasHungForLong || isTurningAway || !isAlone.getAsBoolean();
+  }
+
+  private boolean isSpare() {
+    return volumes.allHosted().stream()
+        .allMatch(
+            each -> rule.isSpare(entries(each), each.spec().replicas(), each.spec().minInSync()));
   }
 
   private Stream<PartitionEntry> partitions() {
@@ -162,7 +171,7 @@ public final class IsolationWatch implements AutoCloseable {
   private void followSplits(Set<ServerId> now) {
     if (!splitFrom.containsAll(now)) {
       LOG.warn(
-          "This server can't reach {}, although other servers can; check the network at peer.address",
+          "This server can't reach {}, although others can; check the network at peer.address",
           Words.listed(now));
     }
     splitFrom = now;

@@ -8,9 +8,10 @@ import java.util.stream.Collectors;
 
 /**
  * Decides which of two split servers steps aside. Both get each other's {@link Standing} through a
- * third server, and so reach the same answer. In this order, the one steps aside that
+ * third server or ZooKeeper, and so reach the same answer. In this order, the one steps aside that
  *
  * <ol>
+ *   <li>has lost its partitions to the other already, if the cluster has only these two;
  *   <li>doesn't reach ZooKeeper, as it couldn't take over;
  *   <li>stands aside already;
  *   <li>is split from more servers, so that one bad network card costs one server;
@@ -28,8 +29,9 @@ final class SplitRule {
    * What a server says of itself.
    *
    * @param splits how many servers it is split from
+   * @param isBehind whether it is one of a pair, and the other goes on without it
    */
-  record Standing(boolean hasZooKeeper, boolean isAside, int splits) {}
+  record Standing(boolean hasZooKeeper, boolean isAside, int splits, boolean isBehind) {}
 
   private static final class Split {
     Standing other;
@@ -45,6 +47,7 @@ final class SplitRule {
   private final Map<ServerId, Split> splits = new TreeMap<>();
   private boolean hasZooKeeper = true;
   private boolean isAside;
+  private boolean isBehind;
 
   SplitRule(ServerId self) {
     this.self = self;
@@ -53,7 +56,7 @@ final class SplitRule {
   /** This server's standing, counting its split from that server. */
   Standing standingAgainst(ServerId server) {
     return new Standing(
-        hasZooKeeper, isAside, splits.size() + (splits.containsKey(server) ? 0 : 1));
+        hasZooKeeper, isAside, splits.size() + (splits.containsKey(server) ? 0 : 1), isBehind);
   }
 
   /**
@@ -67,6 +70,10 @@ final class SplitRule {
     split.other = standing;
     split.isConfirmed |= isConfirmed;
     split.quietRounds = 0;
+  }
+
+  void setBehind(boolean isBehind) {
+    this.isBehind = isBehind;
   }
 
   void endRound(boolean reachesZooKeeper) {
@@ -91,6 +98,9 @@ final class SplitRule {
   /** Whether this server steps aside for that one, if their split lasts. */
   boolean yieldsTo(ServerId server) {
     Split split = splits.get(server);
+    if (split != null && isBehind != split.other.isBehind()) {
+      return isBehind;
+    }
     if (split == null || !split.other.hasZooKeeper()) {
       return false;
     }

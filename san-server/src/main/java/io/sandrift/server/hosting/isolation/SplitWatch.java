@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.hosting.isolation.SplitRule.Standing;
+import io.sandrift.server.net.path.PathFault;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.peer.Topic;
@@ -19,11 +20,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the servers that this one is split from, for {@link SplitRule}. It pings all others. If one
- * is silent, it asks a witness to carry a message there and the answer back.
+ * Finds the servers that this one is split from, for {@link SplitRule}. It pings all others, with
+ * frames as large as those of data. If one is silent, it asks a witness to carry a message there
+ * and the answer back. The witness is a third server, or for a pair ZooKeeper.
  *
  * <pre>
  *   this server ──RELAY──▶ witness ──REPORT──▶ silent server
@@ -48,6 +52,12 @@ public final class SplitWatch implements Splits {
 
   private static final int WITNESSES = 2;
 
+  /** A server that has stepped aside waits for so many head starts, as the other is sure to run. */
+  private static final int HEAD_STARTS = 4;
+
+  /** Fills a jumbo frame. */
+  private static final byte[] PADDING = new byte[9216];
+
   /** A split is confirmed if a server stays silent while it answers so many inquiries. */
   private static final int CONFIRMING_REPORTS = 3;
 
@@ -62,6 +72,14 @@ public final class SplitWatch implements Splits {
   private static final Topic<Word, Standing> REPORT =
       Topic.json("isolation.report", Word.class, Standing.class);
 
+  /** The witness of two servers that have no third. */
+  interface Relay {
+
+    void serve(PeerRpc.Handler<Word, Standing> handler);
+
+    CompletableFuture<Standing> ask(Word word, Duration limit);
+  }
+
   /** The time from a ping to the next answer. */
   private static final class Silence {
     final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -74,6 +92,13 @@ public final class SplitWatch implements Splits {
     /** How many inquiries the silent server has answered. */
     int reports;
 
+    /** Whether the last ping without padding was answered. */
+    volatile boolean passesSmallFrames;
+
+    boolean isConfirmed() {
+      return reports >= CONFIRMING_REPORTS && pingFailed.isDone();
+    }
+
     /** Completes when the first inquiry through witnesses has ended. */
     @Nullable CompletableFuture<?> inquiry;
   }
@@ -81,6 +106,9 @@ public final class SplitWatch implements Splits {
   private final ServerId self;
   private final Supplier<Set<ServerId>> servers;
   private final PeerRpc peers;
+  private final PeerRpc largeFrames;
+  private final Relay relay;
+  private final BooleanSupplier flaps;
   private final BooleanSupplier hasZooKeeper;
 
   /** Guarded by this, like the next field. */
@@ -88,18 +116,26 @@ public final class SplitWatch implements Splits {
 
   private final Map<ServerId, Silence> silences = new HashMap<>();
   private volatile boolean isAside;
+  private volatile boolean staysOut;
+  private volatile Set<ServerId> yieldedTo = Set.of();
 
   /**
    * @param servers that are registered
+   * @param flaps whether a link between this server and another keeps going down
    */
   public SplitWatch(
       ServerId self,
       Supplier<Set<ServerId>> servers,
       PeerCalls calls,
-      BooleanSupplier hasZooKeeper) {
+      Relay relay,
+      BooleanSupplier hasZooKeeper,
+      BooleanSupplier flaps) {
     this.self = self;
     this.servers = servers;
     this.peers = new PeerRpc(calls);
+    this.largeFrames = new PeerRpc(calls.withLargeFrames());
+    this.relay = relay;
+    this.flaps = flaps;
     this.hasZooKeeper = hasZooKeeper;
     this.rule = new SplitRule(self);
   }
@@ -119,6 +155,46 @@ public final class SplitWatch implements Splits {
         (witness, word) ->
             completedFuture(
                 reported(new ServerId(word.server()), word.standing(), word.isConfirmed())));
+    // A call to itself runs on the thread that answers pings.
+    relay.serve(
+        (from, word) ->
+            peers.ask(
+                self,
+                REPORT,
+                new Word(from.value(), word.standing(), word.isConfirmed()),
+                REPORT_LIMIT));
+  }
+
+  /**
+   * Notes how this server's copies stand, before a round. Behind a link that flaps, copies that
+   * have left their sets stay out: each return would stop the hosts once more.
+   *
+   * @param isBehind see {@link Isolation#isBehind}
+   * @param isSpare see {@link Isolation#isSpare}
+   */
+  void noteCopies(BooleanSupplier isBehind, BooleanSupplier isSpare) {
+    staysOut = flaps.getAsBoolean() && isBehind.getAsBoolean() && isSpare.getAsBoolean();
+    boolean isBehindInPair = others().size() == 1 && isBehind.getAsBoolean();
+    synchronized (this) {
+      rule.setBehind(isBehindInPair);
+    }
+  }
+
+  boolean staysOut() {
+    return staysOut;
+  }
+
+  /** The servers that this one is split from, and doesn't hear itself. */
+  public synchronized Map<ServerId, PathFault> faults() {
+    Map<ServerId, PathFault> faults = new HashMap<>();
+    Set<ServerId> split = rule.confirmed();
+    silences.forEach(
+        (server, silence) -> {
+          if (silence.isConfirmed() && split.contains(server)) {
+            faults.put(server, silence.passesSmallFrames ? PathFault.LARGE_FRAMES : PathFault.DOWN);
+          }
+        });
+    return faults;
   }
 
   /**
@@ -130,12 +206,14 @@ public final class SplitWatch implements Splits {
   synchronized Set<ServerId> nextRound(boolean needsOthers) {
     rule.endRound(hasZooKeeper.getAsBoolean());
     isAside = rule.isAside();
+    yieldedTo = rule.confirmed().stream().filter(rule::yieldsTo).collect(Collectors.toSet());
     List<ServerId> others = others();
-    boolean isWatching = needsOthers && others.size() >= 2;
-    silences.keySet().removeIf(server -> !isWatching || !others.contains(server));
+
+    silences.keySet().removeIf(server -> !needsOthers || !others.contains(server));
     silences.values().forEach(silence -> silence.isSuspicious = true);
     Map.copyOf(silences).forEach(this::inquire);
-    if (isWatching) {
+    silences.forEach(this::pingSmall);
+    if (needsOthers) {
       others.forEach(this::ping);
     }
     return rule.confirmed();
@@ -143,15 +221,20 @@ public final class SplitWatch implements Splits {
 
   @Override
   public boolean standsAside() {
-    return isAside;
+    return isAside || staysOut;
+  }
+
+  @Override
+  public boolean hasYieldedTo(ServerId server) {
+    return yieldedTo.contains(server);
   }
 
   @Override
   public synchronized CompletableFuture<?> beforeRemoving(ServerId server) {
     if (isAside) {
-      return afterHeadStart(new CompletableFuture<>());
+      return afterHeadStart(server, new CompletableFuture<>(), HEAD_STARTS);
     }
-    if (!servers.get().contains(server) || servers.get().size() < 3) {
+    if (!servers.get().contains(server)) {
       return completedFuture(null);
     }
     Silence silence = silences.containsKey(server) ? silences.get(server) : ping(server);
@@ -166,11 +249,21 @@ public final class SplitWatch implements Splits {
     return CompletableFuture.anyOf(inquiry, silence.ended)
         .thenCompose(
             heard ->
-                yieldsTo(server) ? afterHeadStart(silence.ended.copy()) : completedFuture(null));
+                yieldsTo(server)
+                    ? afterHeadStart(server, silence.ended, HEAD_STARTS)
+                    : completedFuture(null));
   }
 
-  private static CompletableFuture<Void> afterHeadStart(CompletableFuture<Void> orEarlier) {
-    return orEarlier.completeOnTimeout(null, HEAD_START.toMillis(), TimeUnit.MILLISECONDS);
+  private CompletableFuture<Void> afterHeadStart(
+      ServerId server, CompletableFuture<Void> orEarlier, int most) {
+    return orEarlier
+        .copy()
+        .completeOnTimeout(null, HEAD_START.toMillis(), TimeUnit.MILLISECONDS)
+        .thenCompose(
+            over ->
+                most > 1 && yieldsTo(server)
+                    ? afterHeadStart(server, orEarlier, most - 1)
+                    : completedFuture(null));
   }
 
   private synchronized boolean yieldsTo(ServerId server) {
@@ -179,8 +272,8 @@ public final class SplitWatch implements Splits {
 
   private Silence ping(ServerId server) {
     Silence silence = silences.computeIfAbsent(server, first -> new Silence());
-    peers
-        .ask(server, PeerProbes.PING, new byte[0], PING_LIMIT)
+    largeFrames
+        .ask(server, PeerProbes.PING, PADDING, PING_LIMIT)
         .whenComplete(
             (answer, failure) -> {
               if (failure == null) {
@@ -190,6 +283,12 @@ public final class SplitWatch implements Splits {
               }
             });
     return silence;
+  }
+
+  private void pingSmall(ServerId server, Silence silence) {
+    peers
+        .ask(server, PeerProbes.PING, new byte[0], PING_LIMIT)
+        .whenComplete((answer, failure) -> silence.passesSmallFrames = failure == null);
   }
 
   private void answered(ServerId server) {
@@ -214,23 +313,25 @@ public final class SplitWatch implements Splits {
     List<ServerId> witnesses = others();
     witnesses.removeIf(other -> other.equals(server) || isSuspicious(other));
     Collections.shuffle(witnesses);
-    Word word =
-        new Word(
-            server.value(), rule.standingAgainst(server), silence.reports >= CONFIRMING_REPORTS);
+    Word word = new Word(server.value(), rule.standingAgainst(server), silence.isConfirmed());
     int number = silence.reports + 1;
     CompletableFuture<Void> inquiry = new CompletableFuture<>();
+    Duration limit = REPORT_LIMIT.multipliedBy(2);
+    Stream<CompletableFuture<Standing>> answers =
+        others().size() == 1
+            ? Stream.of(relay.ask(word, limit))
+            : witnesses.stream()
+                .limit(WITNESSES)
+                .map(witness -> peers.ask(witness, RELAY, word, limit));
     CompletableFuture<?>[] asked =
-        witnesses.stream()
-            .limit(WITNESSES)
+        answers
             .map(
-                witness ->
-                    peers
-                        .ask(witness, RELAY, word, REPORT_LIMIT.multipliedBy(2))
-                        .thenAccept(
-                            standing -> {
-                              answeredInquiry(server, silence, number, standing);
-                              inquiry.complete(null);
-                            }))
+                answer ->
+                    answer.thenAccept(
+                        standing -> {
+                          answeredInquiry(server, silence, number, standing);
+                          inquiry.complete(null);
+                        }))
             .toArray(CompletableFuture<?>[]::new);
     CompletableFuture.allOf(asked).whenComplete((all, failure) -> inquiry.complete(null));
     inquiry.completeOnTimeout(null, INQUIRY_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
@@ -247,7 +348,7 @@ public final class SplitWatch implements Splits {
       ServerId server, Silence silence, int number, Standing standing) {
     if (!silence.ended.isDone()) {
       silence.reports = Math.max(silence.reports, number);
-      rule.report(server, standing, silence.reports >= CONFIRMING_REPORTS);
+      rule.report(server, standing, silence.isConfirmed());
     }
   }
 

@@ -35,6 +35,7 @@ import io.sandrift.server.scsi.task.Nexus;
 import io.sandrift.server.scsi.task.Response;
 import io.sandrift.server.scsi.task.ScsiStatus;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -236,6 +237,17 @@ public final class Session {
     return carried == null
         ? String.valueOf(channel.remoteAddress()).replaceFirst("^/", "")
         : carried.getHostAddress();
+  }
+
+  /** The client's IP address; that of loopback if the connection has none. */
+  public InetAddress clientAddress() {
+    InetAddress carried = client;
+    if (carried != null) {
+      return carried;
+    }
+    return channel.remoteAddress() instanceof InetSocketAddress remote
+        ? remote.getAddress()
+        : InetAddress.getLoopbackAddress();
   }
 
   /** When it began, in milliseconds since 1970. */

@@ -10,6 +10,7 @@ public enum AlertType {
   SERVER_DOWN("ServerDown", "critical", Duration.ofSeconds(10)),
   VOLUME_UNREACHABLE("VolumeUnreachable", "critical", Duration.ofSeconds(10)),
   WRITES_WAITING("WritesWaiting", "critical", Duration.ofSeconds(10)),
+  LINK_FAULTY("LinkFaulty", "critical", Duration.ofSeconds(5)),
   COPIES_MISSING("CopiesMissing", "warning", Duration.ofSeconds(30)),
   REBUILD_STALLED("RebuildStalled", "critical", Duration.ofMinutes(30)),
   DISK_FAILED("DiskFailed", "critical", Duration.ZERO),

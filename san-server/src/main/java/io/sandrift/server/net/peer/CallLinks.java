@@ -23,28 +23,36 @@ public final class CallLinks implements PeerCalls {
   private final PeerLinks links;
   private final EventLoop loop;
   private final int version;
+  private final boolean hasLargeFrames;
 
   /**
    * @param server keeps this server's handlers
    * @param loop carries the calls; the caller shuts it down
    */
   public CallLinks(PeerServer server, PeerLinks links, EventLoop loop) {
-    this(server, links, loop, PeerVersions.OURS.oldest());
+    this(server, links, loop, PeerVersions.OURS.oldest(), false);
   }
 
   /**
    * @param version the protocol version that both servers must speak
    */
-  private CallLinks(PeerServer server, PeerLinks links, EventLoop loop, int version) {
+  private CallLinks(
+      PeerServer server, PeerLinks links, EventLoop loop, int version, boolean hasLargeFrames) {
     this.server = server;
     this.links = links;
     this.loop = loop;
     this.version = version;
+    this.hasLargeFrames = hasLargeFrames;
   }
 
   @Override
   public PeerCalls since(int wanted) {
-    return new CallLinks(server, links, loop, wanted);
+    return new CallLinks(server, links, loop, wanted, hasLargeFrames);
+  }
+
+  @Override
+  public PeerCalls withLargeFrames() {
+    return new CallLinks(server, links, loop, version, true);
   }
 
   @Override
@@ -107,7 +115,8 @@ public final class CallLinks implements PeerCalls {
       server.topics().answer(to, version, topic, request, outcome);
       return;
     }
-    PeerConnection connection = links.find(loop, to);
+    PeerConnection connection =
+        hasLargeFrames ? links.forProbes(loop).find(to) : links.find(loop, to);
     if (connection == null) {
       request.release();
       answer.completeExceptionally(unreachable(to, "it isn't registered, or was lost just now"));

@@ -39,6 +39,14 @@ public interface PeerCalls {
   }
 
   /**
+   * Returns a transport whose frames are as large as those of data. It has its own connections, so
+   * a network that drops such frames holds up no other call.
+   */
+  default PeerCalls withLargeFrames() {
+    return this;
+  }
+
+  /**
    * Answers a topic from now on.
    *
    * @throws IllegalStateException if the topic has a handler already

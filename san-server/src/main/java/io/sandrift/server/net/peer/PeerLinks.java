@@ -10,6 +10,7 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.DeadlineClock;
+import io.sandrift.server.net.SmallFrames;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashMap;
@@ -102,7 +103,12 @@ public final class PeerLinks implements AutoCloseable {
 
   /** Returns an event loop's connections that the peers serve on another event loop's lane. */
   OfLoop toLane(EventLoop loop, EventLoop lane) {
-    return loops.computeIfAbsent(new Way(loop, lanes.nameOf(lane)), OfLoop::new);
+    return loops.computeIfAbsent(new Way(loop, lanes.nameOf(lane), false), OfLoop::new);
+  }
+
+  /** Returns a lane's second set of connections; see {@link PeerCalls#withLargeFrames}. */
+  OfLoop forProbes(EventLoop lane) {
+    return loops.computeIfAbsent(new Way(lane, lanes.nameOf(lane), true), OfLoop::new);
   }
 
   /** Shortens the timeout of block requests to a server that was removed from a replica set. */
@@ -148,7 +154,7 @@ public final class PeerLinks implements AutoCloseable {
   /**
    * @param lane the lane on which the peer serves the connection; empty for none
    */
-  private record Way(EventLoop loop, String lane) {}
+  private record Way(EventLoop loop, String lane, boolean isForProbes) {}
 
   /** Confined to its event loop. */
   final class OfLoop {
@@ -159,12 +165,15 @@ public final class PeerLinks implements AutoCloseable {
     /** Whether the lane is another event loop's. */
     private final boolean isGuest;
 
+    private final boolean hasSmallFrames;
+
     private final Map<ServerId, PeerConnection> connections = new HashMap<>();
     private final Map<ServerId, Long> failedNanos = new HashMap<>();
 
     private OfLoop(Way way) {
       this.loop = way.loop;
       this.lane = way.lane;
+      this.hasSmallFrames = lane.equals(Lanes.CALLS) && !way.isForProbes;
       this.isGuest = !lane.equals(lanes.nameOf(loop));
     }
 
@@ -246,6 +255,9 @@ public final class PeerLinks implements AutoCloseable {
         connection.decoder().sizeReceives(channel);
       }
       limits.congestionControl().use(channel);
+      if (hasSmallFrames) {
+        SmallFrames.use(channel);
+      }
       channels.add(channel);
       channel.closeFuture().addListener(closed -> channels.remove(channel));
       channel.pipeline().addLast(connection.decoder(), connection);

@@ -4,6 +4,7 @@ import io.sandrift.load.ensemble.Ensemble;
 import io.sandrift.load.ensemble.roster.Machine;
 import io.sandrift.load.ensemble.roster.RosterException;
 import io.sandrift.load.task.Worker;
+import io.sandrift.server.net.SmallFrames;
 import io.sandrift.server.node.setup.ClusterDirectory;
 import io.sandrift.server.node.setup.MachineState;
 import io.sandrift.server.node.setup.PemFiles;
@@ -25,6 +26,9 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import javax.security.sasl.SaslException;
 import org.apache.curator.framework.CuratorFramework;
+import org.apache.zookeeper.common.X509Exception;
+import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
+import org.apache.zookeeper.server.quorum.Leader;
 import org.apache.zookeeper.server.quorum.QuorumPeer;
 import org.apache.zookeeper.server.quorum.QuorumPeerMain;
 import org.jspecify.annotations.Nullable;
@@ -232,9 +236,28 @@ public final class MemberProcess {
 
     @Override
     protected QuorumPeer getQuorumPeer() throws SaslException {
-      QuorumPeer made = super.getQuorumPeer();
+      QuorumPeer made = new SmallFramesPeer();
       peer = made;
       return made;
+    }
+  }
+
+  /** A leader opens a new listener for its followers at each election. */
+  private static final class SmallFramesPeer extends QuorumPeer {
+
+    SmallFramesPeer() throws SaslException {}
+
+    @Override
+    protected Leader makeLeader(FileTxnSnapLog log) throws IOException, X509Exception {
+      Leader made = super.makeLeader(log);
+      SmallFrames.useInProcess();
+      return made;
+    }
+
+    @Override
+    public void run() {
+      SmallFrames.useInProcess();
+      super.run();
     }
   }
 }

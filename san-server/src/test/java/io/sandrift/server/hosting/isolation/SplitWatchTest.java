@@ -4,8 +4,10 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.net.path.PathFault;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerException;
+import io.sandrift.server.net.peer.PeerRpc;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -18,6 +20,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Four servers on a network whose calls arrive at once, fail at once, or wait for a pause's end.
@@ -39,12 +43,21 @@ class SplitWatchTest {
   private final Set<List<ServerId>> blocked = new HashSet<>();
   private final Map<ServerId, CompletableFuture<Void>> pauses = new HashMap<>();
 
+  private final Map<ServerId, PeerRpc.Handler<SplitWatch.Word, SplitRule.Standing>> readers =
+      new HashMap<>();
+  private final Set<ServerId> withSmallMtu = new HashSet<>();
+  private Set<ServerId> registered = ALL;
+  private boolean flaps;
+
   @BeforeEach
   void start() {
     for (ServerId id : ALL) {
       Calls calls = new Calls(id);
       calls.serve(PeerProbes.PING.name(), (from, request) -> completedFuture(request));
-      watches.put(id, new SplitWatch(id, () -> ALL, calls, () -> true));
+      watches.put(
+          id,
+          new SplitWatch(
+              id, () -> registered, calls, new SharedNotes(id), () -> true, () -> flaps));
       watches.get(id).answer();
     }
   }
@@ -98,6 +111,62 @@ class SplitWatchTest {
     }
   }
 
+  @Test
+  void aServerWhosePortDropsLargeFramesStepsAsideAndSaysWhy() {
+    withSmallMtu.add(A);
+
+    assertThat(asideAfter(SOON)).containsExactly(A);
+    assertThat(watches.get(B).faults()).isEqualTo(Map.of(A, PathFault.LARGE_FRAMES));
+    assertThat(watches.get(A).hasYieldedTo(B)).isTrue();
+  }
+
+  @Test
+  void aPairSettlesItsSplitThroughZooKeeper() {
+    splitPair();
+
+    assertThat(watches.get(B).beforeRemoving(A)).isNotDone();
+    assertThat(asideAfter(SOON)).containsExactly(B);
+  }
+
+  @Test
+  void ofAPairTheOneThatHasThePartitionsStays() {
+    splitPair();
+    watches.get(A).noteCopies(() -> true, () -> true);
+
+    assertThat(asideAfter(SOON)).containsExactly(A);
+  }
+
+  @Test
+  void theSurvivorOfAPairStays() {
+    splitPair();
+    pauses.put(A, new CompletableFuture<>());
+
+    assertThat(asideAfter(SOON)).isEmpty();
+    assertThat(watches.get(B).beforeRemoving(A)).succeedsWithin(Duration.ofSeconds(30));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "true, true, true, true",
+    "false, true, true, false",
+    "true, false, true, false",
+    "true, true, false, false"
+  })
+  void aFlappingLinkKeepsOutOnlyCopiesThatAreOutAndSpare(
+      boolean isFlapping, boolean isBehind, boolean isSpare, boolean staysOut) {
+    flaps = isFlapping;
+
+    watches.get(A).noteCopies(() -> isBehind, () -> isSpare);
+
+    assertThat(watches.get(A).standsAside()).isEqualTo(staysOut);
+  }
+
+  private void splitPair() {
+    registered = Set.of(A, B);
+    watches.keySet().retainAll(registered);
+    cut(A, B);
+  }
+
   private void cut(ServerId one, ServerId other) {
     blocked.addAll(List.of(List.of(one, other), List.of(other, one)));
   }
@@ -126,7 +195,9 @@ class SplitWatchTest {
     @Override
     public CompletableFuture<byte[]> call(
         ServerId server, String topic, byte[] request, Duration deadline) {
-      if (blocked.contains(List.of(self, server))) {
+      if (blocked.contains(List.of(self, server))
+          || (request.length > 1500
+              && (withSmallMtu.contains(self) || withSmallMtu.contains(server)))) {
         return CompletableFuture.failedFuture(
             new PeerException(PeerException.Reason.UNREACHABLE, "cut"));
       }
@@ -138,6 +209,24 @@ class SplitWatchTest {
     @Override
     public void serve(String topic, Handler handler) {
       handlers.computeIfAbsent(self, first -> new HashMap<>()).put(topic, handler);
+    }
+  }
+
+  private final class SharedNotes implements SplitWatch.Relay {
+    private final ServerId self;
+
+    SharedNotes(ServerId self) {
+      this.self = self;
+    }
+
+    @Override
+    public void serve(PeerRpc.Handler<SplitWatch.Word, SplitRule.Standing> handler) {
+      readers.put(self, handler);
+    }
+
+    @Override
+    public CompletableFuture<SplitRule.Standing> ask(SplitWatch.Word word, Duration limit) {
+      return readers.get(new ServerId(word.server())).answer(self, word);
     }
   }
 }

@@ -33,6 +33,11 @@ final class SimulatedServer implements ReplicaEnvironment {
   /** Whether a single copy here takes writes that no replica sees. */
   boolean isBypassed;
 
+  /**
+   * The servers to which it sends nothing, although it hears them, as after it has lost a split.
+   */
+  final Set<ServerId> yieldedTo = new HashSet<>();
+
   /** Until this time the volume is closed here, and has no replicas. */
   long opensAt;
 
@@ -295,6 +300,10 @@ final class SimulatedServer implements ReplicaEnvironment {
 
   @Override
   public void send(ServerId server, Message message, Consumer<Answer> then) {
+    if (yieldedTo.contains(server)) {
+      afterBatch(() -> then.accept(Answer.Plain.LOST));
+      return;
+    }
     world.send(this, world.server(server), message, then);
   }
 

@@ -92,6 +92,19 @@ class SlowLinkTest {
     keepsInSync(scene, List.of(scene.world.servers().get(1 - number).id));
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void aPrimaryWhoseWritesAreDroppedLosesTheLeadOnceItYields(int copies) {
+    Scene scene = scene(3, copies);
+    List<ServerId> healthy = scene.entry().inSync().subList(1, copies);
+    scene.writeAtAllBut(scene.b);
+
+    scene.world.servers().forEach(other -> scene.a.yieldedTo.add(other.id));
+
+    keepsInSync(scene, healthy);
+    scene.read(scene.b);
+  }
+
   @Test
   void oneServerGoesOnIfAllLinksAreSlow() {
     Scene scene = scene(3, 2);

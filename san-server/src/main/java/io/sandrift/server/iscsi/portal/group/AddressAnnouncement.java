@@ -1,6 +1,7 @@
 package io.sandrift.server.iscsi.portal.group;
 
 import io.netty.util.NetUtil;
+import io.sandrift.server.net.LinuxSocket;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;

@@ -156,7 +156,7 @@ public final class GroupPortal implements AutoCloseable {
     if (isClosed) {
       giveUp("this server stops");
     } else if (isCutOff.getAsBoolean()) {
-      giveUp("this server has stepped aside");
+      giveUp("this server has stepped aside, or hosts don't reach it");
     } else if (!election.isWon()) {
       giveUp(holder().map(ServerId::value).orElse("nobody") + " holds it now");
     } else if (!election.isConfirmed() && !witnesses.confirm()) {

@@ -1,5 +1,6 @@
 package io.sandrift.server.iscsi.portal.group;
 
+import io.sandrift.server.net.LinuxSocket;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.InetAddress;

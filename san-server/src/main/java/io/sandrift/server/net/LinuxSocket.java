@@ -1,4 +1,4 @@
-package io.sandrift.server.iscsi.portal.group;
+package io.sandrift.server.net;
 
 import com.sun.jna.Native;
 import com.sun.jna.NativeLong;
@@ -7,52 +7,63 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
-/** A datagram socket of an address family that Java doesn't support. Used by one thread. */
-final class LinuxSocket implements AutoCloseable {
+/** A datagram socket of a kind that Java doesn't support. Used by one thread. */
+public final class LinuxSocket implements AutoCloseable {
 
-  static final short AF_NETLINK = 16;
-  static final short AF_PACKET = 17;
+  public static final short AF_NETLINK = 16;
+  public static final short AF_PACKET = 17;
 
-  private static final int SOCK_DGRAM = 2;
+  public static final int SOCK_DGRAM = 2;
+  public static final int SOCK_RAW = 3;
+
   private static final int SOCK_CLOEXEC = 0x80000;
   private static final int MSG_DONTWAIT = 0x40;
 
   private final int descriptor;
 
   /** With protocol 0: NETLINK_ROUTE, or a packet socket that receives nothing. */
-  LinuxSocket(short family) throws IOException {
+  public LinuxSocket(short family) throws IOException {
+    this(family, SOCK_DGRAM, 0);
+  }
+
+  public LinuxSocket(short family, int type, int protocol) throws IOException {
     try {
-      descriptor = checked(Calls.socket(family, SOCK_DGRAM | SOCK_CLOEXEC, 0));
+      descriptor = checked(Calls.socket(family, type | SOCK_CLOEXEC, protocol));
     } catch (IOException | LinkageError e) {
       throw new IOException("no socket of family " + family + ": " + e.getMessage(), e);
     }
   }
 
   /** Room for one of the kernel's structures, in this machine's byte order. */
-  static ByteBuffer struct(int bytes) {
+  public static ByteBuffer struct(int bytes) {
     return ByteBuffer.allocate(bytes).order(ByteOrder.nativeOrder());
   }
 
   /** The bytes written to a structure. */
-  static byte[] filled(ByteBuffer struct) {
+  public static byte[] filled(ByteBuffer struct) {
     byte[] bytes = new byte[struct.position()];
     struct.get(0, bytes);
     return bytes;
   }
 
   /** An errno in words. */
-  static String describe(int errno) {
+  public static String describe(int errno) {
     return Calls.strerror(errno);
   }
 
+  /** Receives only from this {@code sockaddr} from now on. */
+  public void connect(byte[] to) throws IOException {
+    checked(Calls.connect(descriptor, to, to.length));
+  }
+
   /** Sends to a {@code sockaddr}, without waiting. */
-  void send(byte[] message, byte[] to) throws IOException {
+  public void send(byte[] message, byte[] to) throws IOException {
     NativeLong length = new NativeLong(message.length);
     checked(Calls.sendto(descriptor, message, length, MSG_DONTWAIT, to, to.length).intValue());
   }
 
   /** The first bytes of a message that is there already. */
-  ByteBuffer receive(int bytes) throws IOException {
+  public ByteBuffer receive(int bytes) throws IOException {
     ByteBuffer message = ByteBuffer.allocate(bytes).order(ByteOrder.nativeOrder());
     return message.limit(
         checked(
@@ -73,7 +84,7 @@ final class LinuxSocket implements AutoCloseable {
     Calls.close(descriptor);
   }
 
-  private static final class Calls {
+  static final class Calls {
 
     static {
       Native.register(Calls.class, Platform.C_LIBRARY_NAME);
@@ -85,6 +96,10 @@ final class LinuxSocket implements AutoCloseable {
         int socket, byte[] message, NativeLong length, int flags, byte[] to, int toLength);
 
     static native NativeLong recv(int socket, byte[] message, NativeLong length, int flags);
+
+    static native int connect(int socket, byte[] to, int toLength);
+
+    static native int setsockopt(int socket, int level, int name, int[] value, int length);
 
     static native int close(int socket);
 

@@ -1,0 +1,92 @@
+package io.sandrift.server.net.path;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Judges one path by a small and a large ping in each round. Time is counted in rounds, so a pause
+ * of this server is no outage. Pure; for one thread.
+ */
+final class PathQuality {
+
+  static final Duration ROUND = Duration.ofMillis(400);
+
+  /** So many silent rounds are an outage: long enough to take copies out of their sets. */
+  static final int OUTAGE = 3;
+
+  /** A path that has flapped or lost packets is sound after a minute without that. */
+  static final int CALM = 150;
+
+  private static final int FLAPS = 3;
+
+  /** So many losses within a minute are about one packet in a hundred. */
+  private static final int LOSSES = 6;
+
+  /** Which pings of a round were answered. */
+  record Answers(boolean small, boolean large) {}
+
+  private final Deque<Long> losses = new ArrayDeque<>();
+  private long round;
+  private long silentRounds;
+  private long roundsWithoutLarge;
+  private long failedRounds;
+  private long outageAt;
+  private int outages;
+  private boolean isLossy;
+  private boolean hasAnswered;
+
+  /** A host with a smaller MTU never answers large pings, and TCP sends it no large frames. */
+  private boolean hasAnsweredLarge;
+
+  void note(Answers answers) {
+    round++;
+    silentRounds = answers.small() || answers.large() ? 0 : silentRounds + 1;
+    hasAnswered |= silentRounds == 0;
+    hasAnsweredLarge |= answers.large();
+    if (answers.large()) {
+      roundsWithoutLarge = 0;
+    } else if (answers.small() && hasAnsweredLarge) {
+      roundsWithoutLarge++;
+    }
+    if (silentRounds == OUTAGE && hasAnswered) {
+      outages++;
+      outageAt = round;
+    } else if (round - outageAt > CALM) {
+      outages = 0;
+    }
+    countLosses(answers.small() && answers.large() == hasAnsweredLarge);
+  }
+
+  private void countLosses(boolean hasPassed) {
+    if (hasPassed && failedRounds > 0 && failedRounds < OUTAGE) {
+      losses.add(round);
+    }
+    failedRounds = hasPassed ? 0 : failedRounds + 1;
+    losses.removeIf(at -> round - at > CALM);
+    isLossy = losses.size() >= (isLossy ? 2 : LOSSES);
+  }
+
+  boolean hasAnswered() {
+    return hasAnswered;
+  }
+
+  /** Whether it is clearly better than a faulty path, and not just short of a verdict. */
+  boolean isSound() {
+    return hasAnswered && fault() == null && losses.size() < 2 && outages < 2;
+  }
+
+  @Nullable PathFault fault() {
+    if (outages >= FLAPS) {
+      return PathFault.FLAPPING;
+    }
+    if (silentRounds >= OUTAGE) {
+      return PathFault.DOWN;
+    }
+    if (roundsWithoutLarge >= 2 * OUTAGE) {
+      return PathFault.LARGE_FRAMES;
+    }
+    return isLossy ? PathFault.LOSSY : null;
+  }
+}

@@ -1,0 +1,31 @@
+package io.sandrift.server.net.path;
+
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * What one server tells the others of its paths. Addresses are as {@link
+ * java.net.InetAddress#getHostAddress} writes them.
+ *
+ * @param hosts a few of its hosts, for all servers to ping
+ * @param reached the hosts and portals to which its paths are sound
+ * @param missed those to which its paths are faulty, although another server's are sound
+ * @param peers its faulty paths to other servers, by their ids
+ * @param isAside whether it has stepped aside
+ */
+record PathReport(
+    Set<String> hosts,
+    Set<String> reached,
+    Map<String, PathFault> missed,
+    Map<String, PathFault> peers,
+    boolean isAside) {
+
+  static final PathReport NONE = new PathReport(Set.of(), Set.of(), Map.of(), Map.of(), false);
+
+  PathReport {
+    hosts = Set.copyOf(hosts);
+    reached = Set.copyOf(reached);
+    missed = Map.copyOf(missed);
+    peers = Map.copyOf(peers);
+  }
+}

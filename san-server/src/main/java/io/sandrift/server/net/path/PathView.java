@@ -1,0 +1,103 @@
+package io.sandrift.server.net.path;
+
+import io.sandrift.load.membership.ServerId;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** What follows from the running servers' reports on their paths. Pure and immutable. */
+public final class PathView {
+
+  static final PathView NONE = new PathView(Map.of());
+
+  private final Map<ServerId, PathReport> reports;
+  private final Set<String> hosts = new TreeSet<>();
+
+  PathView(Map<ServerId, PathReport> reports) {
+    this.reports = new TreeMap<>(reports);
+    reports.values().forEach(report -> hosts.addAll(report.hosts()));
+  }
+
+  Stream<String> hosts() {
+    return hosts.stream();
+  }
+
+  boolean isReached(String address) {
+    return reports.values().stream().anyMatch(report -> report.reached().contains(address));
+  }
+
+  /**
+   * Whether a host is better off at another server. One faulty path counts only against its own
+   * host; several count against the hosts that weren't measured, too.
+   */
+  public boolean isBadFor(String host, ServerId server) {
+    PathReport its = of(server);
+    return its.missed().containsKey(host)
+        || (its.missed().size() > 1 && Collections.disjoint(its.reached(), hosts))
+        || (lossyPeers(its) > 1
+            && reports.values().stream().filter(each -> lossyPeers(each) > 1).count() == 1);
+  }
+
+  private static int lossyPeers(PathReport report) {
+    return Collections.frequency(report.peers().values(), PathFault.LOSSY);
+  }
+
+  /** Whether more hosts would find a group portal at another server. Never true of all servers. */
+  public boolean hasBetterHolderThan(ServerId server) {
+    Set<String> missed = of(server).missed().keySet();
+    return reports.values().stream()
+        .anyMatch(
+            other ->
+                !other.isAside()
+                    && other.missed().size() < missed.size()
+                    && !Collections.disjoint(other.reached(), missed));
+  }
+
+  /** Whether either end says that a link between this server and another keeps going down. */
+  public boolean flapsAt(ServerId server) {
+    return of(server).peers().containsValue(PathFault.FLAPPING)
+        || reports.values().stream()
+            .anyMatch(other -> other.peers().get(server.value()) == PathFault.FLAPPING);
+  }
+
+  /** Whether another server has a faulty link to this one. */
+  public boolean isBehindFault(ServerId server) {
+    return reports.values().stream()
+        .map(other -> other.peers().get(server.value()))
+        .anyMatch(fault -> fault != null && fault != PathFault.LOSSY);
+  }
+
+  /** A server's faulty links in words. Of two servers that find the same, only the first tells. */
+  public List<String> faultsAt(ServerId server) {
+    List<String> words = new ArrayList<>();
+    new TreeMap<>(of(server).peers())
+        .forEach(
+            (peer, fault) -> {
+              if (server.value().compareTo(peer) < 0
+                  || of(new ServerId(peer)).peers().get(server.value()) != fault) {
+                words.add(fault.between("servers " + server, peer));
+              }
+            });
+    Map<PathFault, List<String>> missed = new EnumMap<>(PathFault.class);
+    new TreeMap<>(of(server).missed())
+        .forEach(
+            (address, fault) ->
+                missed.computeIfAbsent(fault, first -> new ArrayList<>()).add(address));
+    missed.forEach(
+        (fault, addresses) ->
+            words.add(
+                fault.between(
+                    "server " + server, String.join(", ", addresses) + " in the hosts' network")));
+    return words;
+  }
+
+  private PathReport of(ServerId server) {
+    return reports.getOrDefault(server, PathReport.NONE);
+  }
+}

@@ -1,0 +1,285 @@
+package io.sandrift.server.net.path;
+
+import io.netty.handler.ipfilter.IpFilterRuleType;
+import io.netty.handler.ipfilter.IpSubnetFilterRule;
+import io.netty.util.NetUtil;
+import io.sandrift.load.ensemble.ZnodeTable;
+import io.sandrift.load.ensemble.ZnodeTree;
+import io.sandrift.load.json.Json;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.Rounds;
+import io.sandrift.load.task.Worker;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.InterfaceAddress;
+import java.net.NetworkInterface;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.curator.framework.CuratorFramework;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Pings a few servers, portals and hosts, and shares the result through ZooKeeper when it changes.
+ * Silence alone means nothing, since a machine may be off or ignore pings: a path is down only if
+ * another path to that machine works.
+ *
+ * <p>The thread {@code paths} owns the state, and {@code paths-zk} waits for ZooKeeper. Any thread
+ * may take the {@link #view}.
+ */
+public final class PathWatch implements AutoCloseable {
+
+  private static final Logger LOG = LoggerFactory.getLogger(PathWatch.class);
+  private static final int FORMAT = 1;
+  private static final int MOST_SERVERS = 4;
+  private static final int MOST_HOSTS = 8;
+  private static final int ROUTED_MTU = 1280;
+  private static final int LARGEST_MTU = 9216;
+
+  /** A machine that stops or starts does so for all paths within this many rounds. */
+  private static final int CONFIRMING_ROUNDS = 6;
+
+  /** A fault ends sessions and registrations, so hosts and servers are pinged for an hour more. */
+  private static final long MEMORY_ROUNDS = Duration.ofHours(1).dividedBy(PathQuality.ROUND);
+
+  /** A server's IP addresses: for other servers, and for hosts in this server's subnets. */
+  public record Addresses(String peer, List<String> portals) {}
+
+  /** What the watch needs to know of its server. Called on {@code paths}. */
+  public interface Surroundings {
+
+    /** The other servers that are registered. */
+    Map<ServerId, Addresses> servers();
+
+    boolean isRemoved(ServerId server);
+
+    /** The addresses of the hosts that are logged in here. */
+    Set<String> hosts();
+
+    /** The servers that this one is split from. */
+    Map<ServerId, PathFault> splits();
+
+    boolean standsAside();
+  }
+
+  private static final class Probe {
+    final PathQuality quality = new PathQuality();
+
+    /** Null if the address is this machine's, or can't be pinged. */
+    @Nullable Pinger pinger;
+
+    boolean isInSubnet;
+    long suspiciousRounds;
+
+    /** Returns the fault once it has lasted beside a path that works. */
+    Optional<PathFault> confirm(boolean worksOtherwise) {
+      PathFault fault = quality.fault();
+      suspiciousRounds = fault != null && worksOtherwise ? suspiciousRounds + 1 : 0;
+      return Optional.ofNullable(suspiciousRounds >= CONFIRMING_ROUNDS ? fault : null);
+    }
+
+    void close() {
+      if (pinger != null) {
+        pinger.close();
+      }
+    }
+  }
+
+  private record Seen(Addresses addresses, long round) {}
+
+  private final ServerId self;
+  private final ZnodeTable<PathReport> table;
+  private final Worker thread = new Worker("paths");
+  private final Worker waiting = new Worker("paths-zk");
+  private final Map<String, Probe> probes = new HashMap<>();
+  private final NavigableMap<ServerId, Seen> servers = new TreeMap<>();
+  private final Map<String, Long> hostsSeen = new HashMap<>();
+  private CompletableFuture<?> telling = CompletableFuture.completedFuture(null);
+  private long round;
+  private boolean hasWarned;
+  private volatile PathView view = PathView.NONE;
+
+  public PathWatch(ServerId self, CuratorFramework zookeeper) {
+    this.self = self;
+    this.table =
+        ZnodeTable.beneath(
+            zookeeper,
+            ZnodeTree.PATHS.path(),
+            new ZnodeTable.Format<>(
+                report -> Json.stored(FORMAT, report),
+                znode -> Json.readStored(znode.getData(), FORMAT, PathReport.class),
+                IllegalStateException::new));
+  }
+
+  /**
+   * @param onFaults runs in each round in which this server has a faulty path; must not block
+   * @return to be woken now, and whenever a server registers
+   */
+  public Rounds start(Surroundings around, Runnable onFaults) {
+    table.start();
+    return thread.whileNeeded(PathQuality.ROUND, () -> round(around, onFaults));
+  }
+
+  public PathView view() {
+    return view;
+  }
+
+  @Override
+  public void close() {
+    thread.execute(
+        () -> {
+          probes.values().forEach(Probe::close);
+          thread.close();
+        });
+    waiting.close();
+    table.close();
+  }
+
+  private boolean round(Surroundings around, Runnable onFaults) {
+    round++;
+    Map<ServerId, Addresses> running = around.servers();
+    running.forEach((server, addresses) -> servers.put(server, new Seen(addresses, round)));
+    servers.values().removeIf(seen -> round - seen.round() > MEMORY_ROUNDS);
+    servers.keySet().removeIf(server -> !running.containsKey(server) && around.isRemoved(server));
+    remember(around.hosts());
+    PathReport own = measure(around);
+    if (telling.isDone() && !own.equals(table.cached(self.value()).orElse(PathReport.NONE))) {
+      telling = waiting.submit(() -> table.put(self.value(), own));
+    }
+    Map<ServerId, PathReport> reports = new HashMap<>(Map.of(self, own));
+    running
+        .keySet()
+        .forEach(server -> table.cached(server.value()).ifPresent(its -> reports.put(server, its)));
+    List<String> told = view.faultsAt(self);
+    view = new PathView(reports);
+    view.faultsAt(self).stream()
+        .filter(fault -> !told.contains(fault))
+        .forEach(fault -> LOG.warn("A fault of the network: {}", fault));
+    if (!own.missed().isEmpty() || !own.peers().isEmpty()) {
+      onFaults.run();
+    }
+    return !servers.isEmpty();
+  }
+
+  private void remember(Set<String> hosts) {
+    hostsSeen.entrySet().removeIf(seen -> round - seen.getValue() > MEMORY_ROUNDS);
+    for (String host : hosts) {
+      if (hostsSeen.size() < MOST_HOSTS || hostsSeen.containsKey(host)) {
+        hostsSeen.put(host, round);
+      }
+    }
+  }
+
+  private PathReport measure(Surroundings around) {
+    // Each server watches those that follow it, so all are watched.
+    Map<ServerId, Addresses> watched = new HashMap<>();
+    Stream.concat(
+            servers.tailMap(self).entrySet().stream(), servers.headMap(self).entrySet().stream())
+        .limit(MOST_SERVERS)
+        .forEach(each -> watched.put(each.getKey(), each.getValue().addresses()));
+    Set<String> hostSide = new HashSet<>(view.hosts().limit(MOST_HOSTS).toList());
+    watched.values().forEach(each -> hostSide.addAll(each.portals()));
+    Set<String> peerSide =
+        watched.values().stream().map(Addresses::peer).collect(Collectors.toSet());
+    hostSide.removeAll(peerSide);
+    ping(Stream.concat(hostSide.stream(), peerSide.stream()).collect(Collectors.toSet()));
+
+    Set<String> reached = new HashSet<>(hostSide);
+    reached.removeIf(address -> !probe(address).quality.isSound());
+    Map<String, PathFault> missed = new HashMap<>();
+    for (String address : hostSide) {
+      Probe probe = probe(address);
+      probe
+          .confirm(view.isReached(address) && (probe.isInSubnet || probe.quality.hasAnswered()))
+          .ifPresent(fault -> missed.put(address, fault));
+    }
+    Map<String, PathFault> peers = new HashMap<>();
+    around.splits().forEach((server, fault) -> peers.put(server.value(), fault));
+    watched.forEach(
+        (server, its) ->
+            faultOfPeer(its, reached).ifPresent(fault -> peers.put(server.value(), fault)));
+    return new PathReport(hostsSeen.keySet(), reached, missed, peers, around.standsAside());
+  }
+
+  private Optional<PathFault> faultOfPeer(Addresses server, Set<String> reached) {
+    Probe probe = probe(server.peer());
+    PathFault fault = probe.quality.fault();
+    Optional<PathFault> confirmed =
+        probe.confirm(
+            probe.quality.hasAnswered() && !Collections.disjoint(server.portals(), reached));
+    return fault == PathFault.DOWN ? confirmed : Optional.ofNullable(fault);
+  }
+
+  private void ping(Set<String> addresses) {
+    probes.forEach(
+        (address, probe) -> {
+          if (!addresses.contains(address)) {
+            probe.close();
+          }
+        });
+    probes.keySet().retainAll(addresses);
+    if (round % PathQuality.CALM == 0) {
+      probes.values().removeIf(probe -> probe.pinger == null); // It may have a route by now.
+    }
+    for (String address : addresses) {
+      Probe probe = probe(address);
+      if (probe.pinger != null) {
+        probe.pinger.nextRound().ifPresent(probe.quality::note);
+      }
+    }
+  }
+
+  private Probe probe(String address) {
+    return probes.computeIfAbsent(address, this::open);
+  }
+
+  private Probe open(String text) {
+    Probe probe = new Probe();
+    InetAddress address = NetUtil.createInetAddressFromIpAddressString(text);
+    try {
+      if (address != null
+          && !address.isLoopbackAddress()
+          && NetworkInterface.getByInetAddress(address) == null) {
+        NetworkInterface link =
+            NetworkInterface.networkInterfaces()
+                .filter(
+                    each ->
+                        each.getInterfaceAddresses().stream()
+                            .anyMatch(own -> adjoins(own, address)))
+                .findFirst()
+                .orElse(null);
+        probe.isInSubnet = link != null;
+        probe.pinger =
+            new Pinger(address, link == null ? ROUTED_MTU : Math.min(link.getMTU(), LARGEST_MTU));
+      }
+    } catch (IOException e) {
+      if (!hasWarned) {
+        hasWarned = true;
+        LOG.warn(
+            "The path to {} isn't watched: {}. Pings need a route and CAP_NET_RAW",
+            text,
+            e.getMessage());
+      }
+    }
+    return probe;
+  }
+
+  private static boolean adjoins(InterfaceAddress own, InetAddress other) {
+    return new IpSubnetFilterRule(
+            own.getAddress(), own.getNetworkPrefixLength(), IpFilterRuleType.ACCEPT)
+        .matches(new InetSocketAddress(other, 0));
+  }
+}

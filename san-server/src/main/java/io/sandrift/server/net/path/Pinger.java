@@ -1,0 +1,114 @@
+package io.sandrift.server.net.path;
+
+import io.sandrift.server.net.LinuxSocket;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
+
+/**
+ * Pings one address (RFC 792, RFC 4443). The other machine's kernel answers, so a process that is
+ * busy or hangs isn't taken for a fault of the network. Never blocks; for one thread.
+ */
+final class Pinger implements AutoCloseable {
+
+  /** An answer may take so many rounds, since a full link isn't a faulty one. */
+  static final int PATIENCE = 3;
+
+  private static final short AF_INET = 2;
+  private static final short AF_INET6 = 10;
+  private static final int ICMP = 1;
+  private static final int ICMP6 = 58;
+  private static final int HEADER_BYTES = 8;
+  private static final int SMALL_BYTES = HEADER_BYTES + Long.BYTES;
+  private static final int MOST_READS = 256;
+
+  private final boolean isV6;
+  private final byte[] to;
+  private final int largeBytes;
+  private final LinuxSocket socket;
+  private final Set<Long> unanswered = new HashSet<>();
+
+  /** Random, since a raw socket also gets the answers to other programs. */
+  private final long first = ThreadLocalRandom.current().nextLong();
+
+  private long next = first;
+
+  /**
+   * @throws IOException if this process may not ping, or has no route there
+   */
+  Pinger(InetAddress address, int mtu) throws IOException {
+    byte[] ip = address.getAddress();
+    isV6 = ip.length > 4;
+    largeBytes = mtu - (isV6 ? 40 : 20);
+    short family = isV6 ? AF_INET6 : AF_INET;
+    to = LinuxSocket.struct(isV6 ? 28 : 16).putShort(family).put(isV6 ? 8 : 4, ip).array();
+    socket = open(family, isV6 ? ICMP6 : ICMP);
+    try {
+      socket.connect(to);
+    } catch (IOException e) {
+      socket.close();
+      throw e;
+    }
+  }
+
+  /** The first kind needs net.ipv4.ping_group_range, and the second CAP_NET_RAW. */
+  private static LinuxSocket open(short family, int protocol) throws IOException {
+    try {
+      return new LinuxSocket(family, LinuxSocket.SOCK_DGRAM, protocol);
+    } catch (IOException e) {
+      return new LinuxSocket(family, LinuxSocket.SOCK_RAW, protocol);
+    }
+  }
+
+  /** Pings again, and returns what came of the round whose time is up. */
+  Optional<PathQuality.Answers> nextRound() {
+    receive();
+    long due = next - 2 * PATIENCE;
+    send(SMALL_BYTES);
+    send(largeBytes);
+    return due - first < 0
+        ? Optional.empty()
+        : Optional.of(
+            new PathQuality.Answers(!unanswered.remove(due), !unanswered.remove(due + 1)));
+  }
+
+  private void send(int bytes) {
+    unanswered.add(next);
+    ByteBuffer ping = ByteBuffer.allocate(bytes).put(0, (byte) (isV6 ? 128 : 8));
+    ping.putShort(4, (short) first).putShort(6, (short) next).putLong(HEADER_BYTES, next++);
+    int sum = 0;
+    for (int at = 0; at < SMALL_BYTES; at += 2) {
+      sum += ping.getChar(at);
+    }
+    try {
+      socket.send(ping.putShort(2, (short) ~(sum % 0xffff)).array(), to);
+    } catch (IOException e) {
+      // It stays unanswered.
+    }
+  }
+
+  private void receive() {
+    try {
+      for (int i = 0; i < MOST_READS; i++) {
+        ByteBuffer packet = socket.receive(128).order(ByteOrder.BIG_ENDIAN);
+        // A raw socket of IPv4 puts the IP header first.
+        int at = packet.hasRemaining() && packet.get(0) >> 4 == 4 ? 4 * (packet.get(0) & 15) : 0;
+        if (packet.limit() >= at + SMALL_BYTES && packet.get(at) == (byte) (isV6 ? 129 : 0)) {
+          unanswered.remove(packet.getLong(at + HEADER_BYTES));
+        }
+      }
+    } catch (IOException e) {
+      // Nothing more has come.
+    }
+  }
+
+  @Override
+  public void close() {
+    socket.close();
+  }
+}

@@ -1,0 +1,56 @@
+package io.sandrift.server.net.path;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Tag("S12")
+class PathQualityTest {
+
+  private final PathQuality path = new PathQuality();
+
+  /** In each round both pings pass (+), only the small one does (s), or neither (-). */
+  @ParameterizedTest
+  @CsvSource({
+    "+--,",
+    "+---, DOWN",
+    "+---+,",
+    "+ssssss, LARGE_FRAMES",
+    "ssssssss,",
+    "+---+---+,",
+    "+---+---+---+, FLAPPING",
+    "---+---+---+,",
+    "+-+s+-+s+-+,",
+    "+-+s+-+s+-+s+, LOSSY"
+  })
+  void theAnswersShowTheFault(String rounds, PathFault fault) {
+    note(rounds);
+
+    assertThat(path.fault()).isEqualTo(fault);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"+---", "+-"})
+  void aFaultThatComesAndGoesEndsOnlyAfterACalmMinute(String trouble) {
+    note(trouble.repeat(6) + "+".repeat(PathQuality.CALM - 10));
+    assertThat(path.fault()).isNotNull();
+
+    note("+".repeat(20));
+    assertThat(path.isSound()).isTrue();
+  }
+
+  @Test
+  void rareOutagesDoNotAddUp() {
+    note(("+".repeat(PathQuality.CALM) + "---+").repeat(5));
+
+    assertThat(path.fault()).isNull();
+  }
+
+  private void note(String rounds) {
+    rounds.chars().forEach(each -> path.note(new PathQuality.Answers(each != '-', each == '+')));
+  }
+}

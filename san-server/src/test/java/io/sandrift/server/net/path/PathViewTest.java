@@ -1,0 +1,63 @@
+package io.sandrift.server.net.path;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sandrift.load.membership.ServerId;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("S12")
+class PathViewTest {
+
+  private static final ServerId A = new ServerId("a");
+  private static final ServerId B = new ServerId("b");
+  private static final Set<String> HOSTS = Set.of("one", "two");
+
+  @Test
+  void oneHostsTroubleMovesNoOther() {
+    PathView view = new PathView(Map.of(A, missing("one"), B, missing()));
+
+    assertThat(Stream.of("one", "two", "new").filter(host -> view.isBadFor(host, A)))
+        .containsExactly("one");
+  }
+
+  @Test
+  void aServerThatReachesNoHostGetsNoNewOne() {
+    assertThat(new PathView(Map.of(A, missing("one", "two"), B, missing())).isBadFor("new", A))
+        .isTrue();
+  }
+
+  @Test
+  void theGroupPortalLeavesAServerThatMissesMoreHosts() {
+    PathView view = new PathView(Map.of(A, missing("one"), B, missing()));
+
+    assertThat(Stream.of(A, B).filter(view::hasBetterHolderThan)).containsExactly(A);
+  }
+
+  @Test
+  void theGroupPortalStaysIfAllMissAsMany() {
+    PathView view = new PathView(Map.of(A, missing("one"), B, missing("two")));
+
+    assertThat(Stream.of(A, B)).noneMatch(view::hasBetterHolderThan);
+  }
+
+  @Test
+  void theGroupPortalIsNotLeftToAServerThatStandsAside() {
+    PathReport aside = new PathReport(HOSTS, HOSTS, Map.of(), Map.of(), true);
+
+    assertThat(new PathView(Map.of(A, missing("one"), B, aside)).hasBetterHolderThan(A)).isFalse();
+  }
+
+  private static PathReport missing(String... hosts) {
+    Map<String, PathFault> missed =
+        Stream.of(hosts).collect(Collectors.toMap(host -> host, host -> PathFault.DOWN));
+    Set<String> reached = new HashSet<>(HOSTS);
+    reached.removeAll(missed.keySet());
+    return new PathReport(HOSTS, reached, missed, Map.of(), false);
+  }
+}
