@@ -259,6 +259,7 @@ final class Simulation {
             0,
             Set.of(),
             null,
+            null,
             null);
     ServerId selected =
         decider.allocate(request, view, now()).map(Allocation::server).orElse(reached.id);

@@ -229,6 +229,9 @@ public final class SampleJson {
     if (home != null) {
       node.put("home", home.value());
     }
+    if (load.isHostAtHome()) {
+      node.put("hostAtHome", true);
+    }
     ObjectNode locality = node.putObject("locality");
     load.locality().entrySet().stream()
         .sorted(Map.Entry.<ServerId, Double>comparingByValue().reversed())
@@ -253,7 +256,8 @@ public final class SampleJson {
         locality,
         number(node, "linkMillis"),
         number(node, "failed"),
-        node.has("home") ? new ServerId(text(node, "home")) : null);
+        node.has("home") ? new ServerId(text(node, "home")) : null,
+        node.path("hostAtHome").asBoolean());
   }
 
   private static void fill(ArrayNode array, List<ObjectNode> from, int bytes) {

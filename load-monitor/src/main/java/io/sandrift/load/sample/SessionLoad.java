@@ -19,7 +19,9 @@ import org.jspecify.annotations.Nullable;
  *     1; a missing server has 0
  * @param linkMillis the time that a command spends in sockets and on the link
  * @param failedShare the share of its commands that fail, 0 to 1
- * @param homeServer of its volume; null if that has none
+ * @param homeServer the server on the host's machine, or else its volume's home server; null if
+ *     there is neither
+ * @param isHostAtHome whether that is the server on the host's machine
  */
 public record SessionLoad(
     String session,
@@ -32,7 +34,8 @@ public record SessionLoad(
     Map<ServerId, Double> locality,
     double linkMillis,
     double failedShare,
-    @Nullable ServerId homeServer) {
+    @Nullable ServerId homeServer,
+    boolean isHostAtHome) {
 
   public SessionLoad {
     locality = Map.copyOf(locality);
@@ -61,7 +64,8 @@ public record SessionLoad(
         locality,
         linkMillis,
         failedShare,
-        null);
+        null,
+        false);
   }
 
   /** Creates the load of a session that neither waits for its link nor fails. */

@@ -64,7 +64,19 @@ public final class BalanceAgent implements SlowCopies, AutoCloseable {
       HostedLineages volumes,
       ReplicaControl replicas,
       Qos qos,
-      BooleanSupplier hasDamage) {}
+      BooleanSupplier hasDamage) {
+
+    /** Puts a server first among the replicas. The reconciler then hands it the primary role. */
+    void prefer(ServerId server, PartitionId partition, PartitionEntry entry) {
+      if (entry.primary().equals(self) && entry.inSync().containsAll(entry.replicas())) {
+        List<ServerId> order =
+            entry.replicas().stream()
+                .sorted(Comparator.comparing(each -> !each.equals(server)))
+                .toList();
+        replicas.place(partition.volume(), partition.number(), entry.epoch(), order);
+      }
+    }
+  }
 
   /** What the agent asks of the {@link DiskService}, by the names there. */
   public record Service(
@@ -173,7 +185,9 @@ public final class BalanceAgent implements SlowCopies, AutoCloseable {
     for (Shift shift : orders.shifts()) {
       PartitionId partition = new PartitionId(shift.copy().lineage(), shift.copy().partition());
       if (shift.goal() == Shift.Goal.LEAD) {
-        copies.entry(partition).ifPresent(entry -> prefer(shift.to().server(), partition, entry));
+        copies
+            .entry(partition)
+            .ifPresent(entry -> local.prefer(shift.to().server(), partition, entry));
       } else if (arrives(shift)
           && copies.entry(partition).isPresent()
           && !copies.isOn(shift.to().disk(), partition)) {
@@ -231,17 +245,6 @@ public final class BalanceAgent implements SlowCopies, AutoCloseable {
                     .put(shift.copy().partition(), shift.to().disk()));
     local.disks.setPlanned(homes);
     local.qos.lower(orders.limits());
-  }
-
-  /** Puts a server first among the replicas. The reconciler then hands it the primary role. */
-  private void prefer(ServerId server, PartitionId partition, PartitionEntry entry) {
-    if (entry.primary().equals(local.self) && entry.inSync().containsAll(entry.replicas())) {
-      List<ServerId> order =
-          entry.replicas().stream()
-              .sorted(Comparator.comparing(each -> !each.equals(server)))
-              .toList();
-      local.replicas.place(partition.volume(), partition.number(), entry.epoch(), order);
-    }
   }
 
   private void probe(Part part) {

@@ -133,6 +133,7 @@ final class Allocator {
         refused.size(),
         refused,
         null,
-        environment.homeServer(who.target()).orElse(null));
+        environment.homeServer(who.target()).orElse(null),
+        Optional.ofNullable(who.address()).flatMap(environment::serverAt).orElse(null));
   }
 }

@@ -8,11 +8,13 @@ import io.sandrift.load.view.Availability;
 import io.sandrift.load.view.Expected;
 import io.sandrift.load.view.ServerLoad;
 import io.sandrift.load.view.SystemLoad;
+import io.sandrift.server.distribution.policy.BalancingPolicy;
 import io.sandrift.server.distribution.policy.SessionMove;
 import io.sandrift.server.iscsi.ClientDistribution;
 import io.sandrift.server.iscsi.LoginRoute;
 import io.sandrift.server.iscsi.PresentedTargets;
 import io.sandrift.server.iscsi.Target;
+import io.sandrift.server.iscsi.access.AttachmentName;
 import io.sandrift.server.iscsi.login.LoginQuery;
 import io.sandrift.server.iscsi.portal.PortalGroup;
 import io.sandrift.server.iscsi.portal.Portals;
@@ -22,6 +24,7 @@ import io.sandrift.server.net.Trace;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerException;
 import io.sandrift.server.net.peer.PeerRpc;
+import io.sandrift.volume.catalog.VolumeName;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Clock;
@@ -38,6 +41,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -111,6 +115,7 @@ public final class Distribution
   private final SessionDirectory directory;
   private final SessionLists lists;
   private volatile boolean isLeaving;
+  private volatile Consumer<String> onLocalHost = target -> {};
 
   /**
    * @param zookeeper started by the caller, and closed by it after this
@@ -629,6 +634,9 @@ public final class Distribution
           @Nullable Assignment why = locator.take(identity.id());
           served.add(new ServedSessions.Served(session, target, why));
           lists.changed();
+          if (isOwnHost(session, target)) {
+            onLocalHost.accept(target.name());
+          }
           DistributionMessages.Arrived news =
               new DistributionMessages.Arrived(
                   new DistributionMessages.Who(
@@ -642,6 +650,25 @@ public final class Distribution
           arrived(news);
           rpc.askAll(waiting, DistributionMessages.ARRIVED, news, NEWS_LIMIT);
         });
+  }
+
+  /**
+   * Tells a listener the target whenever a host on this machine has got this server. It must not
+   * block.
+   */
+  public void onLocalHost(Consumer<String> listener) {
+    onLocalHost = listener;
+  }
+
+  /** Sandrift's own client only fills or reads a volume, for hosts that may be anywhere. */
+  private boolean isOwnHost(Session session, Target target) {
+    DistributionMessages.Who who = Handover.who(session, Trace.NONE);
+    return Optional.ofNullable(who.address())
+            .flatMap(environment::serverAt)
+            .equals(Optional.of(environment.self()))
+        && (!who.initiator().startsWith(VolumeName.TARGET_PREFIX)
+            || AttachmentName.idOf(who.initiator()).isPresent())
+        && allocator.policy(target.service()) instanceof BalancingPolicy;
   }
 
   /**

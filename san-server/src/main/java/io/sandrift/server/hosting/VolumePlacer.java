@@ -73,6 +73,11 @@ public final class VolumePlacer {
         .orElseGet(() -> place(volume));
   }
 
+  /** See {@link Candidates#mayBeHome}. */
+  public synchronized boolean mayBeHome(ServerId server, LineageSpec volume) {
+    return candidates.get().mayBeHome(server, volume);
+  }
+
   /** A partition keeps its place if the new one has fewer copies. */
   private static List<PartitionEntry> withBlankOnesAnew(
       PartitionMap map, List<PartitionEntry> anew) {

@@ -6,10 +6,13 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.hosting.ColdResets;
 import io.sandrift.server.hosting.VolumeTargets;
 import io.sandrift.server.hosting.lun.ClusterUnits;
+import io.sandrift.server.iscsi.session.Session;
 import io.sandrift.server.net.path.PathWatch;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.settings.NodeSettings;
+import java.net.InetAddress;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.stream.Collectors;
@@ -61,6 +64,17 @@ record ClusterStage(
     resets.hear(target -> portals.server().dropSessions(target, "the target was reset"));
     PathWatch paths = parts.add(new PathWatch(storage.self(), storage.zookeeper()));
     return new ClusterStage(membership, portals, peers, paths, units, resets, longWork);
+  }
+
+  /**
+   * The server on the machine of a session's host. Loopback tells nothing: all servers may be
+   * there.
+   */
+  Optional<ServerId> serverBeside(Session session) {
+    InetAddress host = session.clientAddress();
+    return host.isLoopbackAddress()
+        ? Optional.empty()
+        : HostNetworks.serverAt(host.getHostAddress(), membership.members());
   }
 
   /** The servers that run now. */

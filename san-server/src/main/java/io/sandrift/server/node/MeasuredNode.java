@@ -18,7 +18,6 @@ import io.sandrift.server.monitoring.metrics.MeasuredSession;
 import io.sandrift.server.monitoring.waits.ConnectionCounts;
 import io.sandrift.server.monitoring.waits.Probes;
 import io.sandrift.server.monitoring.waits.ServerProbes;
-import io.sandrift.server.net.peer.PeerLinks;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.StoreActivity;
@@ -29,6 +28,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Shows the sampler this server's sessions, partitions and store. */
@@ -36,6 +36,7 @@ final class MeasuredNode implements MeasuredServer {
 
   private final ServerId self;
   private final Disks disks;
+  private final ClusterStage cluster;
   private final TargetPortals portals;
   private final VolumeTargets targets;
   private final HostedLineages volumes;
@@ -55,18 +56,20 @@ final class MeasuredNode implements MeasuredServer {
   MeasuredNode(
       ServerId self,
       Disks disks,
-      TargetPortals portals,
+      ClusterStage cluster,
       VolumeTargets targets,
       HostedLineages volumes,
       Qos qos,
-      PeerLinks peers,
       Supplier<SystemLoad> load) {
     this.load = load;
+    this.cluster = cluster;
+    this.portals = cluster.portals();
     this.probes =
-        new ServerProbes(portals.server().eventLoops(), peers, disks.first().store().times());
+        new ServerProbes(
+            portals.server().eventLoops(), cluster.peers().links(), disks.first().store().times());
     this.self = self;
     this.disks = disks;
-    this.portals = portals;
+
     this.targets = targets;
     this.volumes = volumes;
     this.qos = qos;
@@ -150,6 +153,7 @@ final class MeasuredNode implements MeasuredServer {
     SessionCounters counters = session.counters();
     String target = session.identity().targetName();
     Target presented = target == null ? null : portals.targets().find(target);
+    Optional<ServerId> beside = isActive ? cluster.serverBeside(session) : Optional.empty();
     return new MeasuredSession(
         session.identity().id(),
         session.identity().initiatorName(),
@@ -163,6 +167,9 @@ final class MeasuredNode implements MeasuredServer {
             ? Map.of()
             : targets.operations(target, session.identity().nexusId().name(), self),
         ConnectionCounts.of(session, isActive),
-        target != null && isActive ? targets.homeServerOf(target, volumes).orElse(null) : null);
+        target != null && isActive
+            ? beside.or(() -> targets.homeServerOf(target, volumes)).orElse(null)
+            : null,
+        beside.isPresent());
   }
 }

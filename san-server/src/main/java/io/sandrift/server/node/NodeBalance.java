@@ -3,12 +3,14 @@ package io.sandrift.server.node;
 import io.sandrift.server.balance.BalanceAgent;
 import io.sandrift.server.balance.BalanceTable;
 import io.sandrift.server.balance.DataBalancer;
+import io.sandrift.server.balance.FirstHome;
 import io.sandrift.server.balance.LinkGauge;
 import io.sandrift.server.monitoring.metrics.ServerMetrics;
 import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.net.peer.PeerTraffic;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.replication.repartition.Repartitioner;
+import io.sandrift.volume.balance.Mode;
 import io.sandrift.volume.balance.Part;
 import io.sandrift.volume.catalog.CatalogException;
 import java.time.Clock;
@@ -35,16 +37,32 @@ record NodeBalance(BalanceAgent agent, DataBalancer balancer) {
     }
     table.onChange(() -> view.distribution().setAside(table.sheddingSessions()));
     Peers peers = cluster.peers();
+    BalanceAgent.Local local =
+        new BalanceAgent.Local(
+            storage.self(),
+            data.disks().open(),
+            BalanceAgent.Service.of(data.disks().service()),
+            data.online(),
+            data.replication(),
+            volumes.access().qos(),
+            view::isRepairing);
+    FirstHome homes =
+        new FirstHome(
+            local,
+            view::members,
+            volume ->
+                table.mode() == Mode.FULL
+                    && view.inMaintenance().isEmpty()
+                    && volumes.placer().mayBeHome(storage.self(), volume),
+            plans,
+            peers.calls());
+    parts.add(homes).start();
+    view.distribution()
+        .onLocalHost(
+            target -> volumes.access().targets().lineageOf(target).ifPresent(homes::hostArrived));
     BalanceAgent agent =
         new BalanceAgent(
-            new BalanceAgent.Local(
-                storage.self(),
-                data.disks().open(),
-                BalanceAgent.Service.of(data.disks().service()),
-                data.online(),
-                data.replication(),
-                volumes.access().qos(),
-                view::isRepairing),
+            local,
             table,
             new LinkGauge(peers.bulk(), () -> PeerTraffic.of(peers.server(), peers.links())),
             cluster::servers);

@@ -84,9 +84,7 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
     this.store = disks.first().store();
     this.qos = access.qos();
     TargetPortals portals = cluster.portals();
-    this.server =
-        new MeasuredNode(
-            self, disks, portals, access.targets(), volumes, qos, cluster.peers().links(), this);
+    this.server = new MeasuredNode(self, disks, cluster, access.targets(), volumes, qos, this);
     this.reporter = reporter(settings);
     long linkBits = settings.get(ServerSettings.LOAD_SIMULATED_LINK) * BITS_PER_MEGABIT;
     this.link =

@@ -41,6 +41,7 @@ record VolumeStage(
     NodeAccess access,
     NodeData data,
     Hosting hosting,
+    VolumePlacer placer,
     IdleVolumes idle,
     NodeUpkeep upkeep,
     Disconnects disconnects) {
@@ -116,7 +117,8 @@ record VolumeStage(
             cluster::servers,
             access.lost());
     disconnects.start(access.lists(), cluster.longWork());
-    return new VolumeStage(catalog, mirror, access, data, hosting, idle, upkeep, disconnects);
+    return new VolumeStage(
+        catalog, mirror, access, data, hosting, placer, idle, upkeep, disconnects);
   }
 
   private static VolumePlacer placer(

@@ -50,6 +50,12 @@ record WatchedNode(StorageStage storage, ClusterStage cluster, VolumeStage volum
   }
 
   @Override
+  public boolean isOnThisMachine(Session session) {
+    return session.clientAddress().isLoopbackAddress()
+        || cluster.serverBeside(session).equals(Optional.of(self()));
+  }
+
+  @Override
   public Reads readsOf(VolumeId lineage) {
     return volumes
         .data()

@@ -52,13 +52,7 @@ public record Candidates(
         (server, weight) ->
             sites.put(server, new Topology.Site(zones.getOrDefault(server, ""), weight)));
     Optional<ServerId> home =
-        diskClass
-            .or(
-                () ->
-                    space.classes().stream()
-                        .findFirst()
-                        .filter(only -> space.classes().size() == 1))
-            .flatMap(its -> homeServer(volume, its, chosen));
+        orOnlyClass(diskClass).flatMap(its -> homeServer(volume, its, chosen));
     if (home.isPresent()) {
       List<PartitionEntry> local = FirstPlacement.at(home.get(), volume, copies, sites);
       if (!areFreeBytes || FirstPlacement.fits(local, volume, sites)) {
@@ -70,19 +64,39 @@ public record Candidates(
         : FirstPlacement.of(volume, copies, sites);
   }
 
-  /**
-   * Draws by weight among the servers that have room. Hard disks gain more from striping than from
-   * a saved hop.
-   */
+  /** Whether an empty volume may get its home at a server. */
+  public boolean mayBeHome(ServerId server, LineageSpec volume) {
+    boolean areEqual = areFreeBytes || Set.copyOf(weights.values()).size() == 1;
+    return (volume.locality() == Locality.LOCAL || (volume.locality() == Locality.AUTO && areEqual))
+        && weights.containsKey(server)
+        && orOnlyClass(
+                space.choose(
+                    volume, some -> some.size() >= Math.min(volume.replicas(), weights.size())))
+            .filter(its -> canHold(server, volume, its))
+            .isPresent();
+  }
+
+  private Optional<String> orOnlyClass(Optional<String> chosen) {
+    return chosen.or(
+        () -> space.classes().stream().findFirst().filter(only -> space.classes().size() == 1));
+  }
+
+  /** Hard disks gain more from striping than from a saved hop. */
+  private boolean canHold(ServerId home, LineageSpec volume, String diskClass) {
+    return !diskClass.equals(DiskClass.HDD)
+        && !slow.contains(home)
+        && HomeServer.hasRoom(space.freeIn(diskClass).getOrDefault(home, 0L), volume.sizeBytes());
+  }
+
+  /** Draws by weight among the servers that have room. */
   private Optional<ServerId> homeServer(
       LineageSpec volume, String diskClass, Map<ServerId, Double> chosen) {
-    if (volume.locality() != Locality.LOCAL || diskClass.equals(DiskClass.HDD)) {
+    if (volume.locality() != Locality.LOCAL) {
       return Optional.empty();
     }
-    Map<ServerId, Long> free = space.freeIn(diskClass);
+
     return RendezvousPlacement.byScore(volume.id(), 0, chosen).stream()
-        .filter(server -> !slow.contains(server))
-        .filter(server -> HomeServer.hasRoom(free.getOrDefault(server, 0L), volume.sizeBytes()))
+        .filter(server -> canHold(server, volume, diskClass))
         .findFirst();
   }
 

@@ -4,6 +4,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.Locality;
 import io.sandrift.volume.partition.PartitionEntry;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +49,19 @@ public final class HomeServer {
   public static boolean drawsSessions(Locality locality, int partitions, Duration age) {
     return locality == Locality.LOCAL
         || (locality == Locality.AUTO && partitions > 1 && age.compareTo(LONG_STAY) >= 0);
+  }
+
+  /**
+   * The copy that makes way for one at a new home server: that in the same zone, or else the
+   * primary's, whose role moves along. Empty if the server has a copy.
+   */
+  public static Optional<ServerId> replacedBy(
+      ServerId home, List<ServerId> replicas, Map<ServerId, String> zones) {
+    String zone = zones.getOrDefault(home, "");
+    return replicas.contains(home)
+        ? Optional.empty()
+        : replicas.stream()
+            .min(Comparator.comparing(each -> zone.isEmpty() || !zone.equals(zones.get(each))));
   }
 
   /** Of how many partitions each server is the preferred primary. */

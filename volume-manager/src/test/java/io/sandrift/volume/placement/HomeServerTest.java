@@ -124,4 +124,14 @@ class HomeServerTest {
             Locality.LOCAL);
     return new Candidates(weights, true, Set.of(), new ClassSpace(free)).place(volume, 2, zones);
   }
+
+  @Test
+  void aNewHomeServerReplacesTheCopyInItsOwnZoneOrElseThePrimarys() {
+    ServerId home = new ServerId("home");
+    List<ServerId> replicas = List.of(new ServerId("first"), new ServerId("second"));
+
+    assertThat(HomeServer.replacedBy(home, replicas, Map.of(home, "x", replicas.get(1), "x")))
+        .contains(replicas.get(1));
+    assertThat(HomeServer.replacedBy(home, replicas, Map.of())).contains(replicas.get(0));
+  }
 }

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -112,11 +113,15 @@ final class AdaptivePolicy implements BalancingPolicy {
         best = server;
       }
     }
-    ServerLoad home = Optional.ofNullable(request.homeServer()).map(load::find).orElse(null);
-    if (home != null
-        && Homing.admits(home, request, ledger.predicted(home, now), ledger.predicted(best, now))) {
-      best = home;
-    }
+    double elsewhere = ledger.predicted(best, now);
+    best =
+        Stream.of(request.ownServer(), request.homeServer())
+            .filter(Objects::nonNull)
+            .map(load::find)
+            .filter(Objects::nonNull)
+            .filter(near -> Homing.admits(near, request, ledger.predicted(near, now), elsewhere))
+            .findFirst()
+            .orElse(best);
     double predicted = ledger.predicted(best, now);
     double share = request.locality().getOrDefault(best.server(), 0.0);
     numbers.put("predicted." + best.server(), predicted);
@@ -125,9 +130,11 @@ final class AdaptivePolicy implements BalancingPolicy {
     // Without String.format, which would cost more than the decision.
     String reason =
         best.server()
-            + (best.server().equals(request.homeServer())
-                ? " is the volume's home server"
-                : " is the best of " + looked.size())
+            + (best.server().equals(request.ownServer())
+                ? " is on the host's own machine"
+                : best.server().equals(request.homeServer())
+                    ? " is the volume's home server"
+                    : " is the best of " + looked.size())
             + ": predicted pressure "
             + BigDecimal.valueOf(Math.round(100 * predicted), 2)
             + ", "
@@ -201,7 +208,8 @@ final class AdaptivePolicy implements BalancingPolicy {
         double weight = from.weight(session.session());
         double elsewhere = Math.max(0, Math.min(lowest, from.belief() - weight));
         // After a restart, the home server first takes its primary roles back.
-        if (session.locality().getOrDefault(home.load().server(), 0.0) > 0.5
+        if ((session.isHostAtHome()
+                || session.locality().getOrDefault(home.load().server(), 0.0) > 0.5)
             && mayMove(session, service, sample)
             && history.mayGo(session.session(), from, home, now)
             && homing.mayReturn(session, weight, predicted(home), elsewhere, now)) {
@@ -220,7 +228,11 @@ final class AdaptivePolicy implements BalancingPolicy {
             session.session(),
             from.load().server(),
             home.load().server(),
-            home.load().server() + " is the volume's home server, and has room for the session",
+            home.load().server()
+                + (session.isHostAtHome()
+                    ? " is on the host's own machine"
+                    : " is the volume's home server")
+                + ", and has room for the session",
             Map.of("pressure.from", from.belief(), "pressure.to", home.belief()));
     budget.take();
     homing.noteReturn(session.session(), now);

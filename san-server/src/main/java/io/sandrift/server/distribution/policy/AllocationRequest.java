@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param reachedLoad the load that the reached server reports, fresher than the gossip; null if it
  *     reports none
  * @param homeServer of the volume; null if it has none
+ * @param ownServer the server on the client's own machine; null if there is none
  */
 public record AllocationRequest(
     String session,
@@ -40,7 +41,8 @@ public record AllocationRequest(
     int attempt,
     Set<ServerId> refused,
     @Nullable ServerLoad reachedLoad,
-    @Nullable ServerId homeServer) {
+    @Nullable ServerId homeServer,
+    @Nullable ServerId ownServer) {
 
   public AllocationRequest {
     siblings = Set.copyOf(siblings);
@@ -70,7 +72,8 @@ public record AllocationRequest(
         attempt,
         refused,
         ownLoad,
-        homeServer);
+        homeServer,
+        ownServer);
   }
 
   /** The next attempt, after {@code server} has refused. */
@@ -89,6 +92,7 @@ public record AllocationRequest(
         attempt + 1,
         all,
         reachedLoad,
-        homeServer);
+        homeServer,
+        ownServer);
   }
 }

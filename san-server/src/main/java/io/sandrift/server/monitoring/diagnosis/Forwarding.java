@@ -10,37 +10,49 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How many of a volume's reads cross the network between servers, and why.
+ * How many of a volume's reads cross the network, and why.
  *
  * @param homeServer null if the volume is striped
  * @param forwardedShare from 0 to 1; null if no read was counted
+ * @param networkShare the same for the reads that are forwarded, or go to a host on another machine
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record Forwarding(
-    @Nullable ServerId homeServer, @Nullable Double forwardedShare, String summary) {
+    @Nullable ServerId homeServer,
+    @Nullable Double forwardedShare,
+    @Nullable Double networkShare,
+    String summary) {
 
   static Forwarding of(
       VolumeName volume, Locality locality, @Nullable ServerId leader, List<Observation> seen) {
     ServerId home = locality == Locality.LOCAL || locality == Locality.AUTO ? leader : null;
     long all = 0;
     long forwarded = 0;
+    double near = 0;
     for (Observation server : seen) {
       Reads reads = server.reads();
       if (reads != null && server.sessions() > 0) {
         all += reads.local() + reads.forwarded();
         forwarded += reads.forwarded();
+        near += reads.local() * server.nearShare();
       }
     }
     String reason =
         home == null ? whyStriped(volume, locality, seen) : whereSessionsAre(home, seen);
     if (all == 0) {
-      return new Forwarding(home, null, reason);
+      return new Forwarding(home, null, null, reason);
     }
     long percent = Math.round(100.0 * forwarded / all);
+    long crossing = Math.round(100 * (1 - near / all));
     return new Forwarding(
         home,
         percent / 100.0,
-        percent + " % of the reads are forwarded to another server. " + reason);
+        crossing / 100.0,
+        percent
+            + " % of the reads are forwarded to another server. "
+            + crossing
+            + " % cross the network on their way to the host. "
+            + reason);
   }
 
   private static String whereSessionsAre(ServerId home, List<Observation> seen) {

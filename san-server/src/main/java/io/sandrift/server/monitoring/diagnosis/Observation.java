@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param work this server's work, by origin
  * @param hostLink null from a server that is too old to measure it
  * @param reads null from a server that is too old to count them
+ * @param nearShare the part of the traffic whose hosts are on this server's machine
  */
 public record Observation(
     String server,
@@ -28,7 +29,8 @@ public record Observation(
     Processor processor,
     Usage work,
     @Nullable HostLink hostLink,
-    @Nullable Reads reads) {
+    @Nullable Reads reads,
+    double nearShare) {
 
   /**
    * The network between this server and the volume's hosts.

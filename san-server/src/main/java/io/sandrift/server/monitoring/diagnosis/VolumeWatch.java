@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * One watch of one volume at this server, from its creation to {@link #end}. Used by one thread.
@@ -101,7 +102,9 @@ final class VolumeWatch {
         processor(threads, done, seconds),
         usage(work(done, session -> true, 1), work(store.copies)),
         server.sample().map(sample -> hostLink(sample, own)).orElse(null),
-        server.readsOf(lineage).since(readsBefore));
+        server.readsOf(lineage).since(readsBefore),
+        bytes(own.stream().filter(server::isOnThisMachine), done)
+            / Math.max(1, bytes(own.stream(), done)));
   }
 
   private static Observation.HostLink hostLink(Sample sample, List<Session> own) {
@@ -275,5 +278,9 @@ final class VolumeWatch {
 
   private static String threadOf(Session session) {
     return session.channel().eventLoop() instanceof DiskLoop loop ? loop.threadName() : "";
+  }
+
+  private static double bytes(Stream<Session> sessions, Map<Session, Traffic> done) {
+    return sessions.mapToDouble(each -> done.getOrDefault(each, Traffic.NONE).bytes()).sum();
   }
 }

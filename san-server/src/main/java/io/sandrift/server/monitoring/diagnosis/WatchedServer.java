@@ -22,6 +22,9 @@ public interface WatchedServer {
   /** Returns the sessions, without discovery sessions. */
   List<Session> sessions();
 
+  /** Whether a session's host runs on this server's machine. */
+  boolean isOnThisMachine(Session session);
+
   /** How many of a session's requests each server has been sent. */
   Map<ServerId, Long> requestsByOwner(Session session);
 

@@ -19,7 +19,9 @@ import org.jspecify.annotations.Nullable;
  * @param underWay commands in flight now
  * @param operationsByOwner how many of its block requests went to each primary; empty when that
  *     isn't counted
- * @param homeServer of its volume; null if that has none, or the session is idle
+ * @param homeServer the server on the host's machine, or else its volume's home server; null if
+ *     there is neither, or the session is idle
+ * @param isHostAtHome whether that is the server on the host's machine
  */
 public record MeasuredSession(
     String session,
@@ -32,7 +34,8 @@ public record MeasuredSession(
     int underWay,
     Map<ServerId, Long> operationsByOwner,
     ConnectionCounts connection,
-    @Nullable ServerId homeServer) {
+    @Nullable ServerId homeServer,
+    boolean isHostAtHome) {
 
   public MeasuredSession {
     operationsByOwner = Map.copyOf(operationsByOwner);

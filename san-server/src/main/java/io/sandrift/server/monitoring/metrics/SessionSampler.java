@@ -119,7 +119,8 @@ final class SessionSampler {
             locality(now, before, earlier.locality()),
             toward(earlier.linkMillis(), 1000 * wait.linkSeconds(), share),
             toward(earlier.failedShare(), Math.min(1, (double) failed / Math.max(1, ended)), share),
-            now.homeServer()),
+            now.homeServer(),
+            now.isHostAtHome()),
         true);
   }
 

@@ -63,6 +63,9 @@ public enum Feature {
   /** Reporting to the planner, and following its standings, limits and classes of disks. */
   BALANCE(5),
 
+  /** Giving an empty volume its home beside its first host. */
+  FIRST_HOMES(6),
+
   /** Comparing replicas by hashes of their data, instead of their checksums. */
   DIGESTS_OF_DATA(6);
 

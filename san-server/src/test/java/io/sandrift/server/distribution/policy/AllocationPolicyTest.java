@@ -212,6 +212,7 @@ class AllocationPolicyTest {
                     0,
                     Set.of(),
                     null,
+                    null,
                     null))
         .hasMessageContaining("expected pressure");
     assertThatThrownBy(() -> request().with(server("b").load()))

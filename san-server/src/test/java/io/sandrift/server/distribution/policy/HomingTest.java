@@ -2,6 +2,7 @@ package io.sandrift.server.distribution.policy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.sample.SessionLoad;
 import io.sandrift.load.view.SystemLoad;
 import java.time.Duration;
@@ -12,6 +13,8 @@ import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("S3")
 @Tag("S10")
@@ -21,6 +24,9 @@ class HomingTest {
       (BalancingPolicy) new PolicySpec("adaptive", Map.of()).create(new SplittableRandom(1));
   private final VirtualCluster cluster = new VirtualCluster(policy, 1);
 
+  private ServerId homeServer = Loads.id("a");
+  private ServerId ownServer;
+
   HomingTest() {
     List.of("a", "b", "c").forEach(server -> cluster.server(server, 32));
     cluster.noise = 0.1;
@@ -29,6 +35,16 @@ class HomingTest {
   @Test
   void aLoginGoesHomeAlthoughAnotherServerIsIdle() {
     assertThat(login(Loads.server("a").pressure(0.4), "other")).isEqualTo("a");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0.4, a", "0.7, b"})
+  void theServerOnTheHostsMachineGoesBeforeTheHomeServerUnlessItIsLoaded(
+      double pressure, String chosen) {
+    ownServer = Loads.id("a");
+    homeServer = Loads.id("b");
+
+    assertThat(login(Loads.server("a").pressure(pressure), "other")).isEqualTo(chosen);
   }
 
   @Test
@@ -117,7 +133,8 @@ class HomingTest {
             0,
             Set.of(),
             null,
-            Loads.id("a"));
+            homeServer,
+            ownServer);
     return policy.allocate(request, load, Loads.NOW).orElseThrow().server().value();
   }
 }

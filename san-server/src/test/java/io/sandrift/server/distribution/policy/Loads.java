@@ -187,6 +187,7 @@ final class Loads {
         0,
         Set.of(),
         null,
+        null,
         null);
   }
 }

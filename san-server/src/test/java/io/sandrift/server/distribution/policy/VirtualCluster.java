@@ -176,7 +176,8 @@ final class VirtualCluster {
                   session.locality,
                   0,
                   0,
-                  session.homeServer));
+                  session.homeServer,
+                  false));
     }
     List<ServerLoad> loads = new ArrayList<>();
     knees.forEach(

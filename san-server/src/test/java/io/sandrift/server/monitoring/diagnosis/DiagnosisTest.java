@@ -254,7 +254,8 @@ class DiagnosisTest {
             new Processor(running, waiting, threadWork, 0.1),
             serverWork,
             hostLink,
-            null);
+            null,
+            0);
     return Diagnosis.of("db", limits, planner, List.of(seen)).get(0);
   }
 }

@@ -168,7 +168,8 @@ class ServerSamplerTest {
         0,
         owners,
         ConnectionCounts.NONE,
-        null);
+        null,
+        false);
   }
 
   private static final class FakeServer implements MeasuredServer {
