@@ -78,7 +78,8 @@ record NodeQueries(
             questions,
             settings.get(ServerSettings.REPLICATION_REBUILD_AFTER));
 
-    redundancies.knowLinks(server -> cluster.paths().view().isBehindFault(server));
+    redundancies.knowCauses(
+        server -> cluster.paths().view().isBehindFault(server), volumes.data().guard()::adviceFor);
     measure(volumes, cluster, redundancies);
     return new NodeQueries(
         status,

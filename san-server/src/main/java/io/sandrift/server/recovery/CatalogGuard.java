@@ -166,6 +166,14 @@ public final class CatalogGuard implements CatalogChecks, AutoCloseable {
             .toList();
   }
 
+  /** What to do if a lineage waits for unchecked servers. Doesn't block. */
+  public Optional<String> adviceFor(VolumeId lineage) {
+    Set<ServerId> members = membersOf(lineage);
+    return unchecked(members).isEmpty() || mayServe(members)
+        ? Optional.empty()
+        : Optional.of(waitingFor(members));
+  }
+
   /** Why volumes can't be opened here, each with what to do. Doesn't block. */
   public List<String> obstacles() {
     List<String> obstacles = new ArrayList<>(earlier.obstacles());

@@ -29,7 +29,7 @@ import org.apache.zookeeper.KeeperException;
  */
 public final class CheckedServers {
   /** A server that is out of touch for longer may have missed too much to vouch for ZooKeeper. */
-  private static final Duration LONGEST_ABSENCE = Duration.ofMinutes(1);
+  static final Duration LONGEST_ABSENCE = Duration.ofMinutes(1);
 
   /**
    * A ZooKeeper process numbers its sessions upwards from its machine's uptime at its start, in
@@ -106,6 +106,11 @@ public final class CheckedServers {
   /** Takes up a change of the list, and adds servers to it. */
   synchronized void update(long session, Set<ServerId> more) {
     merge(true, session, more);
+  }
+
+  /** Takes part as a {@link CatalogWitness}, which has checked nothing itself. */
+  synchronized void witness(boolean isBelieved, long session) {
+    merge(isBelieved, session, Set.of());
   }
 
   private void merge(boolean isBelieved, long session, Set<ServerId> more) {

@@ -74,6 +74,7 @@ public final class RedundancyQuery {
   private final Predicate<ServerId> isRemoved;
   private final Supplier<Map<ServerId, Instant>> maintenanceEnds;
   private volatile Predicate<ServerId> isBehindFault = server -> false;
+  private volatile Function<VolumeId, Optional<String>> unconfirmed = lineage -> Optional.empty();
 
   /**
    * Answers the others from now on.
@@ -109,8 +110,15 @@ public final class RedundancyQuery {
     return isRemoved.test(server);
   }
 
-  /** Names the servers whose machines run, behind a faulty link. */
-  public void knowLinks(Predicate<ServerId> isBehindFault) {
+  /**
+   * Names the causes that replicas' reports don't show.
+   *
+   * @param isBehindFault whether a server's machine runs, behind a faulty link
+   * @param unconfirmed the advice for a lineage that waits until ZooKeeper is known to be current
+   */
+  public void knowCauses(
+      Predicate<ServerId> isBehindFault, Function<VolumeId, Optional<String>> unconfirmed) {
+    this.unconfirmed = unconfirmed;
     this.isBehindFault = isBehindFault;
   }
 
@@ -126,8 +134,10 @@ public final class RedundancyQuery {
 
   /** Advice for the administrator; empty if the volume needs none. */
   public Optional<String> advice(Redundancy volume) {
-    return maintenance()
-        .advice(volume)
+    return unconfirmed
+        .apply(volume.volume().lineage())
+        .filter(words -> !volume.isComplete())
+        .or(() -> maintenance().advice(volume))
         .or(() -> volume.failed().isEmpty() ? linkAdvice(volume.outOfSync()) : Optional.empty())
         .or(() -> RedundancyWords.advice(volume, rebuildAfter, isRemoved));
   }

@@ -10,6 +10,7 @@ import io.sandrift.server.node.setup.MachineState;
 import io.sandrift.server.node.setup.PemFiles;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.node.setup.ZooKeeperAccess;
+import io.sandrift.volume.catalog.CatalogException;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.SocketException;
@@ -215,7 +216,7 @@ public final class MemberProcess {
         isRemoved = true;
         now.shutdown();
       }
-    } catch (IOException | GeneralSecurityException | RosterException e) {
+    } catch (IOException | GeneralSecurityException | RosterException | CatalogException e) {
       tell("will try again: " + e.getMessage());
     }
   }

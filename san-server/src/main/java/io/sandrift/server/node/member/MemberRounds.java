@@ -7,8 +7,11 @@ import io.sandrift.load.ensemble.roster.Presence;
 import io.sandrift.load.ensemble.roster.RosterZnodes;
 import io.sandrift.load.ensemble.roster.Seat;
 import io.sandrift.load.ensemble.roster.VoterPlan;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.BootClock;
 import io.sandrift.server.node.setup.ClusterDirectory;
 import io.sandrift.server.node.setup.MachineState;
+import io.sandrift.server.recovery.CatalogWitness;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.attribute.FileTime;
@@ -44,6 +47,7 @@ final class MemberRounds {
   private final ZnodeTable<KeyRotation> rotations;
   private final AbsentMembers absent;
   private final Duration replaceAfter;
+  private final CatalogWitness witness;
 
   /** When this member first missed each of the others. */
   private final Map<Integer, Long> awaySinceNanos = new HashMap<>();
@@ -69,6 +73,9 @@ final class MemberRounds {
     this.znodes = new RosterZnodes(zookeeper);
     this.rotations = KeyRotation.table(zookeeper);
     this.absent = absent;
+    this.witness =
+        new CatalogWitness(
+            zookeeper, new ServerId(site.state().machine().name()), BootClock.SYSTEM);
     this.replaceAfter = replaceAfter;
   }
 
@@ -101,6 +108,9 @@ final class MemberRounds {
         self.number(), new Presence(isLeader, keys.certificateEnd().toEpochMilli(), keyStep));
     save(ensemble.seats());
     DiskKeys.follow(zookeeper, directory, self.number());
+    if (self.witness()) {
+      witness.round(ensemble.votes(self) && ensemble.spareVoters() == 0);
+    }
     return true;
   }
 

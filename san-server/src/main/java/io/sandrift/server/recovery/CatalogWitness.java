@@ -1,0 +1,67 @@
+package io.sandrift.server.recovery;
+
+import io.sandrift.load.membership.Membership;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.catalog.Znodes;
+import java.time.Duration;
+import java.util.function.LongSupplier;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.recipes.cache.ChildData;
+import org.apache.zookeeper.data.Stat;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets a witness vouch that ZooKeeper wasn't restored, as a server does that has kept running: it
+ * remembers the {@link CheckedServers}, and puts them back when a rebooted server starts the list
+ * anew. It runs in the process of a ZooKeeper member, whose data can't be replaced meanwhile.
+ *
+ * <p>Blocks on ZooKeeper. For one thread.
+ */
+public final class CatalogWitness {
+
+  /** Time for a reboot. It is granted only if the others had no majority to go on with. */
+  static final Duration LONGEST_WAIT = Duration.ofMinutes(30);
+
+  private final CuratorFramework zookeeper;
+  private final ServerId name;
+  private final LongSupplier nanoTime;
+  private @Nullable CheckedServers checked;
+  private ClusterIdentity identity = ClusterIdentity.NONE;
+  private long lastRegistration;
+  private long vouchesUntil;
+
+  public CatalogWitness(CuratorFramework zookeeper, ServerId name, LongSupplier nanoTime) {
+    this.zookeeper = zookeeper;
+    this.name = name;
+    this.nanoTime = nanoTime;
+  }
+
+  /**
+   * To be called every few seconds while ZooKeeper answers.
+   *
+   * @param isNeeded whether the other running voters have no majority without this one
+   */
+  public void round(boolean isNeeded) {
+    long session = ZnodeTrees.session(zookeeper);
+    ClusterIdentity found = ClusterIdentity.read(zookeeper);
+    Stat servers =
+        Znodes.find(zookeeper, Membership.SERVERS).map(ChildData::getStat).orElseGet(Stat::new);
+    long now = nanoTime.getAsLong();
+    if (now - vouchesUntil > 0
+        || !found.equals(identity)
+        || servers.getPzxid() < lastRegistration) {
+      checked = null;
+    }
+    if (checked != null) {
+      checked.witness(true, session);
+    } else if (servers.getNumChildren() > 0) {
+      // The list may be a restored one. Running servers put back what they know.
+      CheckedServers anew = new CheckedServers(zookeeper, name, nanoTime);
+      anew.witness(false, session);
+      checked = anew;
+    }
+    identity = found;
+    lastRegistration = servers.getPzxid();
+    vouchesUntil = now + (isNeeded ? LONGEST_WAIT : CheckedServers.LONGEST_ABSENCE).toNanos();
+  }
+}

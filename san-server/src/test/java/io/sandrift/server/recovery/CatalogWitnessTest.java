@@ -1,0 +1,82 @@
+package io.sandrift.server.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sandrift.load.ensemble.FreshZooKeeper;
+import io.sandrift.load.membership.Membership;
+import io.sandrift.load.membership.ServerId;
+import java.time.Duration;
+import java.util.Set;
+import java.util.UUID;
+import org.apache.curator.framework.CuratorFramework;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Two servers have checked ZooKeeper. Then one is dead, and the other reboots. */
+@Tag("S12")
+class CatalogWitnessTest {
+  @RegisterExtension static final FreshZooKeeper ENSEMBLE = new FreshZooKeeper();
+
+  private static final ServerId A = new ServerId("a");
+  private static final ServerId B = new ServerId("b");
+  private static final long BEFORE_REBOOT = 1L << 40;
+  private static final long AFTER_REBOOT = 2L << 40;
+
+  private final CuratorFramework zookeeper = ENSEMBLE.client();
+  private long now;
+  private final CatalogWitness witness = newWitness();
+
+  @BeforeEach
+  void check() throws Exception {
+    zookeeper.create().creatingParentsIfNeeded().forPath(Membership.SERVERS + "/a");
+    witness.round(false);
+    new CheckedServers(zookeeper, A, () -> now).update(BEFORE_REBOOT, Set.of(A, B));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 30, true", "true, 31, false", "false, 1, true", "false, 2, false"})
+  void itVouchesForLongOnlyIfTheOthersCouldNotGoOnWithoutIt(
+      boolean isNeeded, int minutes, boolean vouches) {
+    witness.round(isNeeded);
+    now += Duration.ofMinutes(minutes).toNanos();
+
+    assertThat(vouchesAfterReboot(witness)).isEqualTo(vouches);
+  }
+
+  @Test
+  void aRestartedWitnessDoesNotBelieveTheListThatItFinds() throws Exception {
+    zookeeper
+        .setData()
+        .forPath(CatalogPaths.CHECKED, CheckedServers.encode(Set.of(A, B), BEFORE_REBOOT));
+    CatalogWitness restarted = newWitness();
+    restarted.round(true);
+
+    assertThat(vouchesAfterReboot(restarted)).isFalse();
+  }
+
+  @Test
+  void itDoesNotVouchForAnotherCatalog() throws Exception {
+    witness.round(true);
+    zookeeper
+        .create()
+        .forPath(CatalogPaths.IDENTITY, new ClusterIdentity(new UUID(1, 1), 2, 0).encode());
+
+    assertThat(vouchesAfterReboot(witness)).isFalse();
+  }
+
+  private boolean vouchesAfterReboot(CatalogWitness running) {
+    CheckedServers rebooted = new CheckedServers(zookeeper, A, () -> now);
+    rebooted.checkedIn(AFTER_REBOOT);
+    running.round(true);
+    rebooted.update(AFTER_REBOOT, Set.of());
+    return rebooted.contains(B);
+  }
+
+  private CatalogWitness newWitness() {
+    return new CatalogWitness(zookeeper, new ServerId("w"), () -> now);
+  }
+}
