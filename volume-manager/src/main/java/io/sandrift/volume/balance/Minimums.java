@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +40,7 @@ final class Minimums {
   private static final double WANTS_MORE = 0.85;
 
   private static final double BUSY = 0.3;
+  private static final double SATURATED = 0.8;
 
   /** A neighbour with a smaller share of the busy disks' work is left alone. */
   private static final double LEAST_SHARE = 0.1;
@@ -58,7 +60,7 @@ final class Minimums {
     double askedAt;
     double givenUpUntil;
 
-    /** Before the cuts that were made for it in a row. */
+    /** Before the cuts that were made for it in a row, since the neighbours' queues went. */
     @Nullable Split first;
 
     Effort(int minIops) {
@@ -149,7 +151,7 @@ final class Minimums {
             return;
           }
           List<VolumeLoad> noisy = neighbours(victim, volumes.values(), round.survey);
-          if (round.allows(Lever.LIMIT) && isHopeless(effort, victim, noisy)) {
+          if (round.allows(Lever.LIMIT) && isHopeless(effort, victim, noisy, round.survey)) {
             effort.givenUpUntil = round.now + SECONDS_GIVEN_UP;
             effort.first = null;
             endLimits(name, "they can't give it its minimum", round);
@@ -168,12 +170,17 @@ final class Minimums {
   }
 
   /**
-   * Judges once the neighbours have lost half of what they can spare. If a volume rose from 100 to
-   * 150 IOPS by that, the other half won't take it to 1,000.
+   * Judges once the neighbours have lost half of what they could spare when their queues went:
+   * until then no cut gains much. If a volume rose from 100 to 150 IOPS by that, the other half
+   * won't take it to 1,000.
    */
-  private boolean isHopeless(Effort effort, VolumeLoad victim, List<VolumeLoad> noisy) {
+  private boolean isHopeless(
+      Effort effort, VolumeLoad victim, List<VolumeLoad> noisy, Survey survey) {
+    boolean isQueued =
+        noisy.stream().mapToDouble(VolumeLoad::waiting).sum() > victim.waiting()
+            && disksOf(victim, SATURATED, survey).findAny().isPresent();
     double spare = noisy.stream().mapToDouble(each -> Math.max(0, rate(each) - least(each))).sum();
-    if (effort.first == null || spare > effort.first.spare) {
+    if (effort.first == null || isQueued || spare > effort.first.spare) {
       effort.first = new Split(victim.iops(), spare);
     }
     double taken = effort.first.spare - spare;
@@ -206,13 +213,9 @@ final class Minimums {
   private List<VolumeLoad> neighbours(
       VolumeLoad victim, Collection<VolumeLoad> volumes, Survey survey) {
     Map<VolumeId, Double> heat = new HashMap<>();
-    for (DiskLoad disk : survey.disks()) {
-      if (disk.activity().busy() > BUSY
-          && disk.copies().stream().anyMatch(copy -> copy.lineage().equals(victim.lineage()))) {
-        disk.copies()
-            .forEach(copy -> heat.merge(copy.lineage(), copy.reads() + copy.writes(), Double::sum));
-      }
-    }
+    disksOf(victim, BUSY, survey)
+        .flatMap(disk -> disk.copies().stream())
+        .forEach(copy -> heat.merge(copy.lineage(), copy.reads() + copy.writes(), Double::sum));
     double most = heat.values().stream().max(Double::compare).orElse(0.0);
     return volumes.stream()
         .filter(each -> each.iops() > least(each))
@@ -221,6 +224,15 @@ final class Minimums {
                 heat.getOrDefault(each.lineage(), 0.0) > LEAST_SHARE * most
                     || isLimitedFor(each, victim))
         .toList();
+  }
+
+  private static Stream<DiskLoad> disksOf(VolumeLoad volume, double busierThan, Survey survey) {
+    return survey.disks().stream()
+        .filter(
+            disk ->
+                disk.activity().busy() > busierThan
+                    && disk.copies().stream()
+                        .anyMatch(copy -> copy.lineage().equals(volume.lineage())));
   }
 
   private boolean isLimitedFor(VolumeLoad volume, VolumeLoad victim) {

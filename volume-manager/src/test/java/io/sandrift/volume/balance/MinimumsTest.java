@@ -54,6 +54,9 @@ class MinimumsTest {
   private double leastOfOne = GREEDY;
   private int now;
 
+  /** Whether the disk is still busy with what the neighbours have queued. */
+  private boolean hasBacklog;
+
   @ParameterizedTest
   @ValueSource(ints = {1500, 2500, 3700})
   void aMinimumThatTheDiskCanGiveHoldsWithoutAnAlert(int minimum) {
@@ -86,6 +89,20 @@ class MinimumsTest {
 
     assertThat(limits).isEmpty();
     assertThat(minimums.unmet()).containsExactly("gold");
+  }
+
+  @Test
+  void cutsThatGainNothingWhileQueuesDrainAreNoReasonToGiveUp() {
+    gold.minIops = 1500;
+    gold.most = 200;
+    hasBacklog = true;
+    run(30);
+    gold.most = GREEDY;
+    hasBacklog = false;
+
+    run(20);
+
+    assertThat(gold.iops).isGreaterThan(0.9 * 1500);
   }
 
   @Test
@@ -195,12 +212,15 @@ class MinimumsTest {
       host.iops = Math.min(asks(host), left / (hosts.size() - loads.size()));
       left -= host.iops;
       boolean waits = host.iops < asks(host) || host.iops == host.most;
-      loads.add(new VolumeLoad(host.name, host.id, host.minIops, host.iops, waits ? 4 : 0.1));
+      loads.add(
+          new VolumeLoad(
+              host.name, host.id, host.minIops, host.iops, hasBacklog || waits ? 4 : 0.1));
       VolumeName name = new VolumeName(host.name);
       copies.add(new CopyLoad(host.id, name, 0, 0, host.iops, 0, List.of(SERVER), true, ""));
     }
     leastOfOne = Math.min(leastOfOne, one.iops);
-    Activity activity = new Activity(1 - left / DISK_IOPS, 20, DISK_IOPS - left, DISK_IOPS - left);
+    Activity activity =
+        new Activity(hasBacklog ? 1 : 1 - left / DISK_IOPS, 20, DISK_IOPS - left, DISK_IOPS - left);
     DiskLoad disk =
         new DiskLoad(new Part(SERVER, 1, "d1"), "ssd", true, true, 1, 0, activity, null, copies);
     ServerReport report = new ServerReport(SERVER, List.of(disk), List.of(), null, loads, false);
