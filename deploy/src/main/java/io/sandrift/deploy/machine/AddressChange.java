@@ -85,8 +85,9 @@ record AddressChange(
     requireOwn(wanted.machine().address(), "--address or --moved");
     wanted.hostAddresses().forEach(each -> requireOwn(each, "--host-address"));
     requireOwn(wanted.adminAddress(), "--admin-address");
+    requireOwn(wanted.copyAddress(), "--copy-address");
     GroupOptions.requireUnused(wanted, known.stream().map(moves::after).toList());
-    requireEffect(ServerSettings.PEER_ADDRESS, state -> state.machine().address());
+    requireEffect(ServerSettings.PEER_ADDRESS, MachineState::copyAddress);
     requireEffect(ServerSettings.PORTALS, state -> state.networks().hosts());
     requireEffect(ServerSettings.ADMIN_ADDRESS, state -> state.networks().admin());
     requireEffect(ServerSettings.PORTALS_GROUP, state -> state.cluster().groupPortal());

@@ -118,6 +118,7 @@ final class AddressCommand implements Runnable {
     Map<String, List<?>> rows = new LinkedHashMap<>();
     rows.put("machine", List.of(state.machine().address()));
     if (!state.machine().witness()) {
+      rows.put("copies", List.of(settings.get(ServerSettings.PEER_ADDRESS)));
       rows.put("portals", settings.get(ServerSettings.PORTALS));
       rows.put("admin", List.of(settings.get(ServerSettings.ADMIN_ADDRESS)));
     }

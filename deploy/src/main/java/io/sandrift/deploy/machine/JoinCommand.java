@@ -327,6 +327,9 @@ final class JoinCommand implements Runnable {
           Visible.line("no machine of the cluster admits this one: " + e.getMessage())
               + (String.valueOf(e.getMessage()).matches(".*(timed out|No route|refused).*")
                   ? ". If a firewall runs there, " + Preflight.OPEN_PORTS
+                  : "")
+              + (String.valueOf(e.getMessage()).contains("unreachable")
+                  ? PlaceOptions.NO_ROUTE
                   : ""),
           e);
     }

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options that say where hosts and administrators reach this machine. */
+/** The options that say where hosts, administrators and other servers reach this machine. */
 final class NetworkOptions {
   @Option(
       names = "--host-address",
@@ -28,6 +28,13 @@ final class NetworkOptions {
       paramLabel = "IP|SUBNET",
       description = "Where the dashboard and the admin API listen, if not at --address.")
   private @Nullable String admin;
+
+  @Option(
+      names = "--copy-address",
+      paramLabel = "IP|SUBNET",
+      description =
+          "Where other servers send data, if not to --address; a witness needs no way there.")
+  private @Nullable String copies;
 
   @Option(
       names = "--dns-name",
@@ -50,7 +57,8 @@ final class NetworkOptions {
                 : Stream.concat(
                         before.names().stream(), names.stream().map(NetworkOptions::hostName))
                     .distinct()
-                    .toList()));
+                    .toList(),
+            copies == null ? before.copies() : PlaceOptions.own(copies)));
   }
 
   /** Returns the state with what it inherits, where neither an option nor a setting is given. */
@@ -66,7 +74,12 @@ final class NetworkOptions {
                 : from.addresses(MachineProfile::admin, self.address(), "--admin-address").stream()
                     .findFirst()
                     .orElse(""),
-            from.former().map(former -> former.profile().hostNames()).orElse(List.of())));
+            from.former().map(former -> former.profile().hostNames()).orElse(List.of()),
+            self.witness() || copies != null || settings.isGiven(ServerSettings.PEER_ADDRESS)
+                ? ""
+                : from.addresses(MachineProfile::copies, self.address(), "--copy-address").stream()
+                    .findFirst()
+                    .orElse("")));
   }
 
   private static String hostName(String typed) {

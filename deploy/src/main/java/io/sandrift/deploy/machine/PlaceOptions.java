@@ -31,6 +31,9 @@ import picocli.CommandLine.Option;
 /** The options that name a new machine, and the checks that it can take its place. */
 final class PlaceOptions {
 
+  static final String NO_ROUTE =
+      ". Every machine must reach the others' --address. If that is on a cable between the servers, change it with 'sandrift cluster address', and give the cable as --copy-address";
+
   @Option(
       names = "--name",
       paramLabel = "NAME",
@@ -195,7 +198,8 @@ final class PlaceOptions {
       }
     }
     throw new CommandFailure(
-        ExitCode.UNREACHABLE, "this machine has no route to " + String.join(" or ", addresses));
+        ExitCode.UNREACHABLE,
+        "this machine has no route to " + String.join(" or ", addresses) + NO_ROUTE);
   }
 
   /** Refuses settings that would override the machine's own, and keep it out of the cluster. */

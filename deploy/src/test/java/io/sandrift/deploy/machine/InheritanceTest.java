@@ -73,7 +73,7 @@ class InheritanceTest {
   private static Known server(String name, String address, int uid, String... hosts) {
     return new Known(
         new Machine(1, name, address, "", false, "", false),
-        new MachineProfile(addresses(hosts), List.of(), List.of(), uid));
+        new MachineProfile(addresses(hosts), List.of(), List.of(), uid, List.of()));
   }
 
   private static List<LocalAddress> addresses(String... ips) {

@@ -63,7 +63,8 @@ public record AddressMoves(Map<String, String> addresses) {
             new MachineState.Networks(
                 networks.hosts().stream().map(this::after).distinct().toList(),
                 after(networks.admin()),
-                networks.names()));
+                networks.names(),
+                after(networks.copies())));
   }
 
   /** What is left to do after the waiting moves: A=C after a mistyped A=B becomes B=C. */

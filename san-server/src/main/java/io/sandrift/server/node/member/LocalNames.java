@@ -49,6 +49,7 @@ public final class LocalNames {
         .filter(LocalNames::isHostName)
         .forEach(names::add);
     return state.with(
-        new MachineState.Networks(networks.hosts(), networks.admin(), List.copyOf(names)));
+        new MachineState.Networks(
+            networks.hosts(), networks.admin(), List.copyOf(names), networks.copies()));
   }
 }

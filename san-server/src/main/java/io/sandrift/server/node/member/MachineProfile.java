@@ -7,6 +7,7 @@ import io.sandrift.server.settings.HostPort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
@@ -17,13 +18,23 @@ import java.util.stream.Stream;
  * @param admin likewise for the admin API; at most one
  * @param hostNames those in its certificate
  * @param uid the number of the user that it runs as; 0 for root, or if unknown
+ * @param copies its address for other servers; empty if they use the machine's address
  */
 public record MachineProfile(
-    List<LocalAddress> hosts, List<LocalAddress> admin, List<String> hostNames, int uid) {
+    List<LocalAddress> hosts,
+    List<LocalAddress> admin,
+    List<String> hostNames,
+    int uid,
+    List<LocalAddress> copies) {
+
+  /** Older versions tell no address for copies. */
+  public MachineProfile {
+    copies = Objects.requireNonNullElse(copies, List.of());
+  }
 
   /** Stands for that of an older version, which tells none. */
   public static final MachineProfile UNKNOWN =
-      new MachineProfile(List.of(), List.of(), List.of(), 0);
+      new MachineProfile(List.of(), List.of(), List.of(), 0, List.of());
 
   /**
    * @param portals the setting, which overrides the state where it names addresses of this machine
@@ -42,10 +53,11 @@ public record MachineProfile(
             : networks.hosts().stream().map(each -> LocalAddress.of(each, own)).toList(),
         networks.admin().isEmpty() ? List.of() : List.of(LocalAddress.of(networks.admin(), own)),
         networks.names().stream().filter(LocalNames::isHostName).toList(),
-        (Integer) Files.getAttribute(directory.path(), "unix:uid"));
+        (Integer) Files.getAttribute(directory.path(), "unix:uid"),
+        networks.copies().isEmpty() ? List.of() : List.of(LocalAddress.of(networks.copies(), own)));
   }
 
   public Stream<String> addresses() {
-    return Stream.concat(hosts.stream(), admin.stream()).map(LocalAddress::ip);
+    return Stream.of(hosts, admin, copies).flatMap(List::stream).map(LocalAddress::ip);
   }
 }

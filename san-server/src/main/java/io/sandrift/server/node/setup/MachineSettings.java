@@ -63,7 +63,7 @@ public final class MachineSettings {
             .map(address -> Machine.at(address, PORTAL_PORT))
             .collect(Collectors.joining(",")));
     values.put(ServerSettings.PORTALS_GROUP, state.cluster().groupPortal());
-    values.put(ServerSettings.PEER_ADDRESS, Machine.at(machine.address(), PEER_PORT));
+    values.put(ServerSettings.PEER_ADDRESS, Machine.at(state.copyAddress(), PEER_PORT));
     values.put(ServerSettings.PEER_TLS_CERTIFICATE, directory.certificate());
     values.put(ServerSettings.PEER_TLS_KEY, directory.certificate());
     values.put(ServerSettings.PEER_TLS_AUTHORITY, directory.trusted());

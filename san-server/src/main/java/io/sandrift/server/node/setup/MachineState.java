@@ -24,14 +24,24 @@ public record MachineState(
   }
 
   /**
-   * Where others than the cluster's machines reach this one.
+   * Where this machine is reached for other things than ZooKeeper's votes.
    *
    * @param hosts the portals' IP addresses; empty for the machine's address
    * @param admin the admin API's IP address; empty for the machine's address
    * @param names further host names and addresses for its certificate
+   * @param copies the IP address for other servers; empty for the machine's address
    */
-  public record Networks(List<String> hosts, String admin, List<String> names) {
+  public record Networks(List<String> hosts, String admin, List<String> names, String copies) {
     public static final Networks NONE = new Networks(List.of(), "", List.of());
+
+    /** Older versions stored no address for copies. */
+    public Networks {
+      copies = Objects.requireNonNullElse(copies, "");
+    }
+
+    public Networks(List<String> hosts, String admin, List<String> names) {
+      this(hosts, admin, names, "");
+    }
   }
 
   /** How far the machine has come. Repeating a command continues from here. */
@@ -94,6 +104,10 @@ public record MachineState(
 
   public List<String> hostAddresses() {
     return networks.hosts().isEmpty() ? List.of(machine.address()) : networks.hosts();
+  }
+
+  public String copyAddress() {
+    return networks.copies().isEmpty() ? machine.address() : networks.copies();
   }
 
   public String adminAddress() {
