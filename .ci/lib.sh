@@ -60,7 +60,7 @@ install_programs() {
   local package missing=() as_root=() packages=(
     openssl cryptsetup-bin libiscsi-bin qemu-utils qemu-block-extra qemu-system-common xfsprogs xz-utils zstd tgt
     libperl-critic-perl libjson-perl libwww-perl python3-cryptography python3-zstandard chromium chromium-driver
-    prometheus shellcheck docker-compose gcc libc6-dev zookeeper iproute2 e2fsprogs
+    prometheus shellcheck docker-compose gcc libc6-dev zookeeper iproute2 nftables e2fsprogs
   )
   # Debian's packages would conflict with a kubectl or a Node.js that was installed another way.
   command -v kubectl >/dev/null || packages+=(kubernetes-client)

@@ -86,6 +86,13 @@ class IsolationTest {
     assertThat(rule.givesUp(entries(volume).toList())).isEqualTo(isGivenUp);
   }
 
+  @ParameterizedTest
+  @CsvSource({"ab/b ac/c, 1, true", "ab/b ac/a, 1, false", "ab/b ac/c, 2, false"})
+  void serverIsSpareOnlyIfTheOtherCopiesAreInSyncAndTakeWrites(
+      String volume, int minInSync, boolean isSpare) {
+    assertThat(rule.isSpare(entries(volume).toList(), 2, minInSync)).isEqualTo(isSpare);
+  }
+
   private void hear(Heard heard, int rounds) {
     for (int i = 0; i < rounds; i++) {
       rule.endRound(heard, false);
