@@ -369,6 +369,7 @@ def make_leader(m):
         stop(now, "zookeeper")
         until(lambda: leader() != now, 30)
         start(now, "zookeeper")
+        time.sleep(15)  # ZooKeeper lists the former process until its session has expired
     give_up(m + " doesn't become the leader")
 
 

@@ -10,6 +10,7 @@ import io.sandrift.server.iscsi.session.Session;
 import io.sandrift.server.net.path.PathWatch;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.settings.NodeSettings;
+import io.sandrift.server.settings.ServerSettings;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Optional;
@@ -62,7 +63,10 @@ record ClusterStage(
             () -> membership.members().stream().map(Member::id).toList(),
             peers.calls());
     resets.hear(target -> portals.server().dropSessions(target, "the target was reset"));
-    PathWatch paths = parts.add(new PathWatch(storage.self(), storage.zookeeper()));
+    PathWatch paths =
+        parts.add(
+            new PathWatch(
+                storage.self(), storage.zookeeper(), settings.get(ServerSettings.PEER_PINGS)));
     return new ClusterStage(membership, portals, peers, paths, units, resets, longWork);
   }
 

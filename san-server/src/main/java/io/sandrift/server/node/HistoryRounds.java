@@ -9,9 +9,11 @@ import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.monitoring.alert.AlertType;
 import io.sandrift.server.monitoring.alert.Alerts;
 import io.sandrift.server.monitoring.audit.AuditTrail;
+import io.sandrift.server.net.path.PathWatch;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -35,6 +37,7 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
   private final StorageStage storage;
   private final VolumeStage volumes;
   private final NodeStatus status;
+  private final PathWatch paths;
   private final ZooKeeperStatus zookeeper;
   private final NodeFindings findings;
   private final Worker thread = new Worker("history");
@@ -64,6 +67,7 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
     this.storage = storage;
     this.volumes = volumes;
     this.status = queries.status();
+    this.paths = queries.paths();
     this.zookeeper = queries.link();
     this.findings = findings;
   }
@@ -152,7 +156,10 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
   }
 
   private boolean speaksForCluster() {
-    return zookeeper.awaySince().isEmpty() && history.keepers().indexOf(storage.self()) == 0;
+    return zookeeper.awaySince().isEmpty()
+        && history.keepers().stream()
+            .min(Comparator.comparing(paths.view()::isCutOff))
+            .equals(Optional.of(storage.self()));
   }
 
   private Runnable guarded(Step step) {

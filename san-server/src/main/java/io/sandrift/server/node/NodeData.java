@@ -66,7 +66,8 @@ record NodeData(
             cluster.peers().calls(),
             relay,
             storage.zookeeper().getZookeeperClient()::isConnected,
-            () -> cluster.paths().view().flapsAt(storage.self()));
+            () -> cluster.paths().view().flapsAt(storage.self()),
+            cluster.paths()::narrowed);
     Replication replication =
         new Replication(
             storage.self(),

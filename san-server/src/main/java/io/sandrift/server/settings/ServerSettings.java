@@ -123,6 +123,13 @@ public final class ServerSettings {
           Duration.ofSeconds(4),
           "Time without an answer after which the connection to another server is closed.");
 
+  public static final Setting<Boolean> PEER_PINGS =
+      declare(
+          "peer.pings",
+          SettingType.flag(),
+          true,
+          "Whether to ping other servers and hosts (ICMP), to find faulty links.");
+
   public static final Setting<String> PEER_CONGESTION_CONTROL =
       declare(
           "peer.congestion-control",

@@ -84,6 +84,15 @@ final class Isolation {
     return hasHungForLong ? Verdict.DISK_HANGS : Verdict.LEFT_BEHIND;
   }
 
+  /**
+   * Whether it gives up a volume for needing a copy that only the other side of a split has. Of a
+   * pair, a server keeps what the other couldn't serve either.
+   */
+  boolean givesUpInSplit(List<PartitionEntry> volume, Set<ServerId> splitFrom, boolean isPair) {
+    return volume.stream().anyMatch(entry -> splitFrom.containsAll(entry.inSync()))
+        && !(isPair && volume.stream().anyMatch(this::leadsAlone));
+  }
+
   /** Whether most of this server's copies are out of their sets. */
   boolean isBehind(Stream<PartitionEntry> partitions) {
     return partitions

@@ -177,10 +177,9 @@ public final class IsolationWatch implements AutoCloseable {
     splitFrom = now;
   }
 
-  /** Either side of a split gives up a volume that needs a copy which only the other has. */
   private boolean givesUp(HostedLineage volume) {
     return (standsAside() && rule.givesUp(entries(volume)))
-        || volume.map().entries().stream().anyMatch(entry -> splitFrom.containsAll(entry.inSync()));
+        || rule.givesUpInSplit(volume.map().entries(), splitFrom, servers.get().size() == 2);
   }
 
   /**

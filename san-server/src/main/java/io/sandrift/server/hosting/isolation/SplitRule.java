@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
  * third server or ZooKeeper, and so reach the same answer. In this order, the one steps aside that
  *
  * <ol>
- *   <li>has lost its partitions to the other already, if the cluster has only these two;
+ *   <li>is losing its partitions to the other already, if the cluster has only these two;
  *   <li>doesn't reach ZooKeeper, as it couldn't take over;
  *   <li>stands aside already;
  *   <li>is split from more servers, so that one bad network card costs one server;
@@ -29,9 +29,9 @@ final class SplitRule {
    * What a server says of itself.
    *
    * @param splits how many servers it is split from
-   * @param isBehind whether it is one of a pair, and the other goes on without it
+   * @param lead in a pair: 1 if it has begun to go on alone, -1 if its copies are behind; else 0
    */
-  record Standing(boolean hasZooKeeper, boolean isAside, int splits, boolean isBehind) {}
+  record Standing(boolean hasZooKeeper, boolean isAside, int splits, int lead) {}
 
   private static final class Split {
     Standing other;
@@ -47,7 +47,8 @@ final class SplitRule {
   private final Map<ServerId, Split> splits = new TreeMap<>();
   private boolean hasZooKeeper = true;
   private boolean isAside;
-  private boolean isBehind;
+  private int lead;
+  private int otherFaults;
 
   SplitRule(ServerId self) {
     this.self = self;
@@ -56,7 +57,10 @@ final class SplitRule {
   /** This server's standing, counting its split from that server. */
   Standing standingAgainst(ServerId server) {
     return new Standing(
-        hasZooKeeper, isAside, splits.size() + (splits.containsKey(server) ? 0 : 1), isBehind);
+        hasZooKeeper,
+        isAside,
+        splits.size() + (splits.containsKey(server) ? 0 : 1) + otherFaults,
+        lead);
   }
 
   /**
@@ -72,8 +76,14 @@ final class SplitRule {
     split.quietRounds = 0;
   }
 
-  void setBehind(boolean isBehind) {
-    this.isBehind = isBehind;
+  /**
+   * Notes what tells the two of a pair apart.
+   *
+   * @param otherFaults its faulty paths to hosts, which count like splits
+   */
+  void standInPair(int lead, int otherFaults) {
+    this.lead = lead;
+    this.otherFaults = otherFaults;
   }
 
   void endRound(boolean reachesZooKeeper) {
@@ -98,8 +108,8 @@ final class SplitRule {
   /** Whether this server steps aside for that one, if their split lasts. */
   boolean yieldsTo(ServerId server) {
     Split split = splits.get(server);
-    if (split != null && isBehind != split.other.isBehind()) {
-      return isBehind;
+    if (split != null && lead != split.other.lead()) {
+      return lead < split.other.lead();
     }
     if (split == null || !split.other.hasZooKeeper()) {
       return false;
@@ -110,7 +120,7 @@ final class SplitRule {
     if (isAside != split.other.isAside()) {
       return isAside;
     }
-    int more = splits.size() - split.other.splits();
+    int more = splits.size() + otherFaults - split.other.splits();
     return more != 0 ? more > 0 : self.compareTo(server) > 0;
   }
 }

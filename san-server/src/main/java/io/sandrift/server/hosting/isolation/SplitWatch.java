@@ -15,13 +15,15 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +45,9 @@ public final class SplitWatch implements Splits {
 
   /** How long a failover may wait to hear from a witness. */
   private static final Duration INQUIRY_LIMIT = Duration.ofMillis(400);
+
+  /** How long a pair waits for ZooKeeper to take a question. No failover works without it. */
+  private static final Duration OUTAGE_LIMIT = Duration.ofMinutes(1);
 
   /** Longer than a takeover. */
   private static final Duration HEAD_START = Duration.ofMillis(2500);
@@ -77,7 +82,10 @@ public final class SplitWatch implements Splits {
 
     void serve(PeerRpc.Handler<Word, Standing> handler);
 
-    CompletableFuture<Standing> ask(Word word, Duration limit);
+    /**
+     * @param onSent runs once the other server could read the word
+     */
+    CompletableFuture<Standing> ask(Word word, Duration limit, Runnable onSent);
   }
 
   /** The time from a ping to the next answer. */
@@ -92,6 +100,9 @@ public final class SplitWatch implements Splits {
     /** How many inquiries the silent server has answered. */
     int reports;
 
+    /** Whether this server has begun to remove the silent one. */
+    boolean hasGoneOn;
+
     /** Whether the last ping without padding was answered. */
     volatile boolean passesSmallFrames;
 
@@ -100,7 +111,7 @@ public final class SplitWatch implements Splits {
     }
 
     /** Completes when the first inquiry through witnesses has ended. */
-    @Nullable CompletableFuture<?> inquiry;
+    @Nullable CompletableFuture<Void> inquiry;
   }
 
   private final ServerId self;
@@ -109,6 +120,7 @@ public final class SplitWatch implements Splits {
   private final PeerRpc largeFrames;
   private final Relay relay;
   private final BooleanSupplier flaps;
+  private final IntSupplier narrowed;
   private final BooleanSupplier hasZooKeeper;
 
   /** Guarded by this, like the next field. */
@@ -117,11 +129,13 @@ public final class SplitWatch implements Splits {
   private final Map<ServerId, Silence> silences = new HashMap<>();
   private volatile boolean isAside;
   private volatile boolean staysOut;
+  private volatile boolean isBehindInPair;
   private volatile Set<ServerId> yieldedTo = Set.of();
 
   /**
    * @param servers that are registered
    * @param flaps whether a link between this server and another keeps going down
+   * @param narrowed how many hosts have stopped getting its large frames
    */
   public SplitWatch(
       ServerId self,
@@ -129,13 +143,15 @@ public final class SplitWatch implements Splits {
       PeerCalls calls,
       Relay relay,
       BooleanSupplier hasZooKeeper,
-      BooleanSupplier flaps) {
+      BooleanSupplier flaps,
+      IntSupplier narrowed) {
     this.self = self;
     this.servers = servers;
     this.peers = new PeerRpc(calls);
-    this.largeFrames = new PeerRpc(calls.withLargeFrames());
+    this.largeFrames = peers.withLargeFrames();
     this.relay = relay;
     this.flaps = flaps;
+    this.narrowed = narrowed;
     this.hasZooKeeper = hasZooKeeper;
     this.rule = new SplitRule(self);
   }
@@ -174,10 +190,17 @@ public final class SplitWatch implements Splits {
    */
   void noteCopies(BooleanSupplier isBehind, BooleanSupplier isSpare) {
     staysOut = flaps.getAsBoolean() && isBehind.getAsBoolean() && isSpare.getAsBoolean();
-    boolean isBehindInPair = others().size() == 1 && isBehind.getAsBoolean();
-    synchronized (this) {
-      rule.setBehind(isBehindInPair);
-    }
+    isBehindInPair = isPair() && isBehind.getAsBoolean();
+    renewStanding();
+  }
+
+  private synchronized void renewStanding() {
+    boolean hasGoneOn = isPair() && silences.values().stream().anyMatch(each -> each.hasGoneOn);
+    rule.standInPair(isBehindInPair ? -1 : hasGoneOn ? 1 : 0, isPair() ? narrowed.getAsInt() : 0);
+  }
+
+  private boolean isPair() {
+    return others().size() == 1;
   }
 
   boolean staysOut() {
@@ -204,12 +227,15 @@ public final class SplitWatch implements Splits {
    * @return the servers that this one is split from
    */
   synchronized Set<ServerId> nextRound(boolean needsOthers) {
-    rule.endRound(hasZooKeeper.getAsBoolean());
+    // A pair that hears of each other has ZooKeeper.
+    rule.endRound(isPair() || hasZooKeeper.getAsBoolean());
     isAside = rule.isAside();
     yieldedTo = rule.confirmed().stream().filter(rule::yieldsTo).collect(Collectors.toSet());
     List<ServerId> others = others();
 
-    silences.keySet().removeIf(server -> !needsOthers || !others.contains(server));
+    List.copyOf(silences.keySet()).stream()
+        .filter(server -> !needsOthers || !others.contains(server))
+        .forEach(this::endSilence);
     silences.values().forEach(silence -> silence.isSuspicious = true);
     Map.copyOf(silences).forEach(this::inquire);
     silences.forEach(this::pingSmall);
@@ -249,7 +275,7 @@ public final class SplitWatch implements Splits {
     return CompletableFuture.anyOf(inquiry, silence.ended)
         .thenCompose(
             heard ->
-                yieldsTo(server)
+                !goesOnWithout(server, silence)
                     ? afterHeadStart(server, silence.ended, HEAD_STARTS)
                     : completedFuture(null));
   }
@@ -266,6 +292,15 @@ public final class SplitWatch implements Splits {
                     : completedFuture(null));
   }
 
+  private synchronized boolean goesOnWithout(ServerId server, Silence silence) {
+    if (rule.yieldsTo(server)) {
+      return false;
+    }
+    silence.hasGoneOn = true;
+    renewStanding();
+    return true;
+  }
+
   private synchronized boolean yieldsTo(ServerId server) {
     return rule.yieldsTo(server);
   }
@@ -277,7 +312,7 @@ public final class SplitWatch implements Splits {
         .whenComplete(
             (answer, failure) -> {
               if (failure == null) {
-                answered(server);
+                endSilence(server);
               } else {
                 silence.pingFailed.complete(null);
               }
@@ -291,7 +326,7 @@ public final class SplitWatch implements Splits {
         .whenComplete((answer, failure) -> silence.passesSmallFrames = failure == null);
   }
 
-  private void answered(ServerId server) {
+  private void endSilence(ServerId server) {
     Silence silence;
     synchronized (this) {
       silence = silences.remove(server);
@@ -308,36 +343,42 @@ public final class SplitWatch implements Splits {
     return silence.inquiry != null ? silence.inquiry : inquire(server, silence);
   }
 
-  /** Completes with the first report, when no witness has one, or after the limit. */
+  /**
+   * Completes with the first report, when no witness has one, or after the limit. For a pair, that
+   * counts from when ZooKeeper has the question: after an outage of ZooKeeper, both would otherwise
+   * go on at once.
+   */
   private CompletableFuture<?> inquire(ServerId server, Silence silence) {
     List<ServerId> witnesses = others();
     witnesses.removeIf(other -> other.equals(server) || isSuspicious(other));
     Collections.shuffle(witnesses);
     Word word = new Word(server.value(), rule.standingAgainst(server), silence.isConfirmed());
     int number = silence.reports + 1;
-    CompletableFuture<Void> inquiry = new CompletableFuture<>();
+    CompletableFuture<Void> inquiry =
+        Objects.requireNonNullElseGet(silence.inquiry, CompletableFuture::new);
+    silence.inquiry = inquiry;
+    // A server whose own port is at fault gives the other more time to answer.
+    Duration patience =
+        isPair() && narrowed.getAsInt() > 0 ? HEAD_START.multipliedBy(HEAD_STARTS) : INQUIRY_LIMIT;
+    Runnable beginLimit =
+        () -> inquiry.completeOnTimeout(null, patience.toMillis(), TimeUnit.MILLISECONDS);
+    Consumer<Standing> hear =
+        standing -> {
+          answeredInquiry(server, silence, number, standing);
+          inquiry.complete(null);
+        };
     Duration limit = REPORT_LIMIT.multipliedBy(2);
-    Stream<CompletableFuture<Standing>> answers =
-        others().size() == 1
-            ? Stream.of(relay.ask(word, limit))
-            : witnesses.stream()
-                .limit(WITNESSES)
-                .map(witness -> peers.ask(witness, RELAY, word, limit));
+    if (isPair()) {
+      relay.ask(word, limit, beginLimit).thenAccept(hear);
+      return inquiry.completeOnTimeout(null, OUTAGE_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+    }
     CompletableFuture<?>[] asked =
-        answers
-            .map(
-                answer ->
-                    answer.thenAccept(
-                        standing -> {
-                          answeredInquiry(server, silence, number, standing);
-                          inquiry.complete(null);
-                        }))
+        witnesses.stream()
+            .limit(WITNESSES)
+            .map(witness -> peers.ask(witness, RELAY, word, limit).thenAccept(hear))
             .toArray(CompletableFuture<?>[]::new);
     CompletableFuture.allOf(asked).whenComplete((all, failure) -> inquiry.complete(null));
-    inquiry.completeOnTimeout(null, INQUIRY_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
-    if (silence.inquiry == null) {
-      silence.inquiry = inquiry;
-    }
+    beginLimit.run();
     return inquiry;
   }
 

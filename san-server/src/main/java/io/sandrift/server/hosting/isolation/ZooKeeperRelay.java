@@ -42,6 +42,7 @@ public final class ZooKeeperRelay implements SplitWatch.Relay, AutoCloseable {
       new ConcurrentHashMap<>();
   private final AtomicReference<Note> own = new AtomicReference<>(new Note(0, null, 0, null));
   private final AtomicBoolean isWriteDue = new AtomicBoolean();
+  private volatile Runnable onSent = () -> {};
 
   public ZooKeeperRelay(ServerId self, CuratorFramework zookeeper) {
     this.self = self;
@@ -64,10 +65,12 @@ public final class ZooKeeperRelay implements SplitWatch.Relay, AutoCloseable {
   }
 
   @Override
-  public CompletableFuture<SplitRule.Standing> ask(SplitWatch.Word word, Duration limit) {
+  public CompletableFuture<SplitRule.Standing> ask(
+      SplitWatch.Word word, Duration limit, Runnable onSent) {
     long number = ThreadLocalRandom.current().nextLong();
     CompletableFuture<SplitRule.Standing> answer = new CompletableFuture<>();
     waiting.put(number, answer);
+    this.onSent = onSent;
     write(last -> new Note(number, word, last.answered(), last.answer()));
     return answer
         .orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS)
@@ -109,7 +112,11 @@ public final class ZooKeeperRelay implements SplitWatch.Relay, AutoCloseable {
       thread.submit(
           () -> {
             isWriteDue.set(false);
-            table.put(self.value(), Objects.requireNonNull(own.get()));
+            Note note = Objects.requireNonNull(own.get());
+            table.put(self.value(), note);
+            if (waiting.containsKey(note.asked())) {
+              onSent.run();
+            }
           });
     }
   }

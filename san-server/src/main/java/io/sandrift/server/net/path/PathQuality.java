@@ -72,6 +72,10 @@ final class PathQuality {
     return hasAnswered;
   }
 
+  boolean hasAnsweredLarge() {
+    return hasAnsweredLarge;
+  }
+
   /** Whether it is clearly better than a faulty path, and not just short of a verdict. */
   boolean isSound() {
     return hasAnswered && fault() == null && losses.size() < 2 && outages < 2;

@@ -66,6 +66,11 @@ public final class PathView {
             .anyMatch(other -> other.peers().get(server.value()) == PathFault.FLAPPING);
   }
 
+  /** Whether a server has stepped aside behind a faulty link, and so can't judge the others. */
+  public boolean isCutOff(ServerId server) {
+    return of(server).isAside() && isBehindFault(server);
+  }
+
   /** Whether another server has a faulty link to this one. */
   public boolean isBehindFault(ServerId server) {
     return reports.values().stream()

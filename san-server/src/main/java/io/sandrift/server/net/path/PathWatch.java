@@ -91,6 +91,10 @@ public final class PathWatch implements AutoCloseable {
       return Optional.ofNullable(suspiciousRounds >= CONFIRMING_ROUNDS ? fault : null);
     }
 
+    boolean isNarrowed() {
+      return pinger != null && pinger.hasJustMissedLarge() && quality.hasAnsweredLarge();
+    }
+
     void close() {
       if (pinger != null) {
         pinger.close();
@@ -101,6 +105,7 @@ public final class PathWatch implements AutoCloseable {
   private record Seen(Addresses addresses, long round) {}
 
   private final ServerId self;
+  private final boolean mayPing;
   private final ZnodeTable<PathReport> table;
   private final Worker thread = new Worker("paths");
   private final Worker waiting = new Worker("paths-zk");
@@ -111,8 +116,10 @@ public final class PathWatch implements AutoCloseable {
   private long round;
   private boolean hasWarned;
   private volatile PathView view = PathView.NONE;
+  private volatile int narrowed;
 
-  public PathWatch(ServerId self, CuratorFramework zookeeper) {
+  public PathWatch(ServerId self, CuratorFramework zookeeper, boolean mayPing) {
+    this.mayPing = mayPing;
     this.self = self;
     this.table =
         ZnodeTable.beneath(
@@ -131,6 +138,14 @@ public final class PathWatch implements AutoCloseable {
   public Rounds start(Surroundings around, Runnable onFaults) {
     table.start();
     return thread.whileNeeded(PathQuality.ROUND, () -> round(around, onFaults));
+  }
+
+  /**
+   * How many hosts and portals have stopped answering large pings; unconfirmed, but known within a
+   * second.
+   */
+  public int narrowed() {
+    return narrowed;
   }
 
   public PathView view() {
@@ -197,6 +212,7 @@ public final class PathWatch implements AutoCloseable {
     hostSide.removeAll(peerSide);
     ping(Stream.concat(hostSide.stream(), peerSide.stream()).collect(Collectors.toSet()));
 
+    narrowed = (int) hostSide.stream().map(this::probe).filter(Probe::isNarrowed).count();
     Set<String> reached = new HashSet<>(hostSide);
     reached.removeIf(address -> !probe(address).quality.isSound());
     Map<String, PathFault> missed = new HashMap<>();
@@ -250,7 +266,8 @@ public final class PathWatch implements AutoCloseable {
     Probe probe = new Probe();
     InetAddress address = NetUtil.createInetAddressFromIpAddressString(text);
     try {
-      if (address != null
+      if (mayPing
+          && address != null
           && !address.isLoopbackAddress()
           && NetworkInterface.getByInetAddress(address) == null) {
         NetworkInterface link =

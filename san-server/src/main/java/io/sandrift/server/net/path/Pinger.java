@@ -37,6 +37,7 @@ final class Pinger implements AutoCloseable {
   private final long first = ThreadLocalRandom.current().nextLong();
 
   private long next = first;
+  private boolean hasJustMissedLarge;
 
   /**
    * @throws IOException if this process may not ping, or has no route there
@@ -68,6 +69,7 @@ final class Pinger implements AutoCloseable {
   /** Pings again, and returns what came of the round whose time is up. */
   Optional<PathQuality.Answers> nextRound() {
     receive();
+    hasJustMissedLarge = unanswered.contains(next - 1) && !unanswered.contains(next - 2);
     long due = next - 2 * PATIENCE;
     send(SMALL_BYTES);
     send(largeBytes);
@@ -75,6 +77,11 @@ final class Pinger implements AutoCloseable {
         ? Optional.empty()
         : Optional.of(
             new PathQuality.Answers(!unanswered.remove(due), !unanswered.remove(due + 1)));
+  }
+
+  /** Whether only the small ping of the last round is answered so far. */
+  boolean hasJustMissedLarge() {
+    return hasJustMissedLarge;
   }
 
   private void send(int bytes) {

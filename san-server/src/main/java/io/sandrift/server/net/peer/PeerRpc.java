@@ -56,6 +56,11 @@ public final class PeerRpc {
     this.thread = thread;
   }
 
+  /** See {@link PeerCalls#withLargeFrames}. */
+  public PeerRpc withLargeFrames() {
+    return new PeerRpc(peers.withLargeFrames(), thread);
+  }
+
   /** Asks one server, which may be this one. Fails with {@link PeerException}. */
   public <Q, A> CompletableFuture<A> ask(
       ServerId server, Topic<Q, A> topic, Q question, Duration deadline) {

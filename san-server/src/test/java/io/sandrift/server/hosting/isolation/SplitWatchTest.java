@@ -48,6 +48,7 @@ class SplitWatchTest {
   private final Set<ServerId> withSmallMtu = new HashSet<>();
   private Set<ServerId> registered = ALL;
   private boolean flaps;
+  private final Set<ServerId> withoutZooKeeper = new HashSet<>();
 
   @BeforeEach
   void start() {
@@ -57,7 +58,13 @@ class SplitWatchTest {
       watches.put(
           id,
           new SplitWatch(
-              id, () -> registered, calls, new SharedNotes(id), () -> true, () -> flaps));
+              id,
+              () -> registered,
+              calls,
+              new SharedNotes(id),
+              () -> true,
+              () -> flaps,
+              () -> withSmallMtu.contains(id) ? 1 : 0));
       watches.get(id).answer();
     }
   }
@@ -134,6 +141,28 @@ class SplitWatchTest {
     watches.get(A).noteCopies(() -> true, () -> true);
 
     assertThat(asideAfter(SOON)).containsExactly(A);
+  }
+
+  @Test
+  void ofAPairTheOneWhoseHostsMissLargeFramesStepsAside() {
+    splitPair();
+    withSmallMtu.add(A);
+    watches.get(A).noteCopies(() -> false, () -> true);
+
+    assertThat(asideAfter(SOON)).containsExactly(A);
+  }
+
+  @Test
+  void ofAPairOnlyTheFirstToReachZooKeeperGoesOn() {
+    splitPair();
+    withoutZooKeeper.add(A);
+    CompletableFuture<?> late = watches.get(A).beforeRemoving(B);
+    assertThat(watches.get(B).beforeRemoving(A)).succeedsWithin(Duration.ofSeconds(30));
+
+    withoutZooKeeper.clear();
+
+    assertThat(asideAfter(SOON)).containsExactly(A);
+    assertThat(late).isNotDone();
   }
 
   @Test
@@ -225,7 +254,15 @@ class SplitWatchTest {
     }
 
     @Override
-    public CompletableFuture<SplitRule.Standing> ask(SplitWatch.Word word, Duration limit) {
+    public CompletableFuture<SplitRule.Standing> ask(
+        SplitWatch.Word word, Duration limit, Runnable onSent) {
+      if (withoutZooKeeper.contains(self)) {
+        return new CompletableFuture<>();
+      }
+      onSent.run();
+      if (withoutZooKeeper.contains(new ServerId(word.server()))) {
+        return new CompletableFuture<>();
+      }
       return readers.get(new ServerId(word.server())).answer(self, word);
     }
   }

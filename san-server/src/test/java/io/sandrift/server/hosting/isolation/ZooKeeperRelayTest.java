@@ -15,17 +15,17 @@ class ZooKeeperRelayTest {
   @RegisterExtension static final FreshZooKeeper ENSEMBLE = new FreshZooKeeper();
 
   private static final Duration SOON = Duration.ofSeconds(60);
-  private static final SplitRule.Standing STANDING = new SplitRule.Standing(true, false, 1, true);
+  private static final SplitRule.Standing STANDING = new SplitRule.Standing(true, false, 1, -1);
   private static final SplitWatch.Word TO_B = new SplitWatch.Word("b", STANDING, false);
 
   @Test
   void aServerAnswersOnlyWhileItRuns() {
     try (ZooKeeperRelay a = started("a")) {
       try (ZooKeeperRelay b = started("b")) {
-        assertThat(a.ask(TO_B, SOON)).succeedsWithin(SOON).isEqualTo(STANDING);
+        assertThat(a.ask(TO_B, SOON, () -> {})).succeedsWithin(SOON).isEqualTo(STANDING);
       }
 
-      assertThat(a.ask(TO_B, Duration.ofMillis(300))).failsWithin(SOON);
+      assertThat(a.ask(TO_B, Duration.ofMillis(300), () -> {})).failsWithin(SOON);
     }
   }
 
