@@ -170,7 +170,7 @@ public final class PathWatch implements AutoCloseable {
     servers.values().removeIf(seen -> round - seen.round() > MEMORY_ROUNDS);
     servers.keySet().removeIf(server -> !running.containsKey(server) && around.isRemoved(server));
     remember(around.hosts());
-    PathReport own = measure(around);
+    PathReport own = measure(around, running.keySet());
     if (telling.isDone() && !own.equals(table.cached(self.value()).orElse(PathReport.NONE))) {
       telling = waiting.submit(() -> table.put(self.value(), own));
     }
@@ -198,7 +198,7 @@ public final class PathWatch implements AutoCloseable {
     }
   }
 
-  private PathReport measure(Surroundings around) {
+  private PathReport measure(Surroundings around, Set<ServerId> running) {
     // Each server watches those that follow it, so all are watched.
     Map<ServerId, Addresses> watched = new HashMap<>();
     Stream.concat(
@@ -226,12 +226,22 @@ public final class PathWatch implements AutoCloseable {
     around.splits().forEach((server, fault) -> peers.put(server.value(), fault));
     watched.forEach(
         (server, its) ->
-            faultOfPeer(its, reached).ifPresent(fault -> peers.put(server.value(), fault)));
+            faultOfPeer(its, reached, running.contains(server))
+                .ifPresent(fault -> peers.put(server.value(), fault)));
     return new PathReport(hostsSeen.keySet(), reached, missed, peers, around.standsAside());
   }
 
-  private Optional<PathFault> faultOfPeer(Addresses server, Set<String> reached) {
+  private Optional<PathFault> faultOfPeer(
+      Addresses server, Set<String> reached, boolean isRegistered) {
     Probe probe = probe(server.peer());
+    if (!isRegistered
+        && probe.quality.isSound()
+        && server.portals().stream()
+            .map(each -> probe(each).quality)
+            .anyMatch(its -> its.hasAnswered() && its.fault() == PathFault.DOWN)) {
+      // Its cable for copies works, and the one for hosts and votes doesn't.
+      return Optional.of(PathFault.DOWN);
+    }
     PathFault fault = probe.quality.fault();
     Optional<PathFault> confirmed =
         probe.confirm(

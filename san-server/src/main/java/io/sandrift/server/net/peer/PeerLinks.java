@@ -42,6 +42,12 @@ public final class PeerLinks implements AutoCloseable {
   private final ServerId self;
   private final PeerSecurity security;
   private final Set<Channel> channels = ConcurrentHashMap.newKeySet();
+
+  /**
+   * A server that has lost only ZooKeeper keeps its leases over these, and so must stay in reach.
+   */
+  private final Map<ServerId, Channel> replicaChannels = new ConcurrentHashMap<>();
+
   private final Handshake handshake;
   private final PeerLimits limits;
   private final Lanes lanes;
@@ -140,6 +146,12 @@ public final class PeerLinks implements AutoCloseable {
     onEachLoop(OfLoop::close);
   }
 
+  private Optional<InetSocketAddress> connectedAddress(ServerId peer) {
+    return Optional.ofNullable(replicaChannels.get(peer))
+        .filter(Channel::isActive)
+        .map(channel -> (InetSocketAddress) channel.remoteAddress());
+  }
+
   private void onEachLoop(Consumer<OfLoop> work) {
     loops.forEach(
         (way, its) -> {
@@ -190,7 +202,7 @@ public final class PeerLinks implements AutoCloseable {
       if (isClosed || (failed != null && System.nanoTime() - failed < PAUSE_NANOS)) {
         return null;
       }
-      Optional<InetSocketAddress> address = addresses.apply(peer);
+      Optional<InetSocketAddress> address = addresses.apply(peer).or(() -> connectedAddress(peer));
       if (address.isEmpty()) {
         return null;
       }
@@ -259,6 +271,9 @@ public final class PeerLinks implements AutoCloseable {
         SmallFrames.use(channel);
       }
       channels.add(channel);
+      if (!isGuest && lane.equals(Lanes.REPLICAS)) {
+        replicaChannels.put(peer, channel);
+      }
       channel.closeFuture().addListener(closed -> channels.remove(channel));
       channel.pipeline().addLast(connection.decoder(), connection);
       channel.closeFuture().addListener(closed -> closed(peer));
