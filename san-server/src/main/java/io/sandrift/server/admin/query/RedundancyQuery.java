@@ -23,6 +23,7 @@ import io.sandrift.volume.redundancy.PartitionCopies;
 import io.sandrift.volume.redundancy.Redundancy;
 import io.sandrift.volume.redundancy.RedundancyWords;
 import io.sandrift.volume.redundancy.Report;
+import io.sandrift.volume.text.Words;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -72,6 +73,8 @@ public final class RedundancyQuery {
   private final Assessments assessments = new Assessments();
   private final Predicate<ServerId> isRemoved;
   private final Supplier<Map<ServerId, Instant>> maintenanceEnds;
+  private volatile Predicate<ServerId> isBehindFault = server -> false;
+  private volatile Function<VolumeId, Optional<String>> unconfirmed = lineage -> Optional.empty();
 
   /**
    * Answers the others from now on.
@@ -107,10 +110,35 @@ public final class RedundancyQuery {
     return isRemoved.test(server);
   }
 
+  /**
+   * Names the causes that replicas' reports don't show.
+   *
+   * @param isBehindFault whether a server's machine runs, behind a faulty link
+   * @param unconfirmed the advice for a lineage that waits until ZooKeeper is known to be current
+   */
+  public void knowCauses(
+      Predicate<ServerId> isBehindFault, Function<VolumeId, Optional<String>> unconfirmed) {
+    this.unconfirmed = unconfirmed;
+    this.isBehindFault = isBehindFault;
+  }
+
+  /** What to do about these servers, if the network is why they are missed. */
+  public Optional<String> linkAdvice(Set<ServerId> missed) {
+    return missed.isEmpty() || !missed.stream().allMatch(isBehindFault)
+        ? Optional.empty()
+        : Optional.of(
+            "mend the link to "
+                + Words.listed(missed)
+                + "; the alert LinkFaulty says what is wrong with it");
+  }
+
   /** Advice for the administrator; empty if the volume needs none. */
   public Optional<String> advice(Redundancy volume) {
-    return maintenance()
-        .advice(volume)
+    return unconfirmed
+        .apply(volume.volume().lineage())
+        .filter(words -> !volume.isComplete())
+        .or(() -> maintenance().advice(volume))
+        .or(() -> volume.failed().isEmpty() ? linkAdvice(volume.outOfSync()) : Optional.empty())
         .or(() -> RedundancyWords.advice(volume, rebuildAfter, isRemoved));
   }
 
