@@ -555,7 +555,7 @@ final class StoredCopy implements LocalCopy {
       IoCompletion ended =
           status -> {
             if (status == IoStatus.UNAVAILABLE) {
-              // The store's queue is full, and the record is revoked.
+              // The store's queue or the log is full, and no record counts.
               StoredCopy.this.write(range, Payload.of(payload.view(), data), then);
             } else {
               then.accept(written(status));

@@ -2,6 +2,7 @@ package io.sandrift.server.store;
 
 import io.sandrift.load.task.Rounds;
 import io.sandrift.load.task.Worker;
+import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.store.cache.StoreCache;
 import io.sandrift.server.store.checksum.CheckedFile;
 import io.sandrift.server.store.checksum.CheckedFiles;
@@ -225,7 +226,9 @@ public final class ExtentStore implements AutoCloseable {
       throw new StoreException(
           "volume " + id + " can't be taken out of the extent index: " + e.getMessage(), e);
     }
-    volume.log().revokeAll().join();
+    if (volume.log().revokeAll().join() == IoStatus.NO_SPACE) {
+      throw new StoreException("volume " + id + " can't be taken out of the write log: no space");
+    }
     synchronized (this) {
       if (!volumes.remove(id, volume)) {
         return; // another thread has deleted it meanwhile, and its slots may be in use again

@@ -109,10 +109,10 @@ final class LineageLog {
     return false;
   }
 
-  /** Ends a record that wasn't written, and returns why. */
+  /** Ends a record that wasn't written. Unless the disk has failed, its write is to be repeated. */
   IoStatus unwritten(LoggedWrite write) {
     forget(write);
-    return log.failure();
+    return syncer.isFailed() ? IoStatus.MEDIUM_ERROR : IoStatus.UNAVAILABLE;
   }
 
   /** Revokes a record that wasn't applied. If that fails, so do flushes, until it is gone. */

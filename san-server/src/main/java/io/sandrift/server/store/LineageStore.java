@@ -122,7 +122,10 @@ public final class LineageStore implements Stage, ExtentUsage {
   }
 
   private IoStatus written(long unit, int offset, int length, IoStatus status) {
-    log.changed(unit, offset, length);
+    // An atomic request of an older server may go on into the next units.
+    for (int i = 0; i == 0 || i * records.unitBytes() < offset + length; i++) {
+      log.changed(unit + i, offset - i * records.unitBytes(), length);
+    }
     return tellListener(unit, offset, length, status);
   }
 

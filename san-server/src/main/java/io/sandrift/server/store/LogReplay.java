@@ -16,6 +16,9 @@ import java.util.Set;
  * them, and perhaps newer writes. An interrupted replay is repeated whole.
  */
 final class LogReplay {
+  /** A write is given up only if its error lasts. */
+  private static final int ATTEMPTS = 3;
+
   private LogReplay() {}
 
   /** Runs before the store forgets that it has lost power. */
@@ -23,14 +26,18 @@ final class LogReplay {
     Set<LineageStore> written = new HashSet<>();
     Set<IoStatus> results = EnumSet.noneOf(IoStatus.class);
     store.space().setUnlimited(true); // these writes were acknowledged
-    reader.replay(
-        (record, data) -> {
-          LineageStore lineage = store.find(record.lineage()).orElse(null);
-          if (lineage != null) {
-            written.add(lineage);
-            results.add(redo(lineage, record, data, store.hasLostPower()));
-          }
-        });
+    int attempts = 0;
+    do {
+      results.clear();
+      reader.replay(
+          (record, data) -> {
+            LineageStore lineage = store.find(record.lineage()).orElse(null);
+            if (lineage != null) {
+              written.add(lineage);
+              results.add(redo(lineage, record, data, store.hasLostPower()));
+            }
+          });
+    } while (results.contains(IoStatus.MEDIUM_ERROR) && ++attempts < ATTEMPTS);
     store.space().setUnlimited(false);
     // A bad sector must not keep all other data from being served.
     boolean hasLostWrites = results.remove(IoStatus.MEDIUM_ERROR);

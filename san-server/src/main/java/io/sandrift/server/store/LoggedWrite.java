@@ -37,7 +37,7 @@ public final class LoggedWrite extends LogEntry {
 
   /**
    * Writes to the page cache, once {@link #written} has completed. A write that fails is revoked
-   * before it ends, so that no replay brings it back.
+   * before it ends, so that no replay brings it back; see {@link #abandon}.
    *
    * @param write the same as the record's; it {@link BlockRequest#isDurable} if it needs no flush
    */

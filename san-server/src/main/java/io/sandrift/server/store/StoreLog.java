@@ -202,8 +202,7 @@ public final class StoreLog {
     return open.revoke(writes).thenApply(isDone -> isDone ? IoStatus.OK : failure());
   }
 
-  /** Why a record or a revocation wasn't written. */
-  IoStatus failure() {
+  private IoStatus failure() {
     if (!store.isHealthy()) {
       return IoStatus.MEDIUM_ERROR;
     }

@@ -86,7 +86,8 @@ class LayerModelTest {
     assertThat(store.volume.allocatedBytes()).isEqualTo(bytesOfUnitsWithData(last));
   }
 
-  @Seeded(12)
+  /** The log has threads and timers, so a seed decides the steps only up to the first crash. */
+  @Seeded(6)
   void loggedWritesOutlastCrashesAndUndoNothing(long seed) throws Exception {
     open(seed);
     usesLog = true;

@@ -132,6 +132,17 @@ class StoreLogTest {
   }
 
   @Test
+  void aReplayUndoesNoChangeThatCameFromTheUnitBefore() throws Exception {
+    log(UNIT, 2);
+    store.run(Operation.WRITE_ATOMIC, View.PLAIN, UNIT - BLOCK, 2 * BLOCK, filled(2 * BLOCK, 3));
+    store.flush();
+
+    cutPower();
+
+    assertThat(valueAt(UNIT)).isEqualTo(3);
+  }
+
+  @Test
   void revokedRecordsLeaveTheirChecksums() throws Exception {
     log(0, 2);
     assertThat(store.volume.flushAndWait()).isEqualTo(IoStatus.OK);
@@ -327,10 +338,11 @@ class StoreLogTest {
   }
 
   @Test
-  void aLogWithoutSpaceFailsOnlyThatWrite() throws Exception {
+  void aLogWithoutSpaceIsPassedBy() throws Exception {
     store.isNextWriteFull = true;
-    assertThat(apply(append(0, 2), 2)).isEqualTo(IoStatus.NO_SPACE);
-    log(BLOCK, 3);
+    assertThat(apply(append(0, 2), 2)).isEqualTo(IoStatus.UNAVAILABLE);
+    assertThat(store.writeDurably(View.PLAIN, BLOCK, filled(BLOCK, 3))).isFalse();
+    store.flush();
 
     cutPower();
 
@@ -355,6 +367,8 @@ class StoreLogTest {
 
   @Test
   void aRecordThatTheDiskRefusesIsDamageAlsoAtTheNextStart() throws Exception {
+    store.marks.isFull = true; // which keeps the record
+
     log(0, 2);
     store.files.setFailures("Input/output error", null);
     cutPower();

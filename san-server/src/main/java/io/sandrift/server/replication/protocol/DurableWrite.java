@@ -43,7 +43,10 @@ final class DurableWrite {
 
   /** To be made just before the write is sent. */
   DurableWrite(Replica replica, ReplicaSet set, Range range) {
-    this.usesLogs = !replica.store().prefersSync(range);
+    this.usesLogs =
+        !replica.store().prefersSync(range)
+            && set.members().stream()
+                .allMatch(member -> replica.environment().knowsLoggedWrites(member.server));
     this.replica = replica;
     this.set = set;
     this.epoch = replica.entry().epoch();

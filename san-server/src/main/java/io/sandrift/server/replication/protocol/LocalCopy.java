@@ -24,7 +24,7 @@ public interface LocalCopy {
   /** A write on its way into the disk's log. It must be passed to {@link #write}, or abandoned. */
   interface Logged extends Content {
 
-    /** Runs {@code then} once no replay would make the write. */
+    /** Runs {@code then} once no replay would make the write, or syncs fail until that is so. */
     void abandon(Runnable then);
   }
 

@@ -31,6 +31,9 @@ public final class WriteLog<E extends LogEntry> {
 
   private static final int LONG_BATCH_BYTES = 128 << 10;
 
+  /** After a batch has lacked space, writes do without the log for so long. */
+  private static final Duration REST = Duration.ofMinutes(1);
+
   /** Is told of each access, on the log's thread. */
   public interface Listener {
     void wrote(long nanos);
@@ -59,6 +62,7 @@ public final class WriteLog<E extends LogEntry> {
   private long reservedBytes;
   private boolean isWriting;
   private boolean isRefusing;
+  private long restsUntilNanos = System.nanoTime();
 
   private volatile boolean hasFailed;
 
@@ -87,6 +91,7 @@ public final class WriteLog<E extends LogEntry> {
     LogRecord record = entry.record();
     int needed = LogBatch.mostBytesOf(record) + PAGE_BYTES;
     if (isRefusing
+        || System.nanoTime() - restsUntilNanos < 0
         || usedBytes() + needed + LogBatch.MOST_BYTES > header.ringBytes()
         || (record.length() > SHORT_WRITE_BYTES && filling.length() > LONG_BATCH_BYTES)
         || !filling.addWrite(lastNumber + 1, record, data)) {
@@ -218,6 +223,7 @@ public final class WriteLog<E extends LogEntry> {
 
   /** Later revocations fail too, since they must not overtake those of this batch. */
   private synchronized List<CompletableFuture<Boolean>> drop(List<E> unwritten) {
+    restsUntilNanos = System.nanoTime() + REST.toNanos();
     for (E entry : unwritten) {
       entry.position = -1;
       reservedBytes -= LogBatch.mostBytesOf(entry.record()) + PAGE_BYTES;
