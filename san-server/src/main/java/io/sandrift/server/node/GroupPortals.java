@@ -178,6 +178,8 @@ final class GroupPortals {
             () ->
                 isCutOff.getAsBoolean()
                     || (wanted.contains(one)
+                        // Without ZooKeeper the reports are old, and nobody else can be elected.
+                        && storage.zookeeper().getZookeeperClient().isConnected()
                         && cluster.paths().view().hasBetterHolderThan(storage.self())));
     parts.add(portal);
     if (wanted.contains(one)) {

@@ -4,6 +4,7 @@ import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.Znodes;
 import java.time.Duration;
+import java.util.Map;
 import java.util.function.LongSupplier;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.cache.ChildData;
@@ -13,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Lets a witness vouch that ZooKeeper wasn't restored, as a server does that has kept running: it
  * remembers the {@link CheckedServers}, and puts them back when a rebooted server starts the list
- * anew. It runs in the process of a ZooKeeper member, whose data can't be replaced meanwhile.
+ * anew. It runs in the process of a ZooKeeper member. A restored leader can still replace that
+ * member's data, which shows in the servers' counters.
  *
  * <p>Blocks on ZooKeeper. For one thread.
  */
@@ -27,6 +29,7 @@ public final class CatalogWitness {
   private final LongSupplier nanoTime;
   private @Nullable CheckedServers checked;
   private ClusterIdentity identity = ClusterIdentity.NONE;
+  private Map<ServerId, Long> counters = Map.of();
   private long lastRegistration;
   private long vouchesUntil;
 
@@ -46,10 +49,13 @@ public final class CatalogWitness {
     ClusterIdentity found = ClusterIdentity.read(zookeeper);
     Stat servers =
         Znodes.find(zookeeper, Membership.SERVERS).map(ChildData::getStat).orElseGet(Stat::new);
+    Map<ServerId, Long> foundCounters = ServerCounter.readAll(zookeeper, found).counters();
     long now = nanoTime.getAsLong();
     if (now - vouchesUntil > 0
         || !found.equals(identity)
-        || servers.getPzxid() < lastRegistration) {
+        || servers.getPzxid() < lastRegistration
+        || counters.entrySet().stream()
+            .anyMatch(known -> foundCounters.getOrDefault(known.getKey(), 0L) < known.getValue())) {
       checked = null;
     }
     if (checked != null) {
@@ -61,6 +67,7 @@ public final class CatalogWitness {
       checked = anew;
     }
     identity = found;
+    counters = foundCounters;
     lastRegistration = servers.getPzxid();
     vouchesUntil = now + (isNeeded ? LONGEST_WAIT : CheckedServers.LONGEST_ABSENCE).toNanos();
   }

@@ -68,6 +68,19 @@ class CatalogWitnessTest {
     assertThat(vouchesAfterReboot(witness)).isFalse();
   }
 
+  @Test
+  void itDoesNotVouchForAnOlderStateOfTheSameCatalog() throws Exception {
+    zookeeper
+        .create()
+        .creatingParentsIfNeeded()
+        .forPath(ServerCounter.path(A), ServerCounter.encode(8));
+    witness.round(true);
+
+    zookeeper.setData().forPath(ServerCounter.path(A), ServerCounter.encode(7));
+
+    assertThat(vouchesAfterReboot(witness)).isFalse();
+  }
+
   private boolean vouchesAfterReboot(CatalogWitness running) {
     CheckedServers rebooted = new CheckedServers(zookeeper, A, () -> now);
     rebooted.checkedIn(AFTER_REBOOT);

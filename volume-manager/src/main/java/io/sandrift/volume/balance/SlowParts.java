@@ -170,7 +170,7 @@ final class SlowParts {
     int hold =
         isRelapse ? Math.min(LONGEST_HOLD_SECONDS, 2 * history.holdSeconds) : FIRST_HOLD_SECONDS;
     String reason =
-        "requests wait %d ms for it, and %s"
+        "requests waited %d ms for it when it turned slow, and %s"
             .formatted(Math.round(reading.waitMillis()), reading.comparedWith(usual));
     slow.put(part, new SlowPart(part, Standing.NORMAL, reason, round.at, reading.rate(), hold));
     history.slowFrom(round.now);

@@ -55,6 +55,9 @@ public final class SplitWatch implements Splits {
   /** A server that answers a ping within this time needs no witness. */
   private static final Duration PROMPT_ANSWER = Duration.ofMillis(100);
 
+  /** Copies behind a link that flaps then catch up, since the data lack a copy meanwhile. */
+  private static final Duration LONGEST_STAY_OUT = Duration.ofMinutes(2);
+
   private static final int WITNESSES = 2;
 
   /** A server that has stepped aside waits for so many head starts, as the other is sure to run. */
@@ -129,6 +132,7 @@ public final class SplitWatch implements Splits {
   private final Map<ServerId, Silence> silences = new HashMap<>();
   private volatile boolean isAside;
   private volatile boolean staysOut;
+  private volatile long wasInNanos = System.nanoTime();
   private volatile boolean isBehindInPair;
   private volatile Set<ServerId> yieldedTo = Set.of();
 
@@ -189,7 +193,14 @@ public final class SplitWatch implements Splits {
    * @param isSpare see {@link Isolation#isSpare}
    */
   void noteCopies(BooleanSupplier isBehind, BooleanSupplier isSpare) {
-    staysOut = flaps.getAsBoolean() && isBehind.getAsBoolean() && isSpare.getAsBoolean();
+    boolean isOut = flaps.getAsBoolean() && isBehind.getAsBoolean();
+    if (!isOut) {
+      wasInNanos = System.nanoTime();
+    }
+    staysOut =
+        isOut
+            && System.nanoTime() - wasInNanos < LONGEST_STAY_OUT.toNanos()
+            && isSpare.getAsBoolean();
     isBehindInPair = isPair() && isBehind.getAsBoolean();
     renewStanding();
   }

@@ -28,6 +28,11 @@ public final class ZooKeeperRelay implements SplitWatch.Relay, AutoCloseable {
 
   private static final int FORMAT = 1;
 
+  /**
+   * Time for another question, if ZooKeeper took so long that nobody awaits the answer any more.
+   */
+  private static final Duration AFTER_LATE_WRITE = Duration.ofSeconds(5);
+
   /** Questions are numbered by chance, so that those of two processes differ. */
   private record Note(
       long asked,
@@ -116,6 +121,8 @@ public final class ZooKeeperRelay implements SplitWatch.Relay, AutoCloseable {
             table.put(self.value(), note);
             if (waiting.containsKey(note.asked())) {
               onSent.run();
+            } else if (note.question() != null) {
+              thread.after(AFTER_LATE_WRITE, onSent);
             }
           });
     }

@@ -72,8 +72,8 @@ final class PathQuality {
     return hasAnswered;
   }
 
-  boolean hasAnsweredLarge() {
-    return hasAnsweredLarge;
+  boolean hasAnsweredLargeLately() {
+    return hasAnsweredLarge && roundsWithoutLarge < CALM;
   }
 
   /** Whether it is clearly better than a faulty path, and not just short of a verdict. */

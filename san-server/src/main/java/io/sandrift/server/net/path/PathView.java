@@ -39,7 +39,7 @@ public final class PathView {
   public boolean isBadFor(String host, ServerId server) {
     PathReport its = of(server);
     return its.missed().containsKey(host)
-        || (its.missed().size() > 1 && Collections.disjoint(its.reached(), hosts))
+        || (its.missed().size() > 1 && its.reached().isEmpty())
         || (lossyPeers(its) > 1
             && reports.values().stream().filter(each -> lossyPeers(each) > 1).count() == 1);
   }
@@ -59,11 +59,20 @@ public final class PathView {
                     && !Collections.disjoint(other.reached(), missed));
   }
 
-  /** Whether either end says that a link between this server and another keeps going down. */
+  /**
+   * Whether the server's own port keeps going down: its links to two running servers do, or to the
+   * only one. Either end may say so.
+   */
   public boolean flapsAt(ServerId server) {
-    return of(server).peers().containsValue(PathFault.FLAPPING)
-        || reports.values().stream()
-            .anyMatch(other -> other.peers().get(server.value()) == PathFault.FLAPPING);
+    long links =
+        reports.keySet().stream()
+            .filter(other -> flaps(server, other) || flaps(other, server))
+            .count();
+    return links >= (reports.size() > 2 ? 2 : 1);
+  }
+
+  private boolean flaps(ServerId from, ServerId to) {
+    return of(from).peers().get(to.value()) == PathFault.FLAPPING;
   }
 
   /** Whether a server has stepped aside behind a faulty link, and so can't judge the others. */

@@ -81,7 +81,6 @@ public final class PathWatch implements AutoCloseable {
     /** Null if the address is this machine's, or can't be pinged. */
     @Nullable Pinger pinger;
 
-    boolean isInSubnet;
     long suspiciousRounds;
 
     /** Returns the fault once it has lasted beside a path that works. */
@@ -92,7 +91,7 @@ public final class PathWatch implements AutoCloseable {
     }
 
     boolean isNarrowed() {
-      return pinger != null && pinger.hasJustMissedLarge() && quality.hasAnsweredLarge();
+      return pinger != null && pinger.hasJustMissedLarge() && quality.hasAnsweredLargeLately();
     }
 
     void close() {
@@ -177,7 +176,8 @@ public final class PathWatch implements AutoCloseable {
     Map<ServerId, PathReport> reports = new HashMap<>(Map.of(self, own));
     running
         .keySet()
-        .forEach(server -> table.cached(server.value()).ifPresent(its -> reports.put(server, its)));
+        .forEach(
+            server -> reports.put(server, table.cached(server.value()).orElse(PathReport.NONE)));
     List<String> told = view.faultsAt(self);
     view = new PathView(reports);
     view.faultsAt(self).stream()
@@ -219,7 +219,7 @@ public final class PathWatch implements AutoCloseable {
     for (String address : hostSide) {
       Probe probe = probe(address);
       probe
-          .confirm(view.isReached(address) && (probe.isInSubnet || probe.quality.hasAnswered()))
+          .confirm(view.isReached(address) && probe.quality.hasAnswered())
           .ifPresent(fault -> missed.put(address, fault));
     }
     Map<String, PathFault> peers = new HashMap<>();
@@ -288,7 +288,6 @@ public final class PathWatch implements AutoCloseable {
                             .anyMatch(own -> adjoins(own, address)))
                 .findFirst()
                 .orElse(null);
-        probe.isInSubnet = link != null;
         probe.pinger =
             new Pinger(address, link == null ? ROUTED_MTU : Math.min(link.getMTU(), LARGEST_MTU));
       }

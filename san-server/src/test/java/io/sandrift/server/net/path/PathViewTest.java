@@ -53,6 +53,16 @@ class PathViewTest {
     assertThat(new PathView(Map.of(A, missing("one"), B, aside)).hasBetterHolderThan(A)).isFalse();
   }
 
+  @Test
+  void aPortThatFlapsCountsOnlyAgainstItsOwnServer() {
+    ServerId c = new ServerId("c");
+    PathReport seesFlaps =
+        new PathReport(HOSTS, HOSTS, Map.of(), Map.of("c", PathFault.FLAPPING), false);
+    PathView view = new PathView(Map.of(A, seesFlaps, B, seesFlaps, c, missing()));
+
+    assertThat(Stream.of(A, B, c).filter(view::flapsAt)).containsExactly(c);
+  }
+
   private static PathReport missing(String... hosts) {
     Map<String, PathFault> missed =
         Stream.of(hosts).collect(Collectors.toMap(host -> host, host -> PathFault.DOWN));
