@@ -88,7 +88,7 @@ final class ReplicaLoop {
   }
 
   /** The same for work that holds a buffer. If the server has stopped, {@code ifDropped} runs. */
-  Executor here(Runnable ifDropped) {
+  Executor hereOr(Runnable ifDropped) {
     Driver driver = drivers.get();
     return work -> driver.execute(work, ifDropped);
   }

@@ -565,7 +565,7 @@ final class StoredCopy implements LocalCopy {
       if (logged.written().isDone()) {
         apply.run();
       } else {
-        logged.written().thenRunAsync(apply, loop.here(data::release));
+        logged.written().thenRunAsync(apply, loop.hereOr(data::release));
       }
     }
 
