@@ -164,7 +164,7 @@ final class Minimums {
       if (victim != null) {
         cut(volume, victim, round);
       } else {
-        raise(volume, round);
+        raise(volume, volumes, round);
       }
     }
   }
@@ -259,7 +259,7 @@ final class Minimums {
     }
   }
 
-  private void raise(VolumeLoad volume, Round round) {
+  private void raise(VolumeLoad volume, Map<String, VolumeLoad> volumes, Round round) {
     NeighbourLimit limit = limits.get(volume.name());
     if (limit == null) {
       return;
@@ -272,11 +272,22 @@ final class Minimums {
           "end the limit on " + volume.name(),
           "it uses less than half of it",
           volume.name());
-    } else if (effort == null || effort.starvedRounds != 1) {
+    } else if ((effort == null || effort.starvedRounds != 1)
+        && !isAtTheBrink(volumes.get(limit.protects()), round.survey)) {
       limits.put(
           volume.name(),
           new NeighbourLimit(
               volume.name(), (int) Math.ceil(RAISE * limit.maxIops()), limit.protects()));
     }
+  }
+
+  /**
+   * Whether a volume just gets its minimum from saturated disks, so that a raise would starve it.
+   */
+  private static boolean isAtTheBrink(@Nullable VolumeLoad volume, Survey survey) {
+    return volume != null
+        && volume.waiting() >= WANTS_MORE
+        && volume.iops() < RAISE * volume.minIops()
+        && disksOf(volume, SATURATED, survey).findAny().isPresent();
   }
 }
