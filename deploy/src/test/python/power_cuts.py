@@ -7,7 +7,7 @@ durable write must be there, snapshots must be unchanged, and a scrub must find 
 The seed decides the choices, but not the timing.
 
     python3 power_cuts.py --seed 7 --file-system ext4 all one
-    python3 power_cuts.py --skip-syncs '*' rewritten    # a control, which must fail
+    python3 power_cuts.py --skip-syncs '*/write-log' rewritten    # a control, which must fail
 """
 
 import argparse

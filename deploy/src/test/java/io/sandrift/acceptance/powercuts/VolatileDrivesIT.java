@@ -74,11 +74,12 @@ class VolatileDrivesIT {
 
   /**
    * Any other flush of a drive can hide the fault for a round. The script ends at its first
-   * finding.
+   * finding. Other files are synced, since a disk that loses its counter isn't read at all.
    */
   @Test
   void serversThatSkipTheirSyncsAreFoundOut() throws Exception {
-    Tool.Result control = run("power_cuts.py --skip-syncs * --work 1" + " rewritten".repeat(10));
+    Tool.Result control =
+        run("power_cuts.py --skip-syncs */write-log --work 1" + " rewritten".repeat(10));
 
     assertThat(control.output())
         .containsPattern("WRONG: .*(sectors are wrong|a read ends with sense 3/)");
