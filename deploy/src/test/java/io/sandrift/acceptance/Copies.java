@@ -10,6 +10,8 @@ import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.LineageStore;
 import io.sandrift.server.store.StoreOptions;
+import io.sandrift.server.store.file.RunRecord;
+import io.sandrift.server.store.file.SystemFiles;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.lineage.Lineage;
@@ -253,6 +255,9 @@ public final class Copies implements AutoCloseable {
         Files.copy(file, copy);
       }
     }
+    // A server that simulates reboots records another boot. The copy would then be opened as after
+    // a power cut, and its log replayed over newer cached writes.
+    new RunRecord(new SystemFiles(), snapshot.resolve("run")).noteRunning();
     return snapshot;
   }
 
