@@ -45,6 +45,12 @@ final class MarkClearing {
   /** {@link LocalCopy#piecesMarkedOnDisk} when the last clearing began. */
   private long markedBefore;
 
+  /**
+   * Whether the pause has yet to begin. It begins with a write: a clearing right after the first
+   * one would cost several syncs to drop one mark.
+   */
+  private boolean awaitsWrite;
+
   MarkClearing(
       Replica replica, PrimaryRole primaryRole, ReplicaSet membership, ReplicatedWrites writes) {
     this.replica = replica;
@@ -60,22 +66,31 @@ final class MarkClearing {
         && (time - next >= 0 || replica.store().piecesMarkedOnDisk() - markedBefore >= MOST_PIECES);
   }
 
+  private boolean hasFirstWrite() {
+    return awaitsWrite && writes.next() != clearedAt;
+  }
+
   boolean isUnderWay() {
     return step != null;
   }
 
   /** Whether no clearing runs, or is due before that time. */
   boolean restsUntil(long time) {
-    return step == null && !isDue(time);
+    return step == null && !isDue(time) && !hasFirstWrite();
   }
 
   /** Makes the next tick begin a clearing. */
   void hasten() {
     next = replica.now();
     clearedAt = 0;
+    awaitsWrite = false;
   }
 
   void tick(long now) {
+    if (hasFirstWrite()) {
+      awaitsWrite = false;
+      next = now + replica.clearEvery();
+    }
     if (step == null && isDue(now) && membership.isComplete()) {
       begunAt = writes.next();
       markedBefore = replica.store().piecesMarkedOnDisk();
@@ -130,6 +145,7 @@ final class MarkClearing {
     }
     if (hasFailed || step == Step.DROP) {
       clearedAt = hasFailed ? 0 : begunAt;
+      awaitsWrite = writes.next() == clearedAt;
       step = null;
       next = replica.now() + replica.clearEvery();
     } else if (step == Step.TURN) {

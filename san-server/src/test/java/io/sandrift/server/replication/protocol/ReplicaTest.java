@@ -61,6 +61,19 @@ class ReplicaTest {
   }
 
   @Test
+  void theFirstWriteAfterARestIsClearedOnlyAfterAPause() {
+    long pause = scene.replica(a).clearEvery() / World.MILLI;
+    scene.pass(10 * pause);
+
+    scene.write(a);
+    scene.pass(pause / 2);
+    assertThat(scene.disk(a).isMarked(0)).isTrue();
+
+    scene.pass(pause);
+    assertThat(scene.disk(a).isMarked(0)).isFalse();
+  }
+
+  @Test
   void twoCopiesWithMarksForAThirdStayOpen() {
     Scene three = new Scene(3, SafetyRule.Book.ALL);
     three.world.servers().get(2).kill();
