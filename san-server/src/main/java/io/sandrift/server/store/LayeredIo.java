@@ -28,16 +28,47 @@ final class LayeredIo {
     ReadResult all = ReadResult.ZEROS;
     for (int at = offset; at < end && all != ReadResult.WOULD_WAIT; ) {
       int slot = map.slotAt(at);
-      int to = BlockMasks.next(at);
-      while (to < end && map.slotAt(to) == slot) {
-        to += BlockMasks.BYTES;
+      int to = endOfSlot(map, at, end);
+      if (mayWait && at == offset && to < end) {
+        prefetch(home, map, offset, end);
       }
-      ByteBuffer part = take(destination, Math.min(to, end) - at);
+      ByteBuffer part = take(destination, to - at);
       ReadResult run = slots.read(home, slot, at, part, mayWait);
       all = run == ReadResult.ZEROS ? all : run;
       at = to;
     }
     return all;
+  }
+
+  /**
+   * Has the disk fetch all runs at once, so that it can sort them. The home is fetched in one
+   * access, with the blocks that newer layers hide.
+   */
+  private void prefetch(long home, ResolvedUnit map, int offset, int end) throws IOException {
+    int homeFrom = end;
+    int homeTo = offset;
+    for (int at = offset; at < end; ) {
+      int to = endOfSlot(map, at, end);
+      if (map.slotAt(at) == Patch.HOME) {
+        homeFrom = Math.min(homeFrom, at);
+        homeTo = to;
+      } else {
+        slots.prefetch(home, map.slotAt(at), new BlockMasks.Run(at, to - at));
+      }
+      at = to;
+    }
+    if (homeFrom < homeTo) {
+      slots.prefetch(home, Patch.HOME, new BlockMasks.Run(homeFrom, homeTo - homeFrom));
+    }
+  }
+
+  private static int endOfSlot(ResolvedUnit map, int at, int end) {
+    int slot = map.slotAt(at);
+    int to = BlockMasks.next(at);
+    while (to < end && map.slotAt(to) == slot) {
+      to += BlockMasks.BYTES;
+    }
+    return Math.min(to, end);
   }
 
   void write(long unit, long home, ResolvedUnit map, int offset, ByteBuffer source, long now)

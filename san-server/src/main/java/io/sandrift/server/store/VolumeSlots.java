@@ -165,7 +165,13 @@ final class VolumeSlots {
 
   /** Has the disk fetch some blocks of a piece, without waiting for them. */
   void prefetch(long home, int slot, int piece, int blocks) throws IOException {
-    for (BlockMasks.Run run : BlockMasks.runs(piece, slot == Patch.NO_SLOT ? 0 : blocks)) {
+    for (BlockMasks.Run run : BlockMasks.runs(piece, blocks)) {
+      prefetch(home, slot, run);
+    }
+  }
+
+  void prefetch(long home, int slot, BlockMasks.Run run) throws IOException {
+    if (slot != Patch.NO_SLOT) {
       family(slot).prefetch(number(home, slot), within(slot, run.offset()), run.length());
     }
   }
