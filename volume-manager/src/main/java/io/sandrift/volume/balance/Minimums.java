@@ -30,6 +30,11 @@ final class Minimums {
   private static final double SECONDS_UNTIL_IDLE = 3;
   private static final int LEAST_IOPS = 10;
 
+  /** From this share of the rate at which it was cut, a limit rises by {@link #CAREFUL_RAISE}. */
+  private static final double NEAR = 0.83;
+
+  private static final double CAREFUL_RAISE = 1.005;
+
   /** Further cuts may gain this many times as much as the earlier ones. */
   private static final double HOPE = 2;
 
@@ -69,6 +74,10 @@ final class Minimums {
   }
 
   private final Map<String, NeighbourLimit> limits = new TreeMap<>();
+
+  /** The rate of each limited volume at its last cut. */
+  private final Map<String, Double> cutAt = new HashMap<>();
+
   private final Map<String, Effort> efforts = new TreeMap<>();
   private final List<String> unmet = new ArrayList<>();
   private boolean wantsCopies;
@@ -92,6 +101,7 @@ final class Minimums {
     volumes.values().stream()
         .filter(Minimums::starves)
         .forEach(each -> efforts.putIfAbsent(each.name(), new Effort(each.minIops())));
+    cutAt.keySet().retainAll(limits.keySet());
     unmet.clear();
     wantsCopies = false;
     efforts
@@ -164,7 +174,7 @@ final class Minimums {
       if (victim != null) {
         cut(volume, victim, round);
       } else {
-        raise(volume, volumes, round);
+        raise(volume, round);
       }
     }
   }
@@ -244,6 +254,7 @@ final class Minimums {
     NeighbourLimit before = limits.get(noisy.name());
     int limit = Math.max(least(noisy), (int) (CUT * rate(noisy)));
     if (round.allows(Lever.LIMIT)) {
+      cutAt.put(noisy.name(), rate(noisy));
       limits.put(noisy.name(), new NeighbourLimit(noisy.name(), limit, victim.name()));
     } else if (round.now < adviceAt) {
       return;
@@ -259,7 +270,7 @@ final class Minimums {
     }
   }
 
-  private void raise(VolumeLoad volume, Map<String, VolumeLoad> volumes, Round round) {
+  private void raise(VolumeLoad volume, Round round) {
     NeighbourLimit limit = limits.get(volume.name());
     if (limit == null) {
       return;
@@ -272,22 +283,19 @@ final class Minimums {
           "end the limit on " + volume.name(),
           "it uses less than half of it",
           volume.name());
-    } else if ((effort == null || effort.starvedRounds != 1)
-        && !isAtTheBrink(volumes.get(limit.protects()), round.survey)) {
+    } else if (effort == null || effort.starvedRounds != 1) {
       limits.put(
           volume.name(),
           new NeighbourLimit(
-              volume.name(), (int) Math.ceil(RAISE * limit.maxIops()), limit.protects()));
+              volume.name(), (int) Math.ceil(raiseFor(limit) * limit.maxIops()), limit.protects()));
     }
   }
 
-  /**
-   * Whether a volume just gets its minimum from saturated disks, so that a raise would starve it.
-   */
-  private static boolean isAtTheBrink(@Nullable VolumeLoad volume, Survey survey) {
-    return volume != null
-        && volume.waiting() >= WANTS_MORE
-        && volume.iops() < RAISE * volume.minIops()
-        && disksOf(volume, SATURATED, survey).findAny().isPresent();
+  /** Queues build up over many steps, so a quick rise would overshoot again and again. */
+  private double raiseFor(NeighbourLimit limit) {
+    Double harmful = cutAt.get(limit.volume());
+    return harmful != null && limit.maxIops() > NEAR * harmful && limit.maxIops() < harmful
+        ? CAREFUL_RAISE
+        : RAISE;
   }
 }

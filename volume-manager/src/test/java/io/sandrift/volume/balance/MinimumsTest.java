@@ -71,6 +71,21 @@ class MinimumsTest {
   }
 
   @Test
+  void limitsReturnOnlySlowlyToARateThatHasStarvedTheVolume() {
+    gold.minIops = 1500;
+    gold.demand = 1500;
+    run(20);
+
+    int starvedRounds = 0;
+    for (int round = 0; round < 200; round++) {
+      run(2);
+      starvedRounds += gold.iops < 0.92 * 1500 ? 1 : 0;
+    }
+
+    assertThat(starvedRounds).isBetween(1, 15);
+  }
+
+  @Test
   void aMinimumFarBeyondTheDiskIsToldAndCostsTheNeighboursLittle() {
     gold.minIops = 50_000;
 
