@@ -41,6 +41,7 @@ final class SkewedLoad implements AutoCloseable {
 
   private static final Duration AFTER_MOVES = Duration.ofSeconds(35);
   private static final Duration MEASURING = Duration.ofSeconds(5);
+  private static final int MOST_ROUNDS = 12;
   private static final int DEPTH = 8;
   private static final int BLOCK_BYTES = 4096;
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
@@ -87,12 +88,21 @@ final class SkewedLoad implements AutoCloseable {
             out.accept(
                 "%n%d clients on one server read %d Mbit/s; each server has a simulated link of %d."
                     .formatted(CLIENTS, mbits, LINK_MBITS)));
+    follow(AFTER_MOVES, new SteadyRate(MOST_ROUNDS), out);
+  }
+
+  private void follow(Duration delay, SteadyRate spread, Consumer<String> out) {
     measure(
-        AFTER_MOVES,
-        mbits ->
-            out.accept(
-                "Now they read %d Mbit/s. The dashboard's Load page shows what each move gained."
-                    .formatted(mbits)));
+        delay,
+        latest ->
+            spread
+                .after(latest)
+                .ifPresentOrElse(
+                    mbits ->
+                        out.accept(
+                            "Now they read %d Mbit/s. The dashboard's Load page shows what each move gained."
+                                .formatted(mbits)),
+                    () -> follow(MEASURING, spread, out)));
   }
 
   private void measure(Duration delay, LongConsumer mbits) {

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.LongAdder;
@@ -32,7 +33,7 @@ final class SlowDiskShow implements AutoCloseable {
   private static final int BLOCK_BYTES = 4096;
   private static final Duration PAUSE = Duration.ofMillis(50);
   private static final Duration ROUND = Duration.ofSeconds(4);
-  private static final int HEALTHY_ROUNDS = 4;
+  private static final int MOST_HEALTHY_ROUNDS = 10;
 
   /** The conclusion comes so many rounds after the planner's last work, if hosts have recovered. */
   private static final int LEAST_QUIET_ROUNDS = 3;
@@ -52,8 +53,8 @@ final class SlowDiskShow implements AutoCloseable {
 
   // Only the report uses these.
   private final Set<String> told = new HashSet<>();
+  private final SteadyRate healthy = new SteadyRate(MOST_HEALTHY_ROUNDS);
   private long reportedNanos;
-  private int rounds;
   private int quietRounds;
   private @Nullable HostRates rates;
   private boolean hasEnded;
@@ -74,6 +75,9 @@ final class SlowDiskShow implements AutoCloseable {
     for (int host = 0; host < HOSTS; host++) {
       BlockDevice device =
           Patience.retry(Patience.LOGIN_LIMIT, () -> initiator.open(DeviceUrl.parse(url)));
+      if (host == 0) {
+        fill(device);
+      }
       threads.execute(() -> work(device));
     }
     told.addAll(Patience.retry(Patience.LOGIN_LIMIT, admin::decisions));
@@ -81,6 +85,16 @@ final class SlowDiskShow implements AutoCloseable {
     commands.reset();
     reportedNanos = System.nanoTime();
     threads.every(ROUND, ROUND, this::report);
+  }
+
+  /** Gives the planner something to move. First writes would also be slower than later ones. */
+  private static void fill(BlockDevice device) throws IOException {
+    byte[] piece = new byte[1 << 20];
+    ThreadLocalRandom.current().nextBytes(piece);
+    for (long position = 0; position < device.sizeBytes(); position += piece.length) {
+      device.write(position, ByteBuffer.wrap(piece));
+    }
+    device.flush();
   }
 
   private void work(BlockDevice device) {
@@ -119,9 +133,12 @@ final class SlowDiskShow implements AutoCloseable {
       }
       if (rates != null) {
         follow(rates, rate);
-      } else if (++rounds >= HEALTHY_ROUNDS && rate > 0) {
+        return;
+      }
+      OptionalLong before = healthy.after(rate);
+      if (before.isPresent()) {
         Files.writeString(marker, "");
-        rates = new HostRates(rate, ROUND);
+        rates = new HostRates(before.getAsLong(), ROUND);
         out.accept(
             "Disk server-2:d1 is slow now. Watch the dashboard's Load page, or run:\n  sandrift balance status --admin %s\nTo mend the disk:\n  rm %s"
                 .formatted(admin.admin(), ShellCommand.of(List.of(marker.toString()))));

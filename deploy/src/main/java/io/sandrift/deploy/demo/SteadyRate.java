@@ -1,0 +1,38 @@
+package io.sandrift.deploy.demo;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.OptionalLong;
+
+/** Waits until three rounds in a row have about the same rate. For one thread. */
+final class SteadyRate {
+
+  private static final int STEADY_ROUNDS = 3;
+  private static final double LEAST_SHARE = 0.85;
+
+  private final int mostRounds;
+  private final List<Long> rates = new ArrayList<>();
+
+  /**
+   * @param mostRounds after which any rate above 0 counts, since a busy machine never settles
+   */
+  SteadyRate(int mostRounds) {
+    this.mostRounds = mostRounds;
+  }
+
+  /** Notes a round, and returns the mean of the last ones if the wait is over. */
+  OptionalLong after(long rate) {
+    rates.add(rate);
+    LongSummaryStatistics last =
+        rates.stream()
+            .skip(Math.max(0, rates.size() - STEADY_ROUNDS))
+            .mapToLong(Long::longValue)
+            .summaryStatistics();
+    boolean isSteady =
+        last.getCount() == STEADY_ROUNDS && last.getMin() >= LEAST_SHARE * last.getMax();
+    return rate > 0 && (isSteady || rates.size() >= mostRounds)
+        ? OptionalLong.of(Math.round(last.getAverage()))
+        : OptionalLong.empty();
+  }
+}
