@@ -41,6 +41,12 @@ public final class GroupPortal implements AutoCloseable {
   private static final Duration REST = Duration.ofSeconds(2);
   private static final Duration RELEASE_LIMIT = Duration.ofSeconds(3);
 
+  /** A server that hosts reach badly takes a portal that was vacant at so many polls in a row. */
+  private static final int VACANT_POLLS = 6;
+
+  /** It then holds the portal for this long, before the others may try again. */
+  private static final Duration STAND_IN = Duration.ofSeconds(10);
+
   /** Opens the portal's socket, once its address is here. */
   @FunctionalInterface
   public interface Listener {
@@ -57,6 +63,9 @@ public final class GroupPortal implements AutoCloseable {
 
   private volatile boolean isClosed;
   private final BooleanSupplier isCutOff;
+  private final BooleanSupplier hasBetterHolder;
+  private volatile long standsInUntil = System.nanoTime();
+  private int vacantPolls;
   private volatile long restsUntil = System.nanoTime();
 
   /** Null unless it holds. */
@@ -67,6 +76,7 @@ public final class GroupPortal implements AutoCloseable {
   /**
    * @param name {@code host:port}, spelled alike at all servers
    * @param members the servers that are registered, or were when ZooKeeper went away
+   * @param hasBetterHolder whether more hosts reach another server
    */
   public GroupPortal(
       String name,
@@ -76,7 +86,9 @@ public final class GroupPortal implements AutoCloseable {
       CuratorFramework zookeeper,
       PeerCalls peers,
       Supplier<Set<ServerId>> members,
-      BooleanSupplier isCutOff) {
+      BooleanSupplier isCutOff,
+      BooleanSupplier hasBetterHolder) {
+    this.hasBetterHolder = hasBetterHolder;
     this.isCutOff = isCutOff;
     this.name = name;
     this.address = address;
@@ -129,7 +141,7 @@ public final class GroupPortal implements AutoCloseable {
 
   private void look() {
     if (!isClosed) {
-      look(!isResting() && !isCutOff.getAsBoolean());
+      look(!isResting() && !makesWay());
     }
   }
 
@@ -137,6 +149,10 @@ public final class GroupPortal implements AutoCloseable {
     try {
       boolean wasWon = election.isWon();
       election.look(isWilling);
+      vacantPolls = election.holder().isEmpty() ? vacantPolls + 1 : 0;
+      if (vacantPolls >= VACANT_POLLS) {
+        standsInUntil = System.nanoTime() + STAND_IN.toNanos();
+      }
       if (election.isWon() != wasWon) {
         holding.execute(this::follow);
       }
@@ -147,6 +163,11 @@ public final class GroupPortal implements AutoCloseable {
     }
   }
 
+  private boolean makesWay() {
+    return isCutOff.getAsBoolean()
+        || (hasBetterHolder.getAsBoolean() && System.nanoTime() - standsInUntil >= 0);
+  }
+
   private boolean isResting() {
     return System.nanoTime() - restsUntil < 0;
   }
@@ -155,7 +176,7 @@ public final class GroupPortal implements AutoCloseable {
   private void follow() {
     if (isClosed) {
       giveUp("this server stops");
-    } else if (isCutOff.getAsBoolean()) {
+    } else if (makesWay()) {
       giveUp("this server has stepped aside, or hosts don't reach it");
     } else if (!election.isWon()) {
       giveUp(holder().map(ServerId::value).orElse("nobody") + " holds it now");

@@ -42,6 +42,7 @@ class GroupPortalTest {
     private final ServerId id;
     private final GroupPortal portal;
     volatile boolean isCutOff;
+    volatile boolean hasBetterHolder;
     private volatile boolean hasAddress;
     private volatile boolean isLinkDown;
 
@@ -58,7 +59,8 @@ class GroupPortalTest {
               zookeeper,
               this,
               hosts::keySet,
-              () -> isCutOff);
+              () -> isCutOff,
+              () -> hasBetterHolder);
       portal.start();
       hosts.put(id, this);
       await().until(() -> portal.holder().isPresent());
@@ -125,6 +127,21 @@ class GroupPortalTest {
   void aHolderThatStandsAsideMakesWay() {
     first.isCutOff = true;
     await().until(() -> second.hasAddress && !first.hasAddress);
+  }
+
+  @Test
+  void aHolderMakesWayForOneThatMoreHostsReach() {
+    first.hasBetterHolder = true;
+
+    await().until(() -> second.hasAddress && !first.hasAddress);
+  }
+
+  @Test
+  void aServerThatHostsReachBadlyHoldsWhatNoOtherCan() {
+    second.hasBetterHolder = true;
+    first.isLinkDown = true;
+
+    await().atMost(Duration.ofSeconds(40)).until(() -> second.hasAddress);
   }
 
   @Test
