@@ -169,7 +169,7 @@ public final class RedundancyWords {
   }
 
   private static String progress(Redundancy.Rebuild rebuild) {
-    return "; copying to "
+    return (rebuild.bytesPerSecond() == 0 ? "; waiting to copy to " : "; copying to ")
         + Words.listed(rebuild.servers())
         + (rebuild.bytesLeft() == 0 ? "" : ", " + new ByteSize(rebuild.bytesLeft()) + " left")
         + rebuild

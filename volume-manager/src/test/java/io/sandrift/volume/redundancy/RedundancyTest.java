@@ -98,7 +98,7 @@ class RedundancyTest {
     Report leads = new Report(Map.of(0, new Report.Replica(true, 9, false, 0, Set.of("b"))), 0, 0);
     Redundancy volume = new Scene(2, 1).partition("acb", "a").says("a", leads).judged();
     assertThat(RedundancyWords.summary(volume))
-        .endsWith("slow copies are set aside at b; copying to c");
+        .endsWith("slow copies are set aside at b; waiting to copy to c");
   }
 
   @Test

@@ -5,7 +5,7 @@ public enum PathFault {
   DOWN("is down; check its cables, switch ports and firewalls"),
   LARGE_FRAMES("drops large frames, and carries small ones; give its ports the same MTU"),
   FLAPPING("keeps going down; check its cables and switch ports"),
-  LOSSY("loses packets; check its cables, and its ports' error counters");
+  LOSSY("loses packets; check its cables, its ports' error counters, and whether it is overloaded");
 
   private final String words;
 

@@ -9,6 +9,7 @@ import java.util.Set;
  *
  * @param hosts a few of its hosts, for all servers to ping
  * @param reached the hosts and portals to which its paths are sound
+ * @param narrow those of them that have never answered its large pings
  * @param missed those to which its paths are faulty, although another server's are sound
  * @param peers its faulty paths to other servers, by their ids
  * @param isAside whether it has stepped aside
@@ -16,15 +17,18 @@ import java.util.Set;
 record PathReport(
     Set<String> hosts,
     Set<String> reached,
+    Set<String> narrow,
     Map<String, PathFault> missed,
     Map<String, PathFault> peers,
     boolean isAside) {
 
-  static final PathReport NONE = new PathReport(Set.of(), Set.of(), Map.of(), Map.of(), false);
+  static final PathReport NONE =
+      new PathReport(Set.of(), Set.of(), Set.of(), Map.of(), Map.of(), false);
 
   PathReport {
     hosts = Set.copyOf(hosts);
     reached = Set.copyOf(reached);
+    narrow = Set.copyOf(narrow);
     missed = Map.copyOf(missed);
     peers = Map.copyOf(peers);
   }

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** What follows from the running servers' reports on their paths. Pure and immutable. */
 public final class PathView {
@@ -28,8 +29,11 @@ public final class PathView {
     return hosts.stream();
   }
 
-  boolean isReached(String address) {
-    return reports.values().stream().anyMatch(report -> report.reached().contains(address));
+  /** Whether some server's path there is free of that fault. A host may have lowered its MTU. */
+  boolean isReachedWithout(@Nullable PathFault fault, String address) {
+    return reports.values().stream()
+        .filter(report -> fault != PathFault.LARGE_FRAMES || !report.narrow().contains(address))
+        .anyMatch(report -> report.reached().contains(address));
   }
 
   /**

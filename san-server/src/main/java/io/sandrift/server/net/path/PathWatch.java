@@ -215,11 +215,14 @@ public final class PathWatch implements AutoCloseable {
     narrowed = (int) hostSide.stream().map(this::probe).filter(Probe::isNarrowed).count();
     Set<String> reached = new HashSet<>(hostSide);
     reached.removeIf(address -> !probe(address).quality.isSound());
+    Set<String> narrow = new HashSet<>(reached);
+    narrow.removeIf(address -> probe(address).quality.hasAnsweredLargeLately());
     Map<String, PathFault> missed = new HashMap<>();
     for (String address : hostSide) {
       Probe probe = probe(address);
       probe
-          .confirm(view.isReached(address) && probe.quality.hasAnswered())
+          .confirm(
+              view.isReachedWithout(probe.quality.fault(), address) && probe.quality.hasAnswered())
           .ifPresent(fault -> missed.put(address, fault));
     }
     Map<String, PathFault> peers = new HashMap<>();
@@ -228,7 +231,7 @@ public final class PathWatch implements AutoCloseable {
         (server, its) ->
             faultOfPeer(its, reached, running.contains(server))
                 .ifPresent(fault -> peers.put(server.value(), fault)));
-    return new PathReport(hostsSeen.keySet(), reached, missed, peers, around.standsAside());
+    return new PathReport(hostsSeen.keySet(), reached, narrow, missed, peers, around.standsAside());
   }
 
   private Optional<PathFault> faultOfPeer(

@@ -253,7 +253,8 @@ public final class PeerLinks implements AutoCloseable {
     /** Describes a failure in plain words; Netty's message names its system call and the errno. */
     private static String inWords(Throwable failure) {
       return String.valueOf(failure.getMessage())
-          .replaceFirst("^\\w+\\(\\.\\.\\) failed[^:]*: ", "");
+          .replaceFirst("^\\w+\\(\\.\\.\\) failed[^:]*: ", "")
+          .replaceFirst("^null: ", "no route to host: ");
     }
 
     private PeerConnection prepare(ServerId peer, SocketChannel channel) {

@@ -48,7 +48,7 @@ class PathViewTest {
 
   @Test
   void theGroupPortalIsNotLeftToAServerThatStandsAside() {
-    PathReport aside = new PathReport(HOSTS, HOSTS, Map.of(), Map.of(), true);
+    PathReport aside = new PathReport(HOSTS, HOSTS, Set.of(), Map.of(), Map.of(), true);
 
     assertThat(new PathView(Map.of(A, missing("one"), B, aside)).hasBetterHolderThan(A)).isFalse();
   }
@@ -57,10 +57,22 @@ class PathViewTest {
   void aPortThatFlapsCountsOnlyAgainstItsOwnServer() {
     ServerId c = new ServerId("c");
     PathReport seesFlaps =
-        new PathReport(HOSTS, HOSTS, Map.of(), Map.of("c", PathFault.FLAPPING), false);
+        new PathReport(HOSTS, HOSTS, Set.of(), Map.of(), Map.of("c", PathFault.FLAPPING), false);
     PathView view = new PathView(Map.of(A, seesFlaps, B, seesFlaps, c, missing()));
 
     assertThat(Stream.of(A, B, c).filter(view::flapsAt)).containsExactly(c);
+  }
+
+  @Test
+  void aPathThatCarriesOnlySmallFramesIsNoEvidenceAboutLargeOnes() {
+    PathView view =
+        new PathView(
+            Map.of(B, new PathReport(HOSTS, HOSTS, Set.of("one"), Map.of(), Map.of(), false)));
+
+    assertThat(HOSTS).allMatch(host -> view.isReachedWithout(PathFault.DOWN, host));
+    assertThat(HOSTS)
+        .filteredOn(host -> view.isReachedWithout(PathFault.LARGE_FRAMES, host))
+        .containsExactly("two");
   }
 
   private static PathReport missing(String... hosts) {
@@ -68,6 +80,6 @@ class PathViewTest {
         Stream.of(hosts).collect(Collectors.toMap(host -> host, host -> PathFault.DOWN));
     Set<String> reached = new HashSet<>(HOSTS);
     reached.removeAll(missed.keySet());
-    return new PathReport(HOSTS, reached, missed, Map.of(), false);
+    return new PathReport(HOSTS, reached, Set.of(), missed, Map.of(), false);
   }
 }
