@@ -2,19 +2,19 @@ package io.sandrift.acceptance.failures;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.sandrift.acceptance.Proofs;
 import io.sandrift.acceptance.Tool;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs {@code src/test/python/networks.py}, as root. Each fault takes about two minutes. */
 @Tag("S12")
 @Tag("long")
-@EnabledIfSystemProperty(named = "sandrift.proofs", matches = "true")
 class NetworkFaultsIT {
 
   @BeforeAll
@@ -27,19 +27,25 @@ class NetworkFaultsIT {
     Tool.require("nft", "nftables");
   }
 
+  static List<String> courses() {
+    return Proofs.sampleOrAll(
+        List.of("pair witness-leads cut:lan:holder"),
+        List.of(
+            "three large:san:leader silent:lan:holder large:lan:holder flaps:san:other",
+            "three hosts-on-servers large:san:other pulled:lan:other flaps:san:leader lossy:san:holder",
+            "pair witness-leads cut:lan:holder large:lan:a b-leads cut:lan:a survivor-reboots all-restart",
+            "direct copies pulled:san:other silent:lan:holder"));
+  }
+
   @ParameterizedTest
   @Timeout(1500)
-  @ValueSource(
-      strings = {
-        "three large:san:leader silent:lan:holder large:lan:holder flaps:san:other",
-        "three hosts-on-servers large:san:other pulled:lan:other flaps:san:leader lossy:san:holder",
-        "pair witness-leads cut:lan:holder large:lan:a b-leads cut:lan:a survivor-reboots all-restart",
-        "direct copies pulled:san:other silent:lan:holder"
-      })
+  @MethodSource("courses")
   void hostsWorkOnAndAnAlertNamesTheLink(String steps) throws Exception {
     Tool.Result result =
         Tool.run(
-            Duration.ofMinutes(20), ("python3 -B src/test/python/networks.py " + steps).split(" "));
+            Duration.ofMinutes(20),
+            ("env SANDRIFT_SKIP_BUILD=1 python3 -B src/test/python/networks.py " + steps)
+                .split(" "));
 
     System.out.println(result.output());
     result.expectSuccess();

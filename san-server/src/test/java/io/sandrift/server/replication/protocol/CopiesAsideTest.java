@@ -48,4 +48,10 @@ class CopiesAsideTest {
   void settingCopiesAsideAmidOtherFaultsLosesNothing() {
     Schedules.assertNoViolation(ReplicaSimulation::violationWithCopiesAside);
   }
+
+  @Test
+  @Tag("S12")
+  void noVerdictOnASplitLosesAnything() {
+    Schedules.assertNoViolation(ReplicaSimulation::violationWithYields);
+  }
 }

@@ -167,6 +167,26 @@ final class ReplicaSimulation {
     return simulation.run();
   }
 
+  /** A schedule in which servers yield to each other at random, even both of a pair at once. */
+  static Optional<String> violationWithYields(Run run) {
+    ReplicaSimulation simulation = new ReplicaSimulation(run);
+    simulation.world.readsSecondaries = true;
+    simulation.world.writesDurably = true;
+    simulation.nextYield();
+    return simulation.run();
+  }
+
+  private void nextYield() {
+    if (world.now() >= TROUBLE || world.happens(0.4)) {
+      world.servers().forEach(server -> server.yieldedTo.clear());
+    } else {
+      any().yieldedTo.add(any().id);
+    }
+    if (world.now() < TROUBLE) {
+      world.after(world.random(100 * World.MILLI, 2 * World.SECOND), this::nextYield);
+    }
+  }
+
   private void nextAside() {
     world.aside = world.now() < TROUBLE && world.happens(0.5) ? any().id : null;
     if (world.now() < TROUBLE) {
