@@ -116,7 +116,7 @@ final class AddedDisk {
 
   private void probe() {
     if (disk.store().health().watch().syncs.isBusy()) {
-      disk.store().probeWhileSyncing();
+      disk.store().probe().wake();
     }
     if (++probes % PROBES_UNTIL_MEASURED == 0) {
       try {

@@ -91,8 +91,11 @@ final class StoredCopy implements LocalCopy {
   }
 
   private boolean mark(Range range, Writer writer) {
-    int first = pieceAt(range.offset());
-    return ledger.mark(first, pieceAt(range.end() - 1) - first + 1, this::isEmpty, writer);
+    return ledger.mark(pieceAt(range.offset()), piecesIn(range), this::isEmpty, writer);
+  }
+
+  private int piecesIn(Range range) {
+    return pieceAt(range.end() - 1) - pieceAt(range.offset()) + 1;
   }
 
   private boolean isEmpty(int firstPiece, int count) {
@@ -140,7 +143,6 @@ final class StoredCopy implements LocalCopy {
   }
 
   private @Nullable LoggedWrite append(Range range, Payload payload) {
-    int first = pieceAt(range.offset());
     return store
         .extents()
         .append(
@@ -148,7 +150,7 @@ final class StoredCopy implements LocalCopy {
             unitAt(range.offset()),
             layout.offsetInUnit(range.offset()),
             payload.buffer().nioBuffer(payload.index(), payload.length()),
-            new LogRecord.Pieces(partition, first, pieceAt(range.end() - 1) - first + 1));
+            new LogRecord.Pieces(partition, pieceAt(range.offset()), piecesIn(range)));
   }
 
   @Override

@@ -1,7 +1,5 @@
 package io.sandrift.server.store;
 
-import io.sandrift.load.task.Rounds;
-import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.store.cache.StoreCache;
 import io.sandrift.server.store.checksum.CheckedFile;
@@ -21,7 +19,6 @@ import io.sandrift.server.store.slot.SlotPool;
 import io.sandrift.server.store.slot.Writeback;
 import io.sandrift.volume.catalog.VolumeId;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -81,8 +78,7 @@ public final class ExtentStore implements AutoCloseable {
   private final ChecksumSyncer checksumSyncer = new ChecksumSyncer(this);
   private final Scrubber scrubber;
   private final StoreLog log;
-  private final Worker prober = new Worker("store-probe");
-  private final Rounds probes = prober.whileNeeded(Duration.ofMillis(250), this::probe);
+  private final WriteProbe probe;
 
   private final LongAdder unflushedBytes = new LongAdder();
 
@@ -127,6 +123,7 @@ public final class ExtentStore implements AutoCloseable {
     this.run = run;
     this.hasLostPower = hasLostPower;
     this.syncer = new Syncer(index, meter);
+    this.probe = new WriteProbe(layer, directory.resolve("probe"), health.watch());
     this.log = new StoreLog(this, layer, directory, options);
     this.reclaimer = new SlotReclaimer(syncer, new Pace(meter));
     this.writeback = new Writeback(options.flushTarget(), syncer::failed);
@@ -270,35 +267,8 @@ public final class ExtentStore implements AutoCloseable {
     return health;
   }
 
-  /**
-   * A slow sync may take half a minute, but a disk that takes no write at all hangs. So one byte is
-   * written now and then, as long as syncs are under way.
-   */
-  public void probeWhileSyncing() {
-    probes.wake();
-  }
-
-  /** Counts a sync that a write waits for, until the result is run. That wait is then no hang. */
-  Runnable beginWatchedSync() {
-    health.watch().syncs.begin();
-    probeWhileSyncing();
-    return health.watch().syncs::end;
-  }
-
-  private boolean probe() {
-    DiskWatch watch = health.watch();
-    if (!watch.syncs.isBusy()) {
-      return false;
-    }
-    watch.writes.begin();
-    try (FileLayer.ExtentFile file = layer.open(directory.resolve("probe"))) {
-      file.write(ByteBuffer.allocate(1), 0);
-    } catch (IOException e) {
-      LOG.debug("{} takes no write: {}", directory, e.toString());
-    } finally {
-      watch.writes.end();
-    }
-    return true;
+  public WriteProbe probe() {
+    return probe;
   }
 
   /** Finds a file system that has shut down, without waiting for I/O to fail. */
@@ -379,7 +349,7 @@ public final class ExtentStore implements AutoCloseable {
       isClosed = true;
     }
     log.stop();
-    prober.close();
+    probe.close();
     scrubber.close();
     checksumSyncer.close();
     clearer.close();

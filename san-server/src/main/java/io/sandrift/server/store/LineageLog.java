@@ -210,7 +210,7 @@ final class LineageLog {
       }
       number = wantedFlush;
       hasWork = completedFlush < number;
-      toRevoke = List.copyOf(outdated);
+      toRevoke = outdated.isEmpty() ? List.of() : List.copyOf(outdated);
     }
     if (!hasWork && hasRecords && !syncer.isFailed()) {
       completion.done(IoStatus.OK);

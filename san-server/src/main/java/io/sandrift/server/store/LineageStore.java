@@ -329,7 +329,7 @@ public final class LineageStore implements Stage, ExtentUsage {
 
   /** Syncs the logged writes while another change waits for that. */
   void syncForWrite(IoCompletion completion) {
-    Runnable endSync = store.beginWatchedSync();
+    Runnable endSync = store.probe().beginSync();
     log.sync(
         status -> {
           endSync.run();

@@ -181,7 +181,7 @@ public final class StoreLog {
     if (!open.append(write, data)) {
       return null;
     }
-    Runnable endSync = store.beginWatchedSync();
+    Runnable endSync = store.probe().beginSync();
     store.meter().begin(DiskMeter.Kind.SYNC);
     write
         .written()

@@ -71,12 +71,7 @@ final class UnsyncedFiles {
     bytesOfStore.add(-bytes.sumThenReset());
   }
 
-  /** Bytes written since the marks were last taken, or a little more. */
-  long bytes() {
-    return bytes.sum();
-  }
-
-  /** The same of all the store's volumes. */
+  /** Bytes that the store's volumes have written since their marks were last taken. */
   long bytesOfStore() {
     return bytesOfStore.sum();
   }

@@ -48,9 +48,9 @@ class UnsyncedFilesTest {
   void dirtyBytesAreCountedSinceTheLastFlush() {
     marks.count(512);
     marks.count(4096);
-    assertThat(marks.bytes()).isEqualTo(4608);
+    assertThat(marks.bytesOfStore()).isEqualTo(4608);
     marks.takeFiles();
-    assertThat(marks.bytes()).isZero();
+    assertThat(marks.bytesOfStore()).isZero();
   }
 
   /** A flush that finds no space for the index marks the map again. */

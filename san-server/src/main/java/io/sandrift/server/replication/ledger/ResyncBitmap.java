@@ -76,9 +76,13 @@ final class ResyncBitmap implements TableChange {
       int number = piece / Span.PIECES;
       int offset = piece % Span.PIECES;
       int length = Math.min(end - piece, Span.PIECES - offset);
+      int last = offset + length - 1;
       Span span = find(number);
-      if (span == null || !span.isWritable(offset, offset + length - 1)) {
-        isWritable &= markSpan(number, offset, offset + length - 1, allocation, writer);
+      if (span == null || !span.isWritable(offset, last)) {
+        isWritable &=
+            writer == Writer.LOGGED
+                ? markLogged(number, offset, last)
+                : markWidely(number, offset, last, allocation, writer == Writer.UNLOGGED);
       }
       piece += length;
     }
@@ -90,6 +94,7 @@ final class ResyncBitmap implements TableChange {
     synchronized (this) {
       if (!changed.isEmpty() || !staged.isEmpty()) {
         waiters.add(then);
+        budget.countWait();
         if (changed.isEmpty()) {
           waiters.stage(); // the running commit already includes all changes
         } else {
@@ -203,30 +208,40 @@ final class ResyncBitmap implements TableChange {
     waiters.answer(false);
   }
 
-  private synchronized boolean markSpan(
-      int number, int first, int last, PartitionLedger.Allocation allocation, Writer writer) {
+  /** Marks only the pieces, and leaves them to the log's next checkpoint. */
+  private synchronized boolean markLogged(int number, int first, int last) {
     if (isRetired) {
       return false;
     }
-    isInUse |= writer != Writer.LOGGED;
+    Span span = provide(number);
+    if (span.mark(first, last, false, budget)) {
+      defer(span);
+    }
+    return span.isWritable(first, last);
+  }
+
+  /**
+   * Marks the pieces, and whole regions where that spares later writes a wait.
+   *
+   * @param waits whether this write waits for its marks; if not, it goes to the log
+   */
+  private synchronized boolean markWidely(
+      int number, int first, int last, PartitionLedger.Allocation allocation, boolean waits) {
+    if (isRetired) {
+      return false;
+    }
+    isInUse = true;
     Span span = provide(number);
     long regionsBefore = span.wholeRegions();
     boolean isRepeated = span.isMarked(first);
-    boolean isChanged = span.mark(first, last, writer != Writer.LOGGED, budget);
-    boolean isWritable = span.isWritable(first, last);
+    boolean isChanged = span.mark(first, last, true, budget);
     if (isChanged) {
-      addChanged(span);
-      commits.defer(this);
+      defer(span);
     }
-    if (writer == Writer.LOGGED) {
-      return isWritable;
-    }
-    boolean isAwaited = !isWritable && (writer == Writer.UNLOGGED || isRepeated);
+    boolean isWritable = span.isWritable(first, last);
+    boolean isAwaited = !isWritable && (waits || isRepeated);
     if ((isAwaited && changed.contains(span)) || span.wholeRegions() != regionsBefore) {
       commits.submit(this);
-    }
-    if (isChanged && !isWritable && writer == Writer.UNLOGGED) {
-      budget.countWait();
     }
     int regionStart = number * Span.PIECES + first - first % Span.REGION_PIECES;
     if ((isChanged || isAwaited)
@@ -258,6 +273,11 @@ final class ResyncBitmap implements TableChange {
       add(span);
     }
     return span;
+  }
+
+  private void defer(Span span) {
+    addChanged(span);
+    commits.defer(this);
   }
 
   private void submit(Span span) {

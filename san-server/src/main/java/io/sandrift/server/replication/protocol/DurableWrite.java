@@ -43,17 +43,16 @@ final class DurableWrite {
 
   /** To be made just before the write is sent. */
   DurableWrite(Replica replica, ReplicaSet set, Range range) {
-    this.usesLogs =
-        !replica.store().prefersSync(range)
-            && set.members().stream()
-                .allMatch(member -> replica.environment().knowsLoggedWrites(member.server));
     this.replica = replica;
     this.set = set;
     this.epoch = replica.entry().epoch();
     this.isPossible = isSetUnchanged();
+    boolean allLog = !replica.store().prefersSync(range);
     for (SecondaryLink member : set.members()) {
       isPossible &= replica.environment().knowsDurableWrites(member.server);
+      allLog &= replica.environment().knowsLoggedWrites(member.server);
     }
+    this.usesLogs = allLog;
   }
 
   boolean usesLogs() {

@@ -60,6 +60,16 @@ class LedgerTest {
   }
 
   @Test
+  void aWriteThatTheLogHasRefusedCountsAsOneWait() {
+    partition(0).mark(300, 1, (piece, count) -> false, PartitionLedger.Writer.LOGGED);
+    assertThat(ledger.markWaits()).isZero();
+
+    partition(0).whenDurable(isDurable -> {});
+
+    assertThat(ledger.markWaits()).isOne();
+  }
+
+  @Test
   void aPowerCutLeavesUnsureRecordsAndWholeRegions() throws IOException {
     saveAndMark();
     Durably.save(partition(1), ReplicaRecord.NONE);

@@ -1,0 +1,64 @@
+package io.sandrift.server.store;
+
+import io.sandrift.load.task.Rounds;
+import io.sandrift.load.task.Worker;
+import io.sandrift.server.store.file.FileLayer;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tells a slow disk from one that hangs. A sync may take half a minute, but a disk that works takes
+ * a write meanwhile. So one byte is written now and then, as long as syncs are under way.
+ */
+public final class WriteProbe implements AutoCloseable {
+
+  private static final Logger LOG = LoggerFactory.getLogger(WriteProbe.class);
+
+  private final FileLayer layer;
+  private final Path path;
+  private final DiskWatch watch;
+  private final Worker thread = new Worker("store-probe");
+  private final Rounds probes = thread.whileNeeded(Duration.ofMillis(250), this::probe);
+
+  WriteProbe(FileLayer layer, Path path, DiskWatch watch) {
+    this.layer = layer;
+    this.path = path;
+    this.watch = watch;
+  }
+
+  /** Probes until no sync is under way. */
+  public void wake() {
+    probes.wake();
+  }
+
+  /** Counts a sync that a write waits for, until the result is run. That wait is then no hang. */
+  Runnable beginSync() {
+    watch.syncs.begin();
+    wake();
+    return watch.syncs::end;
+  }
+
+  private boolean probe() {
+    if (!watch.syncs.isBusy()) {
+      return false;
+    }
+    watch.writes.begin();
+    try (FileLayer.ExtentFile file = layer.open(path)) {
+      file.write(ByteBuffer.allocate(1), 0);
+    } catch (IOException e) {
+      LOG.debug("{} takes no write: {}", path, e.toString());
+    } finally {
+      watch.writes.end();
+    }
+    return true;
+  }
+
+  @Override
+  public void close() {
+    thread.close();
+  }
+}
