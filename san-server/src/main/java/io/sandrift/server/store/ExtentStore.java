@@ -223,16 +223,15 @@ public final class ExtentStore implements AutoCloseable {
       throw new StoreException(
           "volume " + id + " can't be taken out of the extent index: " + e.getMessage(), e);
     }
+    // The revocation may need this space. A replay skips a volume that the index lacks.
+    volume.records().freeAll();
+    reclaimer.wake();
     if (volume.log().revokeAll().join() == IoStatus.NO_SPACE) {
       throw new StoreException("volume " + id + " can't be taken out of the write log: no space");
     }
     synchronized (this) {
-      if (!volumes.remove(id, volume)) {
-        return; // another thread has deleted it meanwhile, and its slots may be in use again
-      }
+      volumes.remove(id, volume);
     }
-    volume.records().freeAll();
-    reclaimer.wake();
   }
 
   /** The space that a volume takes here: its written blocks. It is 0 only without any extent. */

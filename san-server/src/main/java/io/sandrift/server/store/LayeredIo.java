@@ -29,9 +29,7 @@ final class LayeredIo {
     for (int at = offset; at < end && all != ReadResult.WOULD_WAIT; ) {
       int slot = map.slotAt(at);
       int to = endOfSlot(map, at, end);
-      if (mayWait && at == offset && to < end) {
-        prefetch(home, map, offset, end);
-      }
+
       ByteBuffer part = take(destination, to - at);
       ReadResult run = slots.read(home, slot, at, part, mayWait);
       all = run == ReadResult.ZEROS ? all : run;
@@ -44,7 +42,10 @@ final class LayeredIo {
    * Has the disk fetch all runs at once, so that it can sort them. The home is fetched in one
    * access, with the blocks that newer layers hide.
    */
-  private void prefetch(long home, ResolvedUnit map, int offset, int end) throws IOException {
+  void prefetch(long home, ResolvedUnit map, int offset, int end) throws IOException {
+    if (endOfSlot(map, offset, end) == end) {
+      return;
+    }
     int homeFrom = end;
     int homeTo = offset;
     for (int at = offset; at < end; ) {

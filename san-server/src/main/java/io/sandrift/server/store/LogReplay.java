@@ -5,7 +5,6 @@ import io.sandrift.server.store.log.LogReader;
 import io.sandrift.server.store.log.LogRecord;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.Set;
 
@@ -24,35 +23,37 @@ final class LogReplay {
   /** Runs before the store forgets that it has lost power. */
   static void run(ExtentStore store, LogReader reader) throws IOException {
     Set<LineageStore> written = new HashSet<>();
-    Set<IoStatus> results = EnumSet.noneOf(IoStatus.class);
     store.space().setUnlimited(true); // these writes were acknowledged
-    int attempts = 0;
-    do {
-      results.clear();
-      reader.replay(
-          (record, data) -> {
-            LineageStore lineage = store.find(record.lineage()).orElse(null);
-            if (lineage != null) {
-              written.add(lineage);
-              results.add(redo(lineage, record, data, store.hasLostPower()));
-            }
-          });
-    } while (results.contains(IoStatus.MEDIUM_ERROR) && ++attempts < ATTEMPTS);
+    reader.replay(
+        (record, data) -> {
+          LineageStore lineage = store.find(record.lineage()).orElse(null);
+          if (lineage == null) {
+            return;
+          }
+          written.add(lineage);
+          IoStatus status = redo(lineage, record, data, store.hasLostPower());
+          if (status == IoStatus.MEDIUM_ERROR) {
+            reader.noteLostWrite(); // a bad sector must not keep all other data from being served
+          } else {
+            require(status);
+          }
+        });
     store.space().setUnlimited(false);
-    // A bad sector must not keep all other data from being served.
-    boolean hasLostWrites = results.remove(IoStatus.MEDIUM_ERROR);
-    results.add(StoreLog.syncAll(written).join());
-    for (IoStatus result : results) {
-      require(result);
-    }
-    reader.noteReplayed(hasLostWrites);
+    require(StoreLog.syncAll(written).join());
+    reader.noteReplayed();
   }
 
+  /** Repeats a write at once: after a newer one, it would miss the snapshot between the two. */
   private static IoStatus redo(
       LineageStore lineage, LogRecord record, ByteBuffer data, boolean hasLostPower) {
-    return hasLostPower
-        ? lineage.replay(record, data)
-        : lineage.shared(record.unit(), () -> lineage.records().noteUnsynced(record.unit()));
+    IoStatus status = IoStatus.MEDIUM_ERROR;
+    for (int i = 0; i < ATTEMPTS && status == IoStatus.MEDIUM_ERROR; i++) {
+      status =
+          hasLostPower
+              ? lineage.replay(record, data.duplicate())
+              : lineage.shared(record.unit(), () -> lineage.records().noteUnsynced(record.unit()));
+    }
+    return status;
   }
 
   private static void require(IoStatus status) throws IOException {

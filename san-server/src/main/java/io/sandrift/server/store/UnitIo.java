@@ -286,6 +286,9 @@ final class UnitIo {
       boolean isFirst)
       throws IOException {
     int length = destination.remaining();
+    if (map != null && !isFirst) {
+      usual.layered.prefetch(home, map, offset, offset + length);
+    }
     boolean mayWait = !isFirst || !gate.asksFirst();
     ReadResult fetch = ReadResult.FROM_FILE;
     long began = System.nanoTime();

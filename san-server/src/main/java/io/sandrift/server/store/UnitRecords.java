@@ -41,6 +41,9 @@ final class UnitRecords {
   /** Set once the volume is being deleted. Guarded by this. */
   private @Nullable Retired retired;
 
+  /** Guarded by this. */
+  private boolean isFreed;
+
   private record Retired(BitSet homes, BitSet pieces) {}
 
   interface Scan<T, E extends Exception> {
@@ -302,7 +305,11 @@ final class UnitRecords {
   /** Called once, when that is durable. */
   synchronized void freeAll() {
     Retired owned = Objects.requireNonNull(retired);
-    slots.freeAll(owned.homes, owned.pieces);
+    // After the first call, the slots may be in use again.
+    if (!isFreed) {
+      isFreed = true;
+      slots.freeAll(owned.homes, owned.pieces);
+    }
   }
 
   /** Has the disk fetch the unit's home from an offset on, unless it begins or ends with a hole. */

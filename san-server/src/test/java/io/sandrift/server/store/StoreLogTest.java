@@ -2,6 +2,7 @@ package io.sandrift.server.store;
 
 import static io.sandrift.server.store.Disk.filled;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.buffer.Unpooled;
 import io.sandrift.server.block.BlockRequest;
@@ -381,6 +382,42 @@ class StoreLogTest {
   }
 
   @Test
+  void aPassingErrorInAReplayCostsASnapshotNothing() throws Exception {
+    logAroundASnapshot();
+    store.files.failWrites(1);
+
+    cutPower();
+
+    assertThat(store.read(SNAPSHOT, BLOCK)).isEqualTo(filled(BLOCK, 2));
+    assertThat(store.store.log().isDamaged()).isFalse();
+  }
+
+  @ParameterizedTest(name = "after {0} changes")
+  @ValueSource(ints = {5, 8, 11, 13, 15, 17})
+  void anInterruptedReplayForgetsNoLoss(int changes) throws Exception {
+    logAroundASnapshot();
+    store.files.failWrites(3);
+
+    store.restart(End.POWER_CUT, KEEPS_NOTHING, changes);
+    cutPower();
+
+    assertThat(store.store.log().isDamaged() || store.read(SNAPSHOT, BLOCK)[0] == 2).isTrue();
+  }
+
+  @Test
+  void aDeletionFreesSpaceBeforeItsRevocationNeedsSome() throws Exception {
+    store.marks.isFull = true; // which keeps the record
+    log(0, 2);
+    store.isNextWriteFull = true;
+
+    assertThatThrownBy(() -> store.store.delete(CrashingStore.ID)).hasMessageContaining("no space");
+
+    assertThat(store.store.usage().allocated()).isZero();
+    store.store.delete(CrashingStore.ID);
+    assertThat(store.store.volumes()).isEmpty();
+  }
+
+  @Test
   void aReplayMayUseTheReserve() throws Exception {
     log(UNIT, 2);
     store.files.setUsableBytes(UNIT);
@@ -465,6 +502,11 @@ class StoreLogTest {
     store.close();
 
     assertThat(Superblock.readOrCreate(superblock, false).format()).isEqualTo(1);
+  }
+
+  private void logAroundASnapshot() {
+    log(0, 2);
+    assertThat(store.writeDurably(AFTER_SNAPSHOT, 0, filled(BLOCK, 3))).isTrue();
   }
 
   private void log(int at, int value) {

@@ -63,6 +63,10 @@ final class ResyncBitmap implements TableChange {
     budget.change(0, span.regions());
   }
 
+  void countWait() {
+    budget.countWait();
+  }
+
   long piecesMarkedOnDisk() {
     return budget.piecesSoFar();
   }
@@ -94,7 +98,7 @@ final class ResyncBitmap implements TableChange {
     synchronized (this) {
       if (!changed.isEmpty() || !staged.isEmpty()) {
         waiters.add(then);
-        budget.countWait();
+
         if (changed.isEmpty()) {
           waiters.stage(); // the running commit already includes all changes
         } else {

@@ -27,6 +27,7 @@ record StoredPartition(PartitionRecord saved, ResyncBitmap marked, CleanFlag fla
 
   @Override
   public void whenDurable(Consumer<Boolean> then) {
+    marked.countWait();
     flag.whenDirty(
         isDirty -> {
           if (isDirty) {

@@ -27,10 +27,13 @@ record LogHeader(long salt, int ringBytes, long tail, State state) {
     /** The store has the data of all records, so only their marks count. */
     REPLAYED,
     /** The same, but some writes are lost. */
-    DAMAGED
+    DAMAGED,
+    /** A replay has lost a write, and hasn't ended. */
+    LIVE_AND_DAMAGED
   }
 
-  private static final List<State> STATES = List.of(State.LIVE, State.REPLAYED, State.DAMAGED);
+  private static final List<State> STATES =
+      List.of(State.LIVE, State.REPLAYED, State.DAMAGED, State.LIVE_AND_DAMAGED);
   static final int PAGE_BYTES = 4096;
   private static final int COPIES = 2;
 
@@ -45,6 +48,14 @@ record LogHeader(long salt, int ringBytes, long tail, State state) {
   /** A buffer that can be written past the page cache. */
   static ByteBuffer aligned(int bytes) {
     return ByteBuffer.allocateDirect(bytes + PAGE_BYTES).alignedSlice(PAGE_BYTES).slice(0, bytes);
+  }
+
+  boolean isLive() {
+    return state == State.LIVE || state == State.LIVE_AND_DAMAGED;
+  }
+
+  boolean isDamaged() {
+    return state == State.DAMAGED || state == State.LIVE_AND_DAMAGED;
   }
 
   long offsetOf(long position) {

@@ -28,6 +28,7 @@ public final class LogReader {
   private final List<LogRecord> records = new ArrayList<>();
   private final Set<Long> revoked = new HashSet<>();
   private boolean isDamaged;
+  private boolean hasLostWrite;
 
   /** Reads the whole ring. The caller closes the file. */
   public LogReader(ExtentFile file) throws IOException {
@@ -36,8 +37,7 @@ public final class LogReader {
     file.advise(0, file.size(), true);
     LogHeader found = LogHeader.read(file);
     this.header = found != null ? found : new LogHeader(0, 0, 0, State.DAMAGED);
-    this.isDamaged =
-        header.state() == State.DAMAGED || file.size() < LogHeader.fileBytes(header.ringBytes());
+    this.isDamaged = header.isDamaged() || file.size() < LogHeader.fileBytes(header.ringBytes());
     scan();
   }
 
@@ -77,7 +77,7 @@ public final class LogReader {
 
   /** Hands over the writes that the store may lack, oldest first. */
   public void replay(Replay store) throws IOException {
-    for (long position : header.state() == State.LIVE ? positions : List.<Long>of()) {
+    for (long position : header.isLive() ? positions : List.<Long>of()) {
       if (!batch.read(file, header, position)) {
         throw new IOException("the write log gives other bytes at each reading; check the disk");
       }
@@ -91,16 +91,24 @@ public final class LogReader {
     }
   }
 
-  /** To be called once those writes are durable in the store, and before it takes new ones. */
-  public void noteReplayed(boolean hasLostWrites) throws IOException {
-    isDamaged |= hasLostWrites;
-    if (header.state() == State.LIVE) {
-      new LogHeader(
-              header.salt(),
-              header.ringBytes(),
-              header.tail(),
-              isDamaged ? State.DAMAGED : State.REPLAYED)
-          .require(file, ByteBuffer.allocate(LogHeader.PAGE_BYTES));
+  /** To be called before the replay goes on: the next replay might not notice the loss. */
+  public void noteLostWrite() throws IOException {
+    if (!hasLostWrite) {
+      setState(State.LIVE_AND_DAMAGED);
+      hasLostWrite = true;
+      isDamaged = true;
     }
+  }
+
+  /** To be called once the writes are durable in the store, and before it takes new ones. */
+  public void noteReplayed() throws IOException {
+    if (header.isLive()) {
+      setState(isDamaged ? State.DAMAGED : State.REPLAYED);
+    }
+  }
+
+  private void setState(State state) throws IOException {
+    new LogHeader(header.salt(), header.ringBytes(), header.tail(), state)
+        .require(file, ByteBuffer.allocate(LogHeader.PAGE_BYTES));
   }
 }

@@ -53,6 +53,7 @@ public final class VolatileFiles implements FileLayer {
   private String writeFailure;
 
   private String readFailure;
+  private int failingWrites;
   private boolean syncFails;
   private boolean hasWriteFailure;
   private volatile SyncHook syncHook = () -> {};
@@ -115,6 +116,11 @@ public final class VolatileFiles implements FileLayer {
   public synchronized void setFailures(String writing, String reading) {
     writeFailure = writing;
     readFailure = reading;
+  }
+
+  /** Has the next writes of extents fail. */
+  public synchronized void failWrites(int count) {
+    failingWrites = count;
   }
 
   /** From now on nothing is cached, and reads wait until the disk answers. */
@@ -299,6 +305,10 @@ public final class VolatileFiles implements FileLayer {
     public void write(ByteBuffer source, long position) throws IOException {
       take(isExtents ? writeNanos : 0);
       synchronized (VolatileFiles.this) {
+        if (isExtents && failingWrites > 0) {
+          failingWrites--;
+          throw new IOException("Input/output error");
+        }
         if (writeFailure != null && isExtents) {
           throw new IOException(writeFailure);
         }
