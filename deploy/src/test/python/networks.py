@@ -5,6 +5,7 @@
 CLUSTER is 'three' servers, a 'pair' with a witness, or a 'direct' pair with a cable for copies.
 A step is FAULT:NET:SIDE, such as large:san:leader, or one of the STEPS below.
 SIDE says whose port fails: ZooKeeper's 'leader', the group portal's 'holder', an 'other', or a name.
+With :restart after it, that server restarts during the fault.
 """
 
 import signal
@@ -56,7 +57,7 @@ def link_alerts():
     return [each["summary"] for each in m.api("alerts")["alerts"] if each["name"] == "LinkFaulty"]
 
 
-def suffer(fault, net, side):
+def suffer(fault, net, side, restart=None):
     begin, words = FAULTS[fault]
     server, mended = server_on(side), threading.Event()
     if not any(host.at == server for host in m.hosts):
@@ -65,10 +66,14 @@ def suffer(fault, net, side):
     m.log(f"{fault} at {server}")
     m.off.add(server)
     threading.Thread(target=begin, args=(server, net, mended)).start()
+    if restart:
+        m.stop(server, "server")
+        m.start(server, "server")
     first, then = m.watch(LONGEST_PAUSE + 5), m.watch(20)
     pause, share = max(first.pause, then.pause), then.rate / sum(host.rate for host in m.hosts)
     m.log(f"RESULT {fault}:{net}:{side}: paused {pause} s, then {share:.2f} of the service; {m.told()}")
-    if pause > LONGEST_PAUSE or share < (0.5 if fault == "lossy" else 0.8):
+    least_share = 0 if "any-rate" in steps else 0.5 if fault == "lossy" else 0.8
+    if pause > LONGEST_PAUSE or share < least_share:
         m.wrong(f"the hosts suffer; in sync: {m.in_sync('v1')}")
     if not m.until(lambda: any(words in each for each in link_alerts()), 70):
         m.wrong(f"no alert says that a link {words}")
@@ -131,6 +136,7 @@ def copies_use_their_cable():
 
 
 STEPS = {
+    "any-rate": lambda: None,
     "witness-leads": lambda: m.make_leader("w"),
     "b-leads": lambda: m.make_leader("b"),
     "survivor-reboots": survivor_reboots,

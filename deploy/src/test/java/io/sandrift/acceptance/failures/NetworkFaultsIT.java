@@ -4,8 +4,12 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.sandrift.acceptance.Proofs;
 import io.sandrift.acceptance.Tool;
+import io.sandrift.load.Seeds;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -20,21 +24,37 @@ class NetworkFaultsIT {
   @BeforeAll
   static void requireNamespaces() throws Exception {
     assumeTrue(
-        Tool.run(Duration.ofMinutes(1), "unshare", "--mount", "--net", "true").exitCode() == 0,
+        Tool.run(
+                    Duration.ofMinutes(1),
+                    "unshare",
+                    "--net",
+                    "--pid",
+                    "--mount-proc",
+                    "--fork",
+                    "true")
+                .exitCode()
+            == 0,
         "needs root");
     Tool.require("python3", "python3");
     Tool.require("ip", "iproute2");
     Tool.require("nft", "nftables");
   }
 
+  private static final List<String> COURSES =
+      List.of(
+          "three large:san:leader silent:lan:holder large:lan:holder flaps:san:other",
+          "three hosts-on-servers large:san:other pulled:lan:other flaps:san:leader lossy:san:holder",
+          "three cut:san:holder large:lan:other:restart silent:lan:other:restart",
+          "pair witness-leads cut:lan:holder large:lan:a b-leads cut:lan:a survivor-reboots all-restart",
+          "direct copies pulled:san:other silent:lan:holder flaps:san:holder lossy:san:other");
+
+  /** The sample runs beside other tests, and so can't judge the hosts' rate. */
   static List<String> courses() {
+    List<String> all = new ArrayList<>(COURSES);
+    Collections.shuffle(all, new Random(Seeds.one()));
     return Proofs.sampleOrAll(
-        List.of("pair witness-leads cut:lan:holder"),
-        List.of(
-            "three large:san:leader silent:lan:holder large:lan:holder flaps:san:other",
-            "three hosts-on-servers large:san:other pulled:lan:other flaps:san:leader lossy:san:holder",
-            "pair witness-leads cut:lan:holder large:lan:a b-leads cut:lan:a survivor-reboots all-restart",
-            "direct copies pulled:san:other silent:lan:holder"));
+        List.of("pair any-rate witness-leads cut:lan:holder"),
+        all.subList(0, Integer.getInteger("sandrift.network.courses", all.size())));
   }
 
   @ParameterizedTest
@@ -43,9 +63,7 @@ class NetworkFaultsIT {
   void hostsWorkOnAndAnAlertNamesTheLink(String steps) throws Exception {
     Tool.Result result =
         Tool.run(
-            Duration.ofMinutes(20),
-            ("env SANDRIFT_SKIP_BUILD=1 python3 -B src/test/python/networks.py " + steps)
-                .split(" "));
+            Duration.ofMinutes(20), ("python3 -B src/test/python/networks.py " + steps).split(" "));
 
     System.out.println(result.output());
     result.expectSuccess();

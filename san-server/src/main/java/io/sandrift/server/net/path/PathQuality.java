@@ -36,18 +36,20 @@ final class PathQuality {
   private int outages;
   private boolean isLossy;
   private boolean hasAnswered;
+  private boolean hasAnsweredLarge;
 
   /** A host with a smaller MTU never answers large pings, and TCP sends it no large frames. */
-  private boolean hasAnsweredLarge;
+  private boolean expectsLarge;
 
   void note(Answers answers) {
     round++;
     silentRounds = answers.small() || answers.large() ? 0 : silentRounds + 1;
     hasAnswered |= silentRounds == 0;
     hasAnsweredLarge |= answers.large();
+    expectsLarge |= answers.large();
     if (answers.large()) {
       roundsWithoutLarge = 0;
-    } else if (answers.small() && hasAnsweredLarge) {
+    } else if (answers.small() && expectsLarge) {
       roundsWithoutLarge++;
     }
     if (silentRounds == OUTAGE && hasAnswered) {
@@ -56,7 +58,21 @@ final class PathQuality {
     } else if (round - outageAt > CALM) {
       outages = 0;
     }
-    countLosses(answers.small() && answers.large() == hasAnsweredLarge);
+    countLosses(answers.small() && answers.large() == expectsLarge);
+  }
+
+  /**
+   * Tells whether a host answers large pings on any path. If it has long answered none, it has
+   * lowered its MTU.
+   */
+  void compare(boolean passesLargeElsewhere) {
+    if (passesLargeElsewhere) {
+      expectsLarge = true;
+    } else if (roundsWithoutLarge >= CALM) {
+      expectsLarge = false;
+      hasAnsweredLarge = false;
+      roundsWithoutLarge = 0;
+    }
   }
 
   private void countLosses(boolean hasPassed) {

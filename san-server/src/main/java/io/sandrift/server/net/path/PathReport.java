@@ -8,28 +8,30 @@ import java.util.Set;
  * java.net.InetAddress#getHostAddress} writes them.
  *
  * @param hosts a few of its hosts, for all servers to ping
- * @param reached the hosts and portals to which its paths are sound
- * @param narrow those of them that have never answered its large pings
+ * @param reached the hosts and portals to which its paths are sound, each with the bytes of the
+ *     large pings that it answers, or 0
  * @param missed those to which its paths are faulty, although another server's are sound
  * @param peers its faulty paths to other servers, by their ids
  * @param isAside whether it has stepped aside
  */
 record PathReport(
     Set<String> hosts,
-    Set<String> reached,
-    Set<String> narrow,
+    Map<String, Integer> reached,
     Map<String, PathFault> missed,
     Map<String, PathFault> peers,
     boolean isAside) {
 
-  static final PathReport NONE =
-      new PathReport(Set.of(), Set.of(), Set.of(), Map.of(), Map.of(), false);
+  static final PathReport NONE = new PathReport(Set.of(), Map.of(), Map.of(), Map.of(), false);
 
   PathReport {
     hosts = Set.copyOf(hosts);
-    reached = Set.copyOf(reached);
-    narrow = Set.copyOf(narrow);
+    reached = Map.copyOf(reached);
     missed = Map.copyOf(missed);
     peers = Map.copyOf(peers);
+  }
+
+  /** Whether that host or portal has ever answered this server. */
+  boolean knows(String address) {
+    return reached.containsKey(address) || missed.containsKey(address);
   }
 }

@@ -10,7 +10,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** What follows from the running servers' reports on their paths. Pure and immutable. */
 public final class PathView {
@@ -29,21 +28,21 @@ public final class PathView {
     return hosts.stream();
   }
 
-  /** Whether some server's path there is free of that fault. A host may have lowered its MTU. */
-  boolean isReachedWithout(@Nullable PathFault fault, String address) {
+  /** Whether some server has a sound path there for pings of this size; 0 for small ones. */
+  boolean isReached(String address, int bytes) {
     return reports.values().stream()
-        .filter(report -> fault != PathFault.LARGE_FRAMES || !report.narrow().contains(address))
-        .anyMatch(report -> report.reached().contains(address));
+        .anyMatch(report -> report.reached().getOrDefault(address, -1) >= bytes);
   }
 
   /**
    * Whether a host is better off at another server. One faulty path counts only against its own
-   * host; several count against the hosts that weren't measured, too.
+   * host; a majority counts against the hosts that weren't measured, too.
    */
   public boolean isBadFor(String host, ServerId server) {
     PathReport its = of(server);
     return its.missed().containsKey(host)
-        || (its.missed().size() > 1 && its.reached().isEmpty())
+        || its.missed().size()
+            > Math.max(1, its.reached().values().stream().filter(bytes -> bytes > 0).count())
         || (lossyPeers(its) > 1
             && reports.values().stream().filter(each -> lossyPeers(each) > 1).count() == 1);
   }
@@ -60,7 +59,7 @@ public final class PathView {
             other ->
                 !other.isAside()
                     && other.missed().size() < missed.size()
-                    && !Collections.disjoint(other.reached(), missed));
+                    && !Collections.disjoint(other.reached().keySet(), missed));
   }
 
   /**

@@ -90,6 +90,10 @@ public final class PathWatch implements AutoCloseable {
       return Optional.ofNullable(suspiciousRounds >= CONFIRMING_ROUNDS ? fault : null);
     }
 
+    int largeBytes() {
+      return pinger == null ? Integer.MAX_VALUE : pinger.largeBytes();
+    }
+
     boolean isNarrowed() {
       return pinger != null && pinger.hasJustMissedLarge() && quality.hasAnsweredLargeLately();
     }
@@ -114,6 +118,13 @@ public final class PathWatch implements AutoCloseable {
   private CompletableFuture<?> telling = CompletableFuture.completedFuture(null);
   private long round;
   private boolean hasWarned;
+
+  /** The report of this server's last run, so that a restart hides no fault. */
+  private volatile PathReport before = PathReport.NONE;
+
+  /** Confined to {@code paths-zk}. */
+  private boolean hasReadBefore;
+
   private volatile PathView view = PathView.NONE;
   private volatile int narrowed;
 
@@ -171,7 +182,7 @@ public final class PathWatch implements AutoCloseable {
     remember(around.hosts());
     PathReport own = measure(around, running.keySet());
     if (telling.isDone() && !own.equals(table.cached(self.value()).orElse(PathReport.NONE))) {
-      telling = waiting.submit(() -> table.put(self.value(), own));
+      telling = waiting.submit(() -> tell(own));
     }
     Map<ServerId, PathReport> reports = new HashMap<>(Map.of(self, own));
     running
@@ -187,6 +198,14 @@ public final class PathWatch implements AutoCloseable {
       onFaults.run();
     }
     return !servers.isEmpty();
+  }
+
+  private void tell(PathReport own) {
+    if (!hasReadBefore) {
+      before = table.read(self.value()).orElse(PathReport.NONE);
+      hasReadBefore = true;
+    }
+    table.put(self.value(), own);
   }
 
   private void remember(Set<String> hosts) {
@@ -213,25 +232,31 @@ public final class PathWatch implements AutoCloseable {
     ping(Stream.concat(hostSide.stream(), peerSide.stream()).collect(Collectors.toSet()));
 
     narrowed = (int) hostSide.stream().map(this::probe).filter(Probe::isNarrowed).count();
-    Set<String> reached = new HashSet<>(hostSide);
-    reached.removeIf(address -> !probe(address).quality.isSound());
-    Set<String> narrow = new HashSet<>(reached);
-    narrow.removeIf(address -> probe(address).quality.hasAnsweredLargeLately());
+    Map<String, Integer> reached = new HashMap<>();
     Map<String, PathFault> missed = new HashMap<>();
     for (String address : hostSide) {
       Probe probe = probe(address);
-      probe
-          .confirm(
-              view.isReachedWithout(probe.quality.fault(), address) && probe.quality.hasAnswered())
-          .ifPresent(fault -> missed.put(address, fault));
+      faultOfHost(address, probe).ifPresent(fault -> missed.put(address, fault));
+      if (probe.quality.isSound()) {
+        reached.put(address, probe.quality.hasAnsweredLargeLately() ? probe.largeBytes() : 0);
+      }
     }
     Map<String, PathFault> peers = new HashMap<>();
     around.splits().forEach((server, fault) -> peers.put(server.value(), fault));
     watched.forEach(
         (server, its) ->
-            faultOfPeer(its, reached, running.contains(server))
+            faultOfPeer(its, reached.keySet(), running.contains(server))
                 .ifPresent(fault -> peers.put(server.value(), fault)));
-    return new PathReport(hostsSeen.keySet(), reached, narrow, missed, peers, around.standsAside());
+    return new PathReport(hostsSeen.keySet(), reached, missed, peers, around.standsAside());
+  }
+
+  private Optional<PathFault> faultOfHost(String address, Probe probe) {
+    boolean passesLarge = view.isReached(address, probe.largeBytes());
+    probe.quality.compare(passesLarge);
+    return probe.confirm(
+        probe.quality.fault() == PathFault.LARGE_FRAMES
+            ? passesLarge
+            : view.isReached(address, 0) && (probe.quality.hasAnswered() || before.knows(address)));
   }
 
   private Optional<PathFault> faultOfPeer(

@@ -79,6 +79,10 @@ final class Pinger implements AutoCloseable {
             new PathQuality.Answers(!unanswered.remove(due), !unanswered.remove(due + 1)));
   }
 
+  int largeBytes() {
+    return largeBytes;
+  }
+
   /** Whether only the small ping of the last round is answered so far. */
   boolean hasJustMissedLarge() {
     return hasJustMissedLarge;

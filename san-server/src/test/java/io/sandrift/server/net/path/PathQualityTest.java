@@ -50,6 +50,24 @@ class PathQualityTest {
     assertThat(path.fault()).isNull();
   }
 
+  @Test
+  void largePingsThatNeverPassedAreAFaultIfTheyPassElsewhere() {
+    note("ssss");
+    path.compare(true);
+    note("ssssss");
+
+    assertThat(path.fault()).isEqualTo(PathFault.LARGE_FRAMES);
+  }
+
+  @Test
+  void aHostThatHasLoweredItsMtuIsSoundAgain() {
+    note("+" + "s".repeat(PathQuality.CALM));
+    path.compare(false);
+    note("ssssssss");
+
+    assertThat(path.isSound()).isTrue();
+  }
+
   private void note(String rounds) {
     rounds.chars().forEach(each -> path.note(new PathQuality.Answers(each != '-', each == '+')));
   }

@@ -3,7 +3,7 @@ package io.sandrift.server.net.path;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.membership.ServerId;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -17,6 +17,7 @@ class PathViewTest {
   private static final ServerId A = new ServerId("a");
   private static final ServerId B = new ServerId("b");
   private static final Set<String> HOSTS = Set.of("one", "two");
+  private static final Map<String, Integer> ALL = Map.of("one", 8980, "two", 8980);
 
   @Test
   void oneHostsTroubleMovesNoOther() {
@@ -48,7 +49,7 @@ class PathViewTest {
 
   @Test
   void theGroupPortalIsNotLeftToAServerThatStandsAside() {
-    PathReport aside = new PathReport(HOSTS, HOSTS, Set.of(), Map.of(), Map.of(), true);
+    PathReport aside = new PathReport(HOSTS, ALL, Map.of(), Map.of(), true);
 
     assertThat(new PathView(Map.of(A, missing("one"), B, aside)).hasBetterHolderThan(A)).isFalse();
   }
@@ -57,29 +58,35 @@ class PathViewTest {
   void aPortThatFlapsCountsOnlyAgainstItsOwnServer() {
     ServerId c = new ServerId("c");
     PathReport seesFlaps =
-        new PathReport(HOSTS, HOSTS, Set.of(), Map.of(), Map.of("c", PathFault.FLAPPING), false);
+        new PathReport(HOSTS, ALL, Map.of(), Map.of("c", PathFault.FLAPPING), false);
     PathView view = new PathView(Map.of(A, seesFlaps, B, seesFlaps, c, missing()));
 
     assertThat(Stream.of(A, B, c).filter(view::flapsAt)).containsExactly(c);
   }
 
   @Test
-  void aPathThatCarriesOnlySmallFramesIsNoEvidenceAboutLargeOnes() {
+  void aPathWithASmallerMtuIsNoEvidenceAboutLargeFrames() {
     PathView view =
         new PathView(
-            Map.of(B, new PathReport(HOSTS, HOSTS, Set.of("one"), Map.of(), Map.of(), false)));
+            Map.of(
+                B,
+                new PathReport(
+                    HOSTS, Map.of("one", 1480, "two", 8980), Map.of(), Map.of(), false)));
 
-    assertThat(HOSTS).allMatch(host -> view.isReachedWithout(PathFault.DOWN, host));
-    assertThat(HOSTS)
-        .filteredOn(host -> view.isReachedWithout(PathFault.LARGE_FRAMES, host))
-        .containsExactly("two");
+    assertThat(HOSTS).filteredOn(host -> view.isReached(host, 8980)).containsExactly("two");
+  }
+
+  @Test
+  void oneSoundPathAmongFaultyOnesBringsNoNewHost() {
+    assertThat(new PathView(Map.of(A, missing("one", "three"), B, missing())).isBadFor("new", A))
+        .isTrue();
   }
 
   private static PathReport missing(String... hosts) {
     Map<String, PathFault> missed =
         Stream.of(hosts).collect(Collectors.toMap(host -> host, host -> PathFault.DOWN));
-    Set<String> reached = new HashSet<>(HOSTS);
-    reached.removeAll(missed.keySet());
-    return new PathReport(HOSTS, reached, Set.of(), missed, Map.of(), false);
+    Map<String, Integer> reached = new HashMap<>(ALL);
+    reached.keySet().removeAll(missed.keySet());
+    return new PathReport(HOSTS, reached, missed, Map.of(), false);
   }
 }

@@ -47,6 +47,8 @@ public final class GroupPortal implements AutoCloseable {
   /** It then holds the portal for this long, before the others may try again. */
   private static final Duration STAND_IN = Duration.ofSeconds(10);
 
+  private static final Duration LONGEST_TAKE = Duration.ofSeconds(35);
+
   /** Opens the portal's socket, once its address is here. */
   @FunctionalInterface
   public interface Listener {
@@ -151,7 +153,7 @@ public final class GroupPortal implements AutoCloseable {
       election.look(isWilling);
       vacantPolls = election.holder().isEmpty() ? vacantPolls + 1 : 0;
       if (vacantPolls >= VACANT_POLLS) {
-        standsInUntil = System.nanoTime() + STAND_IN.toNanos();
+        standsInUntil = System.nanoTime() + LONGEST_TAKE.toNanos();
       }
       if (election.isWon() != wasWon) {
         holding.execute(this::follow);
@@ -192,6 +194,8 @@ public final class GroupPortal implements AutoCloseable {
       if (socket == null) {
         address.take();
         socket = listener.listen();
+        standsInUntil =
+            System.nanoTime() + (hasBetterHolder.getAsBoolean() ? STAND_IN.toNanos() : 0);
         lastFailure = "";
         LOG.info("This server holds group portal {}", name);
       } else {
