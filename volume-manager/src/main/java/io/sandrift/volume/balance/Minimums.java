@@ -56,6 +56,16 @@ final class Minimums {
    */
   private record Split(double iops, double spare) {}
 
+  /**
+   * A neighbour's rates at the first and the last of some cuts in a row. The harm begins between
+   * them.
+   */
+  private record Cuts(double first, double last) {
+    Cuts then(Cuts next) {
+      return next.last <= CUT * last ? new Cuts(first, next.last) : next;
+    }
+  }
+
   /** What is remembered of a volume that has starved. Times are in seconds. */
   private static final class Effort {
     final int minIops;
@@ -75,8 +85,8 @@ final class Minimums {
 
   private final Map<String, NeighbourLimit> limits = new TreeMap<>();
 
-  /** The rate of each limited volume at its last cut. */
-  private final Map<String, Double> cutAt = new HashMap<>();
+  /** By limited volume. */
+  private final Map<String, Cuts> cuts = new HashMap<>();
 
   private final Map<String, Effort> efforts = new TreeMap<>();
   private final List<String> unmet = new ArrayList<>();
@@ -101,7 +111,7 @@ final class Minimums {
     volumes.values().stream()
         .filter(Minimums::starves)
         .forEach(each -> efforts.putIfAbsent(each.name(), new Effort(each.minIops())));
-    cutAt.keySet().retainAll(limits.keySet());
+    cuts.keySet().retainAll(limits.keySet());
     unmet.clear();
     wantsCopies = false;
     efforts
@@ -254,7 +264,7 @@ final class Minimums {
     NeighbourLimit before = limits.get(noisy.name());
     int limit = Math.max(least(noisy), (int) (CUT * rate(noisy)));
     if (round.allows(Lever.LIMIT)) {
-      cutAt.put(noisy.name(), rate(noisy));
+      cuts.merge(noisy.name(), new Cuts(rate(noisy), rate(noisy)), Cuts::then);
       limits.put(noisy.name(), new NeighbourLimit(noisy.name(), limit, victim.name()));
     } else if (round.now < adviceAt) {
       return;
@@ -293,8 +303,10 @@ final class Minimums {
 
   /** Queues build up over many steps, so a quick rise would overshoot again and again. */
   private double raiseFor(NeighbourLimit limit) {
-    Double harmful = cutAt.get(limit.volume());
-    return harmful != null && limit.maxIops() > NEAR * harmful && limit.maxIops() < harmful
+    Cuts harmful = cuts.get(limit.volume());
+    return harmful != null
+            && limit.maxIops() > NEAR * harmful.last
+            && limit.maxIops() < harmful.first
         ? CAREFUL_RAISE
         : RAISE;
   }
