@@ -668,8 +668,9 @@
                       <arg>-XX:Tier4MinInvocationThreshold=3000</arg>
                       <arg>-XX:Tier4CompileThreshold=75000</arg>
                       <arg>-XX:Tier4BackEdgeThreshold=200000</arg>
-                      <arg>-XX:MaxInlineLevel=6</arg>
-                      <arg>-XX:InlineSmallCode=1000</arg>
+                      <arg>-XX:MaxInlineLevel=9</arg>
+                      <arg>-XX:FreqInlineSize=60</arg>
+                      <arg>-XX:InlineSmallCode=500</arg>
                       <arg>-XX:CompileCommand=quiet</arg>
                       <arg>-XX:CompileCommand=CompileThresholdScaling,io.sandrift.server.block.*::*,0.15</arg>
                       <arg>-XX:CompileCommand=CompileThresholdScaling,io.sandrift.server.iscsi.session.*::*,0.15</arg>
@@ -677,7 +678,9 @@
                       <arg>-XX:CompileCommand=CompileThresholdScaling,io.sandrift.server.net.*::*,0.15</arg>
                       <arg>-XX:CompileCommand=CompileThresholdScaling,io.sandrift.server.replication.*::*,0.15</arg>
                       <arg>-XX:CompileCommand=CompileThresholdScaling,io.sandrift.server.store.*::*,0.15</arg>
-                      <arg>-XX:CompileCommand=CompileThresholdScaling,io.sandrift.client.*::*,0.15</arg>
+                      <arg>-XX:CompileCommand=CompileThresholdScaling,io.sandrift.iscsi.*::*,0.15</arg>
+                      <arg>-XX:CompileCommand=CompileThresholdScaling,io.sandrift.volume.partition.*::*,0.15</arg>
+                      <arg>-XX:CompileCommand=CompileThresholdScaling,io.sandrift.volume.stripe.*::*,0.15</arg>
                       <arg>-XX:CompileCommand=CompileThresholdScaling,io.netty.*::*,0.15</arg>
                       <arg>-XX:CompileCommand=CompileThresholdScaling,java.nio.*::*,0.15</arg>
                       <arg>-XX:CompileCommand=CompileThresholdScaling,sun.nio.*::*,0.15</arg>
