@@ -164,7 +164,7 @@ tests:
             exp_annotations:
               summary: "volumes are promised more space than there is"
               description: "Writes will fail if the volumes fill up. 'sandrift cluster capacity' has the figures; store.overcommit sets the threshold."
-              runbook: docs/operating.md#the-store-is-full
+              runbook: docs/operating.md#overcommit
       - eval_time: 4m
         alertname: SandriftStoreFullSoon
         exp_alerts: []

@@ -102,7 +102,7 @@ groups:
         annotations:
           summary: "volumes are promised more space than there is"
           description: "Writes will fail if the volumes fill up. 'sandrift cluster capacity' has the figures; store.overcommit sets the threshold."
-          runbook: docs/operating.md#the-store-is-full
+          runbook: docs/operating.md#overcommit
 
       - alert: SandriftStoreFullSoon
         expr: max by (job) (sandrift_alerts{alert="StoreFullSoon"}) > 0
@@ -112,7 +112,7 @@ groups:
         annotations:
           summary: "a store will be full within a week"
           description: "'sandrift cluster capacity' tells which, and when. Free space, or add a server and repartition."
-          runbook: docs/operating.md#the-store-is-full
+          runbook: docs/operating.md#overcommit
 
       - alert: SandriftStoreFilling
         expr: max without (alert) (sandrift_own_alerts{alert=~"StoreFilling|StoreFull"}) > 0
@@ -122,7 +122,7 @@ groups:
         annotations:
           summary: "a disk of {{ $labels.instance }} is nearly full"
           description: "Volumes are thin and may grow beyond it. Free space, or add a server and repartition."
-          runbook: docs/operating.md#the-store-is-full
+          runbook: docs/disks.md#as-a-disk-fills
 
       - alert: SandriftStoreFull
         expr: max without (alert) (sandrift_own_alerts{alert="StoreFull"}) > 0

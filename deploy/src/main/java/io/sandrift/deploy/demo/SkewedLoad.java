@@ -102,7 +102,7 @@ final class SkewedLoad implements AutoCloseable {
                         out.accept(
                             "Now they read %d Mbit/s. The dashboard's Load page shows what each move gained."
                                 .formatted(mbits)),
-                    () -> follow(MEASURING, spread, out)));
+                    () -> follow(Duration.ZERO, spread, out)));
   }
 
   private void measure(Duration delay, LongConsumer mbits) {
