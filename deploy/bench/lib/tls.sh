@@ -1,4 +1,4 @@
-# Sourced by servers.sh and cluster.sh. Defines
+# Sourced by servers.sh. Defines
 #   use_tls   has all servers that are started from now on use TLS between them, with the kind of keys that "cluster init" makes:
 #             P-256, signed by an authority of the cluster. TLS=off in the environment leaves it out, to show what it costs.
 # Wants $work, and needs openssl.
