@@ -13,7 +13,9 @@ import java.util.List;
  * port. Safe for all threads.
  */
 public final class Ports {
-  private static final int FIRST = 10_000;
+  /** Browsers refuse the port 10080. */
+  private static final int FIRST = 10_100;
+
   private static final int END = 32_700;
   private static final int BLOCK = 100;
   private static final Ports OF_THIS_PROCESS = new Ports();
