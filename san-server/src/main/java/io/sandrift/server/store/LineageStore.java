@@ -7,6 +7,7 @@ import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.LoopCalls;
 import io.sandrift.server.block.Stage;
 import io.sandrift.server.store.checksum.ReadableSectors;
+import io.sandrift.server.store.index.UnitMap;
 import io.sandrift.server.store.index.VolumeSummary;
 import io.sandrift.server.store.layer.BlockMasks;
 import io.sandrift.server.store.layer.LiveViews;
@@ -224,6 +225,27 @@ public final class LineageStore implements Stage, ExtentUsage {
       store.inline().afterTurn(id, write::commit);
     }
     return write != null;
+  }
+
+  /**
+   * Fetches a write's place and checksum while its record is written, and so at all copies at once.
+   */
+  void prefetchFor(LogRecord write) {
+    long unit = write.unit();
+    if (records.knownHome(unit) == UnitMap.UNKNOWN) {
+      later(
+          store.ioThreads(),
+          () ->
+              io.shared(
+                  unit,
+                  () -> {
+                    records.home(unit);
+                    records.prefetchSums(unit, write.view(), write.offset());
+                  }),
+          status -> {});
+    } else {
+      records.prefetchSums(unit, write.view(), write.offset());
+    }
   }
 
   IoStatus replay(LogRecord record, ByteBuffer data) {

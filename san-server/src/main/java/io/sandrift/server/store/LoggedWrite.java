@@ -79,7 +79,7 @@ public final class LoggedWrite extends LogEntry {
 
   @Override
   protected void prefetch() {
-    lineage.records().prefetchSums(record().unit(), record().view(), record().offset());
+    lineage.prefetchFor(record());
   }
 
   @Override
