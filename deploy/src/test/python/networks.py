@@ -12,6 +12,7 @@ import signal
 import sys
 import threading
 import time
+from pathlib import Path
 
 import machines as m
 
@@ -68,7 +69,10 @@ def suffer(fault, net, side, restart=None):
     threading.Thread(target=begin, args=(server, net, mended)).start()
     if restart:
         m.stop(server, "server")
+        log = Path(server, "cluster/server.log")
+        starts = log.read_text().count("is ready")
         m.start(server, "server")
+        m.until(lambda: log.read_text().count("is ready") > starts, 180, "the restart")
     first, then = m.watch(LONGEST_PAUSE + 5), m.watch(20)
     pause, share = max(first.pause, then.pause), then.rate / sum(host.rate for host in m.hosts)
     m.log(f"RESULT {fault}:{net}:{side}: paused {pause} s, then {share:.2f} of the service; {m.told()}")
