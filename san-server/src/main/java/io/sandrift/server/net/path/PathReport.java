@@ -34,4 +34,11 @@ record PathReport(
   boolean knows(String address) {
     return reached.containsKey(address) || missed.containsKey(address);
   }
+
+  /** Whether several paths are faulty, and fewer are free of those faults. */
+  boolean missesMost() {
+    int leastBytes = missed.containsValue(PathFault.LARGE_FRAMES) ? 1 : 0;
+    return missed.size()
+        > Math.max(1, reached.values().stream().filter(bytes -> bytes >= leastBytes).count());
+  }
 }

@@ -41,8 +41,7 @@ public final class PathView {
   public boolean isBadFor(String host, ServerId server) {
     PathReport its = of(server);
     return its.missed().containsKey(host)
-        || its.missed().size()
-            > Math.max(1, its.reached().values().stream().filter(bytes -> bytes > 0).count())
+        || (!its.reached().containsKey(host) && its.missesMost())
         || (lossyPeers(its) > 1
             && reports.values().stream().filter(each -> lossyPeers(each) > 1).count() == 1);
   }

@@ -137,7 +137,7 @@ public final class PathWatch implements AutoCloseable {
             ZnodeTree.PATHS.path(),
             new ZnodeTable.Format<>(
                 report -> Json.stored(FORMAT, report),
-                znode -> Json.readStored(znode.getData(), FORMAT, PathReport.class),
+                znode -> decode(znode.getData()),
                 IllegalStateException::new));
   }
 
@@ -198,6 +198,15 @@ public final class PathWatch implements AutoCloseable {
       onFaults.run();
     }
     return !servers.isEmpty();
+  }
+
+  /** A report that can't be read counts as absent, so that its server replaces it. */
+  private static @Nullable PathReport decode(byte[] stored) {
+    try {
+      return Json.readStored(stored, FORMAT, PathReport.class);
+    } catch (IOException e) {
+      return null;
+    }
   }
 
   private void tell(PathReport own) {

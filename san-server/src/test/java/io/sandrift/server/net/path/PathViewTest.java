@@ -78,8 +78,10 @@ class PathViewTest {
 
   @Test
   void oneSoundPathAmongFaultyOnesBringsNoNewHost() {
-    assertThat(new PathView(Map.of(A, missing("one", "three"), B, missing())).isBadFor("new", A))
-        .isTrue();
+    PathView view = new PathView(Map.of(A, missing("one", "three"), B, missing()));
+
+    assertThat(Stream.of("two", "new").filter(host -> view.isBadFor(host, A)))
+        .containsExactly("new");
   }
 
   private static PathReport missing(String... hosts) {

@@ -154,6 +154,8 @@ public final class GroupPortal implements AutoCloseable {
       vacantPolls = election.holder().isEmpty() ? vacantPolls + 1 : 0;
       if (vacantPolls >= VACANT_POLLS) {
         standsInUntil = System.nanoTime() + LONGEST_TAKE.toNanos();
+      } else if (!election.isWon()) {
+        standsInUntil = System.nanoTime();
       }
       if (election.isWon() != wasWon) {
         holding.execute(this::follow);
