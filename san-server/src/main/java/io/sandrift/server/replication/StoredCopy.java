@@ -112,7 +112,20 @@ final class StoredCopy implements LocalCopy {
   /** Without a log, small writes beside others share more syncs if they are flushed. */
   @Override
   public boolean prefersSync(Range range) {
-    return !isSmall(range) || (!store.extents().prepareLog() && !store.watch().syncs.isBusy());
+    return !isSmall(range)
+        || (!store.extents().prepareLog() && !store.watch().syncs.isBusy())
+        || (store.home().disk().store().log().isShortOfAccesses() && markOverwrite(range));
+  }
+
+  /**
+   * Marks what is likely an overwrite. Returns whether it would wait only for its own sync, so that
+   * the log would just add an access.
+   */
+  private boolean markOverwrite(Range range) {
+    return !isClosed
+        && isPossible(range)
+        && (store.extents().isPlain(unitAt(range.offset())) || isMarked(pieceAt(range.offset())))
+        && mark(range, Writer.CACHED);
   }
 
   private static boolean isSmall(Range range) {

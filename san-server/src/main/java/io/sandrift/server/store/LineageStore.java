@@ -176,6 +176,11 @@ public final class LineageStore implements Stage, ExtentUsage {
     return records.isAllocated(unit);
   }
 
+  /** Whether the unit has data, and is known to have no layers. Never waits. */
+  public boolean isPlain(long unit) {
+    return isAllocated(unit) && records.isKnownPlain(unit);
+  }
+
   @Override
   public long nextAllocated(long from) {
     return records.nextAllocated(from);

@@ -5,6 +5,7 @@ import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.store.file.FileLayer;
 import io.sandrift.server.store.file.FileLayer.ExtentFile;
+import io.sandrift.server.store.log.CheckpointStalls;
 import io.sandrift.server.store.log.LogReader;
 import io.sandrift.server.store.log.LogRecord;
 import io.sandrift.server.store.log.WriteLog;
@@ -57,6 +58,7 @@ public final class StoreLog {
   private final Rounds timely = thread.whileNeeded(CHECKPOINT_PAUSE, this::checkpoint);
   private final AtomicBoolean isOpening = new AtomicBoolean();
   private final AtomicBoolean isHurried = new AtomicBoolean();
+  private final CheckpointStalls stalls = new CheckpointStalls(System.nanoTime());
 
   private volatile List<LogRecord> recovered = List.of();
   private volatile boolean isDamaged;
@@ -115,6 +117,11 @@ public final class StoreLog {
       setFormat(false);
       isDamaged = false;
     }
+  }
+
+  /** See {@link CheckpointStalls}. */
+  public boolean isShortOfAccesses() {
+    return stalls.isShortOfAccesses(System.nanoTime());
   }
 
   /** Returns whether the log is open. If not, has it opened for later writes. */
@@ -216,6 +223,7 @@ public final class StoreLog {
       return false;
     }
     WriteLog.Settled<LoggedWrite> settled = open.settled();
+    stalls.checkpointBegan(System.nanoTime());
     CompletableFuture<IoStatus> synced =
         syncAll(settled.entries().stream().map(LoggedWrite::lineage).distinct().toList());
     if (saveMarks() && synced.join() == IoStatus.OK && open.retire(settled)) {
@@ -224,6 +232,7 @@ public final class StoreLog {
         isHurried.set(false);
       }
     }
+    stalls.checkpointEnded(settled.entries().size(), System.nanoTime());
     return open.usedBytes() > 0;
   }
 
@@ -276,6 +285,7 @@ public final class StoreLog {
     @Override
     public void wrote(long nanos) {
       store.syncer().count(nanos);
+      stalls.logWrote(nanos);
       timely.wake();
       WriteLog<LoggedWrite> open = log;
       if (open != null
