@@ -59,6 +59,8 @@ public final class SplitWatch implements Splits {
   private static final Duration LONGEST_STAY_OUT = Duration.ofMinutes(2);
 
   private static final int WITNESSES = 2;
+  private static final int RECONNECTING_ROUNDS = 25;
+  private static final int REREADING_ROUNDS = 5;
 
   /** A server that has stepped aside waits for so many head starts, as the other is sure to run. */
   private static final int HEAD_STARTS = 4;
@@ -126,10 +128,12 @@ public final class SplitWatch implements Splits {
   private final IntSupplier narrowed;
   private final BooleanSupplier hasZooKeeper;
 
-  /** Guarded by this, like the next field. */
+  /** Guarded by this, like the next three fields. */
   private final SplitRule rule;
 
   private final Map<ServerId, Silence> silences = new HashMap<>();
+  private long roundsWithZooKeeper = REREADING_ROUNDS;
+  private long roundsWithoutZooKeeper;
   private volatile boolean isAside;
   private volatile boolean staysOut;
   private volatile long wasInNanos = System.nanoTime();
@@ -193,7 +197,8 @@ public final class SplitWatch implements Splits {
    * @param isSpare see {@link Isolation#isSpare}
    */
   void noteCopies(BooleanSupplier isBehind, BooleanSupplier isSpare) {
-    boolean isOut = flaps.getAsBoolean() && isBehind.getAsBoolean();
+    boolean mayBeBehind = countRoundWithOldMaps();
+    boolean isOut = flaps.getAsBoolean() && (mayBeBehind || isBehind.getAsBoolean());
     if (!isOut) {
       wasInNanos = System.nanoTime();
     }
@@ -203,6 +208,17 @@ public final class SplitWatch implements Splits {
             && isSpare.getAsBoolean();
     isBehindInPair = isPair() && isBehind.getAsBoolean();
     renewStanding();
+  }
+
+  /**
+   * Returns whether the partition maps may be old. After a flap, the other servers are back seconds
+   * before ZooKeeper is. A longer outage doesn't count, since nobody could take over.
+   */
+  private synchronized boolean countRoundWithOldMaps() {
+    boolean isConnected = hasZooKeeper.getAsBoolean();
+    roundsWithZooKeeper = isConnected ? roundsWithZooKeeper + 1 : 0;
+    roundsWithoutZooKeeper = isConnected ? 0 : roundsWithoutZooKeeper + 1;
+    return roundsWithZooKeeper <= REREADING_ROUNDS && roundsWithoutZooKeeper <= RECONNECTING_ROUNDS;
   }
 
   private synchronized void renewStanding() {

@@ -48,6 +48,7 @@ class SplitWatchTest {
   private final Set<ServerId> withSmallMtu = new HashSet<>();
   private Set<ServerId> registered = ALL;
   private boolean flaps;
+  private volatile boolean isConnected = true;
   private final Set<ServerId> withoutZooKeeper = new HashSet<>();
 
   @BeforeEach
@@ -62,7 +63,7 @@ class SplitWatchTest {
               () -> registered,
               calls,
               new SharedNotes(id),
-              () -> true,
+              () -> isConnected,
               () -> flaps,
               () -> withSmallMtu.contains(id) ? 1 : 0));
       watches.get(id).answer();
@@ -186,6 +187,20 @@ class SplitWatchTest {
     flaps = isFlapping;
 
     watches.get(A).noteCopies(() -> isBehind, () -> isSpare);
+
+    assertThat(watches.get(A).standsAside()).isEqualTo(staysOut);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"10, 0, true", "10, 2, true", "10, 10, false", "40, 0, false"})
+  void behindAFlappingLinkCopiesStayOutUntilTheMapsAreReadAgain(
+      int roundsWithoutZooKeeper, int roundsSince, boolean staysOut) {
+    flaps = true;
+
+    for (int round = 0; round < roundsWithoutZooKeeper + roundsSince; round++) {
+      isConnected = round >= roundsWithoutZooKeeper;
+      watches.get(A).noteCopies(() -> false, () -> true);
+    }
 
     assertThat(watches.get(A).standsAside()).isEqualTo(staysOut);
   }
