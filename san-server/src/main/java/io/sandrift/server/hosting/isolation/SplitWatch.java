@@ -197,7 +197,8 @@ public final class SplitWatch implements Splits {
    * @param isSpare see {@link Isolation#isSpare}
    */
   void noteCopies(BooleanSupplier isBehind, BooleanSupplier isSpare) {
-    boolean mayBeBehind = countRoundWithOldMaps();
+    // Both of a pair see the link flap, and both may lose ZooKeeper.
+    boolean mayBeBehind = countRoundWithOldMaps() && !isPair();
     boolean isOut = flaps.getAsBoolean() && (mayBeBehind || isBehind.getAsBoolean());
     if (!isOut) {
       wasInNanos = System.nanoTime();
@@ -212,7 +213,8 @@ public final class SplitWatch implements Splits {
 
   /**
    * Returns whether the partition maps may be old. After a flap, the other servers are back seconds
-   * before ZooKeeper is. A longer outage doesn't count, since nobody could take over.
+   * before ZooKeeper is. During a longer outage this server serves on, since nobody could take
+   * over.
    */
   private synchronized boolean countRoundWithOldMaps() {
     boolean isConnected = hasZooKeeper.getAsBoolean();

@@ -47,7 +47,8 @@ final class DurableWrite {
     this.set = set;
     this.epoch = replica.entry().epoch();
     this.isPossible = isSetUnchanged();
-    boolean allLog = !replica.store().prefersSync(range);
+    // While a link opens, a resumed primary would take a new mark for a difference.
+    boolean allLog = !isPossible || !replica.store().prefersSync(range);
     for (SecondaryLink member : set.members()) {
       isPossible &= replica.environment().knowsDurableWrites(member.server);
       allLog &= replica.environment().knowsLoggedWrites(member.server);

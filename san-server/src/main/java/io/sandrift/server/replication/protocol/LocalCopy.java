@@ -79,7 +79,10 @@ public interface LocalCopy {
   /** Marks the pieces that the range touches; returns whether the marks are durable already. */
   boolean mark(Range range);
 
-  /** Whether a durable write is best synced in its place at once, instead of logged or flushed. */
+  /**
+   * Whether a durable write is best synced in its place at once, instead of logged or flushed. May
+   * mark the range.
+   */
   boolean prefersSync(Range range);
 
   /**

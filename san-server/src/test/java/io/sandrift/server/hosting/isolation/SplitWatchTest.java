@@ -205,6 +205,17 @@ class SplitWatchTest {
     assertThat(watches.get(A).standsAside()).isEqualTo(staysOut);
   }
 
+  @Test
+  void anElectionKeepsNeitherOfAFlappingPairOut() {
+    registered = Set.of(A, B);
+    flaps = true;
+    isConnected = false;
+
+    watches.get(A).noteCopies(() -> false, () -> true);
+
+    assertThat(watches.get(A).standsAside()).isFalse();
+  }
+
   private void splitPair() {
     registered = Set.of(A, B);
     watches.keySet().retainAll(registered);
