@@ -232,24 +232,10 @@ public final class LineageStore implements Stage, ExtentUsage {
     return write != null;
   }
 
-  /**
-   * Fetches a write's place and checksum while its record is written, and so at all copies at once.
-   */
-  void prefetchFor(LogRecord write) {
-    long unit = write.unit();
+  /** Has a unit's map read from the index, unless memory has it. Doesn't block. */
+  void prefetchMap(long unit) {
     if (records.knownHome(unit) == UnitMap.UNKNOWN) {
-      later(
-          store.ioThreads(),
-          () ->
-              io.shared(
-                  unit,
-                  () -> {
-                    records.home(unit);
-                    records.prefetchSums(unit, write.view(), write.offset());
-                  }),
-          status -> {});
-    } else {
-      records.prefetchSums(unit, write.view(), write.offset());
+      later(store.ioThreads(), () -> io.shared(unit, () -> records.home(unit)), status -> {});
     }
   }
 

@@ -55,6 +55,8 @@ public final class LoggedWrite extends LogEntry {
       write.setDurable(lineage.log().applied(this));
       isSettled = true;
       write.end(status);
+      // A unit's first write needs no map, but its next access does.
+      lineage.prefetchMap(record().unit());
     } else {
       // A part may have been written, and only the record answers for its checksums.
       lineage.syncForWrite(synced -> abandon(() -> write.end(status)));
@@ -79,7 +81,8 @@ public final class LoggedWrite extends LogEntry {
 
   @Override
   protected void prefetch() {
-    lineage.prefetchFor(record());
+    lineage.prefetchMap(record().unit());
+    lineage.records().prefetchSums(record().unit(), record().view(), record().offset());
   }
 
   @Override
