@@ -175,12 +175,13 @@ final class GroupPortals {
             storage.zookeeper(),
             cluster.peers().calls(),
             cluster::servers,
-            isCutOff,
-            () ->
-                wanted.contains(one)
-                    // Without ZooKeeper the reports are old, and nobody else can be elected.
-                    && storage.zookeeper().getZookeeperClient().isConnected()
-                    && cluster.paths().view().hasBetterHolderThan(storage.self()));
+            new GroupPortal.Obstacles(
+                isCutOff,
+                () ->
+                    wanted.contains(one)
+                        // Without ZooKeeper the reports are old, and nobody else can be elected.
+                        && storage.zookeeper().getZookeeperClient().isConnected()
+                        && cluster.paths().view().hasBetterHolderThan(storage.self())));
     parts.add(portal);
     if (wanted.contains(one)) {
       elected.add(portal);

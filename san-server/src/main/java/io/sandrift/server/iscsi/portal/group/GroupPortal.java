@@ -55,6 +55,14 @@ public final class GroupPortal implements AutoCloseable {
     Closeable listen() throws IOException;
   }
 
+  /**
+   * Why this server may have to leave the portal to others.
+   *
+   * @param isCutOff whether it has stepped aside
+   * @param hasBetterHolder whether more hosts reach another server
+   */
+  public record Obstacles(BooleanSupplier isCutOff, BooleanSupplier hasBetterHolder) {}
+
   private final String name;
   private final FloatingAddress address;
   private final Listener listener;
@@ -64,8 +72,7 @@ public final class GroupPortal implements AutoCloseable {
   private final Worker holding = new Worker("group-portal");
 
   private volatile boolean isClosed;
-  private final BooleanSupplier isCutOff;
-  private final BooleanSupplier hasBetterHolder;
+  private final Obstacles obstacles;
   private volatile long standsInUntil = System.nanoTime();
   private int vacantPolls;
   private volatile long restsUntil = System.nanoTime();
@@ -78,7 +85,6 @@ public final class GroupPortal implements AutoCloseable {
   /**
    * @param name {@code host:port}, spelled alike at all servers
    * @param members the servers that are registered, or were when ZooKeeper went away
-   * @param hasBetterHolder whether more hosts reach another server
    */
   public GroupPortal(
       String name,
@@ -88,10 +94,8 @@ public final class GroupPortal implements AutoCloseable {
       CuratorFramework zookeeper,
       PeerCalls peers,
       Supplier<Set<ServerId>> members,
-      BooleanSupplier isCutOff,
-      BooleanSupplier hasBetterHolder) {
-    this.hasBetterHolder = hasBetterHolder;
-    this.isCutOff = isCutOff;
+      Obstacles obstacles) {
+    this.obstacles = obstacles;
     this.name = name;
     this.address = address;
     this.listener = listener;
@@ -168,8 +172,8 @@ public final class GroupPortal implements AutoCloseable {
   }
 
   private boolean makesWay() {
-    return isCutOff.getAsBoolean()
-        || (hasBetterHolder.getAsBoolean() && System.nanoTime() - standsInUntil >= 0);
+    return obstacles.isCutOff().getAsBoolean()
+        || (obstacles.hasBetterHolder().getAsBoolean() && System.nanoTime() - standsInUntil >= 0);
   }
 
   private boolean isResting() {
@@ -197,7 +201,8 @@ public final class GroupPortal implements AutoCloseable {
         address.take();
         socket = listener.listen();
         standsInUntil =
-            System.nanoTime() + (hasBetterHolder.getAsBoolean() ? STAND_IN.toNanos() : 0);
+            System.nanoTime()
+                + (obstacles.hasBetterHolder().getAsBoolean() ? STAND_IN.toNanos() : 0);
         lastFailure = "";
         LOG.info("This server holds group portal {}", name);
       } else {

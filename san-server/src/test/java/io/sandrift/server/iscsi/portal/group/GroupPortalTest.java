@@ -59,8 +59,7 @@ class GroupPortalTest {
               zookeeper,
               this,
               hosts::keySet,
-              () -> isCutOff,
-              () -> hasBetterHolder);
+              new GroupPortal.Obstacles(() -> isCutOff, () -> hasBetterHolder));
       portal.start();
       hosts.put(id, this);
       await().until(() -> portal.holder().isPresent());
