@@ -350,7 +350,11 @@ public final class DiskService implements AutoCloseable {
     if (entry.use().isGivenUp()) {
       return List.of();
     }
-    if (disks.isWorking(entry.number())) {
+    // The status shows a failure before the watcher's next look does, and a drain would never end.
+    if (disks
+        .find(entry.number())
+        .filter(disk -> disk.isWorking() && !disk.store().health().hasFailed())
+        .isPresent()) {
       if (!mover.lineagesOn(entry.number()).isEmpty()) {
         requireOtherDisk(entry);
       }
