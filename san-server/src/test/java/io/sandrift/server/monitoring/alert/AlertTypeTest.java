@@ -5,35 +5,36 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
+/** With {@code -Dsandrift.write-pages=true}, this writes the columns that it checks. */
 class AlertTypeTest {
-
+  private static final Path PAGE = Path.of("../docs/operating.md");
   private static final Pattern ROW =
-      Pattern.compile(
-          "(?m)^\\| \\[`(\\w+)`]\\(\\S+\\) \\| (\\w+) \\| .+?( for \\d+ minutes)?\\. \\|$");
+      Pattern.compile("(?m)^(\\| \\[`(\\w+)`]\\S+) \\|[^|]*\\|[^|]*\\|");
+  private static final Map<String, AlertType> TYPES =
+      Stream.of(AlertType.values()).collect(Collectors.toMap(AlertType::toString, type -> type));
 
   @Test
-  void theManualHasEachAlertWithItsSeverityAndAnyLongDelay() throws IOException {
-    String page = Files.readString(Path.of("../docs/operating.md"));
+  void theManualHasEachAlertWithItsSeverityAndDelay() throws IOException {
+    String page = Files.readString(PAGE);
+    assertThat(ROW.matcher(page).results().map(row -> row.group(2)))
+        .containsExactlyInAnyOrderElementsOf(TYPES.keySet());
 
-    assertThat(
-            ROW.matcher(page)
-                .results()
-                .map(
-                    row ->
-                        row.group(1)
-                            + " "
-                            + row.group(2)
-                            + (row.group(3) == null ? "" : row.group(3))))
-        .containsExactlyInAnyOrderElementsOf(
-            Stream.of(AlertType.values()).map(AlertTypeTest::expected).toList());
+    String generated = ROW.matcher(page).replaceAll(row -> "$1" + columns(TYPES.get(row.group(2))));
+    if (Boolean.getBoolean("sandrift.write-pages")) {
+      Files.writeString(PAGE, generated);
+    }
+    assertThat(PAGE).hasContent(generated);
   }
 
-  private static String expected(AlertType type) {
-    long minutes = type.delay.toMinutes();
-    return type + " " + type.severity + (minutes > 1 ? " for " + minutes + " minutes" : "");
+  private static String columns(AlertType type) {
+    long seconds = type.delay.toSeconds();
+    return " | %s | %s |"
+        .formatted(type.severity, seconds < 60 ? seconds + " s" : seconds / 60 + " min");
   }
 }
