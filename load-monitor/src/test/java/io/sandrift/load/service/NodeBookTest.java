@@ -16,7 +16,7 @@ import net.jqwik.api.constraints.DoubleRange;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("I13")
+@net.jqwik.api.Tag("I13")
 class NodeBookTest {
 
   private static final Instant NOON = Samples.NOON;
@@ -24,6 +24,7 @@ class NodeBookTest {
   private final NodeBook book = new NodeBook("host-1", PressureFormula.DEFAULT);
 
   @Test
+  @Tag("I13")
   void theBestInstanceComesFirst() {
     hear("busy", OperationalStatus.SERVING, 24, 32);
     hear("idle", OperationalStatus.SERVING, 0, 32);
@@ -34,6 +35,7 @@ class NodeBookTest {
   }
 
   @Test
+  @Tag("I13")
   void anInstanceThatDoesNotServeIsRatedZero() {
     hear("a", OperationalStatus.DRAINING, 0, 32);
     hear("b", OperationalStatus.STARTING, 0, 32);
@@ -44,6 +46,7 @@ class NodeBookTest {
   }
 
   @Test
+  @Tag("I13")
   @Tag("I12")
   void nodesWithUnequalInstancesAreComparable() {
     hear("small", OperationalStatus.SERVING, 8, 8);
@@ -54,6 +57,7 @@ class NodeBookTest {
   }
 
   @Test
+  @Tag("I13")
   @Tag("I7")
   void anInstanceWhoseMessagesStopIsForgotten() {
     hear("a", OperationalStatus.SERVING, 0, 32);
@@ -62,6 +66,7 @@ class NodeBookTest {
   }
 
   @Test
+  @Tag("I13")
   void moreInstancesThanAMachineCanHaveAreRefused() {
     for (int i = 0; i < NodeBook.MAX_INSTANCES; i++) {
       assertThat(hear("s" + i, OperationalStatus.SERVING, 0, 32)).isTrue();
@@ -96,6 +101,7 @@ class NodeBookTest {
   }
 
   @Test
+  @Tag("I13")
   @Tag("I9")
   void theListNamesTheAnnouncedIntakeOnAnyNode() {
     say("a", OperationalStatus.SERVING, new NodeIntake("gold", id("elsewhere"), 7), null);
@@ -104,6 +110,7 @@ class NodeBookTest {
   }
 
   @Test
+  @Tag("I13")
   @Tag("I9")
   void theChosenSuccessorIsListedBeforeItIsAnnounced() {
     hear("b", OperationalStatus.SERVING, 0, 32);
@@ -113,6 +120,7 @@ class NodeBookTest {
   }
 
   @Test
+  @Tag("I13")
   @Tag("I9")
   void aNodeThatTakesOverPicksItsBestInstanceAndTheFirstClaimDecides() {
     hear("busy", OperationalStatus.SERVING, 24, 32);
@@ -125,6 +133,7 @@ class NodeBookTest {
   }
 
   @Test
+  @Tag("I13")
   @Tag("I9")
   void thePreviousIntakeIsNotItsOwnSuccessor() {
     hear("a", OperationalStatus.SERVING, 0, 32);
@@ -133,6 +142,7 @@ class NodeBookTest {
   }
 
   @Test
+  @Tag("I13")
   @Tag("I9")
   void anUnannouncedEntryExpiresAndAnotherInstanceIsPicked() {
     hear("b", OperationalStatus.SERVING, 0, 32);
@@ -146,6 +156,7 @@ class NodeBookTest {
   }
 
   @Test
+  @Tag("I13")
   void messagesAndReportsOfAnEarlierVersionAreRead() throws Exception {
     String sample =
         new String(
@@ -160,6 +171,7 @@ class NodeBookTest {
   }
 
   @Test
+  @Tag("I13")
   void aClaimReadsBackAsItWasWritten() throws Exception {
     ServiceMessage asking =
         message("a", OperationalStatus.SERVING, 8, 32).asking(claim(8, "a", null));
@@ -167,6 +179,7 @@ class NodeBookTest {
   }
 
   @Test
+  @Tag("I13")
   void aReportReadsBackAsItWasWritten() throws Exception {
     hear("a", OperationalStatus.SERVING, 8, 32);
     hear("b", OperationalStatus.DRAINING, 8, 32);

@@ -26,7 +26,7 @@ import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("S12")
+@net.jqwik.api.Tag("S12")
 class PlanMakerTest {
 
   private static final long GIB = 1L << 30;
@@ -72,6 +72,7 @@ class PlanMakerTest {
   }
 
   @Test
+  @Tag("S12")
   void inALargeClusterAJoiningServerGetsItsShareFromFewVolumes() {
     List<ServerFacts> all = servers(24, 10_000 * GIB);
     List<VolumeFacts> volumes = narrowVolumes(all);
@@ -86,6 +87,7 @@ class PlanMakerTest {
   }
 
   @Test
+  @Tag("S12")
   void inALargeClusterOneServerTakesALeavingServersPartOfAVolume() {
     List<ServerFacts> all = servers(24, 10_000 * GIB);
 
@@ -210,6 +212,7 @@ class PlanMakerTest {
   }
 
   @Test
+  @Tag("S12")
   void aPlanThatCannotFitIsRefusedWithTheNumbers() {
     List<ServerFacts> servers = servers(2, 10 * GIB);
     ClusterFacts standing =
@@ -231,6 +234,7 @@ class PlanMakerTest {
   }
 
   @Test
+  @Tag("S12")
   void theLastServerCannotBeRemoved() {
     ClusterFacts standing =
         new ClusterFacts(
@@ -241,6 +245,7 @@ class PlanMakerTest {
   }
 
   @Test
+  @Tag("S12")
   void aDeadServersPartitionsCannotBeMovedAndTheRefusalSaysSo() {
     ClusterFacts standing =
         new ClusterFacts(
@@ -253,6 +258,7 @@ class PlanMakerTest {
   }
 
   @Test
+  @Tag("S12")
   void onlyTheVolumesThatWereNamedMove() {
     List<ServerFacts> servers = servers(2, 100 * GIB);
     List<PartitionFacts> all =
@@ -273,6 +279,7 @@ class PlanMakerTest {
   }
 
   @Test
+  @Tag("S12")
   @Tag("S3")
   void aHotPartitionChangesPlacesWithAColdOne() {
     ServerId hot = new ServerId("s0");
@@ -299,6 +306,7 @@ class PlanMakerTest {
   }
 
   @Test
+  @Tag("S12")
   @Tag("S3")
   void aMoveWhoseCopyingCostsMoreThanItGainsIsNotPlanned() {
     ServerId hot = new ServerId("s0");
@@ -323,6 +331,7 @@ class PlanMakerTest {
   }
 
   @Test
+  @Tag("S12")
   @Tag("S3")
   void nothingMovesWhileNoServerIsUnderPressure() {
     ClusterFacts standing =
@@ -335,6 +344,7 @@ class PlanMakerTest {
   }
 
   @Test
+  @Tag("S12")
   void nothingMovesToAServerThatIsBeingEmptied() {
     List<ServerFacts> servers = servers(2, 100 * GIB);
     servers.add(new ServerFacts(NEW, 1, 1000 * GIB, 1000 * GIB, 0, true));
@@ -356,6 +366,7 @@ class PlanMakerTest {
   }
 
   @Test
+  @Tag("S12")
   void undoTakesEveryMoveBackInTheOppositeOrder() {
     ClusterFacts standing = random(7, 1000 * GIB);
     ServerId first = standing.servers().get(0).id();
@@ -371,6 +382,7 @@ class PlanMakerTest {
   }
 
   @Test
+  @Tag("S12")
   void aPlanOfANewerFormatIsRefusedWithAdvice() {
     ObjectNode newer = JsonNodeFactory.instance.objectNode().put("format", 2);
     assertThatThrownBy(() -> PlanJson.decode(newer))
@@ -379,6 +391,7 @@ class PlanMakerTest {
   }
 
   @Test
+  @Tag("S12")
   void theTimeIsTheBytesOverTheRate() {
     Move move =
         new Move(
