@@ -5,10 +5,12 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
+import static com.tngtech.archunit.core.domain.properties.CanBeAnnotated.Predicates.annotatedWith;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
 import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.conditions.ArchConditions.have;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.constructors;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
@@ -19,7 +21,10 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaCodeUnit;
 import com.tngtech.archunit.core.domain.JavaConstructor;
+import com.tngtech.archunit.core.domain.JavaField;
+import com.tngtech.archunit.core.domain.JavaFieldAccess;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -30,11 +35,13 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.hosting.OnlineVolumes;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerVersions;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Timer;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
+import java.util.stream.Stream;
 import org.apache.curator.framework.recipes.cache.CuratorCache;
 
 /** Enforces which packages may use which. */
@@ -342,6 +349,30 @@ class ArchitectureTest {
           .declareThrowableOfType("com.sun.jna.LastErrorException")
           .because("JNA then goes by errno alone, which a call that succeeds may change");
 
+  /** Parts that need each other get their callbacks late, and use a stand-in until then. */
+  @ArchTest
+  static final ArchRule lateCallbacksAreWired =
+      fields()
+          .that()
+          .haveModifier(JavaModifier.VOLATILE)
+          .and()
+          .haveRawType(
+              annotatedWith(FunctionalInterface.class)
+                  .<JavaClass>forSubtype()
+                  .or(JavaClass.Predicates.resideInAPackage("java.util.function"))
+                  .or(JavaClass.Predicates.belongToAnyOf(Runnable.class, InstantSource.class)))
+          .should(
+              have(
+                  DescribedPredicate.<JavaField>describe(
+                      "a setter that the product calls",
+                      field ->
+                          field.getAccessesToSelf().stream()
+                              .filter(
+                                  access ->
+                                      access.getAccessType() == JavaFieldAccess.AccessType.SET)
+                              .map(JavaFieldAccess::getOrigin)
+                              .anyMatch(setter -> setter.isMethod() && isCalled(setter)))));
+
   /** Records are values, and may have more components. */
   @ArchTest
   static final ArchRule constructorsTakeAtMostEightArguments =
@@ -385,5 +416,22 @@ class ArchitectureTest {
     return DescribedPredicate.describe(
         "are none of " + exceptions,
         type -> !exceptions.contains(type.getName().replaceAll(".*\\.|\\$.*", "")));
+  }
+
+  /**
+   * Follows the methods of the same name that only pass the call on, and those that it overrides.
+   */
+  private static boolean isCalled(JavaCodeUnit method) {
+    return Stream.concat(
+            Stream.of(method),
+            method.getOwner().getAllRawInterfaces().stream()
+                .flatMap(type -> type.getMethods().stream())
+                .filter(declared -> declared.getName().equals(method.getName())))
+        .flatMap(each -> each.getAccessesToSelf().stream())
+        .map(access -> access.getOrigin())
+        .anyMatch(
+            caller ->
+                !caller.getName().equals(method.getName())
+                    || (!caller.equals(method) && isCalled(caller)));
   }
 }

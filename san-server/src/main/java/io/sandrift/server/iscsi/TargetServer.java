@@ -102,7 +102,10 @@ public final class TargetServer implements AutoCloseable {
   private volatile ClientDistribution distribution = ClientDistribution.NONE;
   private volatile boolean isStarted;
   private volatile TargetGuard guard = TargetGuard.NONE;
-  private volatile Predicate<InetAddress> proxies = address -> false;
+
+  /** The addresses that many clients share, which are exempt from the limits for one address. */
+  private final Predicate<InetAddress> proxies;
+
   private volatile Consumer<String> onColdReset = target -> {};
   private volatile RefusalListener refusals = (client, initiator, target, reason) -> {};
 
@@ -141,7 +144,9 @@ public final class TargetServer implements AutoCloseable {
       PresentedTargets directory,
       TargetLimits limits,
       SessionLimits sessionLimits,
-      LoginSettings loginSettings) {
+      LoginSettings loginSettings,
+      Predicate<InetAddress> proxies) {
+    this.proxies = proxies;
     this.directory = directory;
     this.limits = limits;
     this.sessionLimits = sessionLimits;
@@ -324,14 +329,6 @@ public final class TargetServer implements AutoCloseable {
     this.meter = meter;
     this.onColdReset = onColdReset;
     isStarted = true;
-  }
-
-  /**
-   * Sets the addresses that many clients share, such as proxies. They are exempt from per-address
-   * limits. Relaying servers are recognized automatically.
-   */
-  public void expectProxies(Predicate<InetAddress> isProxy) {
-    proxies = isProxy;
   }
 
   private boolean isShared(InetAddress address) {

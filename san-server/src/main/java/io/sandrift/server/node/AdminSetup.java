@@ -6,6 +6,7 @@ import io.sandrift.server.admin.http.AuditLog;
 import io.sandrift.server.admin.http.OlderServers;
 import io.sandrift.server.admin.http.RequestAuthenticator;
 import io.sandrift.server.admin.http.Users;
+import io.sandrift.server.admin.http.connection.RequestLimits;
 import io.sandrift.server.node.setup.ClusterDirectory;
 import io.sandrift.server.node.setup.MachineSettings;
 import io.sandrift.server.node.setup.PemFiles;
@@ -108,10 +109,11 @@ final class AdminSetup {
             users,
             tokenFile.isEmpty() ? null : token(tokenFile),
             InstantSource.system());
-    AdminServer server =
-        new AdminServer(address, tls(settings), entry, audit, serverId, older, resources);
-    server.expectProxies(TargetPortals.proxies(settings.get(ServerSettings.LIMIT_PROXIES)));
-    return server;
+    RequestLimits limits =
+        RequestLimits.USUAL.behind(
+            TargetPortals.proxies(settings.get(ServerSettings.LIMIT_PROXIES)));
+    return new AdminServer(
+        address, tls(settings), entry, audit, serverId, limits, older, resources);
   }
 
   /**

@@ -73,13 +73,14 @@ record NodeQueries(
                 },
                 volumes.data().disks().open(),
                 volumes.data().balance()),
-            distribution::isRemoved,
-            distribution.maintenance()::ends,
+            new RedundancyQuery.Causes(
+                distribution::isRemoved,
+                distribution.maintenance()::ends,
+                server -> cluster.paths().view().isBehindFault(server),
+                volumes.data().guard()::adviceFor),
             questions,
             settings.get(ServerSettings.REPLICATION_REBUILD_AFTER));
 
-    redundancies.knowCauses(
-        server -> cluster.paths().view().isBehindFault(server), volumes.data().guard()::adviceFor);
     measure(volumes, cluster, redundancies);
     return new NodeQueries(
         status,

@@ -51,8 +51,11 @@ final class TargetPortals implements AutoCloseable {
     this.networks = HostNetworks.of(settings);
     this.server =
         new TargetServer(
-            targets, targetLimits(settings), sessionLimits(settings), loginSettings(settings));
-    server.expectProxies(proxies(settings.get(ServerSettings.LIMIT_PROXIES)));
+            targets,
+            targetLimits(settings),
+            sessionLimits(settings),
+            loginSettings(settings),
+            proxies(settings.get(ServerSettings.LIMIT_PROXIES)));
   }
 
   /** The target server, whose event loops connections to other servers share. */

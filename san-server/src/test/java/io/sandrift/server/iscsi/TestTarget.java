@@ -52,7 +52,8 @@ final class TestTarget implements AutoCloseable {
             targets,
             limits,
             new SessionLimits(32, 8, nopInterval, nopTimeout),
-            LoginSettings.DEFAULT);
+            LoginSettings.DEFAULT,
+            address -> false);
     target.start(
         TargetGuard.NONE,
         PortalGroup.COMMON,

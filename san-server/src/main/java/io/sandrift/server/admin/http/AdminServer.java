@@ -10,7 +10,6 @@ import io.sandrift.server.admin.http.connection.RequestLimiter;
 import io.sandrift.server.admin.http.connection.RequestLimits;
 import java.io.Closeable;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -19,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Predicate;
 import javax.net.ssl.SSLContext;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.HttpConnectionFactory;
@@ -86,6 +84,7 @@ public final class AdminServer implements AutoCloseable {
       RequestAuthenticator entry,
       AuditLog audit,
       String server,
+      RequestLimits limits,
       OlderServers older,
       List<AdminResource> resources) {
     this(
@@ -93,7 +92,7 @@ public final class AdminServer implements AutoCloseable {
         tls,
         entry,
         new MutationHandler(audit::record, server, InstantSource.system()),
-        RequestLimits.USUAL,
+        limits,
         older,
         resources);
   }
@@ -158,11 +157,6 @@ public final class AdminServer implements AutoCloseable {
     connector.open();
     LifeCycle.start(connector);
     return () -> LifeCycle.stop(connector);
-  }
-
-  /** Sets the addresses that many callers share. The limit per address doesn't apply to them. */
-  public void expectProxies(Predicate<InetAddress> isProxy) {
-    arrivals.expectProxies(isProxy);
   }
 
   /** The port that it listens on. */

@@ -47,6 +47,17 @@ import org.slf4j.LoggerFactory;
  * many volumes there are. Safe for all threads that may wait.
  */
 public final class RedundancyQuery {
+  /**
+   * Why copies may be away, which their reports don't show.
+   *
+   * @param isBehindFault whether a server's machine runs, behind a faulty link
+   * @param unconfirmed the advice for a lineage that waits until ZooKeeper is known to be current
+   */
+  public record Causes(
+      Predicate<ServerId> isRemoved,
+      Supplier<Map<ServerId, Instant>> maintenanceEnds,
+      Predicate<ServerId> isBehindFault,
+      Function<VolumeId, Optional<String>> unconfirmed) {}
 
   private static final String TOPIC = "admin.replicas";
   private static final Duration PATIENCE = Duration.ofSeconds(2);
@@ -71,10 +82,7 @@ public final class RedundancyQuery {
   private final Duration rebuildAfter;
   private final CatalogMirror mirror;
   private final Assessments assessments = new Assessments();
-  private final Predicate<ServerId> isRemoved;
-  private final Supplier<Map<ServerId, Instant>> maintenanceEnds;
-  private volatile Predicate<ServerId> isBehindFault = server -> false;
-  private volatile Function<VolumeId, Optional<String>> unconfirmed = lineage -> Optional.empty();
+  private final Causes causes;
 
   /**
    * Answers the others from now on.
@@ -87,15 +95,13 @@ public final class RedundancyQuery {
       CatalogMirror mirror,
       HostedLineages volumes,
       Function<Predicate<VolumeId>, Map<String, Report>> own,
-      Predicate<ServerId> isRemoved,
-      Supplier<Map<ServerId, Instant>> maintenanceEnds,
+      Causes causes,
       PeerQuestions peers,
       Duration rebuildAfter) {
     this.mirror = mirror;
     this.status = status;
     this.volumes = volumes;
-    this.isRemoved = isRemoved;
-    this.maintenanceEnds = maintenanceEnds;
+    this.causes = causes;
     this.own = own;
     this.peers = peers;
     this.rebuildAfter = rebuildAfter;
@@ -107,24 +113,12 @@ public final class RedundancyQuery {
   }
 
   public boolean isRemoved(ServerId server) {
-    return isRemoved.test(server);
-  }
-
-  /**
-   * Names the causes that replicas' reports don't show.
-   *
-   * @param isBehindFault whether a server's machine runs, behind a faulty link
-   * @param unconfirmed the advice for a lineage that waits until ZooKeeper is known to be current
-   */
-  public void knowCauses(
-      Predicate<ServerId> isBehindFault, Function<VolumeId, Optional<String>> unconfirmed) {
-    this.unconfirmed = unconfirmed;
-    this.isBehindFault = isBehindFault;
+    return causes.isRemoved.test(server);
   }
 
   /** What to do about these servers, if the network is why they are missed. */
   public Optional<String> linkAdvice(Set<ServerId> missed) {
-    return missed.isEmpty() || !missed.stream().allMatch(isBehindFault)
+    return missed.isEmpty() || !missed.stream().allMatch(causes.isBehindFault)
         ? Optional.empty()
         : Optional.of(
             "mend the link to "
@@ -134,21 +128,22 @@ public final class RedundancyQuery {
 
   /** Advice for the administrator; empty if the volume needs none. */
   public Optional<String> advice(Redundancy volume) {
-    return unconfirmed
+    return causes
+        .unconfirmed
         .apply(volume.volume().lineage())
         .filter(words -> !volume.isComplete())
         .or(() -> maintenance().advice(volume))
         .or(() -> volume.failed().isEmpty() ? linkAdvice(volume.outOfSync()) : Optional.empty())
-        .or(() -> RedundancyWords.advice(volume, rebuildAfter, isRemoved));
+        .or(() -> RedundancyWords.advice(volume, rebuildAfter, causes.isRemoved));
   }
 
   public MaintenanceEffect maintenance() {
-    return new MaintenanceEffect(maintenanceEnds.get().keySet());
+    return new MaintenanceEffect(causes.maintenanceEnds.get().keySet());
   }
 
   /** Empty unless the server is in maintenance. */
   public Optional<Instant> maintenanceUntil(ServerId server) {
-    return Optional.ofNullable(maintenanceEnds.get().get(server));
+    return Optional.ofNullable(causes.maintenanceEnds.get().get(server));
   }
 
   /** Takes up the latest volumes and maps, if ZooKeeper answers soon. */

@@ -557,8 +557,8 @@ class AdminServerTest {
             mirror,
             volumes,
             asked -> Map.of(),
-            server -> false,
-            Map::of,
+            new RedundancyQuery.Causes(
+                server -> false, Map::of, server -> false, lineage -> Optional.empty()),
             new PeerQuestions(peers),
             Duration.ofMinutes(15));
     LineageLookup lineages = new LineageLookup(volumes, Lineage::plain, List::of);

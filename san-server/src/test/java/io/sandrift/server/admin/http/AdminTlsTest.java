@@ -2,6 +2,7 @@ package io.sandrift.server.admin.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.server.admin.http.connection.RequestLimits;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -54,6 +55,7 @@ class AdminTlsTest {
             RequestAuthenticator.ofLoopback(loopback),
             new AuditLog(directory.resolve("audit")),
             "server-1",
+            RequestLimits.USUAL,
             feature -> Set.of(),
             List.of())) {
       server.start();

@@ -32,7 +32,8 @@ class SlowCallersTest {
 
   /** Of addresses that don't matter here, so that only deadlines do. */
   private static final RequestLimits SHORT =
-      new RequestLimits(100, 60, Duration.ofSeconds(2), Duration.ofSeconds(2), 10, 1 << 10);
+      new RequestLimits(
+          100, 60, Duration.ofSeconds(2), Duration.ofSeconds(2), 10, 1 << 10, address -> false);
 
   private final CountDownLatch released = new CountDownLatch(1);
   private final List<Socket> sockets = new ArrayList<>();
@@ -160,7 +161,9 @@ class SlowCallersTest {
   @Test
   void anAddressThatHasItsConnectionsGetsNoMoreUntilOneIsClosed() throws Exception {
     server.close();
-    start(new RequestLimits(100, 2, Duration.ofMinutes(1), Duration.ofMinutes(1), 10, 1 << 10));
+    start(
+        new RequestLimits(
+            100, 2, Duration.ofMinutes(1), Duration.ofMinutes(1), 10, 1 << 10, address -> false));
     Socket first = send(get("/quick"));
     assertThat(answer(first)).startsWith("HTTP/1.1 200");
     assertThat(answer(send(get("/quick")))).startsWith("HTTP/1.1 200");
@@ -176,8 +179,15 @@ class SlowCallersTest {
   @Test
   void aProxyMayHaveMoreConnectionsThanOneAddress() throws Exception {
     server.close();
-    start(new RequestLimits(100, 2, Duration.ofMinutes(1), Duration.ofMinutes(1), 10, 1 << 10));
-    server.expectProxies(InetAddress::isLoopbackAddress);
+    start(
+        new RequestLimits(
+            100,
+            2,
+            Duration.ofMinutes(1),
+            Duration.ofMinutes(1),
+            10,
+            1 << 10,
+            InetAddress::isLoopbackAddress));
     for (int i = 0; i < 3; i++) {
       assertThat(answer(send(get("/quick")))).startsWith("HTTP/1.1 200");
     }

@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.io.Content;
@@ -76,16 +75,11 @@ final class Connections implements Connection.Listener {
   private final LongSupplier nanoTime;
   private final Map<Connection, Open> open = new ConcurrentHashMap<>();
   private final Map<InetAddress, Integer> ofAddress = new ConcurrentHashMap<>();
-  private volatile Predicate<InetAddress> proxies = address -> false;
   private volatile Runnable sweepSoon = () -> {};
 
   Connections(RequestLimits limits, LongSupplier nanoTime) {
     this.limits = limits;
     this.nanoTime = nanoTime;
-  }
-
-  void expectProxies(Predicate<InetAddress> isProxy) {
-    proxies = isProxy;
   }
 
   @Override
@@ -102,7 +96,7 @@ final class Connections implements Connection.Listener {
     sweepSoon.run();
     if (address != null
         && ofAddress.merge(address, 1, Integer::sum) > limits.connectionsOfAddress()
-        && !proxies.test(address)) {
+        && !limits.isProxy().test(address)) {
       connection.getEndPoint().close();
     }
   }

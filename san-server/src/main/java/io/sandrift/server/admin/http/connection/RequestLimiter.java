@@ -1,8 +1,6 @@
 package io.sandrift.server.admin.http.connection;
 
-import java.net.InetAddress;
 import java.time.Duration;
-import java.util.function.Predicate;
 import org.eclipse.jetty.server.Connector;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.LowResourceMonitor;
@@ -36,11 +34,6 @@ public final class RequestLimiter {
   public RequestLimiter(RequestLimits limits) {
     this.limits = limits;
     this.connections = new Connections(limits, System::nanoTime);
-  }
-
-  /** Says which addresses many callers share: the limit for one address isn't held against them. */
-  public void expectProxies(Predicate<InetAddress> isProxy) {
-    connections.expectProxies(isProxy);
   }
 
   /** The threads that Jetty is to have. */

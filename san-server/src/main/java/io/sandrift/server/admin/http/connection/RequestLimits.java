@@ -1,6 +1,8 @@
 package io.sandrift.server.admin.http.connection;
 
+import java.net.InetAddress;
 import java.time.Duration;
+import java.util.function.Predicate;
 
 /**
  * @param connections at a time, all together
@@ -9,6 +11,7 @@ import java.time.Duration;
  * @param body how long its body may take after that
  * @param waiting requests that wait for a thread; more are refused
  * @param gatheredBytes of a body that are gathered before a thread is taken for the request
+ * @param isProxy whether many callers share an address, which exempts it from the limit for one
  */
 public record RequestLimits(
     int connections,
@@ -16,8 +19,21 @@ public record RequestLimits(
     Duration header,
     Duration body,
     int waiting,
-    int gatheredBytes) {
+    int gatheredBytes,
+    Predicate<InetAddress> isProxy) {
 
   public static final RequestLimits USUAL =
-      new RequestLimits(512, 128, Duration.ofSeconds(10), Duration.ofSeconds(30), 256, 64 << 10);
+      new RequestLimits(
+          512,
+          128,
+          Duration.ofSeconds(10),
+          Duration.ofSeconds(30),
+          256,
+          64 << 10,
+          address -> false);
+
+  public RequestLimits behind(Predicate<InetAddress> proxies) {
+    return new RequestLimits(
+        connections, connectionsOfAddress, header, body, waiting, gatheredBytes, proxies);
+  }
 }
