@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
@@ -40,10 +41,22 @@ final class SpaceCounter {
   private static final int VOLUME_BYTES = 4 * Long.BYTES;
   private static final int MOST_FILE_BYTES = 64 << 20;
 
-  // The states: what can be trusted.
-  private static final int NOTHING = 0;
-  private static final int BITS = 1;
-  private static final int BITS_AND_SUMS = 2;
+  /** What a start can rely on. */
+  private enum Trusted {
+    NOTHING(0),
+    BITS(1),
+    BITS_AND_SUMS(2);
+
+    final int code;
+
+    Trusted(int code) {
+      this.code = code;
+    }
+
+    static Trusted of(int code) {
+      return Stream.of(values()).filter(each -> each.code == code).findAny().orElse(NOTHING);
+    }
+  }
 
   /** Slots of this size in all are counted in a moment, before the store starts. */
   private static final long SMALL_BYTES = 256 << 20;
@@ -55,7 +68,7 @@ final class SpaceCounter {
   private final Path path;
   private final Supplier<List<LineageStore>> volumes;
   private final Thread thread = new Thread(this::count, "store-count");
-  private volatile int state = NOTHING;
+  private volatile Trusted state = Trusted.NOTHING;
   private volatile boolean areSumsRight;
   private volatile boolean isClosed;
 
@@ -75,10 +88,10 @@ final class SpaceCounter {
    */
   void begin(Map<SlotPool, BitSet> owned) {
     Map<VolumeId, Saved> saved = new HashMap<>();
-    int found = load(saved);
+    Trusted found = load(saved);
     boolean isUnchanged = true;
     // A disk that seemed fuller than before the start could have its trash purged.
-    double formerFill = saved.isEmpty() && found == NOTHING ? formerFill() : 0;
+    double formerFill = saved.isEmpty() && found == Trusted.NOTHING ? formerFill() : 0;
     for (LineageStore volume : volumes.get()) {
       Saved its = saved.getOrDefault(volume.id(), new Saved(0, 0));
       isUnchanged &= its.slotBytes() == space(volume).slotBytes();
@@ -86,9 +99,9 @@ final class SpaceCounter {
       space(volume).estimate(formerFill + (double) its.writtenBytes() / Math.max(1, slotBytes));
     }
     // Slots that have changed after an orderly end show that another version has run.
-    boolean isOutdated = store.hasLostPower() || (found == BITS_AND_SUMS && !isUnchanged);
-    state = isOutdated || found == NOTHING ? NOTHING : BITS;
-    if (found == BITS_AND_SUMS && !isOutdated) {
+    boolean isOutdated = store.hasLostPower() || (found == Trusted.BITS_AND_SUMS && !isUnchanged);
+    state = isOutdated || found == Trusted.NOTHING ? Trusted.NOTHING : Trusted.BITS;
+    if (found == Trusted.BITS_AND_SUMS && !isOutdated) {
       for (LineageStore volume : volumes.get()) {
         space(volume).know(saved.getOrDefault(volume.id(), new Saved(0, 0)).writtenBytes());
       }
@@ -121,13 +134,13 @@ final class SpaceCounter {
 
   private void count() {
     try {
-      if (state == NOTHING) {
+      if (state == Trusted.NOTHING) {
         for (SlotPool pool : store.families()) {
           for (int file = 0; file < pool.fileLimit() && !isClosed; file++) {
             pool.measure(file);
           }
         }
-        state = isClosed ? NOTHING : BITS;
+        state = isClosed ? Trusted.NOTHING : Trusted.BITS;
         save();
       }
       for (LineageStore volume : volumes.get()) {
@@ -175,29 +188,29 @@ final class SpaceCounter {
   void close() {
     isClosed = true;
     Threads.join(thread);
-    int end = state == BITS && areSumsRight ? BITS_AND_SUMS : state;
+    Trusted end = state == Trusted.BITS && areSumsRight ? Trusted.BITS_AND_SUMS : state;
     try {
       for (SlotPool pool : store.families()) {
         pool.syncWrittenBlocks();
       }
     } catch (IOException e) {
       LOG.debug("the space is counted anew at the next start", e);
-      end = NOTHING;
+      end = Trusted.NOTHING;
     }
     save(trusted(end), true);
   }
 
-  private int trusted(int ifBitsAreRight) {
+  private Trusted trusted(Trusted ifBitsAreRight) {
     return store.families().stream().anyMatch(SlotPool::hasLostWrittenBlocks)
-        ? NOTHING
+        ? Trusted.NOTHING
         : ifBitsAreRight;
   }
 
-  private void save(int trusted, boolean isDurable) {
+  private void save(Trusted trusted, boolean isDurable) {
     List<LineageStore> all = volumes.get();
     ByteBuffer bytes =
         ByteBuffer.allocate(HEADER_BYTES + all.size() * VOLUME_BYTES + Integer.BYTES);
-    bytes.putInt(FORMAT).putInt(trusted).putInt(all.size());
+    bytes.putInt(FORMAT).putInt(trusted.code).putInt(all.size());
     for (LineageStore volume : all) {
       UUID id = volume.id().value();
       bytes.putLong(id.getMostSignificantBits()).putLong(id.getLeastSignificantBits());
@@ -214,23 +227,22 @@ final class SpaceCounter {
     }
   }
 
-  /** Returns the state. */
-  private int load(Map<VolumeId, Saved> saved) {
+  private Trusted load(Map<VolumeId, Saved> saved) {
     ByteBuffer bytes;
     try (ExtentFile file = layer.open(path)) {
       bytes = ByteBuffer.allocate((int) Math.min(MOST_FILE_BYTES, file.size()) + HEADER_BYTES);
       file.read(bytes, 0);
     } catch (IOException e) {
       LOG.debug("{} can't be read", path, e);
-      return NOTHING;
+      return Trusted.NOTHING;
     }
     int format = bytes.flip().getInt();
-    int trusted = bytes.getInt();
+    Trusted trusted = Trusted.of(bytes.getInt());
     long end = HEADER_BYTES + Integer.toUnsignedLong(bytes.getInt()) * VOLUME_BYTES;
     if (format != FORMAT
         || end + Integer.BYTES > bytes.limit()
         || bytes.getInt((int) end) != crc(bytes, (int) end)) {
-      return NOTHING;
+      return Trusted.NOTHING;
     }
     while (bytes.position() < end) {
       VolumeId id = new VolumeId(new UUID(bytes.getLong(), bytes.getLong()));

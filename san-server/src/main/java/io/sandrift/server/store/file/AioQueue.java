@@ -10,16 +10,22 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Short reads through Linux's asynchronous I/O, for descriptors with O_DIRECT. They land in the
  * queue's own memory, which is never freed. One thread at a time borrows a queue.
  */
 public final class AioQueue {
+  private static final Logger LOG = LoggerFactory.getLogger(AioQueue.class);
+
   public static final int MAX_BYTES = 16 << 10;
 
   private static final int DEPTH = 64;
@@ -45,6 +51,8 @@ public final class AioQueue {
   /** Keeps a queue's memory if its borrower dies while the kernel still reads into it. */
   private static final Queue<AioQueue> ALL = new ConcurrentLinkedQueue<>();
 
+  private static final Set<String> LOGGED = ConcurrentHashMap.newKeySet();
+
   private final ByteBuffer memory =
       ByteBuffer.allocateDirect(CONTEXT + 3 * ALIGNMENT)
           .alignedSlice(ALIGNMENT)
@@ -67,10 +75,14 @@ public final class AioQueue {
     }
     try {
       queue = new AioQueue();
-      return Calls.syscall(SETUP, DEPTH, queue.address + CONTEXT, 0, 0, 0) == 0 && ALL.add(queue)
-          ? queue
-          : null;
+      if (Calls.syscall(SETUP, DEPTH, queue.address + CONTEXT, 0, 0, 0) != 0) {
+        logOnce("io_setup has failed with errno " + Native.getLastError());
+        return null;
+      }
+      ALL.add(queue);
+      return queue;
     } catch (LinkageError | OutOfMemoryError e) {
+      logOnce(e.getClass().getSimpleName());
       return null;
     }
   }
@@ -113,6 +125,9 @@ public final class AioQueue {
     long context = memory.getLong(CONTEXT);
     if (!unsent.isEmpty()) {
       long sent = Calls.syscall(SUBMIT, context, unsent.size(), address + POINTERS, 0, 0);
+      if (sent < 0) {
+        logOnce("io_submit has failed with errno " + Native.getLastError());
+      }
       unsent.subList((int) Math.max(0, sent), unsent.size()).forEach(place -> end(place, -1));
       unsent.clear();
     }
@@ -131,6 +146,12 @@ public final class AioQueue {
         .set(place, bytes -> {})
         .accept(result < 0 ? null : memory.slice(place * MAX_BYTES, result));
     free.push(place);
+  }
+
+  private static void logOnce(String reason) {
+    if (LOGGED.add(reason)) {
+      LOG.info("Uncached reads take a slower way than asynchronous I/O: {}", reason);
+    }
   }
 
   private static final class Calls {
