@@ -87,12 +87,12 @@ final class SlowDiskShow implements AutoCloseable {
     threads.every(ROUND, ROUND, this::report);
   }
 
-  /** Gives the planner something to move. First writes would also be slower than later ones. */
   private static void fill(BlockDevice device) throws IOException {
-    byte[] piece = new byte[1 << 20];
-    ThreadLocalRandom.current().nextBytes(piece);
-    for (long position = 0; position < device.sizeBytes(); position += piece.length) {
-      device.write(position, ByteBuffer.wrap(piece));
+    byte[] data = new byte[1 << 20];
+    ThreadLocalRandom.current().nextBytes(data);
+    for (long at = 0; at < device.sizeBytes(); at += data.length) {
+      device.write(
+          at, ByteBuffer.wrap(data, 0, (int) Math.min(data.length, device.sizeBytes() - at)));
     }
     device.flush();
   }

@@ -350,11 +350,7 @@ public final class DiskService implements AutoCloseable {
     if (entry.use().isGivenUp()) {
       return List.of();
     }
-    // The status shows a failure before the watcher's next look does, and a drain would never end.
-    if (disks
-        .find(entry.number())
-        .filter(disk -> disk.isWorking() && !disk.store().health().hasFailed())
-        .isPresent()) {
+    if (!status(entry).lacksCopies()) {
       if (!mover.lineagesOn(entry.number()).isEmpty()) {
         requireOtherDisk(entry);
       }

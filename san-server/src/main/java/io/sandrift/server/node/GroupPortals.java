@@ -20,7 +20,6 @@ import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -40,7 +39,6 @@ import org.slf4j.LoggerFactory;
 final class GroupPortals {
 
   private static final Logger LOG = LoggerFactory.getLogger(GroupPortals.class);
-  private static final Duration HOOK_LIMIT = Duration.ofSeconds(30);
 
   /**
    * One validated group portal.
@@ -245,7 +243,7 @@ final class GroupPortals {
       throw new IOException(
           "portals.group-hook is '" + hook + "', expected a file that this user may execute");
     }
-    return new HookedAddress(hook.toAbsolutePath(), address, HOOK_LIMIT);
+    return new HookedAddress(hook.toAbsolutePath(), address, HookedAddress.TIME_LIMIT);
   }
 
   private static String mode(NodeSettings settings, HostPort portal, boolean isForwarded)

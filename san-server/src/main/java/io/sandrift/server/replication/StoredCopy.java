@@ -111,7 +111,7 @@ final class StoredCopy implements LocalCopy {
 
   /** Without a log, small writes beside others share more syncs if they are flushed. */
   @Override
-  public boolean prefersSync(Range range) {
+  public boolean prepareSync(Range range) {
     return !isSmall(range)
         || (!store.extents().prepareLog() && !store.watch().syncs.isBusy())
         || (store.home().disk().store().log().isShortOfAccesses() && markOverwrite(range));

@@ -28,7 +28,7 @@ final class LayeredIo {
     ReadResult all = ReadResult.ZEROS;
     for (int at = offset; at < end && all != ReadResult.WOULD_WAIT; ) {
       int slot = map.slotAt(at);
-      int to = endOfSlot(map, at, end);
+      int to = map.endOfSlot(at, end);
 
       ByteBuffer part = take(destination, to - at);
       ReadResult run = slots.read(home, slot, at, part, mayWait);
@@ -43,13 +43,13 @@ final class LayeredIo {
    * access, with the blocks that newer layers hide.
    */
   void prefetch(long home, ResolvedUnit map, int offset, int end) throws IOException {
-    if (endOfSlot(map, offset, end) == end) {
+    if (map.endOfSlot(offset, end) == end) {
       return;
     }
     int homeFrom = end;
     int homeTo = offset;
     for (int at = offset; at < end; ) {
-      int to = endOfSlot(map, at, end);
+      int to = map.endOfSlot(at, end);
       if (map.slotAt(at) == Patch.HOME) {
         homeFrom = Math.min(homeFrom, at);
         homeTo = to;
@@ -61,15 +61,6 @@ final class LayeredIo {
     if (homeFrom < homeTo) {
       slots.prefetch(home, Patch.HOME, new BlockMasks.Run(homeFrom, homeTo - homeFrom));
     }
-  }
-
-  private static int endOfSlot(ResolvedUnit map, int at, int end) {
-    int slot = map.slotAt(at);
-    int to = BlockMasks.next(at);
-    while (to < end && map.slotAt(to) == slot) {
-      to += BlockMasks.BYTES;
-    }
-    return Math.min(to, end);
   }
 
   void write(long unit, long home, ResolvedUnit map, int offset, ByteBuffer source, long now)

@@ -192,11 +192,7 @@ final class UnitDamage {
     for (int sector = wanted.nextSetBit(0); sector >= 0; ) {
       int at = offset + sector * ReadableSectors.BYTES;
       int end = offset + wanted.nextClearBit(sector) * ReadableSectors.BYTES;
-      int to = BlockMasks.next(at);
-      while (to < end && map.slotAt(to) == map.slotAt(at)) {
-        to += BlockMasks.BYTES;
-      }
-      int length = Math.min(to, end) - at;
+      int length = map.endOfSlot(at, end) - at;
       records.merges().cancel(unit); // they may have copied the damage
       slots.write(
           home, map.slotAt(at), at, good.bytes().slice(at - offset, length), System.nanoTime());

@@ -196,16 +196,10 @@ final class UnitIo {
       return Patch.HOME;
     }
     ResolvedUnit map = records.known(read.unit(), read.view());
-    if (map == null) {
-      return Patch.NO_SLOT;
-    }
-    int slot = map.slotAt(read.offset());
-    for (int at = BlockMasks.BYTES; at < read.length(); at += BlockMasks.BYTES) {
-      if (map.slotAt(read.offset() + at) != slot) {
-        return Patch.NO_SLOT;
-      }
-    }
-    return slot;
+    int end = read.offset() + read.length();
+    return map != null && map.endOfSlot(read.offset(), end) == end
+        ? map.slotAt(read.offset())
+        : Patch.NO_SLOT;
   }
 
   /**

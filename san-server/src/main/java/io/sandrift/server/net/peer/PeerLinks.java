@@ -12,6 +12,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.DeadlineClock;
 import io.sandrift.server.net.SmallFrames;
 import java.net.InetSocketAddress;
+import java.net.NoRouteToHostException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -252,9 +253,10 @@ public final class PeerLinks implements AutoCloseable {
 
     /** Describes a failure in plain words; Netty's message names its system call and the errno. */
     private static String inWords(Throwable failure) {
+      String reason = failure instanceof NoRouteToHostException ? "no route to host: " : "";
       return String.valueOf(failure.getMessage())
           .replaceFirst("^\\w+\\(\\.\\.\\) failed[^:]*: ", "")
-          .replaceFirst("^null: ", "no route to host: ");
+          .replaceFirst("^null: ", reason);
     }
 
     private PeerConnection prepare(ServerId peer, SocketChannel channel) {

@@ -48,7 +48,7 @@ final class DurableWrite {
     this.epoch = replica.entry().epoch();
     this.isPossible = isSetUnchanged();
     // While a link opens, a resumed primary would take a new mark for a difference.
-    boolean allLog = !isPossible || !replica.store().prefersSync(range);
+    boolean allLog = !isPossible || !replica.store().prepareSync(range);
     for (SecondaryLink member : set.members()) {
       isPossible &= replica.environment().knowsDurableWrites(member.server);
       allLog &= replica.environment().knowsLoggedWrites(member.server);

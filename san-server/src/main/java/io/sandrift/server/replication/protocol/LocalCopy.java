@@ -80,10 +80,10 @@ public interface LocalCopy {
   boolean mark(Range range);
 
   /**
-   * Whether a durable write is best synced in its place at once, instead of logged or flushed. May
-   * mark the range.
+   * Returns whether a durable write is best synced in its place at once, instead of logged or
+   * flushed. Begins its marks if the answer depends on them.
    */
-  boolean prefersSync(Range range);
+  boolean prepareSync(Range range);
 
   /**
    * Begins what a write that is to follow would wait for. That is its record in the log, if it is

@@ -68,7 +68,7 @@ public final class BlockRepairer implements AutoCloseable {
     this.volumes = volumes;
     this.replication = replication;
     this.catalog = catalog;
-    this.doubts = new DoubtResolver(damage, volumes, replication, doubtThread::isClosed);
+    this.doubts = new DoubtResolver(damage, volumes, this::repair, doubtThread::isClosed);
   }
 
   public void start() {
@@ -162,12 +162,16 @@ public final class BlockRepairer implements AutoCloseable {
   /** Returns the ranges that are still damaged. */
   private List<DamagedRange> repair(Lineage lineage, long unit) {
     Map<Long, View> views = lineage.views();
-    for (DamagedRange range : damage.ranges(lineage.id(), unit, views)) {
+    repair(lineage.id(), damage.ranges(lineage.id(), unit, views));
+    return damage.ranges(lineage.id(), unit, views);
+  }
+
+  private void repair(VolumeId id, List<DamagedRange> ranges) {
+    for (DamagedRange range : ranges) {
       replication
-          .repair(lineage.id(), range)
+          .repair(id, range)
           .completeOnTimeout(null, PATIENCE_SECONDS, TimeUnit.SECONDS)
           .join();
     }
-    return damage.ranges(lineage.id(), unit, views);
   }
 }

@@ -2,7 +2,6 @@ package io.sandrift.server.replication.repair;
 
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.HostedLineages;
-import io.sandrift.server.replication.Replication;
 import io.sandrift.server.store.DamagedRange;
 import io.sandrift.server.store.StoreDamage;
 import io.sandrift.server.store.file.StoreException;
@@ -11,8 +10,10 @@ import io.sandrift.volume.lineage.View;
 import io.sandrift.volume.partition.PartitionEntry;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,13 +25,12 @@ import org.slf4j.LoggerFactory;
 final class DoubtResolver {
 
   private static final Logger LOG = LoggerFactory.getLogger(DoubtResolver.class);
-  private static final long PATIENCE_SECONDS = 30;
   private static final long SHORTEST_RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
   private static final long LONGEST_RETRY_NANOS = TimeUnit.MINUTES.toNanos(5);
 
   private final StoreDamage damage;
   private final HostedLineages volumes;
-  private final Replication replication;
+  private final BiConsumer<VolumeId, List<DamagedRange>> repair;
   private final BooleanSupplier isStopping;
   private long retryNanos = SHORTEST_RETRY_NANOS;
   private long dueNanos = System.nanoTime();
@@ -38,11 +38,11 @@ final class DoubtResolver {
   DoubtResolver(
       StoreDamage damage,
       HostedLineages volumes,
-      Replication replication,
+      BiConsumer<VolumeId, List<DamagedRange>> repair,
       BooleanSupplier isStopping) {
     this.damage = damage;
     this.volumes = volumes;
-    this.replication = replication;
+    this.repair = repair;
     this.isStopping = isStopping;
   }
 
@@ -85,18 +85,12 @@ final class DoubtResolver {
   }
 
   private void resolve(VolumeId id, long unit, Map<Long, View> views, boolean isReplicated) {
-    if (isReplicated) {
-      for (DamagedRange range : damage.doubts(id, unit, views).orElse(List.of())) {
-        replication
-            .repair(id, range)
-            .completeOnTimeout(null, PATIENCE_SECONDS, TimeUnit.SECONDS)
-            .join();
-      }
+    Optional<List<DamagedRange>> doubts = damage.doubts(id, unit, views);
+    if (isReplicated && doubts.isPresent() && !doubts.get().isEmpty()) {
+      repair.accept(id, doubts.get());
+      doubts = damage.doubts(id, unit, views);
     }
-    if (damage
-        .doubts(id, unit, views)
-        .filter(left -> left.isEmpty() || !isReplicated)
-        .isPresent()) {
+    if (doubts.filter(left -> left.isEmpty() || !isReplicated).isPresent()) {
       damage.believe(id, unit);
     }
   }

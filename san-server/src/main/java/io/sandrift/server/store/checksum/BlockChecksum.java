@@ -2,6 +2,7 @@ package io.sandrift.server.store.checksum;
 
 import io.sandrift.server.store.file.Zeros;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.zip.CRC32C;
 
 /**
@@ -87,6 +88,10 @@ public final class BlockChecksum {
   /** Whether the sum comes with a block that is neither known to be good, nor believed. */
   public static boolean isFlawed(long sum) {
     return isDamaged(sum) || isDoubted(sum);
+  }
+
+  static boolean isAnyFlawed(long[] sums) {
+    return Arrays.stream(sums).anyMatch(BlockChecksum::isFlawed);
   }
 
   static boolean isAnyDamaged(long[] sums) {

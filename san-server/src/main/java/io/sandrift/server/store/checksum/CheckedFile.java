@@ -243,9 +243,7 @@ public final class CheckedFile implements ExtentFile {
       damaged[at / BLOCK_BYTES] =
           inspect(position + at, destination.slice(start + at, BLOCK_BYTES));
     }
-    return damaged != null && Arrays.stream(damaged).anyMatch(BlockChecksum::isFlawed)
-        ? damaged
-        : null;
+    return damaged != null && BlockChecksum.isAnyFlawed(damaged) ? damaged : null;
   }
 
   /**
@@ -266,7 +264,7 @@ public final class CheckedFile implements ExtentFile {
             rescueBlock(position + at, destination.slice(start + at, BLOCK_BYTES));
       }
       destination.position(start + length);
-      return Arrays.stream(damaged).anyMatch(BlockChecksum::isFlawed) ? damaged : null;
+      return BlockChecksum.isAnyFlawed(damaged) ? damaged : null;
     }
   }
 
@@ -533,9 +531,7 @@ public final class CheckedFile implements ExtentFile {
     synchronized (lockOf(position)) {
       prepare(position);
       replace(source, position, after);
-      for (int i = 0; i < after.length; i++) {
-        doubts.set(blockAt(position) + i, BlockChecksum.isDoubted(after[i]));
-      }
+      noteDoubts(blockAt(position), after);
     }
     if (doubts.isAnyIn(blockAt(position), after.length)) {
       marks.noteDamaged(upkeep::flawedRegions);
@@ -618,11 +614,15 @@ public final class CheckedFile implements ExtentFile {
     sums.putDurably(first, after);
   }
 
+  private void noteDoubts(int first, long[] after) {
+    for (int i = 0; i < after.length; i++) {
+      doubts.set(first + i, BlockChecksum.isDoubted(after[i]));
+    }
+  }
+
   private void noteChanged(int first, long[] after) {
     if (doubts.isAnyIn(first, after.length)) {
-      for (int i = 0; i < after.length; i++) {
-        doubts.set(first + i, BlockChecksum.isDoubted(after[i]));
-      }
+      noteDoubts(first, after);
     }
     if (damage.isAnyIn(first, after.length)) {
       for (int i = 0; i < after.length; i++) {

@@ -170,4 +170,14 @@ public final class ResolvedUnit {
   private static int blocksOf(long entry) {
     return (int) (entry >>> 32) & BlockMasks.ALL;
   }
+
+  /** Where the blocks end that share the slot of the byte {@code at}; at most {@code end}. */
+  public int endOfSlot(int at, int end) {
+    int slot = slotAt(at);
+    int to = BlockMasks.next(at);
+    while (to < end && slotAt(to) == slot) {
+      to += BlockMasks.BYTES;
+    }
+    return Math.min(to, end);
+  }
 }

@@ -344,7 +344,7 @@ final class SimulatedCopy implements LocalCopy {
   }
 
   @Override
-  public boolean prefersSync(Range range) {
+  public boolean prepareSync(Range range) {
     return range.length() > PIECE_BYTES;
   }
 
@@ -357,7 +357,7 @@ final class SimulatedCopy implements LocalCopy {
     mark(range);
     boolean isLogged =
         world.logsAllWrites || (world.writesDurably && world.happens(wantsDurability ? 0.8 : 0.2));
-    return isLogged && !prefersSync(range) && isKnownToStore && !syncsFail && !values.isEmpty()
+    return isLogged && !prepareSync(range) && isKnownToStore && !syncsFail && !values.isEmpty()
         ? new LoggedValue(pieceAt(range.offset()), values)
         : content;
   }

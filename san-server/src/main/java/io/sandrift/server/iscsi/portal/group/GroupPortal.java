@@ -47,7 +47,7 @@ public final class GroupPortal implements AutoCloseable {
   /** It then holds the portal for this long, before the others may try again. */
   private static final Duration STAND_IN = Duration.ofSeconds(10);
 
-  private static final Duration LONGEST_TAKE = Duration.ofSeconds(35);
+  private static final Duration LONGEST_TAKE = HookedAddress.TIME_LIMIT.plusSeconds(5);
 
   /** Opens the portal's socket, once its address is here. */
   @FunctionalInterface
