@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  */
 final class StoreStartBench {
   private static final int UNIT = 1 << 20;
-  private static final int PIECES = UNIT / BlockMasks.PIECE_BYTES;
+  private static final int GRAINS = UNIT / BlockMasks.GRAIN_BYTES;
   private static final int UNITS_AT_ONCE = 1024;
 
   /** Each snapshot is followed by writes to one unit in so many. */
@@ -47,7 +47,7 @@ final class StoreStartBench {
   private final int units;
   private final int snapshots;
   private int homeSlots;
-  private int pieceSlots;
+  private int grainSlots;
 
   private StoreStartBench(ExtentStore store, long gibibytes, int volumes, int snapshots) {
     this.store = store;
@@ -94,16 +94,16 @@ final class StoreStartBench {
       }
     }
     makeFiles(store.family(UNIT), homeSlots);
-    makeFiles(store.family(BlockMasks.PIECE_BYTES), pieceSlots);
+    makeFiles(store.family(BlockMasks.GRAIN_BYTES), grainSlots);
   }
 
   private void enter(IndexBatch batch, VolumeSummary volume, int first) throws RocksDBException {
     for (int unit = first; unit < Math.min(units, first + UNITS_AT_ONCE); unit++) {
       batch.putExtent(volume, unit, homeSlots++);
       for (int number = 1 + unit % CHANGED; number <= snapshots; number += CHANGED) {
-        Layer.Draft draft = Layer.empty(new LayerKey(0, number), PIECES).draft();
-        for (int piece = 0; piece < PIECES; piece++) {
-          draft.set(piece, new Patch(pieceSlots++, BlockMasks.ALL, 0));
+        Layer.Draft draft = Layer.empty(new LayerKey(0, number), GRAINS).draft();
+        for (int grain = 0; grain < GRAINS; grain++) {
+          draft.set(grain, new Patch(grainSlots++, BlockMasks.ALL, 0));
         }
         batch.putLayer(volume, unit, draft.finish(0, 0));
       }

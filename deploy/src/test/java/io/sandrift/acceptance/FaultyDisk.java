@@ -120,7 +120,7 @@ public final class FaultyDisk {
       }
     }
     delete(control.resolve("undo"));
-    PieceMarks.wipe(data);
+    GrainMarks.wipe(data);
     return pages;
   }
 

@@ -2,8 +2,8 @@ package io.sandrift.acceptance;
 
 import static org.awaitility.Awaitility.await;
 
-import io.sandrift.deploy.linux.Disks;
 import io.sandrift.deploy.linux.Host;
+import io.sandrift.deploy.linux.HostDisks;
 import io.sandrift.deploy.linux.LocalHost;
 import io.sandrift.deploy.linux.Login;
 import java.io.IOException;
@@ -20,7 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * Disks for a machine without the kernel's initiator: QEMU logs in and exports a file, and a loop
  * device lies on that.
  */
-public final class LoopDisks implements Disks, AutoCloseable {
+public final class LoopDisks implements HostDisks, AutoCloseable {
 
   private record Export(Login login, String secret, Path file, Process qemu, String device) {}
 

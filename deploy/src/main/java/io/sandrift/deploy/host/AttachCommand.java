@@ -2,7 +2,7 @@ package io.sandrift.deploy.host;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sandrift.deploy.linux.Disks;
+import io.sandrift.deploy.linux.HostDisks;
 import io.sandrift.deploy.linux.HostFailure;
 import io.sandrift.deploy.linux.Login;
 import io.sandrift.load.json.Json;
@@ -246,12 +246,12 @@ final class AttachCommand extends HostVolumeCommand {
     }
   }
 
-  private Disks.Disk use(HostVolume volume, Attachment attachment, String point)
+  private HostDisks.Disk use(HostVolume volume, Attachment attachment, String point)
       throws IOException {
     volume.setup.requirePrograms(attachment.granted().multipath(), "");
     volume.setup.configureMultipath();
     tell("Logging in to " + attachment.granted().target());
-    Disks.Disk disk = volume.logIn(attachment);
+    HostDisks.Disk disk = volume.logIn(attachment);
     volume.rescan(disk);
     String type = "";
     if (!point.isEmpty()) {
@@ -266,7 +266,7 @@ final class AttachCommand extends HostVolumeCommand {
     return disk;
   }
 
-  private void print(HostVolume volume, Attachment attachment, Disks.Disk disk, String point) {
+  private void print(HostVolume volume, Attachment attachment, HostDisks.Disk disk, String point) {
     ObjectNode result =
         Json.MAPPER
             .createObjectNode()

@@ -1,7 +1,7 @@
 package io.sandrift.deploy.host;
 
-import io.sandrift.deploy.linux.Disks;
 import io.sandrift.deploy.linux.Host;
+import io.sandrift.deploy.linux.HostDisks;
 import io.sandrift.deploy.linux.LocalHost;
 import io.sandrift.deploy.linux.OpenIscsi;
 import java.nio.file.Path;
@@ -29,7 +29,7 @@ public final class HostCommand {
   /**
    * @param root the directory that has the machine's etc, run and var
    */
-  public static CommandLine commandLine(Host host, Disks disks, Path root) {
+  public static CommandLine commandLine(Host host, HostDisks disks, Path root) {
     Function<String, HostVolume> volumes = name -> new HostVolume(name, host, disks, root);
     return new CommandLine(new HostCommand())
         .addSubcommand(new AttachCommand(volumes))

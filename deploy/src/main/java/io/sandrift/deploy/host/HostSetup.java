@@ -1,7 +1,7 @@
 package io.sandrift.deploy.host;
 
-import io.sandrift.deploy.linux.Disks;
 import io.sandrift.deploy.linux.Host;
+import io.sandrift.deploy.linux.HostDisks;
 import io.sandrift.deploy.linux.HostFailure;
 import io.sandrift.deploy.linux.OpenIscsi;
 import io.sandrift.deploy.linux.ShortHash;
@@ -56,7 +56,7 @@ final class HostSetup {
   }
 
   /** Has a single path retry while the data's servers are away. Linux before 5.10 can't. */
-  void retryWithoutLimit(Disks.Disk disk) throws IOException {
+  void retryWithoutLimit(HostDisks.Disk disk) throws IOException {
     String directory = "/sys/class/block/" + disk.device() + "/device/scsi_disk";
     for (String unit : host.list(directory)) {
       Path setting = Path.of(directory, unit, "max_retries");

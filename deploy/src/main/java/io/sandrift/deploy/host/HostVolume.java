@@ -1,9 +1,9 @@
 package io.sandrift.deploy.host;
 
 import io.sandrift.deploy.devices.DeviceUsers;
-import io.sandrift.deploy.linux.Disks;
 import io.sandrift.deploy.linux.FileSystems;
 import io.sandrift.deploy.linux.Host;
+import io.sandrift.deploy.linux.HostDisks;
 import io.sandrift.deploy.linux.HostFailure;
 import io.sandrift.deploy.linux.Login;
 import io.sandrift.deploy.linux.Mounts;
@@ -35,14 +35,14 @@ final class HostVolume {
   final HostSetup setup;
 
   private final Host host;
-  private final Disks disks;
+  private final HostDisks disks;
   private final Mounts mounts;
   private final FileSystems fileSystems;
 
   /** Unlike those of a CSI driver, which would take the sessions for its own. */
   private final String key;
 
-  HostVolume(String name, Host host, Disks disks, Path root) {
+  HostVolume(String name, Host host, HostDisks disks, Path root) {
     Path state = root.resolve("var/lib/sandrift-host");
     this.name = name;
     this.file = new AttachmentFile(state, name);
@@ -92,15 +92,15 @@ final class HostVolume {
     }
   }
 
-  Disks.Disk logIn(Attachment attachment) throws IOException {
+  HostDisks.Disk logIn(Attachment attachment) throws IOException {
     requireOwn(attachment);
-    Disks.Disk disk = disks.connect(key, attachment.granted(), attachment.secret());
+    HostDisks.Disk disk = disks.connect(key, attachment.granted(), attachment.secret());
     setup.retryWithoutLimit(disk);
     return disk;
   }
 
   boolean isConnected() {
-    return disks.find(key).filter(Disks.Disk::isUp).isPresent();
+    return disks.find(key).filter(HostDisks.Disk::isUp).isPresent();
   }
 
   /** Fails the I/O that waits for a server, if none is connected. */
@@ -108,7 +108,7 @@ final class HostVolume {
     disks.find(key).filter(disk -> !disk.isUp()).ifPresent(disks::cutOff);
   }
 
-  void rescan(Disks.Disk disk) {
+  void rescan(HostDisks.Disk disk) {
     disks.rescan(disk);
   }
 
@@ -121,11 +121,12 @@ final class HostVolume {
   boolean isFenced(Attachment attachment) {
     Login login = attachment.granted();
     return isShutOut(
-        new Disks.Disk(key, login.initiator(), login.target(), login.portals(), "", false), false);
+        new HostDisks.Disk(key, login.initiator(), login.target(), login.portals(), "", false),
+        false);
   }
 
   /** A target is also missing while its server can't open it, so that alone proves nothing. */
-  private static boolean isShutOut(Disks.Disk disk, boolean isEnded) {
+  private static boolean isShutOut(HostDisks.Disk disk, boolean isEnded) {
     TargetQueries.Admission admission = TargetQueries.admission(disk);
     return admission == TargetQueries.Admission.FENCED
         || (admission == TargetQueries.Admission.NO_TARGET && isEnded);
@@ -152,7 +153,7 @@ final class HostVolume {
    * @param format the file system to make on a blank volume; empty for none
    * @return the type of the file system
    */
-  String mount(Disks.Disk disk, Attachment attachment, String point, String format) {
+  String mount(HostDisks.Disk disk, Attachment attachment, String point, String format) {
     if (mountOf(disk, point).isEmpty()) {
       requireUnused(disk);
       // A person may have used the device since a mkfs was interrupted, so none is ever resumed.
@@ -195,7 +196,7 @@ final class HostVolume {
     }
   }
 
-  void grow(Disks.Disk disk, String point) {
+  void grow(HostDisks.Disk disk, String point) {
     mountOf(disk, point).ifPresent(mount -> fileSystems.grow(disk, mount));
   }
 
@@ -204,7 +205,7 @@ final class HostVolume {
    * @param isEnded whether the cluster knows no such attachment
    */
   void unmount(String point, boolean isForced, boolean isEnded) {
-    Optional<Disks.Disk> disk = disks.find(key);
+    Optional<HostDisks.Disk> disk = disks.find(key);
     // Looked up first: the device goes with its sessions.
     boolean isMounted =
         !point.isEmpty() && mounts.at(point).filter(mount -> isOursOrDead(mount, disk)).isPresent();
@@ -233,7 +234,7 @@ final class HostVolume {
   }
 
   /** Whether the mount shows this disk, or one that was cut off by an earlier run. */
-  private boolean isOursOrDead(Mounts.Mount mount, Optional<Disks.Disk> disk) {
+  private boolean isOursOrDead(Mounts.Mount mount, Optional<HostDisks.Disk> disk) {
     if (disk.isPresent()) {
       return mounts.shows(mount, disk.get());
     }
@@ -244,14 +245,14 @@ final class HostVolume {
         && (host.list(device).isEmpty() || isMapWithoutPaths);
   }
 
-  private void requireUnused(Disks.Disk disk) {
+  private void requireUnused(HostDisks.Disk disk) {
     Optional<String> user = DeviceUsers.find(host, disk.path());
     if (user.isPresent()) {
       throw conflict("volume '" + name + "' is used by " + user.get() + "; end that, and repeat");
     }
   }
 
-  private Optional<Mounts.Mount> mountOf(Disks.Disk disk, String point) {
+  private Optional<Mounts.Mount> mountOf(HostDisks.Disk disk, String point) {
     return point.isEmpty()
         ? Optional.empty()
         : mounts.at(point).filter(mount -> mounts.shows(mount, disk));

@@ -62,7 +62,7 @@ public final class FileSystems {
   }
 
   /** Mounts a disk's file system, after making it if the disk is blank. */
-  public void mount(Disks.Disk disk, Login login, String secret, Wish wish, String point) {
+  public void mount(HostDisks.Disk disk, Login login, String secret, Wish wish, String point) {
     boolean isReadOnly = wish.isReadOnly() || login.readOnly();
     String type = isBeingFormatted(disk) ? "" : probe(disk);
     if (type.isEmpty()) {
@@ -103,7 +103,7 @@ public final class FileSystems {
    * Makes the repairs that are safe without a person; a clean file system isn't scanned. If e2fsck
    * can't work, as with features that are newer than it, the kernel decides.
    */
-  private void check(Disks.Disk disk) {
+  private void check(HostDisks.Disk disk) {
     Host.Result checked = host.run(LONG, List.of("e2fsck", "-p", disk.path()));
     if (checked.exitCode() == ERRORS_LEFT) {
       throw HostFailure.permanent(
@@ -114,7 +114,7 @@ public final class FileSystems {
   }
 
   /** Grows a mounted file system to its disk's size. */
-  public void grow(Disks.Disk disk, Mounts.Mount mount) {
+  public void grow(HostDisks.Disk disk, Mounts.Mount mount) {
     if (!mount.isReadOnly()) {
       host.run(
               LONG,
@@ -129,7 +129,7 @@ public final class FileSystems {
    * Makes a disk blank again if its mkfs was interrupted. The next attachment couldn't tell that
    * from a workload's data.
    */
-  public void undoInterruptedFormat(Disks.Disk disk) {
+  public void undoInterruptedFormat(HostDisks.Disk disk) {
     if (isBeingFormatted(disk)) {
       host.run(LONG, List.of("blkdiscard", disk.path()))
           .require("remove the unfinished file system of " + disk.target());
@@ -147,7 +147,7 @@ public final class FileSystems {
    * Returns the type of the disk's contents; empty if none is recognised, or the disk can't be
    * read.
    */
-  public String probe(Disks.Disk disk) {
+  public String probe(HostDisks.Disk disk) {
     Host.Result found =
         host.run(
             LONG,
@@ -182,7 +182,7 @@ public final class FileSystems {
    * The mark lets the same attachment repeat an interrupted mkfs. It is durably gone before the
    * first mount, so it never allows formatting over a workload's data.
    */
-  private void format(Disks.Disk disk, String type) {
+  private void format(HostDisks.Disk disk, String type) {
     String directory = marks + "/" + disk.key();
     host.run("mkdir", "-p", "--", directory + "/" + ShortHash.of(disk.initiator()));
     host.run("sync", "--", directory, marks);
@@ -194,7 +194,7 @@ public final class FileSystems {
         .require("format " + disk.target(), IF_FULL);
   }
 
-  private boolean isBeingFormatted(Disks.Disk disk) {
+  private boolean isBeingFormatted(HostDisks.Disk disk) {
     return host.list(marks + "/" + disk.key()).contains(ShortHash.of(disk.initiator()));
   }
 }

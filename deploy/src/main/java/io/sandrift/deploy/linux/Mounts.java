@@ -46,7 +46,7 @@ public final class Mounts {
   }
 
   /** Whether the mount shows this disk, as a file system or as a device file. */
-  public boolean shows(Mount mount, Disks.Disk disk) {
+  public boolean shows(Mount mount, HostDisks.Disk disk) {
     if (disk.device().isEmpty()) {
       return false;
     }
@@ -56,12 +56,12 @@ public final class Mounts {
             .isPresent();
   }
 
-  public boolean isMounted(Disks.Disk disk) {
+  public boolean isMounted(HostDisks.Disk disk) {
     return count(disk) > 0;
   }
 
   /** The number of places at which a disk is mounted. */
-  public long count(Disks.Disk disk) {
+  public long count(HostDisks.Disk disk) {
     return all().filter(mount -> shows(mount, disk)).map(Mount::point).distinct().count();
   }
 
@@ -84,7 +84,7 @@ public final class Mounts {
    *
    * @throws HostFailure if they still wait; one that has failed is lost anyway
    */
-  public void flush(String path, Disks.Disk disk) {
+  public void flush(String path, HostDisks.Disk disk) {
     if (at(path).filter(mount -> shows(mount, disk)).isPresent()) {
       host.run(UNMOUNT_LIMIT, List.of("sync", "--file-system", "--", path));
     }

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * an iface of its own, which carries its attachment's initiator name. Nothing is discovered,
  * nothing logs in at boot, and the sessions and records of other storage are left alone.
  */
-public final class OpenIscsi implements Disks {
+public final class OpenIscsi implements HostDisks {
 
   public static final int MOST_PATHS = 4;
 

@@ -84,7 +84,7 @@ public final class TargetQueries {
   }
 
   /** Tries a login with the disk's initiator name at each of its portals. */
-  public static Admission admission(Disks.Disk disk) {
+  public static Admission admission(HostDisks.Disk disk) {
     boolean isMissing = true;
     try (Initiator initiator = initiator(disk.initiator())) {
       for (String portal : disk.portals()) {

@@ -7,9 +7,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sandrift.acceptance.Copies;
 import io.sandrift.acceptance.FragileCluster;
+import io.sandrift.acceptance.GrainMarks;
 import io.sandrift.acceptance.Loss;
 import io.sandrift.acceptance.Metrics;
-import io.sandrift.acceptance.PieceMarks;
 import io.sandrift.acceptance.Proofs;
 import io.sandrift.acceptance.RawLogin;
 import io.sandrift.acceptance.RunningCluster;
@@ -201,7 +201,7 @@ class ServerLossIT {
     for (Server server : pair.servers()) {
       Awaitility.await("marks are cleared")
           .atMost(Duration.ofMinutes(4))
-          .until(() -> PieceMarks.count(pair.dataOf(server)) == 0);
+          .until(() -> GrainMarks.count(pair.dataOf(server)) == 0);
     }
     copiesOfPair.awaitWhole();
     List<Integer> offsets =

@@ -13,7 +13,7 @@ import io.sandrift.deploy.csi.proto.Csi;
 import io.sandrift.deploy.csi.wire.Calls;
 import io.sandrift.deploy.csi.wire.Endpoint;
 import io.sandrift.deploy.csi.wire.PublishContext;
-import io.sandrift.deploy.linux.Disks;
+import io.sandrift.deploy.linux.HostDisks;
 import io.sandrift.deploy.linux.LocalHost;
 import io.sandrift.deploy.linux.Login;
 import java.net.InetSocketAddress;
@@ -143,7 +143,8 @@ class CsiFailuresIT {
     Login login = PublishContext.login(controller.attach(id, "worker", block(WRITER)));
     List<String> portals = Stream.concat(Stream.of(morePortals), login.portals().stream()).toList();
     DISK.disk =
-        new Disks.Disk(Disks.keyOf(id), login.initiator(), login.target(), portals, "", false);
+        new HostDisks.Disk(
+            HostDisks.keyOf(id), login.initiator(), login.target(), portals, "", false);
     DISK.isCutOff = false;
     return id;
   }
@@ -163,7 +164,7 @@ class CsiFailuresIT {
   }
 
   /** A node's only disk, whose sessions are down. */
-  private static final class DownDisk implements Disks {
+  private static final class DownDisk implements HostDisks {
     volatile @Nullable Disk disk;
     volatile boolean isCutOff;
 

@@ -19,8 +19,8 @@ import io.sandrift.deploy.csi.proto.Csi;
 import io.sandrift.deploy.csi.wire.Calls;
 import io.sandrift.deploy.csi.wire.ChapKey;
 import io.sandrift.deploy.csi.wire.Endpoint;
-import io.sandrift.deploy.linux.Disks;
 import io.sandrift.deploy.linux.Host;
+import io.sandrift.deploy.linux.HostDisks;
 import io.sandrift.deploy.linux.LocalHost;
 import io.sandrift.server.recovery.CatalogCheck.Result;
 import java.io.RandomAccessFile;
@@ -161,7 +161,7 @@ class CsiNodeIT {
 
     publish(id, mount("ext4", WRITER));
 
-    assertThat(HOST.run("dumpe2fs", "-h", disks.find(Disks.keyOf(id)).orElseThrow().path()))
+    assertThat(HOST.run("dumpe2fs", "-h", disks.find(HostDisks.keyOf(id)).orElseThrow().path()))
         .doesNotContain("with errors");
     remove(id);
   }
@@ -226,7 +226,7 @@ class CsiNodeIT {
     Csi.VolumeCapability use = mount("ext4", WRITER);
     String id = controller.create(claim("lost", 64 * MIB, use));
     interruptFormat(id, use);
-    disks.disconnect(Disks.keyOf(id));
+    disks.disconnect(HostDisks.keyOf(id));
     controller.detach(id, NODE);
 
     node.refuses(
@@ -314,7 +314,7 @@ class CsiNodeIT {
   private static void interruptFormat(String id, Csi.VolumeCapability use) {
     interrupted = "mkfs";
     node.refuses(Calls.STAGE, staging(id, use), Code.UNAVAILABLE, "no free space");
-    HOST.run("wipefs", "--all", disks.find(Disks.keyOf(id)).orElseThrow().path());
+    HOST.run("wipefs", "--all", disks.find(HostDisks.keyOf(id)).orElseThrow().path());
   }
 
   private static Path publish(String id, Csi.VolumeCapability use) {
@@ -327,7 +327,7 @@ class CsiNodeIT {
     node.twice(Calls.UNPUBLISH, at(id, pod(id)));
     node.twice(Calls.UNSTAGE, at(id, stage(id)));
     controller.detach(id, NODE);
-    assertThat(disks.find(Disks.keyOf(id))).isEmpty();
+    assertThat(disks.find(HostDisks.keyOf(id))).isEmpty();
     assertThat(pod(id)).doesNotExist();
   }
 

@@ -25,7 +25,7 @@ class FileSystemsTest {
     List<String> portals = List.of("127.0.0.1:3260");
     new FileSystems(host, "/marks", new FileSystems.Advice("", "", "", ""))
         .mount(
-            new Disks.Disk("key", "initiator", "target", portals, "sdb", true),
+            new HostDisks.Disk("key", "initiator", "target", portals, "sdb", true),
             new Login("initiator", "target", "wwid", portals, false, false, ""),
             "",
             new FileSystems.Wish("ext4", List.of(options), false),

@@ -30,8 +30,8 @@ class MountsTest {
     mounts.flush("/unmounted", disk("sdb"));
   }
 
-  private static Disks.Disk disk(String device) {
-    return new Disks.Disk("key", "initiator", "target", List.of(), device, false);
+  private static HostDisks.Disk disk(String device) {
+    return new HostDisks.Disk("key", "initiator", "target", List.of(), device, false);
   }
 
   /** Has sdb mounted at /stage, and every sync waits too long. */

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class OpenIscsiTest {
 
-  private static final String KEY = Disks.keyOf("k8s-db");
+  private static final String KEY = HostDisks.keyOf("k8s-db");
 
   private static final String TARGET = "iqn.2026-11.io.sandrift:k8s-db";
   private static final String OTHER = "iqn.2026-11.io.sandrift:other";
@@ -72,7 +72,7 @@ class OpenIscsiTest {
     host.files.put("/sys/class/iscsi_session/session1/recovery_tmo", "15");
     host.files.put("/sys/class/iscsi_session/session2/recovery_tmo", "15");
 
-    Disks.Disk disk = disks.connect(KEY, LOGIN, "");
+    HostDisks.Disk disk = disks.connect(KEY, LOGIN, "");
 
     assertThat(disk.portals()).hasSize(2);
     assertThat(host.list("/sys/class/iscsi_session")).hasSize(3);

@@ -13,7 +13,7 @@ import io.sandrift.server.replication.ReplicaControl;
 import io.sandrift.server.replication.SlowCopies;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
-import io.sandrift.server.replication.disks.Homes;
+import io.sandrift.server.replication.disks.Locations;
 import io.sandrift.server.replication.protocol.PartitionId;
 import io.sandrift.server.store.StoreUsage;
 import io.sandrift.volume.balance.BalanceState;
@@ -201,7 +201,7 @@ public final class BalanceAgent implements SlowCopies, AutoCloseable {
     return new Orders.Answer(
         report,
         awaited,
-        awaited.stream().noneMatch(this::hasOldHome),
+        awaited.stream().noneMatch(this::hasOldLocation),
         local.service.isFollowingPlan.getAsBoolean());
   }
 
@@ -225,9 +225,9 @@ public final class BalanceAgent implements SlowCopies, AutoCloseable {
   /**
    * A partition that was here before would return to its old disk, until the mover forgets that.
    */
-  private boolean hasOldHome(Shift shift) {
-    int home = local.disks.homesOf(shift.copy().lineage()).diskOf(shift.copy().partition());
-    return shift.changesServer() && home != Homes.NONE && home != shift.to().disk();
+  private boolean hasOldLocation(Shift shift) {
+    int location = local.disks.locationsOf(shift.copy().lineage()).diskOf(shift.copy().partition());
+    return shift.changesServer() && location != Locations.NONE && location != shift.to().disk();
   }
 
   private boolean arrives(Shift shift) {
@@ -235,15 +235,15 @@ public final class BalanceAgent implements SlowCopies, AutoCloseable {
   }
 
   private void hold(Orders orders) {
-    Map<VolumeId, Map<Integer, Integer>> homes = new HashMap<>();
+    Map<VolumeId, Map<Integer, Integer>> locations = new HashMap<>();
     orders.shifts().stream()
         .filter(this::arrives)
         .forEach(
             shift ->
-                homes
+                locations
                     .computeIfAbsent(shift.copy().lineage(), first -> new HashMap<>())
                     .put(shift.copy().partition(), shift.to().disk()));
-    local.disks.setPlanned(homes);
+    local.disks.setPlanned(locations);
     local.qos.lower(orders.limits());
   }
 

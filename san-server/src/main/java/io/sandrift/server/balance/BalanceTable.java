@@ -9,7 +9,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.disks.DiskRegistry;
 import io.sandrift.server.monitoring.alert.AlertType;
 import io.sandrift.server.monitoring.alert.Finding;
-import io.sandrift.server.replication.disks.Homes;
+import io.sandrift.server.replication.disks.Locations;
 import io.sandrift.volume.balance.BalanceState;
 import io.sandrift.volume.balance.BalanceState.SlowPart;
 import io.sandrift.volume.balance.Mode;
@@ -34,7 +34,7 @@ import org.apache.curator.framework.CuratorFramework;
  * The planner's state in ZooKeeper, and what it means for each copy. Safe for all threads.
  *
  * <p>Only a server knows which of its disks has a copy. So while one of them is slow, the other
- * servers watch that server's homes.
+ * servers watch that server's locations.
  */
 public final class BalanceTable implements Standings, AutoCloseable {
 
@@ -44,7 +44,7 @@ public final class BalanceTable implements Standings, AutoCloseable {
   private final CuratorFramework zookeeper;
   private final Mode unlessSet;
   private final ZnodeTable<BalanceState> table;
-  private final Map<ServerId, ZnodeTable<Homes>> homes = new ConcurrentHashMap<>();
+  private final Map<ServerId, ZnodeTable<Locations>> locations = new ConcurrentHashMap<>();
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private final AtomicLong version = new AtomicLong();
 
@@ -147,10 +147,10 @@ public final class BalanceTable implements Standings, AutoCloseable {
   }
 
   private boolean holds(Part part, VolumeId lineage, int partition) {
-    ZnodeTable<Homes> its = homes.get(part.server());
+    ZnodeTable<Locations> its = locations.get(part.server());
     return !part.namesADisk()
         || (its != null
-            && its.cached(lineage.toString()).orElse(Homes.FIRST_DISK).diskOf(partition)
+            && its.cached(lineage.toString()).orElse(Locations.FIRST_DISK).diskOf(partition)
                 == part.disk());
   }
 
@@ -207,19 +207,19 @@ public final class BalanceTable implements Standings, AutoCloseable {
     if (now.equals(byServer)) {
       return;
     }
-    for (ServerId server : Set.copyOf(homes.keySet())) {
+    for (ServerId server : Set.copyOf(locations.keySet())) {
       if (!now.containsKey(server)) {
-        Objects.requireNonNull(homes.remove(server)).close();
+        Objects.requireNonNull(locations.remove(server)).close();
       }
     }
-    now.keySet().forEach(server -> homes.computeIfAbsent(server, this::watchHomes));
+    now.keySet().forEach(server -> locations.computeIfAbsent(server, this::watchLocations));
     byServer = now;
     version.incrementAndGet();
     listeners.forEach(Runnable::run);
   }
 
-  private ZnodeTable<Homes> watchHomes(ServerId server) {
-    ZnodeTable<Homes> its = DiskRegistry.homesAt(zookeeper, server);
+  private ZnodeTable<Locations> watchLocations(ServerId server) {
+    ZnodeTable<Locations> its = DiskRegistry.locationsAt(zookeeper, server);
     its.onChange(lineage -> version.incrementAndGet());
     its.start();
     return its;
@@ -228,6 +228,6 @@ public final class BalanceTable implements Standings, AutoCloseable {
   @Override
   public void close() {
     table.close();
-    homes.values().forEach(ZnodeTable::close);
+    locations.values().forEach(ZnodeTable::close);
   }
 }

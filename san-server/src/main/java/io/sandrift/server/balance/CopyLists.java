@@ -59,7 +59,7 @@ final class CopyLists {
 
   /** Whether the disk has a copy of the partition that is in sync. */
   boolean isOn(int disk, PartitionId partition) {
-    return disks.homesOf(partition.volume()).diskOf(partition.number()) == disk
+    return disks.locationsOf(partition.volume()).diskOf(partition.number()) == disk
         && entry(partition).filter(entry -> entry.inSync().contains(self)).isPresent();
   }
 

@@ -110,7 +110,7 @@ public final class DiskArrivals {
   }
 
   private BiPredicate<VolumeId, Integer> isOn(int disk) {
-    return (lineage, partition) -> disks.homesOf(lineage).diskOf(partition) == disk;
+    return (lineage, partition) -> disks.locationsOf(lineage).diskOf(partition) == disk;
   }
 
   private void refreshMaps() {

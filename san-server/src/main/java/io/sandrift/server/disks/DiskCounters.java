@@ -120,8 +120,8 @@ public final class DiskCounters implements AutoCloseable {
   }
 
   /**
-   * Refuses a disk that is newer than ZooKeeper and the data directory. Their homes may be out of
-   * date: a partition that has moved since would read as zeros, and its data would be freed.
+   * Refuses a disk that is newer than ZooKeeper and the data directory. Their locations may be out
+   * of date: a partition that has moved since would read as zeros, and its data would be freed.
    */
   void requireCatalogIsCurrent(int disk, Path mount) throws IOException {
     if (compare(disk, read(mount), inZooKeeper(), inDataDirectory()) == Freshness.Age.OLD_CATALOG) {

@@ -11,8 +11,8 @@ import io.sandrift.server.hosting.OnlineVolumes;
 import io.sandrift.server.replication.FaultPoint;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
-import io.sandrift.server.replication.disks.Homes;
-import io.sandrift.server.replication.protocol.HomeChoice.Verdict;
+import io.sandrift.server.replication.disks.Locations;
+import io.sandrift.server.replication.protocol.LocationChoice.Verdict;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.balance.Mode;
 import io.sandrift.volume.catalog.LineageSpec;
@@ -140,7 +140,7 @@ final class DiskMover {
   }
 
   List<VolumeId> lineagesOn(int disk) {
-    return disks.volumes().stream().filter(id -> disks.mayBeHome(disk, id)).sorted().toList();
+    return disks.volumes().stream().filter(id -> disks.mayBeLocation(disk, id)).sorted().toList();
   }
 
   /** Whether nothing is left on a disk that a repair may need. On any thread. */
@@ -191,7 +191,7 @@ final class DiskMover {
       } else if (disk != null && entry.use() != DiskList.Use.ACTIVE) {
         advance(number, id -> drain(id, disk));
       } else if (disk != null && disk.isSlow()) {
-        // A copy that returns to this server must not find its old home on the slow disk.
+        // A copy that returns to this server must not find its old location on the slow disk.
         advance(
             number,
             id ->
@@ -216,13 +216,13 @@ final class DiskMover {
   private void followPlan(VolumeId id) {
     Map<Integer, Integer> wanted = disks.planned().getOrDefault(id, Map.of());
     for (Disk from : disks.working()) {
-      Homes homes = disks.homesOf(id);
+      Locations locations = disks.locationsOf(id);
       Map<Integer, Integer> targets = new TreeMap<>(wanted);
       targets
           .entrySet()
           .removeIf(
               to ->
-                  homes.diskOf(to.getKey()) != from.number()
+                  locations.diskOf(to.getKey()) != from.number()
                       || to.getValue() == from.number()
                       || !registry.takesCopies(to.getValue()));
       long now = System.nanoTime();
@@ -236,7 +236,7 @@ final class DiskMover {
 
   private Outcome followPlan(VolumeId id, Disk from, Map<Integer, Integer> targets)
       throws StoreException {
-    // A copy that is about to arrive would go to the home that an earlier one has left.
+    // A copy that is about to arrive would go to the location that an earlier one has left.
     release(id, from.number(), this::isElsewhere);
     targets
         .keySet()
@@ -281,7 +281,7 @@ final class DiskMover {
     DiskPass pass = passes.computeIfAbsent(disk, first -> new DiskPass(lineagesOn(disk)));
     long end = System.nanoTime() + TURN.toNanos();
     if (pass.advance(
-        id -> disks.mayBeHome(disk, id) ? attempt(disk, id, work) : Outcome.DONE,
+        id -> disks.mayBeLocation(disk, id) ? attempt(disk, id, work) : Outcome.DONE,
         () -> System.nanoTime() - end < 0 && !isStopping.getAsBoolean())) {
       passes.remove(disk);
       if (!pass.hasFailed()) {
@@ -318,9 +318,9 @@ final class DiskMover {
       throws StoreException {
     PartitionMap map =
         volumes.mapOf(id).orElseThrow(() -> new StoreException("the catalog doesn't list it"));
-    Homes homes = disks.homesOf(id);
+    Locations locations = disks.locationsOf(id);
     return IntStream.range(0, map.size())
-        .filter(p -> homes.diskOf(p) == disk && test.test(map.entry(p)))
+        .filter(p -> locations.diskOf(p) == disk && test.test(map.entry(p)))
         .boxed()
         .toList();
   }
@@ -345,7 +345,7 @@ final class DiskMover {
 
   /** Moves one batch of a lineage's partitions. */
   private Outcome drain(VolumeId id, Disk disk) throws StoreException {
-    if (!disks.homesOf(id).uses(disk.number()) && disks.mayBeHome(disk.number(), id)) {
+    if (!disks.locationsOf(id).uses(disk.number()) && disks.mayBeLocation(disk.number(), id)) {
       throw new StoreException(
           "ZooKeeper doesn't say whether its data here count; to give them up, unmount the disk and remove it");
     }
@@ -469,7 +469,7 @@ final class DiskMover {
     return spec(id).map(LineageSpec::diskClass).orElse("");
   }
 
-  /** The bytes of the partitions that are placed here and have their home on a disk. */
+  /** The bytes of the partitions that are placed here and have their location on a disk. */
   private Map<Integer, Long> sizes(VolumeId id, Disk disk) throws StoreException {
     List<Integer> partitions = partitionsOn(id, disk.number(), entry -> !isElsewhere(entry));
     StripeLayout layout =
@@ -494,10 +494,10 @@ final class DiskMover {
           target.getKey(),
           disks.find(target.getValue()).orElseThrow(() -> new StoreException("a disk is gone")));
     }
-    HomeMove move = open(id);
+    Relocation move = open(id);
     PartitionMap before = volumes.mapOf(id).orElseThrow(() -> new StoreException("it was deleted"));
     boolean wasSwept = swept.remove(from);
-    try (HomeMove.Arrival arrival = new HomeMove.Arrival()) {
+    try (Relocation.Arrival arrival = new Relocation.Arrival()) {
       try {
         move.move(destinations, arrival, () -> goOn(id, isWanted));
       } catch (StoreException | RuntimeException e) {
@@ -556,10 +556,10 @@ final class DiskMover {
     }
   }
 
-  private HomeMove open(VolumeId id) throws StoreException {
+  private Relocation open(VolumeId id) throws StoreException {
     volumes.open(id).join();
     ClosableLineage volume = hosting.open(id, KEEP_OPEN).join();
-    return new HomeMove(
+    return new Relocation(
         setup.server(),
         disks,
         volume,
@@ -571,7 +571,9 @@ final class DiskMover {
     boolean isDone = true;
     for (VolumeId id : disk.store().volumes()) {
       isDone &=
-          !isStopping.getAsBoolean() && correctHomes(id) && sweep(disk, id, new HomeMove.Arrival());
+          !isStopping.getAsBoolean()
+              && correctLocations(id)
+              && sweep(disk, id, new Relocation.Arrival());
     }
     if (isDone) {
       swept.add(disk);
@@ -579,10 +581,10 @@ final class DiskMover {
   }
 
   /**
-   * Corrects the homes of a lineage that was opened before one of its disks came. Returns true if
-   * none was found.
+   * Corrects the locations of a lineage that was opened before one of its disks came. Returns true
+   * if none was found.
    */
-  private boolean correctHomes(VolumeId id) {
+  private boolean correctLocations(VolumeId id) {
     KnownLineage known = volumes.known().find(id).orElse(null);
     if (known == null) {
       return true;
@@ -593,27 +595,27 @@ final class DiskMover {
         open(id).correct(found);
       }
     } catch (StoreException | RuntimeException e) {
-      LOG.debug("Volume '{}' gets its homes later: {}", known.spec().name(), e.toString());
+      LOG.debug("Volume '{}' gets its locations later: {}", known.spec().name(), e.toString());
     }
     return found.isEmpty();
   }
 
   /** Carries out the verdict on each leftover. Returns whether none is left to look at again. */
-  private boolean sweep(Disk disk, VolumeId id, HomeMove.Arrival arrival) {
+  private boolean sweep(Disk disk, VolumeId id, Relocation.Arrival arrival) {
     LineageSpec spec = spec(id).orElse(null);
-    Homes homes = registry.find(id).orElse(null);
-    if (spec == null || homes == null || homes.uses(Homes.UNKNOWN)) {
+    Locations locations = registry.find(id).orElse(null);
+    if (spec == null || locations == null || locations.uses(Locations.UNKNOWN)) {
       return true;
     }
     List<Integer> strays =
         IntStream.range(0, spec.partitions())
-            .filter(p -> homes.diskOf(p) != disk.number() && disks.hasAnything(disk, spec, p))
+            .filter(p -> locations.diskOf(p) != disk.number() && disks.hasAnything(disk, spec, p))
             .boxed()
             .toList();
     if (strays.isEmpty()) {
       return true;
     }
-    // A spare catalog must not name a home whose data are gone.
+    // A spare catalog must not name a location whose data are gone.
     saveSpares.run();
     try {
       HostedLineage volume = volumes.open(id).join();
@@ -645,7 +647,11 @@ final class DiskMover {
 
   /** Erases a leftover, once it has repaired the copy here. Returns false if it is kept. */
   private boolean free(
-      Disk disk, LineageSpec spec, int partition, PartitionEntry entry, HomeMove.Arrival arrival) {
+      Disk disk,
+      LineageSpec spec,
+      int partition,
+      PartitionEntry entry,
+      Relocation.Arrival arrival) {
     try {
       if (!isElsewhere(entry)) {
         open(spec.id()).repairFrom(disk, partition, arrival, () -> goOn(spec.id(), () -> true));

@@ -2,7 +2,7 @@ package io.sandrift.server.disks;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.KnownLineage;
-import io.sandrift.server.replication.disks.Homes;
+import io.sandrift.server.replication.disks.Locations;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionMap;
 import java.util.List;
@@ -30,16 +30,16 @@ public record DiskNeed(UUID id, String name, List<String> volumes, List<String> 
   static DiskNeed of(
       ServerId server,
       DiskList.Entry disk,
-      Map<VolumeId, Homes> homes,
+      Map<VolumeId, Locations> locations,
       List<KnownLineage> lineages) {
     Set<String> volumes = new TreeSet<>();
     Set<String> lastCopies = new TreeSet<>();
     for (KnownLineage known : lineages) {
-      // A server without added disks records no homes.
-      Homes its = homes.getOrDefault(known.id(), Homes.FIRST_DISK);
+      // A server without added disks records no locations.
+      Locations its = locations.getOrDefault(known.id(), Locations.FIRST_DISK);
       PartitionMap map = known.map().unpack();
       for (int p = 0; p < map.size(); p++) {
-        boolean mayBeHere = its.diskOf(p) == disk.number() || its.diskOf(p) == Homes.UNKNOWN;
+        boolean mayBeHere = its.diskOf(p) == disk.number() || its.diskOf(p) == Locations.UNKNOWN;
         if (mayBeHere && map.entry(p).replicas().contains(server)) {
           volumes.add(known.spec().name().toString());
           if (map.entry(p).inSync().stream().allMatch(server::equals)) {

@@ -7,8 +7,8 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.recovery.SavedCatalog;
 import io.sandrift.server.recovery.SavedZnode;
 import io.sandrift.server.replication.disks.Disk;
-import io.sandrift.server.replication.disks.HomeRecords;
-import io.sandrift.server.replication.disks.Homes;
+import io.sandrift.server.replication.disks.LocationRecords;
+import io.sandrift.server.replication.disks.Locations;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.Znodes;
@@ -29,28 +29,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This server's disks and homes in ZooKeeper. Safe for all threads.
+ * This server's disks and locations in ZooKeeper. Safe for all threads.
  *
  * <p>Only this server writes them, so it reads them once. It must not follow later changes: a
- * ZooKeeper that was emptied would make every home look empty.
+ * ZooKeeper that was emptied would make every location look empty.
  */
-public final class DiskRegistry implements HomeRecords, AutoCloseable {
+public final class DiskRegistry implements LocationRecords, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DiskRegistry.class);
   private static final int FORMAT = 1;
 
-  private record StoredHomes(List<Integer> disks, long lastMove) {
+  private record StoredLocations(List<Integer> disks, long lastMove) {
 
-    Homes homes() {
-      return Homes.of(disks, lastMove);
+    Locations locations() {
+      return Locations.of(disks, lastMove);
     }
   }
 
   private final CuratorFramework zookeeper;
   private final ServerId self;
   private final ZnodeTable<DiskList> lists;
-  private final ZnodeTable<StoredHomes> stored;
+  private final ZnodeTable<StoredLocations> stored;
   private final Runnable saveCatalog;
-  private final Map<VolumeId, Homes> homes = new ConcurrentHashMap<>();
+  private final Map<VolumeId, Locations> locations = new ConcurrentHashMap<>();
   private volatile DiskList list;
 
   /** Whether ZooKeeper may have another list. Guarded by this. */
@@ -68,10 +68,10 @@ public final class DiskRegistry implements HomeRecords, AutoCloseable {
     this.saveCatalog = saveCatalog;
     String parent = ZnodeTree.HOMES.path() + "/" + self;
     this.lists = ZnodeTable.beneath(zookeeper, ZnodeTree.DISKS.path(), format(DiskList.class));
-    this.stored = ZnodeTable.beneath(zookeeper, parent, format(StoredHomes.class));
+    this.stored = ZnodeTable.beneath(zookeeper, parent, format(StoredLocations.class));
     this.list = listOf(self);
     if (list.hasAdded()) {
-      homes.putAll(homesOf(self));
+      locations.putAll(locationsOf(self));
     }
   }
 
@@ -81,9 +81,9 @@ public final class DiskRegistry implements HomeRecords, AutoCloseable {
   }
 
   /** As ZooKeeper has them now. Blocks. */
-  Map<VolumeId, Homes> homesOf(ServerId server) {
+  Map<VolumeId, Locations> locationsOf(ServerId server) {
     String parent = ZnodeTree.HOMES.path() + "/" + server;
-    Map<VolumeId, Homes> found = new ConcurrentHashMap<>();
+    Map<VolumeId, Locations> found = new ConcurrentHashMap<>();
     Znodes.forEach(
         zookeeper,
         Znodes.children(zookeeper, parent).stream().map(name -> parent + "/" + name).toList(),
@@ -99,18 +99,18 @@ public final class DiskRegistry implements HomeRecords, AutoCloseable {
         CatalogException::ofTable);
   }
 
-  private static Homes decode(ChildData znode) {
+  private static Locations decode(ChildData znode) {
     try {
-      return Json.readStored(znode.getData(), FORMAT, StoredHomes.class).homes();
+      return Json.readStored(znode.getData(), FORMAT, StoredLocations.class).locations();
     } catch (IOException | RuntimeException e) {
       LOG.error(
           "{} can't be read, so its copies count as missing: {}", znode.getPath(), e.toString());
-      return Homes.UNREADABLE;
+      return Locations.UNREADABLE;
     }
   }
 
   /**
-   * Adds the disks and the later homes that only this server's saved catalog knows, after the
+   * Adds the disks and the later locations that only this server's saved catalog knows, after the
    * catalog was recovered without it. None of its copies may count as in sync afterwards. Blocks.
    *
    * @param exists whether the recovered catalog has a lineage
@@ -126,25 +126,26 @@ public final class DiskRegistry implements HomeRecords, AutoCloseable {
     }
     for (SavedZnode znode : saved.beneath(ZnodeTree.HOMES.path() + "/" + self)) {
       VolumeId id = VolumeId.parse(ZKPaths.getNodeFromPath(znode.path()));
-      Homes its = decode(new ChildData(znode.path(), null, znode.data()));
+      Locations its = decode(new ChildData(znode.path(), null, znode.data()));
       if (exists.test(id)
-          && !its.equals(Homes.UNREADABLE)
+          && !its.equals(Locations.UNREADABLE)
           && find(id).filter(known -> known.lastMove() >= its.lastMove()).isEmpty()
-          && its.toList().stream().allMatch(disk -> disk == Homes.NONE || disks().contains(disk))) {
-        // A partition without a home would never leave its set, and would read as zeros.
-        save(id, its.orElse(find(id).orElse(Homes.FIRST_DISK)));
+          && its.toList().stream()
+              .allMatch(disk -> disk == Locations.NONE || disks().contains(disk))) {
+        // A partition without a location would never leave its set, and would read as zeros.
+        save(id, its.orElse(find(id).orElse(Locations.FIRST_DISK)));
       }
     }
   }
 
-  /** A table of another server's homes, by lineage, only to be read. The caller starts it. */
-  public static ZnodeTable<Homes> homesAt(CuratorFramework zookeeper, ServerId server) {
+  /** A table of another server's locations, by lineage, only to be read. The caller starts it. */
+  public static ZnodeTable<Locations> locationsAt(CuratorFramework zookeeper, ServerId server) {
     return ZnodeTable.beneath(
         zookeeper,
         ZnodeTree.HOMES.path() + "/" + server,
         new ZnodeTable.Format<>(
-            homes -> {
-              throw new UnsupportedOperationException("only a server writes its homes");
+            locations -> {
+              throw new UnsupportedOperationException("only a server writes its locations");
             },
             DiskRegistry::decode,
             CatalogException::ofTable));
@@ -203,7 +204,7 @@ public final class DiskRegistry implements HomeRecords, AutoCloseable {
 
   /** Whether a partition may have its copy in the data directory. */
   public boolean mayBeOnFirstDisk(VolumeId lineage, int partition) {
-    return find(lineage).orElse(Homes.FIRST_DISK).diskOf(partition) == Disk.FIRST;
+    return find(lineage).orElse(Locations.FIRST_DISK).diskOf(partition) == Disk.FIRST;
   }
 
   @Override
@@ -240,28 +241,28 @@ public final class DiskRegistry implements HomeRecords, AutoCloseable {
   }
 
   @Override
-  public Optional<Homes> find(VolumeId lineage) {
-    return Optional.ofNullable(homes.get(lineage));
+  public Optional<Locations> find(VolumeId lineage) {
+    return Optional.ofNullable(locations.get(lineage));
   }
 
   @Override
   public Set<VolumeId> lineages() {
-    return Set.copyOf(homes.keySet());
+    return Set.copyOf(locations.keySet());
   }
 
   @Override
-  public void save(VolumeId lineage, Homes changed) {
+  public void save(VolumeId lineage, Locations changed) {
     // This fails if ZooKeeper contradicts the disk, and then nothing must be written there.
     saveCatalog.run();
-    stored.put(lineage.toString(), new StoredHomes(changed.toList(), changed.lastMove()));
+    stored.put(lineage.toString(), new StoredLocations(changed.toList(), changed.lastMove()));
     saveCatalog.run();
-    homes.put(lineage, changed);
+    locations.put(lineage, changed);
   }
 
   @Override
   public void delete(VolumeId lineage) {
     stored.delete(lineage.toString());
-    homes.remove(lineage);
+    locations.remove(lineage);
   }
 
   @Override

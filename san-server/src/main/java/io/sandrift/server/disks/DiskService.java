@@ -12,7 +12,7 @@ import io.sandrift.server.hosting.OnlineVolumes;
 import io.sandrift.server.replication.FaultPoint;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
-import io.sandrift.server.replication.disks.Homes;
+import io.sandrift.server.replication.disks.Locations;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.balance.BalanceState;
 import io.sandrift.volume.balance.Mode;
@@ -143,7 +143,7 @@ public final class DiskService implements AutoCloseable {
   /** Opens the disks that are there. Called before any volume is opened. */
   public void openDisks() {
     disks.first().setFoundClass(Mount.classAt(setup.dataDirectory()));
-    disks.onHomeless(this::placeSoon);
+    disks.onUnplaced(this::placeSoon);
     disks.countTrashWith(disk -> volumes.trash().bytesOn(disk.store()::allocatedBytes));
     if (disks.hasAdded()) {
       beforeFirstDisk.run();
@@ -386,11 +386,12 @@ public final class DiskService implements AutoCloseable {
   private boolean mayHaveLastCopy(
       int disk, KnownLineage known, Function<VolumeId, List<PartitionCopies>> ask) {
     PartitionMap map = known.map().unpack();
-    Homes homes = disks.homesOf(known.id());
+    Locations locations = disks.locationsOf(known.id());
     int[] placed =
         IntStream.range(0, map.size())
             .filter(
-                p -> homes.diskOf(p) == disk && map.entry(p).replicas().contains(setup.server()))
+                p ->
+                    locations.diskOf(p) == disk && map.entry(p).replicas().contains(setup.server()))
             .toArray();
     // Where the map decides, the servers aren't asked: that opens the lineage.
     if (IntStream.of(placed).anyMatch(p -> map.entry(p).inSync().contains(setup.server()))) {
@@ -461,7 +462,7 @@ public final class DiskService implements AutoCloseable {
                             IntStream.range(0, map.size())
                                 .anyMatch(
                                     p ->
-                                        disks.homesOf(id).diskOf(p) == disk
+                                        disks.locationsOf(id).diskOf(p) == disk
                                             && map.entry(p).inSync().contains(setup.server())))
                     .isPresent())
         .toList();
@@ -593,12 +594,12 @@ public final class DiskService implements AutoCloseable {
     if (map == null) {
       return List.of();
     }
-    Homes homes = disks.homesOf(id);
+    Locations locations = disks.locationsOf(id);
     List<DiskShare> shares = new ArrayList<>();
     for (DiskList.Entry entry : registry.list().disks()) {
       List<Integer> partitions =
           IntStream.range(0, map.size())
-              .filter(p -> homes.diskOf(p) == entry.number())
+              .filter(p -> locations.diskOf(p) == entry.number())
               .filter(p -> map.entry(p).replicas().contains(setup.server()))
               .boxed()
               .toList();
@@ -625,14 +626,14 @@ public final class DiskService implements AutoCloseable {
     volumes.known().catchUp();
     List<KnownLineage> lineages =
         volumes.known().ids().stream().flatMap(id -> volumes.known().find(id).stream()).toList();
-    Map<VolumeId, Homes> homes = registry.homesOf(server);
+    Map<VolumeId, Locations> locations = registry.locationsOf(server);
     return new DiskNeed.OfServer(
         setup.cluster(),
         isRunning,
         isRemoved,
         registry.listOf(server).disks().stream()
             .filter(disk -> !disk.use().isGivenUp())
-            .map(disk -> DiskNeed.of(server, disk, homes, lineages))
+            .map(disk -> DiskNeed.of(server, disk, locations, lineages))
             .toList());
   }
 

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param advice what is wrong and what to do; empty if all is well
  * @param trashBytes what the trash takes of the used bytes
- * @param volumes how many lineages have a home on it
+ * @param volumes how many lineages have a location on it
  * @param diskClass null if it isn't known
  * @param waitMillis how long a request that needed it has lately taken
  * @param slow why it counts as slow, and what to do; null if it doesn't

@@ -114,7 +114,7 @@ final class DiskWatcher implements AutoCloseable {
         release(added);
       } else if (state == Disk.State.WORKING) {
         LOG.info("The disk at {} works again", added.mount());
-        search.execute(disks::reopenHomes);
+        search.execute(disks::reopenLocations);
       } else {
         LOG.warn(
             "The disk at {} is {}; other copies take over",
@@ -213,7 +213,7 @@ final class DiskWatcher implements AutoCloseable {
       added = AddedDisk.open(entry.number(), mount, setup.options());
       arrival.prepare(entry, added);
       if (admit(entry, added)) {
-        disks.reopenHomes();
+        disks.reopenLocations();
         LOG.info("Disk {} at {} is open", entry.name(), mount);
         return true;
       }

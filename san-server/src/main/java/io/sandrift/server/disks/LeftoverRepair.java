@@ -2,7 +2,7 @@ package io.sandrift.server.disks;
 
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.replication.disks.Disk;
-import io.sandrift.server.replication.disks.Home;
+import io.sandrift.server.replication.disks.Location;
 import io.sandrift.server.replication.ledger.PartitionLedger;
 import io.sandrift.server.store.HistoryPart;
 import io.sandrift.server.store.LineageStore;
@@ -23,17 +23,17 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a partition at its home before its leftover on another disk is erased, and takes the blocks
- * that are damaged there from the leftover, if they provably have the same version. Used by one
- * thread; blocks.
+ * Reads a partition at its location before its leftover on another disk is erased, and takes the
+ * blocks that are damaged there from the leftover, if they provably have the same version. Used by
+ * one thread; blocks.
  */
 final class LeftoverRepair {
-  private static final int PIECE_BYTES = PartitionLedger.PIECE_BYTES;
+  private static final int GRAIN_BYTES = PartitionLedger.GRAIN_BYTES;
 
   /** What the reading of one part has shown. */
   private record Part(boolean isDamaged, HistoryPart.@Nullable Place next) {}
 
-  private final Home home;
+  private final Location location;
   private final Disk oldDisk;
   private final LineageStore leftover;
   private final Supplier<Map<Long, View>> views;
@@ -43,13 +43,13 @@ final class LeftoverRepair {
    * @param recency of the leftover's block at an offset in the volume
    */
   LeftoverRepair(
-      Home home,
+      Location location,
       Disk oldDisk,
       LineageStore leftover,
       Supplier<Map<Long, View>> views,
       LongFunction<Recency> recency) {
     this.recency = recency;
-    this.home = home;
+    this.location = location;
     this.oldDisk = oldDisk;
     this.leftover = leftover;
     this.views = views;
@@ -64,16 +64,16 @@ final class LeftoverRepair {
     for (var units = leftover.unitsOf(layout, partition).iterator(); units.hasNext(); ) {
       long unit = units.nextLong();
       beforeUnit.run();
-      for (int piece = 0; piece < layout.unitBytes() / PIECE_BYTES; piece++) {
-        if (isDamaged(unit, piece)) {
-          long start = unit * layout.unitBytes() + (long) piece * PIECE_BYTES;
+      for (int grain = 0; grain < layout.unitBytes() / GRAIN_BYTES; grain++) {
+        if (isDamaged(unit, grain)) {
+          long start = unit * layout.unitBytes() + (long) grain * GRAIN_BYTES;
           // Before the first repair, which counts as a change.
           List<Recency> known =
-              IntStream.range(0, BlockMasks.PER_PIECE)
+              IntStream.range(0, BlockMasks.PER_GRAIN)
                   .mapToObj(block -> recency.apply(start + (long) block * BlockMasks.BYTES))
                   .toList();
           for (long view : views.get().keySet()) {
-            repair(() -> views.get().get(view), unit, piece * PIECE_BYTES, start, known);
+            repair(() -> views.get().get(view), unit, grain * GRAIN_BYTES, start, known);
           }
         }
       }
@@ -81,10 +81,10 @@ final class LeftoverRepair {
   }
 
   /** Reads all parts, since the first one pins the layers until the last. */
-  private boolean isDamaged(long unit, int piece) throws StoreException {
+  private boolean isDamaged(long unit, int grain) throws StoreException {
     boolean isDamaged = false;
-    for (HistoryPart.Place from = HistoryPart.Place.startOf(piece); from != null; ) {
-      Part part = read(unit, from, piece + 1);
+    for (HistoryPart.Place from = HistoryPart.Place.startOf(grain); from != null; ) {
+      Part part = read(unit, from, grain + 1);
       isDamaged |= part.isDamaged();
       from = part.next();
     }
@@ -93,9 +93,10 @@ final class LeftoverRepair {
 
   private Part read(long unit, HistoryPart.Place from, int end) throws StoreException {
     return await(
-        home.disk(),
+        location.disk(),
         then ->
-            home.extents()
+            location
+                .extents()
                 .readHistory(
                     unit,
                     from,
@@ -115,19 +116,24 @@ final class LeftoverRepair {
       Supplier<@Nullable View> view, long unit, int offset, long inVolume, List<Recency> known)
       throws StoreException {
     ReadableSectors here =
-        await(home.disk(), then -> home.extents().salvage(view, unit, offset, PIECE_BYTES, then));
+        await(
+            location.disk(),
+            then -> location.extents().salvage(view, unit, offset, GRAIN_BYTES, then));
     if (here.lost().isEmpty()) {
       return;
     }
     ReadableSectors old =
-        await(oldDisk, then -> leftover.salvage(view, unit, offset, PIECE_BYTES, then));
+        await(oldDisk, then -> leftover.salvage(view, unit, offset, GRAIN_BYTES, then));
     ReadableSectors both = here.withOutdated(old, at -> known.get(at / BlockMasks.BYTES));
     // A doubted block stays as it is: hosts may be writing a part of it.
     ReadableSectors good = new ReadableSectors(both.bytes(), both.lost(), here.doubted());
     if (!both.lost().equals(here.lost())) {
       IoStatus status =
-          await(home.disk(), then -> home.extents().repair(view, unit, offset, good, then::accept));
-      if (status != IoStatus.OK || home.disk().call(home.extents()::flushAndWait) != IoStatus.OK) {
+          await(
+              location.disk(),
+              then -> location.extents().repair(view, unit, offset, good, then::accept));
+      if (status != IoStatus.OK
+          || location.disk().call(location.extents()::flushAndWait) != IoStatus.OK) {
         throw new StoreException("a damaged block can't be written anew");
       }
     }

@@ -1,9 +1,9 @@
 package io.sandrift.server.disks;
 
 import io.sandrift.server.block.IoStatus;
-import io.sandrift.server.replication.disks.Home;
+import io.sandrift.server.replication.disks.Location;
 import io.sandrift.server.replication.ledger.PartitionLedger;
-import io.sandrift.server.replication.protocol.PieceSet;
+import io.sandrift.server.replication.protocol.GrainSet;
 import io.sandrift.server.store.HistoryPart;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.stripe.StripeLayout;
@@ -24,41 +24,41 @@ import org.jspecify.annotations.Nullable;
  * is written meanwhile. Used by one thread; blocks.
  */
 final class PartitionCopier implements AutoCloseable {
-  private static final int PIECE_BYTES = PartitionLedger.PIECE_BYTES;
+  private static final int GRAIN_BYTES = PartitionLedger.GRAIN_BYTES;
   private static final long LIMIT_SECONDS = 60;
 
   /** One read at a time would get next to nothing of a disk with a long queue. */
   private static final int UNITS_AHEAD = 8;
 
   private final StripeLayout layout;
-  private final Home source;
-  private final Map<Integer, Home> targets;
-  private final int piecesInUnit;
+  private final Location source;
+  private final Map<Integer, Location> targets;
+  private final int grainsInUnit;
 
   /**
-   * The pieces that were written since they were copied, counted from the volume's start. Guarded
+   * The grains that were written since they were copied, counted from the volume's start. Guarded
    * by itself.
    */
-  private final PieceSet written = new PieceSet();
+  private final GrainSet written = new GrainSet();
 
   /**
    * @param targets by partition; they have nothing of it
    */
-  PartitionCopier(StripeLayout layout, Home source, Map<Integer, Home> targets) {
+  PartitionCopier(StripeLayout layout, Location source, Map<Integer, Location> targets) {
     this.layout = layout;
     this.source = source;
     this.targets = Map.copyOf(targets);
-    this.piecesInUnit = layout.unitBytes() / PIECE_BYTES;
+    this.grainsInUnit = layout.unitBytes() / GRAIN_BYTES;
     source.extents().watchWrites(this::noteWrite);
   }
 
   private void noteWrite(long unit, int offset, int length) {
-    long first = unit * piecesInUnit;
-    for (long piece = first + offset / PIECE_BYTES;
-        piece <= first + (offset + length - 1L) / PIECE_BYTES;
-        piece++) {
-      if (targets.containsKey(layout.partitionOf(piece / piecesInUnit))) {
-        setWritten(Math.toIntExact(piece), 1, true);
+    long first = unit * grainsInUnit;
+    for (long grain = first + offset / GRAIN_BYTES;
+        grain <= first + (offset + length - 1L) / GRAIN_BYTES;
+        grain++) {
+      if (targets.containsKey(layout.partitionOf(grain / grainsInUnit))) {
+        setWritten(Math.toIntExact(grain), 1, true);
       }
     }
   }
@@ -83,7 +83,7 @@ final class PartitionCopier implements AutoCloseable {
           source.extents().prefetch(unit);
           fetched.add(unit);
         }
-        copy(Math.toIntExact(fetched.remove() * piecesInUnit), piecesInUnit);
+        copy(Math.toIntExact(fetched.remove() * grainsInUnit), grainsInUnit);
       }
     }
   }
@@ -92,48 +92,48 @@ final class PartitionCopier implements AutoCloseable {
     void run() throws StoreException;
   }
 
-  /** How many pieces must be copied again. */
+  /** How many grains must be copied again. */
   int backlog() {
     synchronized (written) {
       return written.size();
     }
   }
 
-  /** Makes one pass over the pieces that were written; false if the time was over first. */
+  /** Makes one pass over the grains that were written; false if the time was over first. */
   boolean copyWritten(Duration limit) throws StoreException {
     long end = System.nanoTime() + limit.toNanos();
-    PieceSet pass;
+    GrainSet pass;
     synchronized (written) {
       pass = written.copy();
     }
-    for (int piece = pass.next(0); piece >= 0; piece = pass.next(piece + 1)) {
+    for (int grain = pass.next(0); grain >= 0; grain = pass.next(grain + 1)) {
       if (System.nanoTime() - end > 0) {
         return false;
       }
-      copy(piece, 1);
+      copy(grain, 1);
     }
     return true;
   }
 
-  /** Copies neighbouring pieces of one unit. */
+  /** Copies neighbouring grains of one unit. */
   private void copy(int number, int count) throws StoreException {
-    // Remove the mark before the read, so that a write that the read misses marks the piece again.
+    // Remove the mark before the read, so that a write that the read misses marks the grain again.
     setWritten(number, count, false);
-    long unit = number / piecesInUnit;
-    int piece = number % piecesInUnit;
-    Home target = Objects.requireNonNull(targets.get(layout.partitionOf(unit)));
+    long unit = number / grainsInUnit;
+    int grain = number % grainsInUnit;
+    Location target = Objects.requireNonNull(targets.get(layout.partitionOf(unit)));
     if (!source.extents().isAllocated(unit)) {
       require(target.disk().call(() -> target.extents().erase(unit)));
       return;
     }
-    for (HistoryPart.Place from = HistoryPart.Place.startOf(piece); from != null; ) {
-      from = copyPart(unit, from, piece + count, target);
+    for (HistoryPart.Place from = HistoryPart.Place.startOf(grain); from != null; ) {
+      from = copyPart(unit, from, grain + count, target);
     }
   }
 
   /** The part is copied to the heap, since a disk that hangs may use it at any later time. */
   private HistoryPart.@Nullable Place copyPart(
-      long unit, HistoryPart.Place from, int end, Home target) throws StoreException {
+      long unit, HistoryPart.Place from, int end, Location target) throws StoreException {
     CompletableFuture<Optional<HistoryPart>> read = new CompletableFuture<>();
     source
         .extents()
@@ -165,7 +165,7 @@ final class PartitionCopier implements AutoCloseable {
   }
 
   void flush() throws StoreException {
-    for (Home target : Set.copyOf(targets.values())) {
+    for (Location target : Set.copyOf(targets.values())) {
       // The ledger drops the records of a volume that the store has forgotten in a power cut.
       target.extents().recordWithNextFlush();
       require(target.disk().call(target.extents()::flushAndWait));
@@ -177,7 +177,7 @@ final class PartitionCopier implements AutoCloseable {
    * them.
    */
   void copyLedgers() throws StoreException {
-    for (Map.Entry<Integer, Home> target : targets.entrySet()) {
+    for (Map.Entry<Integer, Location> target : targets.entrySet()) {
       PartitionLedger from = source.ledger().partition(target.getKey());
       PartitionLedger to = target.getValue().ledger().partition(target.getKey());
       require(target.getValue().disk().call(() -> copyLedger(from, to)));
@@ -185,7 +185,7 @@ final class PartitionCopier implements AutoCloseable {
   }
 
   private static IoStatus copyLedger(PartitionLedger from, PartitionLedger to) throws Exception {
-    PieceSet marks = from.marks();
+    GrainSet marks = from.marks();
     if (!marks.isEmpty()) {
       marks.forEachRun((first, end) -> to.mark(first, end - first));
       CompletableFuture<Boolean> isDurable = new CompletableFuture<>();

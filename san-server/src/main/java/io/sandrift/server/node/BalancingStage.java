@@ -79,7 +79,7 @@ record BalancingStage(
                     load::slowdown),
                 volumes.mirror(),
                 clock));
-    volumes.data().replication().paceBy(repartitioner.joinPace());
+    volumes.data().replication().paceBy(repartitioner.resyncPace());
 
     Reconciler reconciler =
         parts.add(

@@ -4,7 +4,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.replication.ledger.Ledger;
 import io.sandrift.server.replication.ledger.LineageLedger;
 import io.sandrift.server.replication.protocol.Freshness;
-import io.sandrift.server.replication.protocol.HomeChoice;
+import io.sandrift.server.replication.protocol.LocationChoice;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.volume.catalog.CatalogException;
@@ -68,7 +68,7 @@ public final class OldCopies {
   /**
    * Returns what that means for the volumes, in words.
    *
-   * @param isOnDisk whether a partition of a lineage has its home on the old disk
+   * @param isOnDisk whether a partition of a lineage has its location on the old disk
    * @throws CatalogException if ZooKeeper or the disk fails
    */
   public String withdraw(BiPredicate<VolumeId, Integer> isOnDisk) {
@@ -175,7 +175,7 @@ public final class OldCopies {
     for (int partition = 0; partition < map.size(); partition++) {
       if (!records.record(partition).isNone()
           || (MissingDisk.without(map.entry(partition).replicas()).equals(Set.of(self))
-              && records.move(partition) != HomeChoice.NO_COPY
+              && records.move(partition) != LocationChoice.NO_COPY
               && hasData(volume, partition))) {
         CompletableFuture<Boolean> saved = new CompletableFuture<>();
         records.partition(partition).save(record, () -> saved.complete(true));

@@ -63,12 +63,12 @@ final class AnswerCodec {
       out.writeByte(opened.isSparse() ? OPENED_SPARSE : OPENED).writeLong(opened.process());
       putRecord(out, opened.record());
       if (opened.isSparse()) {
-        PieceSetCodec.putRuns(out, opened.marks());
+        GrainSetCodec.putRuns(out, opened.marks());
       } else {
-        PieceSetCodec.putBitmap(out, opened.marks());
+        GrainSetCodec.putBitmap(out, opened.marks());
       }
     } else if (answer instanceof Answer.Held held) {
-      PieceSetCodec.putRuns(out.writeByte(HELD), held.pieces());
+      GrainSetCodec.putRuns(out.writeByte(HELD), held.grains());
     } else if (answer instanceof Answer.Salvaged found) {
       ((SalvagedSectors) found.salvage()).writeAnswerTo(out.writeByte(SALVAGED));
       putRecord(out, found.record()).writeBoolean(found.isMarked());
@@ -102,9 +102,9 @@ final class AnswerCodec {
           new Answer.Opened(
               in.readLong(),
               record(in),
-              kind == OPENED ? PieceSetCodec.bitmap(in) : PieceSetCodec.runs(in),
+              kind == OPENED ? GrainSetCodec.bitmap(in) : GrainSetCodec.runs(in),
               kind == OPENED_SPARSE);
-      case HELD -> new Answer.Held(PieceSetCodec.runs(in));
+      case HELD -> new Answer.Held(GrainSetCodec.runs(in));
       case SALVAGED ->
           new Answer.Salvaged(
               SalvagedSectors.read(in),

@@ -3,15 +3,15 @@ package io.sandrift.server.replication;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.sandrift.server.replication.protocol.Content;
+import io.sandrift.server.store.GrainHistory;
 import io.sandrift.server.store.HistoryPart;
-import io.sandrift.server.store.PieceHistory;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One part of the data that a resync copies for a range.
  *
- * @param history borrowed like the bytes of a {@link Payload}; one piece without bytes if the whole
+ * @param history borrowed like the bytes of a {@link Payload}; one grain without bytes if the whole
  *     unit is to be erased
  * @param next where the following part begins; only the sender knows this and {@code bytesSoFar}
  * @param bytesSoFar the size of this part and those before it
@@ -20,9 +20,9 @@ record CopiedPart(HistoryPart history, HistoryPart.@Nullable Place next, int byt
     implements Content {
   static final CopiedPart EMPTY_UNIT = received(0, List.of(Unpooled.EMPTY_BUFFER));
 
-  static CopiedPart received(int firstPiece, List<ByteBuf> pieces) {
+  static CopiedPart received(int firstGrain, List<ByteBuf> grains) {
     return new CopiedPart(
-        new HistoryPart(firstPiece, pieces.stream().map(PieceHistory::of).toList()), null, 0);
+        new HistoryPart(firstGrain, grains.stream().map(GrainHistory::of).toList()), null, 0);
   }
 
   boolean isEmptyUnit() {

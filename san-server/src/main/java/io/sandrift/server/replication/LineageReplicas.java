@@ -5,7 +5,7 @@ import io.sandrift.server.block.LineageGates;
 import io.sandrift.server.block.MapSource;
 import io.sandrift.server.block.NexusEpochs;
 import io.sandrift.server.block.OwedNotices;
-import io.sandrift.server.replication.disks.Home;
+import io.sandrift.server.replication.disks.Location;
 import io.sandrift.server.replication.disks.SpreadLineage;
 import io.sandrift.server.replication.protocol.CloseReadiness;
 import io.sandrift.server.replication.protocol.IdleSync;
@@ -56,7 +56,7 @@ public final class LineageReplicas {
   /** What the replicas on one disk share. */
   record OnDisk(LineageStorage storage, IdleSync idleSync) {}
 
-  private final Map<Home, OnDisk> disks = new ConcurrentHashMap<>();
+  private final Map<Location, OnDisk> disks = new ConcurrentHashMap<>();
 
   /** The map by which the losses of single copies were last counted, if it counts any. */
   private volatile @Nullable PartitionMap withLosses;
@@ -123,19 +123,19 @@ public final class LineageReplicas {
     if (map.isReplicated() || hasRecords()) {
       takeCustody(map);
     }
-    extents.onChange(() -> context.loop().soon(this::followHomes));
+    extents.onChange(() -> context.loop().soon(this::followLocations));
   }
 
   private boolean hasRecords() {
     return IntStream.range(0, map.size())
         .anyMatch(
             partition -> {
-              Home home = extents.home(partition);
-              return home != null && !home.ledger().record(partition).isNone();
+              Location location = extents.location(partition);
+              return location != null && !location.ledger().record(partition).isNone();
             });
   }
 
-  private void followHomes() {
+  private void followLocations() {
     if (lifecycles.isEmpty() && hasRecords()) {
       takeCustody(map);
     }
@@ -164,13 +164,13 @@ public final class LineageReplicas {
         context.loop()::soon);
   }
 
-  OnDisk onDisk(Home home) {
+  OnDisk onDisk(Location location) {
     return disks.computeIfAbsent(
-        home,
+        location,
         first -> {
           // The ledger drops the records of a volume that the store has forgotten in a power cut.
-          home.extents().recordWithNextFlush();
-          LineageStorage storage = LineageStorage.of(extents.stripes(), home, context.loop());
+          location.extents().recordWithNextFlush();
+          LineageStorage storage = LineageStorage.of(extents.stripes(), location, context.loop());
           return new OnDisk(
               storage,
               new IdleSync(

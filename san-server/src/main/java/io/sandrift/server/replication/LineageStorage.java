@@ -4,7 +4,7 @@ import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.BlockRequest.Operation;
 import io.sandrift.server.block.IoCompletion;
 import io.sandrift.server.block.IoStatus;
-import io.sandrift.server.replication.disks.Home;
+import io.sandrift.server.replication.disks.Location;
 import io.sandrift.server.replication.ledger.LineageLedger;
 import io.sandrift.server.replication.protocol.IdleSync;
 import io.sandrift.server.store.DiskWatch;
@@ -17,27 +17,28 @@ import java.util.function.Consumer;
  *
  * @param syncs one flush of the lineage serves all its partitions
  */
-record LineageStorage(StripeLayout layout, Home home, BatchedTask syncs) implements IdleSync.Disk {
+record LineageStorage(StripeLayout layout, Location location, BatchedTask syncs)
+    implements IdleSync.Disk {
 
-  static LineageStorage of(StripeLayout layout, Home home, ReplicaLoop loop) {
+  static LineageStorage of(StripeLayout layout, Location location, ReplicaLoop loop) {
     return new LineageStorage(
-        layout, home, new BatchedTask(loop, then -> flush(home.extents(), then)));
+        layout, location, new BatchedTask(loop, then -> flush(location.extents(), then)));
   }
 
   LineageStore extents() {
-    return home.extents();
+    return location.extents();
   }
 
   LineageLedger ledger() {
-    return home.ledger();
+    return location.ledger();
   }
 
   DiskWatch watch() {
-    return home.disk().store().health().watch();
+    return location.disk().store().health().watch();
   }
 
   boolean hasRoom() {
-    return home.disk().store().hasRoom();
+    return location.disk().store().hasRoom();
   }
 
   /**

@@ -9,8 +9,8 @@ import io.sandrift.server.replication.protocol.Message;
 import io.sandrift.server.replication.protocol.PartitionId;
 import io.sandrift.server.replication.protocol.Range;
 import io.sandrift.server.replication.protocol.RequestId;
+import io.sandrift.server.store.GrainHistory;
 import io.sandrift.server.store.HistoryPart;
-import io.sandrift.server.store.PieceHistory;
 import io.sandrift.volume.lineage.View;
 import java.util.List;
 import java.util.stream.Stream;
@@ -61,7 +61,7 @@ final class MessageCodec {
   // Only a server that has answered an opening as sparse gets these two kinds.
   private static final int SKIP = 40;
 
-  /** As {@link #COPY}, with several pieces. Their lengths come before their bytes. */
+  /** As {@link #COPY}, with several grains. Their lengths come before their bytes. */
   private static final int COPY_RUN = 41;
 
   /** By their number on the wire. */
@@ -101,7 +101,7 @@ final class MessageCodec {
         out.writeBoolean(true); // older versions neither send nor read this byte
       }
     } else if (message instanceof Message.Skip skip) {
-      PieceSetCodec.putRuns(begin(out, SKIP, skip, skip.link()), skip.pieces());
+      GrainSetCodec.putRuns(begin(out, SKIP, skip, skip.link()), skip.grains());
     } else if (message instanceof Message.Complete complete) {
       WireFields.putEntry(begin(out, COMPLETE, complete, complete.link()), complete.entry());
       WireFields.putIds(out, complete.ids());
@@ -124,7 +124,7 @@ final class MessageCodec {
       WireFields.putRange(begin(out, ASK_MENDING, ask), ask.range());
       out.writeLong(ask.view());
     } else if (message instanceof Message.AskHistoryDigest ask) {
-      WireFields.putRange(begin(out, ASK_HISTORY_DIGEST, ask, ask.link()), ask.piece());
+      WireFields.putRange(begin(out, ASK_HISTORY_DIGEST, ask, ask.link()), ask.grain());
     } else if (message instanceof Message.AskViewDigest ask) {
       WireFields.putRange(
           begin(out, ask.readsData() ? ASK_DATA_DIGEST : ASK_CHECKSUM_DIGEST, ask, ask.link()),
@@ -159,14 +159,14 @@ final class MessageCodec {
   }
 
   private static ByteBuf encodeCopy(Message.Write write, HistoryPart part) {
-    boolean isRun = part.pieces().size() > 1;
-    ByteBuf out = beginWrite(isRun ? COPY_RUN : COPY, write, 0).writeShort(part.firstPiece());
+    boolean isRun = part.grains().size() > 1;
+    ByteBuf out = beginWrite(isRun ? COPY_RUN : COPY, write, 0).writeShort(part.firstGrain());
     if (isRun) {
       WireFields.putList(
-          out, part.pieces(), (to, piece) -> to.writeInt(piece.bytes().readableBytes()));
+          out, part.grains(), (to, grain) -> to.writeInt(grain.bytes().readableBytes()));
     }
     return Unpooled.wrappedBuffer(
-        Stream.concat(Stream.of(out), part.retained().pieces().stream().map(PieceHistory::bytes))
+        Stream.concat(Stream.of(out), part.retained().grains().stream().map(GrainHistory::bytes))
             .toArray(ByteBuf[]::new));
   }
 
@@ -215,7 +215,7 @@ final class MessageCodec {
               in.readLong(),
               WireFields.ids(in),
               in.isReadable() && in.readBoolean());
-      case SKIP -> new Message.Skip(partition, WireFields.link(in), PieceSetCodec.runs(in));
+      case SKIP -> new Message.Skip(partition, WireFields.link(in), GrainSetCodec.runs(in));
       case COMPLETE ->
           new Message.Complete(
               partition, WireFields.link(in), WireFields.entry(in), WireFields.ids(in));

@@ -34,8 +34,8 @@ public interface ReplicaControl {
     return 0;
   }
 
-  /** Has joins copy at this pace from now on. */
-  void paceBy(JoinPace pace);
+  /** Has resyncs copy at this pace from now on. */
+  void paceBy(ResyncPace pace);
 
   /** Sets the listener for changes of a map or of a replica's role. It must not block. */
   void onChange(Runnable listener);
@@ -62,7 +62,7 @@ public interface ReplicaControl {
    */
   default void holdBack(Set<PartitionId> partitions) {}
 
-  /** How many bytes this server has sent to joining replicas since its start. */
+  /** How many bytes this server has sent to resyncing replicas since its start. */
   long copiedBytes();
 
   /** The recent rate of {@link #copiedBytes}, in bytes per second. */

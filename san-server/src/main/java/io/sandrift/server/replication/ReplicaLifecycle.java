@@ -3,7 +3,7 @@ package io.sandrift.server.replication;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.LentPartition;
 import io.sandrift.server.replication.disks.Disk;
-import io.sandrift.server.replication.disks.Home;
+import io.sandrift.server.replication.disks.Location;
 import io.sandrift.server.replication.ledger.LineageLedger;
 import io.sandrift.server.replication.ledger.PartitionLedger;
 import io.sandrift.server.replication.protocol.CloseReadiness;
@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The replica's record is erased before the extents may be freed; otherwise a later resync would
  * copy too little.
  *
- * <p>While the partition's home can't be used, there is no replica, as if this server were down for
- * that one partition. A replica that is created afterwards behaves like one after a restart.
+ * <p>While the partition's location can't be used, there is no replica, as if this server were down
+ * for that one partition. A replica that is created afterwards behaves like one after a restart.
  */
 final class ReplicaLifecycle {
   private static final Duration WAIT_FOR_QUIET = Duration.ofMillis(5);
@@ -48,11 +48,11 @@ final class ReplicaLifecycle {
   private final ReplicationContext context;
   private final int number;
 
-  /** The home in use; null while it can't be used. */
-  private LineageReplicas.@Nullable OnDisk home;
+  /** The location in use; null while it can't be used. */
+  private LineageReplicas.@Nullable OnDisk location;
 
-  /** The homes at which a stopped replica still has writes under way. */
-  private final List<Home> stillWriting = new ArrayList<>();
+  /** The locations at which a stopped replica still has writes under way. */
+  private final List<Location> stillWriting = new ArrayList<>();
 
   /** Whether a replica was stopped, so that ended logins must be fenced before the gate opens. */
   private boolean needsFence;
@@ -78,9 +78,9 @@ final class ReplicaLifecycle {
 
     this.entry = map.entry(number);
     this.changedBy = map.version();
-    Home usable = usableHome();
+    Location usable = usableLocation();
     if (usable != null) {
-      this.home = volume.onDisk(usable);
+      this.location = volume.onDisk(usable);
       this.lent = usable.ledger().record(number).isNone() ? null : volume.owned().lend(number);
     }
   }
@@ -126,8 +126,8 @@ final class ReplicaLifecycle {
     if (isBusy || volume.isClosed()) {
       return;
     }
-    followHome();
-    LineageReplicas.OnDisk at = home;
+    followLocation();
+    LineageReplicas.OnDisk at = location;
     ReplicatedPartition kept = partition;
     if (at == null) {
       if (!isReleasing) {
@@ -149,16 +149,16 @@ final class ReplicaLifecycle {
   }
 
   /**
-   * Returns the partition's home, or null if it can't be used. The only in-sync replica continues
-   * as long as its disk allows, since no other can take over.
+   * Returns the partition's location, or null if it can't be used. The only in-sync replica
+   * continues as long as its disk allows, since no other can take over.
    */
-  private @Nullable Home usableHome() {
-    Home found = volume.extents().home(number);
+  private @Nullable Location usableLocation() {
+    Location found = volume.extents().location(number);
     if (found == null || volume.extents().isSuspended(number) || stillWriting.contains(found)) {
       return null;
     }
     Disk disk = found.disk();
-    boolean isInUse = home != null && home.storage().home().equals(found);
+    boolean isInUse = location != null && location.storage().location().equals(found);
     boolean mayGoOn =
         isInUse ? disk.state() != Disk.State.GONE : disk.answers() && disk.store().isHealthy();
     return disk.isWorking() || (mayGoOn && entry.inSync().equals(List.of(context.self())))
@@ -166,16 +166,16 @@ final class ReplicaLifecycle {
         : null;
   }
 
-  private void followHome() {
-    Home before = home == null ? null : home.storage().home();
-    Home usable = usableHome();
+  private void followLocation() {
+    Location before = location == null ? null : location.storage().location();
+    Location usable = usableLocation();
     if (Objects.equals(before, usable)) {
       return;
     }
     if (before != null && partition != null) {
       stop(before);
     }
-    home = usable == null ? null : volume.onDisk(usable);
+    location = usable == null ? null : volume.onDisk(usable);
     if (usable != null
         && lent == null
         && !entry.replicas().contains(context.self())
@@ -184,7 +184,7 @@ final class ReplicaLifecycle {
     }
   }
 
-  private void stop(Home at) {
+  private void stop(Location at) {
     stillWriting.add(at);
     close(
         () ->
@@ -208,7 +208,7 @@ final class ReplicaLifecycle {
    */
   private void releaseLead(int attempt) {
     List<ServerId> others = entry.inSync().stream().skip(1).toList();
-    isReleasing = home == null && isPrimary() && !others.isEmpty() && !volume.isClosed();
+    isReleasing = location == null && isPrimary() && !others.isEmpty() && !volume.isClosed();
     if (isReleasing) {
       context
           .replicas()
@@ -220,7 +220,7 @@ final class ReplicaLifecycle {
 
   /** Whether no replica runs, and an earlier one has no operations in flight. */
   boolean isStopped() {
-    return home == null && !isBusy && stillWriting.isEmpty();
+    return location == null && !isBusy && stillWriting.isEmpty();
   }
 
   private void keep(LineageReplicas.OnDisk at) {
@@ -304,8 +304,8 @@ final class ReplicaLifecycle {
     PrimaryRole leading = leading();
     if (leading != null) {
       leading.place(epoch, servers);
-    } else if (!entry.isReplicated() && lent == null && home != null) {
-      grow(entry.placedAt(servers), home.storage());
+    } else if (!entry.isReplicated() && lent == null && location != null) {
+      grow(entry.placedAt(servers), location.storage());
     }
   }
 
@@ -326,7 +326,7 @@ final class ReplicaLifecycle {
     grownEpoch = grown.epoch();
     Runnable save =
         () -> {
-          boolean isUnsure = !store.home().disk().store().isHealthy();
+          boolean isUnsure = !store.location().disk().store().isHealthy();
           ReplicaRecord record = new ReplicaRecord(grown.epoch(), grown.epoch(), isUnsure);
           ledger.save(record, () -> context.loop().soon(change));
         };
@@ -364,12 +364,12 @@ final class ReplicaLifecycle {
     }
     if (isLed) {
       FaultPoint.reach(context.self(), "leading");
-      context.loop().soon(this::beginJoins);
+      context.loop().soon(this::beginResyncs);
     }
   }
 
-  /** Starts a new primary's joins without waiting for the next tick. */
-  private void beginJoins() {
+  /** Starts a new primary's resyncs without waiting for the next tick. */
+  private void beginResyncs() {
     ReplicatedPartition kept = partition;
     if (kept != null && kept.replica().leading() != null) {
       kept.replica().tick();
@@ -393,15 +393,15 @@ final class ReplicaLifecycle {
         leading != null,
         record.member(),
         record.isUnsure(),
-        leading == null ? Map.of() : bytesOf(leading.piecesToCopy()),
-        leading == null ? Map.of() : bytesOf(leading.piecesWithoutSpace()),
+        leading == null ? Map.of() : bytesOf(leading.grainsToCopy()),
+        leading == null ? Map.of() : bytesOf(leading.grainsWithoutSpace()),
         leading == null ? Set.of() : leading.awaitedForRepair());
   }
 
-  private static Map<ServerId, Long> bytesOf(Map<ServerId, Integer> pieces) {
+  private static Map<ServerId, Long> bytesOf(Map<ServerId, Integer> grains) {
     Map<ServerId, Long> bytes = new HashMap<>();
-    pieces.forEach(
-        (server, count) -> bytes.put(server, (long) count * PartitionLedger.PIECE_BYTES));
+    grains.forEach(
+        (server, count) -> bytes.put(server, (long) count * PartitionLedger.GRAIN_BYTES));
     return Map.copyOf(bytes);
   }
 

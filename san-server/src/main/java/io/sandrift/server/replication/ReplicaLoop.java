@@ -19,10 +19,10 @@ import org.slf4j.LoggerFactory;
  * Drives all replicas, in <em>turns</em> that never overlap. Work submitted to its thread after the
  * server has stopped is dropped.
  *
- * <p>The loop's own thread takes the turns of timers and joins. <em>Guests</em> take those for what
- * they have received, since handing a write over and back costs as much as the write: the sessions'
- * event loops, and those that serve other servers' replicas. A guest never waits for a turn: if
- * another turn lasts long, the work goes to the loop's thread instead.
+ * <p>The loop's own thread takes the turns of timers and resyncs. <em>Guests</em> take those for
+ * what they have received, since handing a write over and back costs as much as the write: the
+ * sessions' event loops, and those that serve other servers' replicas. A guest never waits for a
+ * turn: if another turn lasts long, the work goes to the loop's thread instead.
  *
  * <p>Turns only make decisions. Slow work, such as sending and storing, runs {@link #afterTurn}, on
  * all threads in parallel. A thread first takes the turns for everything that it has received, and

@@ -11,8 +11,9 @@ import java.util.Set;
  * @param lastInSync the last epoch at which it was in sync, according to its disk; 0 for an empty
  *     disk
  * @param isUnsure whether it may have lost writes that weren't flushed
- * @param bytesToCopy on a primary, the bytes that each joining replica still lacks
- * @param stalledBytes on a primary, the bytes that each replica lacks whose join has found no space
+ * @param bytesToCopy on a primary, the bytes that each resyncing replica still lacks
+ * @param stalledBytes on a primary, the bytes that each replica lacks whose resync has found no
+ *     space
  * @param awaited on a primary, the servers whose replicas must be read for a repair before a
  *     replica is dropped, and can't be
  */
@@ -34,7 +35,7 @@ public record ReplicaStatus(
     this(partition, isLeading, lastInSync, isUnsure, bytesToCopy, Map.of(), Set.of());
   }
 
-  /** On a primary, the replicas whose joins have stalled for lack of space. */
+  /** On a primary, the replicas whose resyncs have stalled for lack of space. */
   public Set<ServerId> withoutSpace() {
     return stalledBytes.keySet();
   }

@@ -112,7 +112,7 @@ final class ReplicatedPartition implements Stage {
    * no more of them, or it would do most of its sessions' work.
    */
   private void readAsSecondary(BlockRequest request) {
-    Disk disk = store.home().disk();
+    Disk disk = store.location().disk();
     SecondaryReads.Read read =
         request.view().isWritable() && !disk.isSlow() && !disk.store().hasWaitingReads()
             ? replica.beginRead(request.epoch(), copy.rangeOf(request))
@@ -152,7 +152,7 @@ final class ReplicatedPartition implements Stage {
           }
         });
     request.setReportsDoubts(!isRepaired);
-    store.home().disk().read(store.extents(), request);
+    store.location().disk().read(store.extents(), request);
   }
 
   private void mendAndRead(PrimaryRole primaryRole, BlockRequest request) {

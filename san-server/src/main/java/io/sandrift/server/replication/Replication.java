@@ -9,7 +9,7 @@ import io.sandrift.server.net.peer.PeerMessages;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
-import io.sandrift.server.replication.disks.Home;
+import io.sandrift.server.replication.disks.Location;
 import io.sandrift.server.replication.disks.SpreadLineage;
 import io.sandrift.server.replication.protocol.Answer;
 import io.sandrift.server.replication.protocol.Message;
@@ -80,7 +80,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
 
   private final PeerMessages messages;
   private final ReplicaLoop loop;
-  private final JoinScheduler turns;
+  private final ResyncScheduler turns;
   private final Splits splits;
   private final ServerReplicaEnvironment environment;
   private final ReplicationContext context;
@@ -114,7 +114,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
     this.messages = peers.messages();
     this.splits = peers.splits();
     this.loop = new ReplicaLoop(messages.loop(), messages::guestLoop);
-    this.turns = new JoinScheduler(self, loop);
+    this.turns = new ResyncScheduler(self, loop);
     this.environment =
         new ServerReplicaEnvironment(
             messages, loop, volumes, turns, checks, peers.servers(), splits);
@@ -332,10 +332,10 @@ public final class Replication implements ReplicaControl, AutoCloseable {
    * FAILED makes the primary pause for long.
    */
   private static boolean hasFailed(SpreadLineage extents, int partition) {
-    Home home = extents.home(partition);
-    return home == null
+    Location location = extents.location(partition);
+    return location == null
         ? extents.isLost(partition)
-        : home.disk().state() == Disk.State.FAILED || !home.disk().ledger().isHealthy();
+        : location.disk().state() == Disk.State.FAILED || !location.disk().ledger().isHealthy();
   }
 
   private void at(VolumeId id, Consumer<LineageReplicas> work) {
@@ -432,7 +432,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
   }
 
   @Override
-  public void paceBy(JoinPace pace) {
+  public void paceBy(ResyncPace pace) {
     turns.paceBy(pace);
   }
 

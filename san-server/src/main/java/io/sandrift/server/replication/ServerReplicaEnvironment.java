@@ -35,7 +35,7 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
   private final PeerMessages messages;
   private final ReplicaLoop loop;
   private final Map<VolumeId, LineageReplicas> volumes;
-  private final JoinScheduler turns;
+  private final ResyncScheduler turns;
   private final CatalogChecks checks;
   private final Supplier<Set<ServerId>> servers;
   private final Splits splits;
@@ -47,7 +47,7 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
       PeerMessages messages,
       ReplicaLoop loop,
       Map<VolumeId, LineageReplicas> volumes,
-      JoinScheduler turns,
+      ResyncScheduler turns,
       CatalogChecks checks,
       Supplier<Set<ServerId>> servers,
       Splits splits) {
@@ -225,7 +225,7 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
   public int longestRun(PartitionId partition, ServerId to) {
     return slowCopies.isEitherSlow(partition, to) || turns.hasLowRate(partition, to)
         ? 1
-        : HistoryPart.MOST_PIECES;
+        : HistoryPart.MOST_GRAINS;
   }
 
   @Override
@@ -233,7 +233,7 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
       PartitionId partition,
       ServerId to,
       int inSync,
-      int pieces,
+      int grains,
       Consumer<Consumer<@Nullable Content>> copy) {
     LineageReplicas volume = volumes.get(partition.volume());
     int disk = volume == null ? Disk.FIRST : volume.extents().diskOf(partition.number());
@@ -243,12 +243,12 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
         disk,
         inSync,
         () -> slowCopies.isEitherSlow(partition, to),
-        new JoinScheduler.Copy(pieces, copy));
+        new ResyncScheduler.Copy(grains, copy));
   }
 
   @Override
-  public void advanced(int pieces) {
-    turns.advanced((long) pieces * PartitionLedger.PIECE_BYTES);
+  public void advanced(int grains) {
+    turns.advanced((long) grains * PartitionLedger.GRAIN_BYTES);
   }
 
   @Override

@@ -1,6 +1,6 @@
 package io.sandrift.server.replication;
 
-import static io.sandrift.server.replication.ledger.PartitionLedger.PIECE_BYTES;
+import static io.sandrift.server.replication.ledger.PartitionLedger.GRAIN_BYTES;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -14,8 +14,8 @@ import io.sandrift.server.replication.ledger.PartitionLedger;
 import io.sandrift.server.replication.ledger.PartitionLedger.Writer;
 import io.sandrift.server.replication.protocol.Content;
 import io.sandrift.server.replication.protocol.Digest;
+import io.sandrift.server.replication.protocol.GrainSet;
 import io.sandrift.server.replication.protocol.LocalCopy;
-import io.sandrift.server.replication.protocol.PieceSet;
 import io.sandrift.server.replication.protocol.Range;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
 import io.sandrift.server.replication.protocol.SalvagedRange;
@@ -91,22 +91,22 @@ final class StoredCopy implements LocalCopy {
   }
 
   private boolean mark(Range range, Writer writer) {
-    return ledger.mark(pieceAt(range.offset()), piecesIn(range), this::isEmpty, writer);
+    return ledger.mark(grainAt(range.offset()), grainsIn(range), this::isEmpty, writer);
   }
 
-  private int piecesIn(Range range) {
-    return pieceAt(range.end() - 1) - pieceAt(range.offset()) + 1;
+  private int grainsIn(Range range) {
+    return grainAt(range.end() - 1) - grainAt(range.offset()) + 1;
   }
 
-  private boolean isEmpty(int firstPiece, int count) {
-    long start = (long) firstPiece * PIECE_BYTES;
-    for (long at = start; at < start + (long) count * PIECE_BYTES; at += layout.unitBytes()) {
+  private boolean isEmpty(int firstGrain, int count) {
+    long start = (long) firstGrain * GRAIN_BYTES;
+    for (long at = start; at < start + (long) count * GRAIN_BYTES; at += layout.unitBytes()) {
       if (store.extents().isAllocated(unitAt(at))) {
         return false;
       }
     }
     // On a full disk, the rows of further spans could make needed marks fail.
-    return store.home().disk().store().hadRoom();
+    return store.location().disk().store().hadRoom();
   }
 
   /** Without a log, small writes beside others share more syncs if they are flushed. */
@@ -114,7 +114,7 @@ final class StoredCopy implements LocalCopy {
   public boolean prepareSync(Range range) {
     return !isSmall(range)
         || (!store.extents().prepareLog() && !store.watch().syncs.isBusy())
-        || (store.home().disk().store().log().isShortOfAccesses() && markOverwrite(range));
+        || (store.location().disk().store().log().isShortOfAccesses() && markOverwrite(range));
   }
 
   /**
@@ -124,7 +124,7 @@ final class StoredCopy implements LocalCopy {
   private boolean markOverwrite(Range range) {
     return !isClosed
         && isPossible(range)
-        && (store.extents().isPlain(unitAt(range.offset())) || isMarked(pieceAt(range.offset())))
+        && (store.extents().isPlain(unitAt(range.offset())) || isMarked(grainAt(range.offset())))
         && mark(range, Writer.CACHED);
   }
 
@@ -163,16 +163,16 @@ final class StoredCopy implements LocalCopy {
             unitAt(range.offset()),
             layout.offsetInUnit(range.offset()),
             payload.buffer().nioBuffer(payload.index(), payload.length()),
-            new LogRecord.Pieces(partition, pieceAt(range.offset()), piecesIn(range)));
+            new LogRecord.Grains(partition, grainAt(range.offset()), grainsIn(range)));
   }
 
   @Override
-  public void markAll(PieceSet pieces, Consumer<Boolean> then) {
+  public void markAll(GrainSet grains, Consumer<Boolean> then) {
     if (isClosed) {
       then.accept(false);
       return;
     }
-    pieces.forEachRun((from, to) -> ledger.mark(from, to - from));
+    grains.forEachRun((from, to) -> ledger.mark(from, to - from));
     ledger.whenDurable(isDurable -> loop.soon(() -> then.accept(isDurable)));
   }
 
@@ -188,7 +188,10 @@ final class StoredCopy implements LocalCopy {
 
   @Override
   public void readToCopy(
-      Range range, boolean joinsPieces, @Nullable Content after, Consumer<@Nullable Content> then) {
+      Range range,
+      boolean mergesGrains,
+      @Nullable Content after,
+      Consumer<@Nullable Content> then) {
     long unit = unitAt(range.offset());
     if (range.length() == layout.unitBytes()
         && after == null
@@ -199,7 +202,7 @@ final class StoredCopy implements LocalCopy {
     CopiedPart before = (CopiedPart) after;
     HistoryPart.Place place =
         before == null
-            ? HistoryPart.Place.startOf(pieceInUnit(range.offset()))
+            ? HistoryPart.Place.startOf(grainInUnit(range.offset()))
             : Objects.requireNonNull(before.next());
     int end = endInUnit(range);
     store
@@ -207,7 +210,7 @@ final class StoredCopy implements LocalCopy {
         .readHistory(
             unit,
             place,
-            joinsPieces ? end : place.piece() + 1,
+            mergesGrains ? end : place.grain() + 1,
             history -> {
               if (history == null) {
                 loop.run(() -> then.accept(null));
@@ -223,11 +226,11 @@ final class StoredCopy implements LocalCopy {
   }
 
   private int endInUnit(Range range) {
-    return pieceInUnit(range.end() - 1) + 1;
+    return grainInUnit(range.end() - 1) + 1;
   }
 
-  private int pieceInUnit(long offset) {
-    return layout.offsetInUnit(offset) / PIECE_BYTES;
+  private int grainInUnit(long offset) {
+    return layout.offsetInUnit(offset) / GRAIN_BYTES;
   }
 
   /**
@@ -253,15 +256,15 @@ final class StoredCopy implements LocalCopy {
   }
 
   @Override
-  public void digestHistory(Range piece, Consumer<@Nullable Digest> then) {
-    if (!isPossible(piece) || piece.length() % PIECE_BYTES != 0) {
+  public void digestHistory(Range grain, Consumer<@Nullable Digest> then) {
+    if (!isPossible(grain) || grain.length() % GRAIN_BYTES != 0) {
       then.accept(null);
       return;
     }
     store
         .extents()
         .digestHistory(
-            unitAt(piece.offset()), pieceInUnit(piece.offset()), endInUnit(piece), digested(then));
+            unitAt(grain.offset()), grainInUnit(grain.offset()), endInUnit(grain), digested(then));
   }
 
   @Override
@@ -351,8 +354,8 @@ final class StoredCopy implements LocalCopy {
           done -> store.extents().eraseLater(unit, done),
           Unpooled.EMPTY_BUFFER,
           then);
-    } else if (part.history().firstPiece() < pieceInUnit(range.offset())
-        || part.history().endPiece() > endInUnit(range)) {
+    } else if (part.history().firstGrain() < grainInUnit(range.offset())
+        || part.history().endGrain() > endInUnit(range)) {
       then.accept(Written.FAILED);
     } else {
       HistoryPart history = part.history().retained();
@@ -391,7 +394,7 @@ final class StoredCopy implements LocalCopy {
 
   /** Validates a range, which may have come from another server. */
   private boolean isPossible(Range range) {
-    return range.offset() / PIECE_BYTES < Integer.MAX_VALUE
+    return range.offset() / GRAIN_BYTES < Integer.MAX_VALUE
         && unitAt(range.offset()) <= Integer.MAX_VALUE
         && layout.lengthInUnit(range.offset(), range.length()) == range.length();
   }
@@ -461,24 +464,25 @@ final class StoredCopy implements LocalCopy {
   public void sync(Consumer<Boolean> then) {
     // A disk that is out of service doesn't raise its counter, so its sync must not allow marks to
     // be cleared.
-    store.sync(isDone -> then.accept(isDone && !(isClosed && !store.home().disk().isWorking())));
+    store.sync(
+        isDone -> then.accept(isDone && !(isClosed && !store.location().disk().isWorking())));
   }
 
   @Override
-  public PieceSet allocated() {
-    PieceSet pieces = new PieceSet();
-    store.extents().unitsOf(layout, partition).forEach(unit -> addUnit(pieces, unit));
-    return pieces;
+  public GrainSet allocated() {
+    GrainSet grains = new GrainSet();
+    store.extents().unitsOf(layout, partition).forEach(unit -> addUnit(grains, unit));
+    return grains;
   }
 
   @Override
-  public PieceSet allocatedAmong(PieceSet pieces) {
-    PieceSet units = new PieceSet();
+  public GrainSet allocatedAmong(GrainSet grains) {
+    GrainSet units = new GrainSet();
     long[] found = {-1}; // one search may pass many runs
-    pieces.forEachRun(
+    grains.forEachRun(
         (from, to) -> {
-          long last = unitAt((to - 1L) * PIECE_BYTES);
-          for (long unit = unitAt((long) from * PIECE_BYTES); unit <= last; ) {
+          long last = unitAt((to - 1L) * GRAIN_BYTES);
+          for (long unit = unitAt((long) from * GRAIN_BYTES); unit <= last; ) {
             if (found[0] < unit) {
               long next = store.extents().nextAllocated(unit);
               found[0] = next < 0 ? Long.MAX_VALUE : next;
@@ -492,40 +496,40 @@ final class StoredCopy implements LocalCopy {
             unit = found[0] + 1 + Math.floorMod(partition - found[0] - 1, layout.partitions());
           }
         });
-    return pieces.within(units);
+    return grains.within(units);
   }
 
-  private void addUnit(PieceSet pieces, long unit) {
+  private void addUnit(GrainSet grains, long unit) {
     Range range = rangeOf(unit, 0, layout.unitBytes());
-    pieces.add(pieceAt(range.offset()), pieceAt(range.end()));
+    grains.add(grainAt(range.offset()), grainAt(range.end()));
   }
 
   @Override
-  public int pieceAt(long offset) {
-    return Math.toIntExact(offset / PIECE_BYTES);
+  public int grainAt(long offset) {
+    return Math.toIntExact(offset / GRAIN_BYTES);
   }
 
   @Override
   public Range run(int first, int most) {
-    long offset = (long) first * PIECE_BYTES;
+    long offset = (long) first * GRAIN_BYTES;
     return store.extents().isAllocated(unitAt(offset))
-        ? new Range(offset, layout.lengthInUnit(offset, (long) most * PIECE_BYTES))
+        ? new Range(offset, layout.lengthInUnit(offset, (long) most * GRAIN_BYTES))
         : new Range(offset - layout.offsetInUnit(offset), layout.unitBytes());
   }
 
   @Override
-  public PieceSet marks() {
+  public GrainSet marks() {
     return ledger.marks();
   }
 
   @Override
-  public boolean isMarked(int piece) {
-    return ledger.isMarked(piece);
+  public boolean isMarked(int grain) {
+    return ledger.isMarked(grain);
   }
 
   @Override
-  public long piecesMarkedOnDisk() {
-    return ledger.piecesMarkedOnDisk();
+  public long grainsMarkedOnDisk() {
+    return ledger.grainsMarkedOnDisk();
   }
 
   @Override

@@ -20,7 +20,7 @@ public final class DiskTimes {
     /** A request for a lineage's data has ended. */
     void served(VolumeId lineage, BlockRequest request, long nanos);
 
-    /** Pieces were read or written for a rebuild or a move. */
+    /** Grains were read or written for a rebuild or a move. */
     void copied(int bytes, long nanos);
   }
 

@@ -74,7 +74,7 @@ public final class ExtentStore implements AutoCloseable {
   private final StoreLayers layers;
   private final CheckedFiles checkedFiles;
   private final StoreDamage damage = new StoreDamage(this);
-  private final MarkClearer clearer;
+  private final ChecksumMarkClearer clearer;
   private final ChecksumSyncer checksumSyncer = new ChecksumSyncer(this);
   private final Scrubber scrubber;
   private final StoreLog log;
@@ -131,7 +131,7 @@ public final class ExtentStore implements AutoCloseable {
     writebackThread.setDaemon(true);
     this.space = new StoreSpace(layer, directory, options);
     this.counter = new SpaceCounter(this, layer, directory.resolve("used"), this::allVolumes);
-    this.clearer = new MarkClearer(this::families, syncer, this::tendVolumes);
+    this.clearer = new ChecksumMarkClearer(this::families, syncer, this::tendVolumes);
     this.checkedFiles =
         new CheckedFiles(
             layer,
@@ -460,7 +460,7 @@ public final class ExtentStore implements AutoCloseable {
     return syncer;
   }
 
-  MarkClearer clearer() {
+  ChecksumMarkClearer clearer() {
     return clearer;
   }
 

@@ -9,13 +9,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one step of a copy between stores carries: the histories of neighbouring pieces of a unit.
+ * What one step of a copy between stores carries: the histories of neighbouring grains of a unit.
  * Only the first may go on from an earlier part, and only the last may be unfinished.
  *
- * @param firstPiece its number within the unit
+ * @param firstGrain its number within the unit
  * @param doubts the blocks that a power cut has left in doubt; no other server is told of them
  */
-public record HistoryPart(int firstPiece, List<PieceHistory> pieces, List<Doubt> doubts) {
+public record HistoryPart(int firstGrain, List<GrainHistory> grains, List<Doubt> doubts) {
 
   /**
    * @param offset in the unit
@@ -23,73 +23,73 @@ public record HistoryPart(int firstPiece, List<PieceHistory> pieces, List<Doubt>
    */
   public record Doubt(LayerKey layer, int offset, long sum) {}
 
-  /** No part has more pieces (1 MiB). */
-  public static final int MOST_PIECES = 16;
+  /** No part has more grains (1 MiB). */
+  public static final int MOST_GRAINS = 16;
 
   /** Where a part begins. */
-  public record Place(int piece, PieceHistory.Cursor cursor) {
-    public static Place startOf(int piece) {
-      return new Place(piece, PieceHistory.Cursor.FIRST);
+  public record Place(int grain, GrainHistory.Cursor cursor) {
+    public static Place startOf(int grain) {
+      return new Place(grain, GrainHistory.Cursor.FIRST);
     }
   }
 
   public HistoryPart {
-    if (pieces.isEmpty() || pieces.size() > MOST_PIECES) {
+    if (grains.isEmpty() || grains.size() > MOST_GRAINS) {
       throw new IllegalArgumentException(
-          "a part has 1 to " + MOST_PIECES + " pieces, not " + pieces.size());
+          "a part has 1 to " + MOST_GRAINS + " grains, not " + grains.size());
     }
   }
 
-  public HistoryPart(int firstPiece, List<PieceHistory> pieces) {
-    this(firstPiece, pieces, List.of());
+  public HistoryPart(int firstGrain, List<GrainHistory> grains) {
+    this(firstGrain, grains, List.of());
   }
 
-  /** The piece behind its last. */
-  public int endPiece() {
-    return firstPiece + pieces.size();
+  /** The grain behind its last. */
+  public int endGrain() {
+    return firstGrain + grains.size();
   }
 
-  /** Where a copy goes on that ends before this piece; null if it is through. */
+  /** Where a copy goes on that ends before this grain; null if it is through. */
   public @Nullable Place nextBefore(int end) {
-    PieceHistory.Cursor more = pieces.get(pieces.size() - 1).next();
+    GrainHistory.Cursor more = grains.get(grains.size() - 1).next();
     if (more != null) {
-      return new Place(endPiece() - 1, more);
+      return new Place(endGrain() - 1, more);
     }
-    return endPiece() < end ? Place.startOf(endPiece()) : null;
+    return endGrain() < end ? Place.startOf(endGrain()) : null;
   }
 
-  /** Whether its last piece has further layers. */
+  /** Whether its last grain has further layers. */
   boolean isUnfinished() {
-    return nextBefore(endPiece()) != null;
+    return nextBefore(endGrain()) != null;
   }
 
   public int lengthBytes() {
-    return pieces.stream().mapToInt(piece -> piece.bytes().readableBytes()).sum();
+    return grains.stream().mapToInt(grain -> grain.bytes().readableBytes()).sum();
   }
 
   public boolean isEmpty() {
-    return pieces.stream().allMatch(PieceHistory::isEmpty);
+    return grains.stream().allMatch(GrainHistory::isEmpty);
   }
 
   /** Whether another copy may have better blocks. */
   public boolean isDamaged() {
-    return !doubts.isEmpty() || pieces.stream().anyMatch(PieceHistory::isDamaged);
+    return !doubts.isEmpty() || grains.stream().anyMatch(GrainHistory::isDamaged);
   }
 
   /** The same part, in buffers that stay valid until they are released. */
   public HistoryPart retained() {
     return new HistoryPart(
-        firstPiece,
-        pieces.stream().map(piece -> PieceHistory.of(piece.bytes().retainedSlice())).toList());
+        firstGrain,
+        grains.stream().map(grain -> GrainHistory.of(grain.bytes().retainedSlice())).toList());
   }
 
   /** The same part, in buffers that need no release. */
   public HistoryPart onHeap() {
     return new HistoryPart(
-        firstPiece,
-        pieces.stream()
-            .map(piece -> ByteBufUtil.getBytes(piece.bytes()))
-            .map(bytes -> PieceHistory.of(Unpooled.wrappedBuffer(bytes)))
+        firstGrain,
+        grains.stream()
+            .map(grain -> ByteBufUtil.getBytes(grain.bytes()))
+            .map(bytes -> GrainHistory.of(Unpooled.wrappedBuffer(bytes)))
             .toList(),
         doubts);
   }
@@ -97,10 +97,10 @@ public record HistoryPart(int firstPiece, List<PieceHistory> pieces, List<Doubt>
   /** All its bytes as one buffer. Releasing that releases the part. */
   public ByteBuf asBuffer() {
     return Unpooled.wrappedUnmodifiableBuffer(
-        pieces.stream().map(PieceHistory::bytes).toArray(ByteBuf[]::new));
+        grains.stream().map(GrainHistory::bytes).toArray(ByteBuf[]::new));
   }
 
   public void release() {
-    pieces.forEach(piece -> piece.bytes().release());
+    grains.forEach(grain -> grain.bytes().release());
   }
 }

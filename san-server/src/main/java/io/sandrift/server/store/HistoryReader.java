@@ -23,7 +23,7 @@ import org.rocksdb.RocksDBException;
 
 /** Reads one {@link HistoryPart}. Used once, by one thread, which waits for the disk. */
 final class HistoryReader {
-  /** A part of this length takes no further piece. */
+  /** A part of this length takes no further grain. */
   private static final int ENOUGH_BYTES = 2 << 20;
 
   private final UnitRecords records;
@@ -34,23 +34,23 @@ final class HistoryReader {
   private final List<HistoryPart.Doubt> doubts = new ArrayList<>();
 
   /**
-   * @param end the piece before which the part ends at the latest
+   * @param end the grain before which the part ends at the latest
    */
   HistoryReader(UnitRecords records, long unit, HistoryPart.Place from, int end) {
-    Objects.checkFromToIndex(from.piece(), end, records.pieces());
+    Objects.checkFromToIndex(from.grain(), end, records.grains());
     this.records = records;
     this.unit = unit;
     this.from = from;
-    this.end = Math.min(end, from.piece() + HistoryPart.MOST_PIECES);
+    this.end = Math.min(end, from.grain() + HistoryPart.MOST_GRAINS);
   }
 
   /** Null if it can't be read; else the caller releases it. */
   @Nullable HistoryPart read(UnitIo io) {
-    boolean continuesAPiece = !from.cursor().key().isBase();
+    boolean continuesAGrain = !from.cursor().key().isBase();
     io.shared(
         unit,
         () -> {
-          if (continuesAPiece && !records.merges().isPinned(unit)) {
+          if (continuesAGrain && !records.merges().isPinned(unit)) {
             // Layers may have merged since the last part.
             throw new IoStatusException(IoStatus.UNAVAILABLE);
           }
@@ -60,7 +60,7 @@ final class HistoryReader {
               records.merges().pin(unit);
             }
           } finally {
-            if (continuesAPiece) {
+            if (continuesAGrain) {
               records.merges().unpin(unit);
             }
           }
@@ -74,49 +74,49 @@ final class HistoryReader {
     if (from.cursor().key().isBase()) {
       prefetch(layers);
     }
-    List<PieceHistory> pieces = new ArrayList<>();
+    List<GrainHistory> grains = new ArrayList<>();
     LayerKey first = from.cursor().key();
     try {
-      for (int piece = from.piece(), bytes = 0; piece < end && bytes < ENOUGH_BYTES; piece++) {
-        PieceHistory history = readPiece(layers, piece, first);
-        pieces.add(history);
+      for (int grain = from.grain(), bytes = 0; grain < end && bytes < ENOUGH_BYTES; grain++) {
+        GrainHistory history = readGrain(layers, grain, first);
+        grains.add(history);
         if (history.next() != null) {
           break;
         }
         bytes += history.bytes().readableBytes();
         first = LayerKey.BASE;
       }
-      return new HistoryPart(from.piece(), pieces, doubts);
+      return new HistoryPart(from.grain(), grains, doubts);
     } catch (IOException | RuntimeException e) {
-      pieces.forEach(piece -> piece.bytes().release());
+      grains.forEach(grain -> grain.bytes().release());
       throw e;
     }
   }
 
   /** Asks for all blocks at once, since each would otherwise take a turn at a busy disk. */
   private void prefetch(UnitLayers layers) throws IOException {
-    int offset = from.piece() * BlockMasks.PIECE_BYTES;
+    int offset = from.grain() * BlockMasks.GRAIN_BYTES;
     if (offset % (SlotPool.PREFETCH_BYTES / 2) == 0) {
       records.prefetch(unit, offset);
     }
-    for (int piece = from.piece(); piece < end; piece++) {
-      for (Patch patch : layers.patches(piece).values()) {
+    for (int grain = from.grain(); grain < end; grain++) {
+      for (Patch patch : layers.patches(grain).values()) {
         if (patch.hasOwnSlot()) {
-          records.slots().prefetch(records.home(unit), patch.slot(), piece, patch.held());
+          records.slots().prefetch(records.mainExtent(unit), patch.slot(), grain, patch.held());
         }
       }
     }
   }
 
-  private PieceHistory readPiece(UnitLayers layers, int piece, LayerKey first) throws IOException {
-    SortedMap<LayerKey, Patch> patches = layers.patches(piece).tailMap(first);
-    int length = PieceHistory.HEADER_BYTES;
+  private GrainHistory readGrain(UnitLayers layers, int grain, LayerKey first) throws IOException {
+    SortedMap<LayerKey, Patch> patches = layers.patches(grain).tailMap(first);
+    int length = GrainHistory.HEADER_BYTES;
     LayerKey next = null;
     for (Map.Entry<LayerKey, Patch> layer : patches.entrySet()) {
       int more =
-          PieceHistory.LAYER_HEADER_BYTES
+          GrainHistory.LAYER_HEADER_BYTES
               + Integer.bitCount(layer.getValue().held()) * (BlockMasks.BYTES + Integer.BYTES);
-      if (length + more > PieceHistory.MAX_BYTES) {
+      if (length + more > GrainHistory.MAX_BYTES) {
         next = layer.getKey();
         break;
       }
@@ -124,24 +124,24 @@ final class HistoryReader {
     }
     ByteBuf out = PooledByteBufAllocator.DEFAULT.directBuffer(length);
     try {
-      PieceHistory.writeHeader(out, first, next);
+      GrainHistory.writeHeader(out, first, next);
       for (Map.Entry<LayerKey, Patch> layer :
           (next == null ? patches : patches.headMap(next)).entrySet()) {
-        append(out, piece, layer.getKey(), layer.getValue());
+        append(out, grain, layer.getKey(), layer.getValue());
       }
-      return PieceHistory.of(out.retain());
+      return GrainHistory.of(out.retain());
     } finally {
       out.release();
     }
   }
 
-  private void append(ByteBuf out, int piece, LayerKey key, Patch patch) throws IOException {
+  private void append(ByteBuf out, int grain, LayerKey key, Patch patch) throws IOException {
     int header = out.writerIndex();
-    out.writeZero(PieceHistory.LAYER_HEADER_BYTES);
+    out.writeZero(GrainHistory.LAYER_HEADER_BYTES);
     SortedMap<Integer, Long> damage = new TreeMap<>();
     int held = 0;
-    for (BlockMasks.Run run : BlockMasks.runs(piece, patch.held())) {
-      if (!patch.isHome() || !records.isHoleInHome(unit, run)) {
+    for (BlockMasks.Run run : BlockMasks.runs(grain, patch.held())) {
+      if (!patch.isMainExtent() || !records.isHoleInMainExtent(unit, run)) {
         held |= appendRun(out, key, patch.slot(), run, damage);
       }
     }
@@ -151,7 +151,7 @@ final class HistoryReader {
     if ((held | zeroed) == 0) {
       out.writerIndex(header);
     } else {
-      PieceHistory.setLayerHeader(out, header, key, held, zeroed, damaged);
+      GrainHistory.setLayerHeader(out, header, key, held, zeroed, damaged);
     }
   }
 
@@ -167,7 +167,8 @@ final class HistoryReader {
     long[] sums =
         records
             .slots()
-            .rescue(records.home(unit), slot, run.offset(), out.nioBuffer(start, run.length()));
+            .rescue(
+                records.mainExtent(unit), slot, run.offset(), out.nioBuffer(start, run.length()));
     int held = 0;
     for (int at = 0; at < run.length(); at += BlockMasks.BYTES) {
       ByteBuffer block = out.nioBuffer(start + at, BlockMasks.BYTES);

@@ -21,8 +21,8 @@ import java.util.function.Supplier;
 import org.rocksdb.RocksDBException;
 
 /**
- * Makes the layers of some pieces what another store's {@link HistoryPart} says. Used once, by one
- * thread, which waits for the disk. Nobody writes the pieces meanwhile.
+ * Makes the layers of some grains what another store's {@link HistoryPart} says. Used once, by one
+ * thread, which waits for the disk. Nobody writes the grains meanwhile.
  *
  * <p>Blocks that are equal aren't touched. Two stores may also show the same bytes from different
  * layers, since each merges in its own time. So blocks are first added, then rewritten, then
@@ -31,17 +31,17 @@ import org.rocksdb.RocksDBException;
  */
 final class HistoryRestorer {
 
-  /** A piece as it is to become. */
+  /** A grain as it is to become. */
   private record Wanted(
-      int piece, PieceHistory history, SortedMap<LayerKey, PieceHistory.Content> layers) {
-    PieceHistory.Content in(LayerKey key) {
-      return layers.getOrDefault(key, PieceHistory.Content.NONE);
+      int grain, GrainHistory history, SortedMap<LayerKey, GrainHistory.Content> layers) {
+    GrainHistory.Content in(LayerKey key) {
+      return layers.getOrDefault(key, GrainHistory.Content.NONE);
     }
   }
 
-  /** A layer's missing, differing and surplus blocks in one piece. */
+  /** A layer's missing, differing and surplus blocks in one grain. */
   private record Difference(
-      int piece, LayerKey key, PieceHistory.Content wanted, int missing, int wrong, int surplus) {}
+      int grain, LayerKey key, GrainHistory.Content wanted, int missing, int wrong, int surplus) {}
 
   private interface Step {
     void apply(UnitEdit edit, Difference difference) throws IOException, RocksDBException;
@@ -60,7 +60,7 @@ final class HistoryRestorer {
   /**
    * @param isCacheTrusted if not, the disk may lack a block that reads as equal, so it is rewritten
    * @param isInSync whether this copy has every acknowledged write already
-   * @throws IllegalArgumentException if there is no such piece, or that is no history
+   * @throws IllegalArgumentException if there is no such grain, or that is no history
    */
   HistoryRestorer(
       UnitRecords records,
@@ -69,8 +69,8 @@ final class HistoryRestorer {
       HistoryPart part,
       boolean isCacheTrusted,
       boolean isInSync) {
-    if (unit < 0 || part.firstPiece() < 0 || part.endPiece() > records.pieces()) {
-      throw new IllegalArgumentException("there is no such piece");
+    if (unit < 0 || part.firstGrain() < 0 || part.endGrain() > records.grains()) {
+      throw new IllegalArgumentException("there is no such grain");
     }
     this.records = records;
     this.io = io;
@@ -78,12 +78,12 @@ final class HistoryRestorer {
     this.part = part;
     this.isCacheTrusted = isCacheTrusted;
     this.isInSync = isInSync;
-    for (int piece = part.firstPiece(); piece < part.endPiece(); piece++) {
-      PieceHistory history = part.pieces().get(piece - part.firstPiece());
-      wanted.add(new Wanted(piece, history, history.layers()));
-      if ((piece > part.firstPiece() && !history.first().key().isBase())
-          || (piece < part.endPiece() - 1 && history.next() != null)) {
-        throw new IllegalArgumentException("piece " + piece + " lacks layers");
+    for (int grain = part.firstGrain(); grain < part.endGrain(); grain++) {
+      GrainHistory history = part.grains().get(grain - part.firstGrain());
+      wanted.add(new Wanted(grain, history, history.layers()));
+      if ((grain > part.firstGrain() && !history.first().key().isBase())
+          || (grain < part.endGrain() - 1 && history.next() != null)) {
+        throw new IllegalArgumentException("grain " + grain + " lacks layers");
       }
     }
   }
@@ -95,7 +95,7 @@ final class HistoryRestorer {
     }
     if (status == IoStatus.OK && differences.stream().anyMatch(layer -> layer.surplus != 0)) {
       status =
-          after(flush.get(), (edit, layer) -> edit.drop(layer.key, layer.piece, layer.surplus));
+          after(flush.get(), (edit, layer) -> edit.drop(layer.key, layer.grain, layer.surplus));
     }
     if (status == IoStatus.OK && !part.doubts().isEmpty()) {
       status = io.alone(unit, "restored", this::doubt);
@@ -112,10 +112,10 @@ final class HistoryRestorer {
     for (HistoryPart.Doubt doubt : part.doubts()) {
       Patch patch =
           layers
-              .patches(BlockMasks.pieceOf(doubt.offset()))
+              .patches(BlockMasks.grainOf(doubt.offset()))
               .getOrDefault(doubt.layer(), Patch.NONE);
       if ((patch.held() & BlockMasks.at(doubt.offset())) != 0) {
-        records.slots().doubt(records.home(unit), patch.slot(), doubt.offset(), doubt.sum());
+        records.slots().doubt(records.mainExtent(unit), patch.slot(), doubt.offset(), doubt.sum());
       }
     }
   }
@@ -127,28 +127,29 @@ final class HistoryRestorer {
     }
     UnitLayers layers = records.layers(unit);
     for (Wanted each : wanted) {
-      SortedMap<LayerKey, Patch> patches = layers.patches(each.piece);
+      SortedMap<LayerKey, Patch> patches = layers.patches(each.grain);
       each.layers.keySet().forEach(key -> patches.putIfAbsent(key, Patch.NONE));
       patches.keySet().removeIf(key -> !each.history.concerns(key));
       for (Map.Entry<LayerKey, Patch> layer : patches.entrySet()) {
         differences.add(compare(each, layer.getKey(), layer.getValue()));
       }
     }
-    // The layer that is written first gets a new unit's home, and the oldest has the most blocks.
+    // The layer that is written first gets a new unit's main extent, and the oldest has the most
+    // blocks.
     differences.sort(Comparator.comparing(Difference::key));
     apply(layers, this::add);
   }
 
-  /** Whether a piece is plain and undamaged, and nothing of what is there stays. */
-  private boolean isReplaceable(Wanted piece) {
-    PieceHistory.Content base = piece.in(LayerKey.BASE);
-    return piece.layers.keySet().stream().allMatch(LayerKey::isBase)
+  /** Whether a grain is plain and undamaged, and nothing of what is there stays. */
+  private boolean isReplaceable(Wanted grain) {
+    GrainHistory.Content base = grain.in(LayerKey.BASE);
+    return grain.layers.keySet().stream().allMatch(LayerKey::isBase)
         && base.damaged() == 0
-        && (base.held() == BlockMasks.ALL || !records.hasHome(unit));
+        && (base.held() == BlockMasks.ALL || !records.hasMainExtent(unit));
   }
 
   /**
-   * Writes the pieces without reading them.
+   * Writes the grains without reading them.
    *
    * @return false if there is no space; the blocks that differ may still fit
    */
@@ -156,15 +157,15 @@ final class HistoryRestorer {
     PlainIo plain = new PlainIo(records);
     try {
       for (Wanted each : wanted) {
-        PieceHistory.Content base = each.in(LayerKey.BASE);
-        for (BlockMasks.Run run : BlockMasks.runs(each.piece, base.held())) {
+        GrainHistory.Content base = each.in(LayerKey.BASE);
+        for (BlockMasks.Run run : BlockMasks.runs(each.grain, base.held())) {
           plain.write(
               unit, run.offset(), base.bytes(run.offset(), run.length()), System.nanoTime());
         }
       }
       return true;
     } catch (IoStatusException e) {
-      if (e.status() == IoStatus.NO_SPACE && records.hasHome(unit)) {
+      if (e.status() == IoStatus.NO_SPACE && records.hasMainExtent(unit)) {
         return false;
       }
       throw e;
@@ -173,7 +174,7 @@ final class HistoryRestorer {
 
   /** A later part takes over the pin of the part before. */
   private void takePin() throws IoStatusException {
-    boolean isFirst = wanted.get(0).history.first().equals(PieceHistory.Cursor.FIRST);
+    boolean isFirst = wanted.get(0).history.first().equals(GrainHistory.Cursor.FIRST);
     if (!isFirst && !records.merges().isPinned(unit)) {
       // Not UNAVAILABLE, which asks for the same part again: the copy must begin anew.
       throw new IoStatusException(IoStatus.MEDIUM_ERROR);
@@ -193,22 +194,22 @@ final class HistoryRestorer {
   }
 
   private Difference compare(Wanted target, LayerKey key, Patch patch) throws IOException {
-    int piece = target.piece;
-    PieceHistory.Content content = target.in(key);
+    int grain = target.grain;
+    GrainHistory.Content content = target.in(key);
     // Nothing is beneath the base: zeros there are as good as no blocks, and keep a unit plain.
     int surplus = key.isBase() ? 0 : patch.covered() & ~content.covered();
     int wrong = patch.covered() & ~patch.held() & content.held();
     if (!isCacheTrusted) {
       wrong |= patch.held() & ~surplus & ~content.damaged();
     }
-    for (BlockMasks.Run run : BlockMasks.runs(piece, patch.held() & ~surplus)) {
+    for (BlockMasks.Run run : BlockMasks.runs(grain, patch.held() & ~surplus)) {
       wrong |= unequalBlocks(patch.slot(), run, content);
     }
     return new Difference(
-        piece, key, content, content.covered() & ~patch.covered(), wrong, surplus);
+        grain, key, content, content.covered() & ~patch.covered(), wrong, surplus);
   }
 
-  private int unequalBlocks(int slot, BlockMasks.Run run, PieceHistory.Content content)
+  private int unequalBlocks(int slot, BlockMasks.Run run, GrainHistory.Content content)
       throws IOException {
     ByteBuf found = PooledByteBufAllocator.DEFAULT.directBuffer(run.length());
     try {
@@ -217,10 +218,11 @@ final class HistoryRestorer {
         damaged =
             records
                 .slots()
-                .salvage(records.home(unit), slot, run.offset(), found.nioBuffer(0, run.length()));
+                .salvage(
+                    records.mainExtent(unit), slot, run.offset(), found.nioBuffer(0, run.length()));
       } catch (IOException e) {
         // Writing the blocks may repair them.
-        return BlockMasks.touched(BlockMasks.pieceOf(run.offset()), run.offset(), run.length());
+        return BlockMasks.touched(BlockMasks.grainOf(run.offset()), run.offset(), run.length());
       }
       int unequal = 0;
       for (int at = 0; at < run.length(); at += BlockMasks.BYTES) {
@@ -236,7 +238,7 @@ final class HistoryRestorer {
           unequal |= BlockMasks.at(offset);
         } else if (!isCacheTrusted && (content.damaged() & BlockMasks.at(offset)) != 0) {
           // The only good copy may be in the page cache alone.
-          records.slots().write(records.home(unit), slot, offset, block, System.nanoTime());
+          records.slots().write(records.mainExtent(unit), slot, offset, block, System.nanoTime());
         }
       }
       return unequal;
@@ -246,7 +248,7 @@ final class HistoryRestorer {
   }
 
   /** A block that has rotted at the source is kept if it provably is what the source's was. */
-  private boolean isWanted(ByteBuffer block, int offset, PieceHistory.Content content) {
+  private boolean isWanted(ByteBuffer block, int offset, GrainHistory.Content content) {
     long damage = content.damageAt(offset);
     if (damage != BlockChecksum.NONE) {
       return isInSync
@@ -261,36 +263,36 @@ final class HistoryRestorer {
 
   /** Whether a block is to be rewritten that some views are to find in a newer layer instead. */
   private boolean rewritesHiddenBlocks() {
-    int[] wrong = new int[records.pieces()];
+    int[] wrong = new int[records.grains()];
     for (Difference layer : differences) {
-      if ((wrong[layer.piece] & layer.wanted.covered()) != 0) {
+      if ((wrong[layer.grain] & layer.wanted.covered()) != 0) {
         return true;
       }
-      wrong[layer.piece] |= layer.wrong;
+      wrong[layer.grain] |= layer.wrong;
     }
     return false;
   }
 
   private void add(UnitEdit edit, Difference layer) throws IOException {
     write(edit, layer, layer.missing);
-    edit.addZeros(layer.key, layer.piece, layer.missing & layer.wanted.zeroed());
+    edit.addZeros(layer.key, layer.grain, layer.missing & layer.wanted.zeroed());
   }
 
   private void rewrite(UnitEdit edit, Difference layer) throws IOException {
     write(edit, layer, layer.wrong);
     int zeros = layer.wrong & ~layer.wanted.held();
     if (!layer.key.isBase()) {
-      edit.zero(layer.key, layer.piece, zeros);
+      edit.zero(layer.key, layer.grain, zeros);
       return;
     }
-    Patch base = edit.patch(layer.key, layer.piece);
-    for (BlockMasks.Run run : BlockMasks.runs(layer.piece, zeros & base.held())) {
-      records.slots().zero(records.home(unit), base.slot(), run.offset(), run.length());
+    Patch base = edit.patch(layer.key, layer.grain);
+    for (BlockMasks.Run run : BlockMasks.runs(layer.grain, zeros & base.held())) {
+      records.slots().zero(records.mainExtent(unit), base.slot(), run.offset(), run.length());
     }
   }
 
   private void write(UnitEdit edit, Difference layer, int blocks) throws IOException {
-    for (BlockMasks.Run run : BlockMasks.runs(layer.piece, blocks & layer.wanted.held())) {
+    for (BlockMasks.Run run : BlockMasks.runs(layer.grain, blocks & layer.wanted.held())) {
       edit.write(
           layer.key,
           run.offset(),

@@ -69,11 +69,11 @@ final class IndexQueries {
   }
 
   private void add(Ranges ranges, long start, UnitDiff changes) {
-    for (int piece = 0; piece < records.pieces(); piece++) {
-      UnitDiff.OfPiece changed = changes.of(piece);
+    for (int grain = 0; grain < records.grains(); grain++) {
+      UnitDiff.OfGrain changed = changes.of(grain);
       for (int rest = changed.data() | changed.zeros(); rest != 0; rest &= rest - 1) {
         int offset =
-            piece * BlockMasks.PIECE_BYTES + Integer.numberOfTrailingZeros(rest) * BlockMasks.BYTES;
+            grain * BlockMasks.GRAIN_BYTES + Integer.numberOfTrailingZeros(rest) * BlockMasks.BYTES;
         ranges.add(
             start + offset, BlockMasks.BYTES, (changed.zeros() & BlockMasks.at(offset)) != 0);
       }
@@ -95,13 +95,13 @@ final class IndexQueries {
         plain -> {
           if (untilLook[0]-- == 0) {
             untilLook[0] = gaps.nextLong(2 * plainUnitsPerLook - 1);
-            lastBytes[0] = (long) homeBlocks(plain).cardinality() * BlockMasks.BYTES;
+            lastBytes[0] = (long) mainBlocks(plain).cardinality() * BlockMasks.BYTES;
           }
           space.addPlain(lastBytes[0]);
         },
         layered -> {
-          long[] atHome = homeBlocks(layered.unit()).toLongArray();
-          space.add(layers(layered), piece -> maskOf(atHome, piece));
+          long[] inMainExtent = mainBlocks(layered.unit()).toLongArray();
+          space.add(layers(layered), grain -> maskOf(inMainExtent, grain));
         });
     Map<Long, ViewUsage> usage = new TreeMap<>();
     for (Long number : ordered.keySet()) {
@@ -129,43 +129,45 @@ final class IndexQueries {
           0,
           Long.MAX_VALUE,
           unit -> true,
-          plain -> shares[layout.partitionOf(plain)] += homeBytes(plain),
+          plain -> shares[layout.partitionOf(plain)] += mainBytes(plain),
           layered -> shares[layout.partitionOf(layered.unit())] += bytes(layered));
     }
     double scale = (double) space.usedBytes() / Math.max(1, Arrays.stream(shares).sum());
     return Arrays.stream(shares).map(share -> Math.round(share * scale)).toArray();
   }
 
-  private BitSet homeBlocks(long unit) {
-    long home = records.home(unit);
-    return home == UnitMap.NONE ? new BitSet() : records.slots().homes().writtenBlocks(home);
+  private BitSet mainBlocks(long unit) {
+    long mainExtent = records.mainExtent(unit);
+    return mainExtent == UnitMap.NONE
+        ? new BitSet()
+        : records.slots().mainExtents().writtenBlocks(mainExtent);
   }
 
-  private static int maskOf(long[] blocks, int piece) {
-    int first = piece * (BlockMasks.PIECE_BYTES / BlockMasks.BYTES);
+  private static int maskOf(long[] blocks, int grain) {
+    int first = grain * (BlockMasks.GRAIN_BYTES / BlockMasks.BYTES);
     int word = first / Long.SIZE;
     return word < blocks.length ? (int) (blocks[word] >>> (first % Long.SIZE)) & BlockMasks.ALL : 0;
   }
 
   /** At least a block, so that no partition with data seems empty. */
-  private long homeBytes(long unit) {
-    return records.hasHome(unit)
-        ? Math.max(1L, homeBlocks(unit).cardinality()) * BlockMasks.BYTES
+  private long mainBytes(long unit) {
+    return records.hasMainExtent(unit)
+        ? Math.max(1L, mainBlocks(unit).cardinality()) * BlockMasks.BYTES
         : 0;
   }
 
   private long bytes(LayerIndex.Records unit) {
-    return homeBytes(unit.unit())
-        + layers(unit).ownSlots().mapToLong(records.slots().pieces()::writtenBytes).sum();
+    return mainBytes(unit.unit())
+        + layers(unit).ownSlots().mapToLong(records.slots().grains()::writtenBytes).sum();
   }
 
   /**
-   * A home may have come or gone since the records were read. One that came adds data that aren't
-   * there, and one that went had none that a view shows: so no change is missed.
+   * A main extent may have come or gone since the records were read. One that came adds data that
+   * aren't there, and one that went had none that a view shows: so no change is missed.
    */
   private UnitLayers layers(LayerIndex.Records unit) {
     return UnitLayers.of(
-        records.pieces(), records.hasHome(unit.unit()), unit.decode(records.pieces()));
+        records.grains(), records.hasMainExtent(unit.unit()), unit.decode(records.grains()));
   }
 
   /** Visits the units that have anything, in order. */
@@ -207,7 +209,7 @@ final class IndexQueries {
 
   /** For a unit in which the scan found no layers. Loads no map of a volume that never had any. */
   private boolean isPlain(long unit) {
-    return records.mayHaveLayers() ? records.hasHome(unit) : records.isAllocated(unit);
+    return records.mayHaveLayers() ? records.hasMainExtent(unit) : records.isAllocated(unit);
   }
 
   /** Joins adjacent ranges of the same kind. */

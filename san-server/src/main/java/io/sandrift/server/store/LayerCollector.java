@@ -30,7 +30,7 @@ import org.rocksdb.RocksDBException;
  */
 final class LayerCollector {
 
-  private static final int BATCH_PIECES = 2048;
+  private static final int BATCH_GRAINS = 2048;
 
   /** Small, since clients' flushes wait for it and a full disk takes it from the reserve. */
   private static final int BATCH_BYTES = 8 << 20;
@@ -46,10 +46,10 @@ final class LayerCollector {
   private final Supplier<IoStatus> flush;
   private final Pace pace;
 
-  /** The pieces that were trimmed, by unit. */
+  /** The grains that were trimmed, by unit. */
   private final Map<Long, List<MergePlan>> batch = new TreeMap<>();
 
-  private int batchPieces;
+  private int batchGrains;
   private long batchBytes;
   private LiveViews views = new LiveViews(List.of());
 
@@ -144,7 +144,7 @@ final class LayerCollector {
       }
       long unit = next;
       attempt(unit, () -> trim(unit, number));
-      if ((batchPieces >= BATCH_PIECES || batchBytes >= BATCH_BYTES) && !finishBatch()) {
+      if ((batchGrains >= BATCH_GRAINS || batchBytes >= BATCH_BYTES) && !finishBatch()) {
         return false;
       }
     }
@@ -171,7 +171,7 @@ final class LayerCollector {
         records.layered().collected(unit, layers);
       }
       // The data under a pending block are needed again after a power cut.
-      needsFlush |= plans.removeIf(plan -> layers.isPending(plan.piece(), synced));
+      needsFlush |= plans.removeIf(plan -> layers.isPending(plan.grain(), synced));
       if (!plans.isEmpty()) {
         begin(unit, layers, plans);
       }
@@ -181,16 +181,18 @@ final class LayerCollector {
   private void begin(long unit, UnitLayers layers, List<MergePlan> plans)
       throws IOException, RocksDBException {
     try (UnitEdit edit = new UnitEdit(records, unit, layers.layers())) {
-      plans.forEach(plan -> edit.replace(plan.piece(), plan.trimmed()));
+      plans.forEach(plan -> edit.replace(plan.grain(), plan.trimmed()));
       edit.commit(null);
     }
     batch.put(unit, plans);
     for (MergePlan plan : plans) {
       records.merges().begin(unit, plan);
-      batchPieces++;
+      batchGrains++;
       batchBytes += plan.copiedBytes();
       for (MergePlan.Copy copy : plan.copies()) {
-        records.slots().prefetch(records.home(unit), copy.from(), plan.piece(), copy.blocks());
+        records
+            .slots()
+            .prefetch(records.mainExtent(unit), copy.from(), plan.grain(), copy.blocks());
       }
     }
   }
@@ -211,7 +213,8 @@ final class LayerCollector {
     batch.forEach(
         (unit, plans) -> {
           for (MergePlan plan : plans) {
-            attempt(unit, () -> records.merges().copy(unit, records.home(unit), plan.piece()));
+            attempt(
+                unit, () -> records.merges().copy(unit, records.mainExtent(unit), plan.grain()));
           }
         });
     if (flush.get() != IoStatus.OK) {
@@ -226,7 +229,7 @@ final class LayerCollector {
   private void merge(long unit) throws IOException, RocksDBException {
     List<MergePlan> plans = records.merges().end(unit);
     try (UnitEdit edit = new UnitEdit(records, unit, records.layers(unit).layers())) {
-      plans.forEach(plan -> edit.replace(plan.piece(), plan.merged()));
+      plans.forEach(plan -> edit.replace(plan.grain(), plan.merged()));
       edit.commit(null);
     }
     hasWorked |= !plans.isEmpty();
@@ -236,7 +239,7 @@ final class LayerCollector {
   private void clearBatch() {
     batch.keySet().forEach(unit -> attempt(unit, () -> records.merges().cancel(unit)));
     batch.clear();
-    batchPieces = 0;
+    batchGrains = 0;
     batchBytes = 0;
   }
 

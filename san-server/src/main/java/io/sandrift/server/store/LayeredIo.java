@@ -22,7 +22,8 @@ final class LayeredIo {
   }
 
   /** One read for each run of blocks in the same slot. */
-  ReadResult read(long home, ResolvedUnit map, int offset, ByteBuffer destination, boolean mayWait)
+  ReadResult read(
+      long mainExtent, ResolvedUnit map, int offset, ByteBuffer destination, boolean mayWait)
       throws IOException {
     int end = offset + destination.remaining();
     ReadResult all = ReadResult.ZEROS;
@@ -31,7 +32,7 @@ final class LayeredIo {
       int to = map.endOfSlot(at, end);
 
       ByteBuffer part = take(destination, to - at);
-      ReadResult run = slots.read(home, slot, at, part, mayWait);
+      ReadResult run = slots.read(mainExtent, slot, at, part, mayWait);
       all = run == ReadResult.ZEROS ? all : run;
       at = to;
     }
@@ -39,64 +40,64 @@ final class LayeredIo {
   }
 
   /**
-   * Has the disk fetch all runs at once, so that it can sort them. The home is fetched in one
-   * access, with the blocks that newer layers hide.
+   * Has the disk fetch all runs at once, so that it can sort them. The main extent is fetched in
+   * one access, with the blocks that newer layers hide.
    */
-  void prefetch(long home, ResolvedUnit map, int offset, int end) throws IOException {
+  void prefetch(long mainExtent, ResolvedUnit map, int offset, int end) throws IOException {
     if (map.endOfSlot(offset, end) == end) {
       return;
     }
-    int homeFrom = end;
-    int homeTo = offset;
+    int mainFrom = end;
+    int mainTo = offset;
     for (int at = offset; at < end; ) {
       int to = map.endOfSlot(at, end);
-      if (map.slotAt(at) == Patch.HOME) {
-        homeFrom = Math.min(homeFrom, at);
-        homeTo = to;
+      if (map.slotAt(at) == Patch.MAIN) {
+        mainFrom = Math.min(mainFrom, at);
+        mainTo = to;
       } else {
-        slots.prefetch(home, map.slotAt(at), new BlockMasks.Run(at, to - at));
+        slots.prefetch(mainExtent, map.slotAt(at), new BlockMasks.Run(at, to - at));
       }
       at = to;
     }
-    if (homeFrom < homeTo) {
-      slots.prefetch(home, Patch.HOME, new BlockMasks.Run(homeFrom, homeTo - homeFrom));
+    if (mainFrom < mainTo) {
+      slots.prefetch(mainExtent, Patch.MAIN, new BlockMasks.Run(mainFrom, mainTo - mainFrom));
     }
   }
 
-  void write(long unit, long home, ResolvedUnit map, int offset, ByteBuffer source, long now)
+  void write(long unit, long mainExtent, ResolvedUnit map, int offset, ByteBuffer source, long now)
       throws IOException, RocksDBException {
     int end = offset + source.remaining();
-    try (UnitEdit edit = new UnitEdit(records, slots, unit, home, map.open())) {
+    try (UnitEdit edit = new UnitEdit(records, slots, unit, mainExtent, map.open())) {
       for (int at = offset; at < end; ) {
         int to = endOfRun(map, at, end);
-        writeRun(home, map, edit, at, take(source, to - at), now);
+        writeRun(mainExtent, map, edit, at, take(source, to - at), now);
         at = to;
       }
       edit.commit(map);
     } finally {
-      records.merges().follow(unit, home, offset, end - offset);
+      records.merges().follow(unit, mainExtent, offset, end - offset);
     }
   }
 
   void zero(long unit, View view, int offset, int length) throws IOException, RocksDBException {
     ResolvedUnit map = records.resolve(unit, view, true);
-    long home = records.home(unit);
+    long mainExtent = records.mainExtent(unit);
     int end = offset + length;
     // Write the edge blocks first: they may need the slot that the other blocks would
     // leave empty.
     int first = Math.min(end, BlockMasks.next(offset + BlockMasks.BYTES - 1) - BlockMasks.BYTES);
     int last = Math.max(first, end - end % BlockMasks.BYTES);
-    try (UnitEdit edit = new UnitEdit(records, slots, unit, home, map.open())) {
-      zeroPart(home, map, edit, offset, first);
-      zeroPart(home, map, edit, last, end);
+    try (UnitEdit edit = new UnitEdit(records, slots, unit, mainExtent, map.open())) {
+      zeroPart(mainExtent, map, edit, offset, first);
+      zeroPart(mainExtent, map, edit, last, end);
       for (int at = first; at < last; ) {
         int to = endOfRun(map, at, last);
-        edit.zero(target(map, at), BlockMasks.pieceOf(at), blocksWithData(map, at, to));
+        edit.zero(target(map, at), BlockMasks.grainOf(at), blocksWithData(map, at, to));
         at = to;
       }
       edit.commit(map);
     } finally {
-      records.merges().follow(unit, home, offset, length);
+      records.merges().follow(unit, mainExtent, offset, length);
     }
     if (length == records.unitBytes()
         && map.hasData()
@@ -106,10 +107,10 @@ final class LayeredIo {
     }
   }
 
-  private void zeroPart(long home, ResolvedUnit map, UnitEdit edit, int from, int to)
+  private void zeroPart(long mainExtent, ResolvedUnit map, UnitEdit edit, int from, int to)
       throws IOException, RocksDBException {
     if (from < to && map.slotAt(from) != Patch.NO_SLOT) {
-      writeRun(home, map, edit, from, Zeros.buffer(to - from), System.nanoTime());
+      writeRun(mainExtent, map, edit, from, Zeros.buffer(to - from), System.nanoTime());
     }
   }
 
@@ -121,12 +122,12 @@ final class LayeredIo {
     return blocks;
   }
 
-  /** A run is a part of one block, or whole blocks of one piece that go to the same layer. */
+  /** A run is a part of one block, or whole blocks of one grain that go to the same layer. */
   private static int endOfRun(ResolvedUnit map, int at, int end) {
     int to = Math.min(end, BlockMasks.next(at));
     while (at % BlockMasks.BYTES == 0
         && to + BlockMasks.BYTES <= end
-        && to % BlockMasks.PIECE_BYTES != 0
+        && to % BlockMasks.GRAIN_BYTES != 0
         && map.targetAt(to) == map.targetAt(at)) {
       to += BlockMasks.BYTES;
     }
@@ -134,18 +135,18 @@ final class LayeredIo {
   }
 
   private void writeRun(
-      long home, ResolvedUnit map, UnitEdit edit, int at, ByteBuffer source, long now)
+      long mainExtent, ResolvedUnit map, UnitEdit edit, int at, ByteBuffer source, long now)
       throws IOException, RocksDBException {
     LayerKey key = target(map, at);
     if (source.remaining() >= BlockMasks.BYTES
-        || (edit.patch(key, BlockMasks.pieceOf(at)).held() & BlockMasks.at(at)) != 0) {
+        || (edit.patch(key, BlockMasks.grainOf(at)).held() & BlockMasks.at(at)) != 0) {
       edit.write(key, at, source, now);
       return;
     }
     int start = at - at % BlockMasks.BYTES;
     ByteBuffer block = ByteBuffer.allocate(BlockMasks.BYTES);
-    records.condemnIfSealed(home, map, start);
-    long[] damaged = slots.salvage(home, map.slotAt(start), start, block);
+    records.condemnIfSealed(mainExtent, map, start);
+    long[] damaged = slots.salvage(mainExtent, map.slotAt(start), start, block);
     if (damaged != null) {
       // The sectors that aren't written stay lost in the new layer.
       edit.write(key, start, block.clear(), damaged, now);

@@ -96,7 +96,7 @@ public final class LineageStore implements Stage, ExtentUsage {
 
   /** The slots for whole units. */
   SlotPool slots() {
-    return records.slots().homes();
+    return records.slots().mainExtents();
   }
 
   UnsyncedFiles dirty() {
@@ -210,21 +210,21 @@ public final class LineageStore implements Stage, ExtentUsage {
   /**
    * Appends a write to the disk's log. Never waits for the disk.
    *
-   * @param pieces which the caller has marked in memory
+   * @param grains which the caller has marked in memory
    * @return null if the write must be submitted as usual
    */
   public @Nullable LoggedWrite append(
-      View view, long unit, int offset, ByteBuffer data, LogRecord.Pieces pieces) {
+      View view, long unit, int offset, ByteBuffer data, LogRecord.Grains grains) {
     return data.remaining() > BlockRequest.MAX_LOGGED_BYTES || !view.isWritable() || io.isRetired()
         ? null
-        : log.append(new LogRecord(id, view, unit, offset, data.remaining(), pieces), data);
+        : log.append(new LogRecord(id, view, unit, offset, data.remaining(), grains), data);
   }
 
   /** For a partition with one copy. Returns false if the log doesn't take the write. */
   private boolean logAndWrite(BlockRequest request) {
     LoggedWrite write =
         append(
-            request.view(), request.unit(), request.offset(), data(request), LogRecord.Pieces.NONE);
+            request.view(), request.unit(), request.offset(), data(request), LogRecord.Grains.NONE);
     if (write != null) {
       write.written().thenRun(() -> write.apply(request));
       store.inline().afterTurn(id, write::commit);
@@ -234,8 +234,8 @@ public final class LineageStore implements Stage, ExtentUsage {
 
   /** Has a unit's map read from the index, unless memory has it. Doesn't block. */
   void prefetchMap(long unit) {
-    if (records.knownHome(unit) == UnitMap.UNKNOWN) {
-      later(store.ioThreads(), () -> io.shared(unit, () -> records.home(unit)), status -> {});
+    if (records.knownMainExtent(unit) == UnitMap.UNKNOWN) {
+      later(store.ioThreads(), () -> io.shared(unit, () -> records.mainExtent(unit)), status -> {});
     }
   }
 
@@ -416,10 +416,10 @@ public final class LineageStore implements Stage, ExtentUsage {
   }
 
   /**
-   * Reads one part of the history of some pieces, without blocking. Nobody may write a piece from
+   * Reads one part of the history of some grains, without blocking. Nobody may write a grain from
    * its first part to its last.
    *
-   * @param end the piece of the unit before which the part ends at the latest
+   * @param end the grain of the unit before which the part ends at the latest
    * @param then gets null if that failed; else it releases the part
    */
   public void readHistory(
@@ -446,16 +446,16 @@ public final class LineageStore implements Stage, ExtentUsage {
   }
 
   /**
-   * Digests the history of the pieces from one to before another, without blocking.
+   * Digests the history of the grains from one to before another, without blocking.
    *
-   * @param then gets null if that failed, or the history of a piece has several parts
+   * @param then gets null if that failed, or the history of a grain has several parts
    */
   public void digestHistory(long unit, int first, int end, Consumer<@Nullable List<Long>> then) {
     digest(unit, () -> new UnitDigests(records, unit).ofHistory(first, end), then);
   }
 
   /**
-   * Digests the data or the checksums of what views show of a unit, one word for each piece,
+   * Digests the data or the checksums of what views show of a unit, one word for each grain,
    * without blocking.
    *
    * @param views gives null for a view that is gone, or not known yet
@@ -492,15 +492,15 @@ public final class LineageStore implements Stage, ExtentUsage {
   public void restoreHistory(
       long unit, HistoryPart part, boolean isInSync, IoCompletion completion) {
     store.meter().wrote(part.lengthBytes());
-    int piece = part.firstPiece();
+    int grain = part.firstGrain();
     HistoryRestorer restoring;
     try {
       restoring = new HistoryRestorer(records, io, unit, part, isCacheTrusted(), isInSync);
     } catch (IllegalArgumentException e) {
       LOG.error(
-          "volume {}: the copy of piece {} of unit {} is refused: {}",
+          "volume {}: the copy of grain {} of unit {} is refused: {}",
           id,
-          piece,
+          grain,
           unit,
           e.getMessage());
       completion.done(IoStatus.MEDIUM_ERROR);
@@ -511,8 +511,8 @@ public final class LineageStore implements Stage, ExtentUsage {
         () ->
             written(
                 unit,
-                piece * BlockMasks.PIECE_BYTES,
-                part.pieces().size() * BlockMasks.PIECE_BYTES,
+                grain * BlockMasks.GRAIN_BYTES,
+                part.grains().size() * BlockMasks.GRAIN_BYTES,
                 restore(unit, restoring, isInSync)),
         store.times().followCopy(part::lengthBytes, completion));
   }

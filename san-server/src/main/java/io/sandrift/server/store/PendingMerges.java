@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * The merges of a volume that wait for a sync, and the units that are kept from merging. Requests
  * go on meanwhile: a write in place is repeated in the merge's target, and any other change of a
- * piece calls its merge off. Safe for all threads; callers hold the unit's lock, and alone but for
+ * grain calls its merge off. Safe for all threads; callers hold the unit's lock, and alone but for
  * pins.
  */
 final class PendingMerges {
@@ -52,30 +52,30 @@ final class PendingMerges {
     this.slots = slots;
   }
 
-  /** For a piece that was just trimmed. */
+  /** For a grain that was just trimmed. */
   void begin(long unit, MergePlan plan) {
-    byUnit.computeIfAbsent(unit, none -> new HashMap<>()).put(plan.piece(), new Merge(plan));
+    byUnit.computeIfAbsent(unit, none -> new HashMap<>()).put(plan.grain(), new Merge(plan));
   }
 
-  /** Makes a piece's copies, unless its merge was called off. */
-  void copy(long unit, long home, int piece) throws IOException {
-    Merge merge = byUnit.getOrDefault(unit, Map.of()).get(piece);
+  /** Makes a grain's copies, unless its merge was called off. */
+  void copy(long unit, long mainExtent, int grain) throws IOException {
+    Merge merge = byUnit.getOrDefault(unit, Map.of()).get(grain);
     if (merge != null) {
-      copy(merge, home, BlockMasks.ALL);
+      copy(merge, mainExtent, BlockMasks.ALL);
     }
   }
 
   /** Keeps the copies of a range up to date that was just written. */
-  void follow(long unit, long home, int offset, int length) {
+  void follow(long unit, long mainExtent, int offset, int length) {
     Map<Integer, Merge> merges = byUnit.get(unit);
     if (merges == null) {
       return;
     }
     try {
       for (Merge merge : merges.values()) {
-        int blocks = BlockMasks.touched(merge.plan.piece(), offset, length);
+        int blocks = BlockMasks.touched(merge.plan.grain(), offset, length);
         if (merge.isCopied && blocks != 0) {
-          copy(merge, home, blocks);
+          copy(merge, mainExtent, blocks);
         }
       }
     } catch (IOException e) {
@@ -83,10 +83,10 @@ final class PendingMerges {
     }
   }
 
-  private void copy(Merge merge, long home, int blocks) throws IOException {
+  private void copy(Merge merge, long mainExtent, int blocks) throws IOException {
     for (MergePlan.Copy copy : merge.plan.copies()) {
-      for (BlockMasks.Run run : BlockMasks.runs(merge.plan.piece(), copy.blocks() & blocks)) {
-        slots.copy(home, copy.from(), copy.to(), run);
+      for (BlockMasks.Run run : BlockMasks.runs(merge.plan.grain(), copy.blocks() & blocks)) {
+        slots.copy(mainExtent, copy.from(), copy.to(), run);
       }
     }
     merge.isCopied = true;
@@ -107,10 +107,10 @@ final class PendingMerges {
     byUnit.remove(unit);
   }
 
-  void cancel(long unit, int piece) {
+  void cancel(long unit, int grain) {
     Map<Integer, Merge> merges = byUnit.get(unit);
     if (merges != null) {
-      merges.remove(piece);
+      merges.remove(grain);
     }
   }
 

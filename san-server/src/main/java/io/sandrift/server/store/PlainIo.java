@@ -7,7 +7,8 @@ import java.nio.ByteBuffer;
 import org.rocksdb.RocksDBException;
 
 /**
- * Reads and writes of units without layers: in place, in their homes. Callers hold the unit's lock.
+ * Reads and writes of units without layers: in place, in their main extents. Callers hold the
+ * unit's lock.
  */
 final class PlainIo {
 
@@ -23,31 +24,31 @@ final class PlainIo {
     this.slots = slots;
   }
 
-  ReadResult read(long home, int offset, ByteBuffer destination, boolean mayWait)
+  ReadResult read(long mainExtent, int offset, ByteBuffer destination, boolean mayWait)
       throws IOException {
-    int slot = home == UnitMap.NONE ? Patch.NO_SLOT : Patch.HOME;
-    return slots.read(home, slot, offset, destination, mayWait);
+    int slot = mainExtent == UnitMap.NONE ? Patch.NO_SLOT : Patch.MAIN;
+    return slots.read(mainExtent, slot, offset, destination, mayWait);
   }
 
   void write(long unit, int offset, ByteBuffer source, long now)
       throws IOException, RocksDBException {
-    write(unit, records.home(unit), offset, source, now);
+    write(unit, records.mainExtent(unit), offset, source, now);
   }
 
-  /** For a caller that knows the unit's home, or that it has {@link UnitMap#NONE}. */
+  /** For a caller that knows the unit's main extent, or that it has {@link UnitMap#NONE}. */
   void write(long unit, long known, int offset, ByteBuffer source, long now)
       throws IOException, RocksDBException {
     if (known != UnitMap.NONE) {
-      slots.write(known, Patch.HOME, offset, source, now);
+      slots.write(known, Patch.MAIN, offset, source, now);
       return;
     }
-    long home = slots.takeHome();
+    long mainExtent = slots.takeMainExtent();
     try {
       // The data first: should they not fit on the disk, then no entry for the slot has been made.
-      slots.write(home, Patch.HOME, offset, source, now);
-      records.enterHome(unit, home);
+      slots.write(mainExtent, Patch.MAIN, offset, source, now);
+      records.enterMainExtent(unit, mainExtent);
     } catch (IOException | RocksDBException e) {
-      slots.freeHome(home);
+      slots.freeMainExtent(mainExtent);
       throw e;
     }
   }
@@ -55,14 +56,15 @@ final class PlainIo {
   void zero(long unit, int offset, int length) throws IOException, RocksDBException {
     if (length == records.unitBytes()) {
       records.erase(unit);
-    } else if (records.hasHome(unit)) {
-      long home = records.home(unit);
-      slots.zero(home, Patch.HOME, offset, length);
-      // Hosts trim in pieces of any size, and the last one frees the unit.
-      if (!records.merges().isPinned(unit) && slots.homes().isBlank(home, offset + length)) {
+    } else if (records.hasMainExtent(unit)) {
+      long mainExtent = records.mainExtent(unit);
+      slots.zero(mainExtent, Patch.MAIN, offset, length);
+      // Hosts trim in grains of any size, and the last one frees the unit.
+      if (!records.merges().isPinned(unit)
+          && slots.mainExtents().isBlank(mainExtent, offset + length)) {
         records.erase(unit);
       } else {
-        slots.trimAround(home, offset, length);
+        slots.trimAround(mainExtent, offset, length);
       }
     }
   }

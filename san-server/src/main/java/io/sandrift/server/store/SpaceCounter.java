@@ -160,23 +160,29 @@ final class SpaceCounter {
   /** Needs no lock: a slot that is freed or taken meanwhile is counted by that. */
   private void count(LineageStore volume) throws RocksDBException {
     UnitRecords records = volume.records();
-    BitSet homes = new BitSet();
-    BitSet pieces = new BitSet();
+    BitSet mainExtents = new BitSet();
+    BitSet grains = new BitSet();
     store
         .index()
-        .readExtents(volume.id(), 0, Long.MAX_VALUE, (unit, home) -> homes.set((int) home));
+        .readExtents(
+            volume.id(),
+            0,
+            Long.MAX_VALUE,
+            (unit, mainExtent) -> mainExtents.set((int) mainExtent));
     records
         .index()
         .scan(
             0,
             Long.MAX_VALUE,
             unit ->
-                new UnitLayers(records.pieces(), unit.decode(records.pieces()))
+                new UnitLayers(records.grains(), unit.decode(records.grains()))
                     .ownSlots()
-                    .forEach(pieces::set));
+                    .forEach(grains::set));
     VolumeSlots slots = records.slots();
-    homes.stream().takeWhile(slot -> !isClosed).forEach(slot -> slots.count(slots.homes(), slot));
-    pieces.stream().takeWhile(slot -> !isClosed).forEach(slot -> slots.count(slots.pieces(), slot));
+    mainExtents.stream()
+        .takeWhile(slot -> !isClosed)
+        .forEach(slot -> slots.count(slots.mainExtents(), slot));
+    grains.stream().takeWhile(slot -> !isClosed).forEach(slot -> slots.count(slots.grains(), slot));
   }
 
   /** Keeps the estimates fresh that a start after a crash begins with. */

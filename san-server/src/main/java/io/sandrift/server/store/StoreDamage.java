@@ -109,7 +109,7 @@ public final class StoreDamage {
       return units;
     }
     UnitRecords records = volume.records();
-    SlotPool pieces = records.slots().pieces();
+    SlotPool grains = records.slots().grains();
     try {
       if (hasAny(volume.slots(), blocks)) {
         store
@@ -118,13 +118,13 @@ public final class StoreDamage {
                 lineage,
                 0,
                 Long.MAX_VALUE,
-                (unit, home) -> {
-                  if (isAffected.test(volume.slots(), home, 0, records.unitBytes())) {
+                (unit, mainExtent) -> {
+                  if (isAffected.test(volume.slots(), mainExtent, 0, records.unitBytes())) {
                     units.add(unit);
                   }
                 });
       }
-      if (!hasAny(pieces, blocks)) {
+      if (!hasAny(grains, blocks)) {
         return units;
       }
       records
@@ -133,9 +133,9 @@ public final class StoreDamage {
               0,
               Long.MAX_VALUE,
               found -> {
-                if (new UnitLayers(records.pieces(), found.decode(records.pieces()))
+                if (new UnitLayers(records.grains(), found.decode(records.grains()))
                     .ownSlots()
-                    .anyMatch(slot -> isAffected.test(pieces, slot, 0, pieces.slotBytes()))) {
+                    .anyMatch(slot -> isAffected.test(grains, slot, 0, grains.slotBytes()))) {
                   units.add(found.unit());
                 }
               });

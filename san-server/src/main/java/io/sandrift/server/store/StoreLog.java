@@ -42,8 +42,8 @@ public final class StoreLog {
 
   /** The resync marks of logged writes. Until they are saved, the records stand for them. */
   public interface Marks {
-    /** Marks the pieces of a record that a crash has left. */
-    void restore(VolumeId lineage, LogRecord.Pieces pieces);
+    /** Marks the grains of a record that a crash has left. */
+    void restore(VolumeId lineage, LogRecord.Grains grains);
 
     /** Makes the marks of all records so far durable. Blocks. */
     void save() throws IOException;
@@ -92,8 +92,8 @@ public final class StoreLog {
   /** Restores the marks that a crash has left, and allows logging. Before any replica opens. */
   public void start(Marks ofLedger) {
     for (LogRecord record : recovered) {
-      if (record.pieces().count() > 0 && store.find(record.lineage()).isPresent()) {
-        ofLedger.restore(record.lineage(), record.pieces());
+      if (record.grains().count() > 0 && store.find(record.lineage()).isPresent()) {
+        ofLedger.restore(record.lineage(), record.grains());
       }
     }
     recovered = List.of();

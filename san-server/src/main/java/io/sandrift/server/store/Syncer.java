@@ -292,11 +292,11 @@ final class Syncer implements AutoCloseable {
       // Before the marks are taken, so that they stand for all of its writes.
       long generation = records.generations().end();
       ended.put(records.generations(), generation);
-      files.merge(records.slots().homes(), flush.volume.dirty().takeFiles(), Written::and);
-      files.merge(records.slots().pieces(), flush.volume.dirty().takePieceFiles(), Written::and);
+      files.merge(records.slots().mainExtents(), flush.volume.dirty().takeFiles(), Written::and);
+      files.merge(records.slots().grains(), flush.volume.dirty().takeGrainFiles(), Written::and);
       if (flush.withSums || generation != FlushGenerations.NONE) {
-        sums.merge(records.slots().homes(), flush.volume.dirty().takeSums(), Written::and);
-        sums.merge(records.slots().pieces(), flush.volume.dirty().takePieceSums(), Written::and);
+        sums.merge(records.slots().mainExtents(), flush.volume.dirty().takeSums(), Written::and);
+        sums.merge(records.slots().grains(), flush.volume.dirty().takeGrainSums(), Written::and);
       }
       foreignBytes = flush.volume.dirty().bytesOfStore();
       if (flush.volume.dirty().takeMap() || generation != FlushGenerations.NONE) {

@@ -33,19 +33,19 @@ final class UnitDamage {
   private final UnitRecords records;
   private final VolumeSlots slots;
   private final long unit;
-  private final long home;
+  private final long mainExtent;
 
   UnitDamage(UnitRecords records, long unit) {
     this.records = records;
     this.slots = records.slots();
     this.unit = unit;
-    this.home = records.home(unit);
+    this.mainExtent = records.mainExtent(unit);
   }
 
   /** The damaged blocks. Reads no data. */
   List<DamagedRange> ranges(Map<Long, View> views) throws RocksDBException {
     return ranges(
-        views, place -> slots.isDamaged(home, place.slot, place.offset, BlockMasks.BYTES));
+        views, place -> slots.isDamaged(mainExtent, place.slot, place.offset, BlockMasks.BYTES));
   }
 
   /** The blocks that stay doubted, once those are condemned that can't have been written. */
@@ -54,7 +54,7 @@ final class UnitDamage {
     for (View view : views.values()) {
       condemnSealed(ResolvedUnit.of(layers, view), 0, records.unitBytes());
     }
-    return ranges(views, place -> slots.isDoubted(home, place.slot, place.offset));
+    return ranges(views, place -> slots.isDoubted(mainExtent, place.slot, place.offset));
   }
 
   private void condemnSealed(ResolvedUnit map, int offset, int length)
@@ -62,7 +62,7 @@ final class UnitDamage {
     for (int at = offset - offset % BlockMasks.BYTES;
         at < offset + length;
         at += BlockMasks.BYTES) {
-      records.condemnIfSealed(home, map, at);
+      records.condemnIfSealed(mainExtent, map, at);
     }
   }
 
@@ -74,18 +74,18 @@ final class UnitDamage {
         at < offset + length;
         at += BlockMasks.BYTES) {
       if (map.slotAt(at) != Patch.NO_SLOT) {
-        slots.believe(home, map.slotAt(at), at, BlockMasks.BYTES);
+        slots.believe(mainExtent, map.slotAt(at), at, BlockMasks.BYTES);
       }
     }
   }
 
   /** Believes all doubted blocks in the unit's slots, also those that no view shows. */
   void believeAll() throws IOException, RocksDBException {
-    if (home != UnitMap.NONE) {
-      slots.believe(home, Patch.HOME, 0, records.unitBytes());
+    if (mainExtent != UnitMap.NONE) {
+      slots.believe(mainExtent, Patch.MAIN, 0, records.unitBytes());
     }
     for (int slot : records.layers(unit).ownSlots().toArray()) {
-      slots.believe(home, slot, 0, BlockMasks.PIECE_BYTES);
+      slots.believe(mainExtent, slot, 0, BlockMasks.GRAIN_BYTES);
     }
   }
 
@@ -136,7 +136,7 @@ final class UnitDamage {
       int within = at % BlockMasks.BYTES;
       if (sector == 0 || within == 0) {
         try {
-          long[] flaws = slots.salvage(home, map.slotAt(at), at - within, block.clear());
+          long[] flaws = slots.salvage(mainExtent, map.slotAt(at), at - within, block.clear());
           sum = flaws == null ? BlockChecksum.NONE : flaws[0];
           lost = BlockChecksum.lostSectors(sum, BlockChecksum.crc(block, 0));
         } catch (IOException e) {
@@ -159,7 +159,7 @@ final class UnitDamage {
 
   private long sumOfUnreadable(int slot, int offset) {
     try {
-      return slots.checksum(home, slot, offset);
+      return slots.checksum(mainExtent, slot, offset);
     } catch (IOException e) {
       return BlockChecksum.NONE;
     }
@@ -182,10 +182,10 @@ final class UnitDamage {
           && useless.get(first, first + BlockMasks.BYTES / ReadableSectors.BYTES).isEmpty()) {
         int at = offset + first * ReadableSectors.BYTES;
         if (here.block(first).equals(good.block(first))) {
-          slots.believe(home, map.slotAt(at), at, BlockMasks.BYTES);
+          slots.believe(mainExtent, map.slotAt(at), at, BlockMasks.BYTES);
         } else {
           records.merges().cancel(unit);
-          slots.replaceDoubted(home, map.slotAt(at), at, good.block(first));
+          slots.replaceDoubted(mainExtent, map.slotAt(at), at, good.block(first));
         }
       }
     }
@@ -195,7 +195,11 @@ final class UnitDamage {
       int length = map.endOfSlot(at, end) - at;
       records.merges().cancel(unit); // they may have copied the damage
       slots.write(
-          home, map.slotAt(at), at, good.bytes().slice(at - offset, length), System.nanoTime());
+          mainExtent,
+          map.slotAt(at),
+          at,
+          good.bytes().slice(at - offset, length),
+          System.nanoTime());
       sector = wanted.nextSetBit(sector + length / ReadableSectors.BYTES);
     }
   }

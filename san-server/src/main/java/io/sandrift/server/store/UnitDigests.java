@@ -26,7 +26,7 @@ import org.rocksdb.RocksDBException;
  * Digests one unit for a comparison with another store. Used by one thread, which holds its lock.
  */
 final class UnitDigests {
-  private static final int BLOCKS_PER_PIECE = BlockMasks.PIECE_BYTES / BlockMasks.BYTES;
+  private static final int BLOCKS_PER_GRAIN = BlockMasks.GRAIN_BYTES / BlockMasks.BYTES;
 
   /** Hosts' writes wait while a unit is read, so the data of only so many views are. */
   private static final int MOST_VIEWS_READ = 16;
@@ -44,7 +44,7 @@ final class UnitDigests {
   }
 
   /**
-   * Reads the data, and gives four words for each piece. Returns null if the history of one has
+   * Reads the data, and gives four words for each grain. Returns null if the history of one has
    * several parts.
    */
   @Nullable List<Long> ofHistory(int first, int end) throws IOException, RocksDBException {
@@ -55,8 +55,8 @@ final class UnitDigests {
         if (part.isUnfinished()) {
           return null;
         }
-        for (PieceHistory piece : part.pieces()) {
-          sha.update(piece.bytes().nioBuffer());
+        for (GrainHistory grain : part.grains()) {
+          sha.update(grain.bytes().nioBuffer());
           for (ByteBuffer hash = ByteBuffer.wrap(sha.digest()); hash.hasRemaining(); ) {
             words.add(hash.getLong());
           }
@@ -70,7 +70,7 @@ final class UnitDigests {
   }
 
   /**
-   * One word for each piece, or 0 if it has a damaged or doubted block. It goes by views and not by
+   * One word for each grain, or 0 if it has a damaged or doubted block. It goes by views and not by
    * layers, since each store merges layers in its own time.
    *
    * @param readsData whether the data of the volumes and the newest snapshots are read; elsewhere
@@ -95,29 +95,29 @@ final class UnitDigests {
             .limit(readsData ? MOST_VIEWS_READ : 0)
             .collect(Collectors.toSet());
     List<Long> words = new ArrayList<>();
-    for (int piece = 0; piece < records.pieces(); piece++) {
-      prefetch(piece, read);
+    for (int grain = 0; grain < records.grains(); grain++) {
+      prefetch(grain, read);
     }
-    for (int piece = 0; piece < records.pieces(); piece++) {
-      words.add(ofPiece(piece, maps, read));
+    for (int grain = 0; grain < records.grains(); grain++) {
+      words.add(ofGrain(grain, maps, read));
     }
     return words;
   }
 
   /** Asks for all slots at once, since each would otherwise take a turn at a busy disk. */
-  private void prefetch(int piece, Set<ResolvedUnit> maps) throws IOException {
+  private void prefetch(int grain, Set<ResolvedUnit> maps) throws IOException {
     Set<Integer> slots = new HashSet<>();
     for (ResolvedUnit map : maps) {
-      for (int at = 0; at < BlockMasks.PIECE_BYTES; at += BlockMasks.BYTES) {
-        slots.add(map.slotAt(piece * BlockMasks.PIECE_BYTES + at));
+      for (int at = 0; at < BlockMasks.GRAIN_BYTES; at += BlockMasks.BYTES) {
+        slots.add(map.slotAt(grain * BlockMasks.GRAIN_BYTES + at));
       }
     }
     for (int slot : slots) {
-      records.slots().prefetch(records.home(unit), slot, piece, BlockMasks.ALL);
+      records.slots().prefetch(records.mainExtent(unit), slot, grain, BlockMasks.ALL);
     }
   }
 
-  private long ofPiece(int piece, List<ResolvedUnit> maps, Set<ResolvedUnit> read)
+  private long ofGrain(int grain, List<ResolvedUnit> maps, Set<ResolvedUnit> read)
       throws IOException {
     Map<Place, byte[]> hashes = new HashMap<>();
     Map<Place, byte[]> checksums = new HashMap<>();
@@ -125,8 +125,8 @@ final class UnitDigests {
     for (ResolvedUnit map : maps) {
       boolean readsData = read.contains(map);
       Map<Place, byte[]> known = readsData ? hashes : checksums;
-      for (int block = 0; block < BLOCKS_PER_PIECE; block++) {
-        int offset = piece * BlockMasks.PIECE_BYTES + block * BlockMasks.BYTES;
+      for (int block = 0; block < BLOCKS_PER_GRAIN; block++) {
+        int offset = grain * BlockMasks.GRAIN_BYTES + block * BlockMasks.BYTES;
         Place place = new Place(map.slotAt(offset), offset);
         byte[] hash = known.get(place);
         if (hash == null) {
@@ -143,7 +143,7 @@ final class UnitDigests {
   }
 
   private byte @Nullable [] checksumOf(Place place) throws IOException {
-    long sum = records.slots().checksum(records.home(unit), place.slot(), place.offset());
+    long sum = records.slots().checksum(records.mainExtent(unit), place.slot(), place.offset());
     return BlockChecksum.isFlawed(sum)
         ? null
         : ByteBuffer.allocate(Integer.BYTES).putInt((int) sum).array();
@@ -151,7 +151,8 @@ final class UnitDigests {
 
   private byte @Nullable [] hashOf(Place place) throws IOException {
     ByteBuffer block = ByteBuffer.allocate(BlockMasks.BYTES);
-    if (records.slots().rescue(records.home(unit), place.slot(), place.offset(), block) != null) {
+    if (records.slots().rescue(records.mainExtent(unit), place.slot(), place.offset(), block)
+        != null) {
       return null;
     }
     return block.clear().equals(Zeros.buffer(BlockMasks.BYTES))

@@ -35,31 +35,31 @@ final class UnitEdit implements AutoCloseable {
   private final List<Integer> taken = new ArrayList<>();
   private final List<Integer> released = new ArrayList<>();
   private final List<Hole> holes = new ArrayList<>();
-  private long home;
-  private long newHome = UnitMap.NONE;
+  private long mainExtent;
+  private long newMainExtent = UnitMap.NONE;
 
   /**
    * @param layers of the unit as it is: at least those that are going to change
    */
   UnitEdit(UnitRecords records, long unit, List<Layer> layers) {
-    this(records, records.slots(), unit, records.home(unit), layers);
+    this(records, records.slots(), unit, records.mainExtent(unit), layers);
   }
 
-  /** For a caller that knows the unit's home. Such an edit reads nothing of the index. */
-  UnitEdit(UnitRecords records, VolumeSlots slots, long unit, long home, List<Layer> layers) {
-    this.home = home;
+  /** For a caller that knows the unit's main extent. Such an edit reads nothing of the index. */
+  UnitEdit(UnitRecords records, VolumeSlots slots, long unit, long mainExtent, List<Layer> layers) {
+    this.mainExtent = mainExtent;
     this.records = records;
     this.slots = slots;
     this.unit = unit;
     this.layers = layers;
   }
 
-  Patch patch(LayerKey key, int piece) {
+  Patch patch(LayerKey key, int grain) {
     Layer.Draft draft = drafts.get(key);
-    return draft != null ? draft.patch(piece) : layer(key).patch(piece);
+    return draft != null ? draft.patch(grain) : layer(key).patch(grain);
   }
 
-  /** Writes within one piece. Blocks that the layer doesn't hold yet must be written whole. */
+  /** Writes within one grain. Blocks that the layer doesn't hold yet must be written whole. */
   void write(LayerKey key, int offset, ByteBuffer source, long now) throws IOException {
     write(key, offset, source, null, now);
   }
@@ -69,35 +69,35 @@ final class UnitEdit implements AutoCloseable {
    */
   void write(LayerKey key, int offset, ByteBuffer source, long @Nullable [] damaged, long now)
       throws IOException {
-    int piece = BlockMasks.pieceOf(offset);
-    Patch patch = patch(key, piece);
-    int added = BlockMasks.touched(piece, offset, source.remaining()) & ~patch.held();
+    int grain = BlockMasks.grainOf(offset);
+    Patch patch = patch(key, grain);
+    int added = BlockMasks.touched(grain, offset, source.remaining()) & ~patch.held();
     int slot = patch.slot() == Patch.NO_SLOT ? takeSlot(key) : patch.slot();
     if (added != 0) {
-      set(key, piece, new Patch(slot, patch.held() | added, patch.zeroed()));
-      draft(key).markPending(piece, added, 0);
+      set(key, grain, new Patch(slot, patch.held() | added, patch.zeroed()));
+      draft(key).markPending(grain, added, 0);
     }
-    slots.write(home, slot, offset, source, damaged, now);
+    slots.write(mainExtent, slot, offset, source, damaged, now);
   }
 
   private int takeSlot(LayerKey key) throws IoStatusException {
-    if (home != UnitMap.NONE) {
-      int slot = slots.takePiece();
+    if (mainExtent != UnitMap.NONE) {
+      int slot = slots.takeGrain();
       taken.add(slot);
       return slot;
     }
-    newHome = slots.takeHome();
-    home = newHome;
-    for (int piece = 0; piece < records.pieces(); piece++) {
-      set(key, piece, new Patch(Patch.HOME, 0, patch(key, piece).zeroed()));
+    newMainExtent = slots.takeMainExtent();
+    mainExtent = newMainExtent;
+    for (int grain = 0; grain < records.grains(); grain++) {
+      set(key, grain, new Patch(Patch.MAIN, 0, patch(key, grain).zeroed()));
     }
-    return Patch.HOME;
+    return Patch.MAIN;
   }
 
-  void zero(LayerKey key, int piece, int blocks) {
-    Patch patch = patch(key, piece);
-    shrink(key, piece, patch.with(patch.held() & ~blocks, patch.zeroed() | blocks));
-    BlockMasks.runs(piece, patch.held() & blocks)
+  void zero(LayerKey key, int grain, int blocks) {
+    Patch patch = patch(key, grain);
+    shrink(key, grain, patch.with(patch.held() & ~blocks, patch.zeroed() | blocks));
+    BlockMasks.runs(grain, patch.held() & blocks)
         .forEach(run -> holes.add(new Hole(patch.slot(), run)));
   }
 
@@ -105,41 +105,41 @@ final class UnitEdit implements AutoCloseable {
    * Adds zeros for blocks that the layer doesn't cover. They survive or are lost together with this
    * edit's writes.
    */
-  void addZeros(LayerKey key, int piece, int blocks) {
+  void addZeros(LayerKey key, int grain, int blocks) {
     if (blocks != 0) {
-      zero(key, piece, blocks);
-      draft(key).markPending(piece, 0, blocks);
+      zero(key, grain, blocks);
+      draft(key).markPending(grain, 0, blocks);
     }
   }
 
   /** Lets older layers show in these blocks. */
-  void drop(LayerKey key, int piece, int blocks) {
-    shrink(key, piece, patch(key, piece).without(blocks));
+  void drop(LayerKey key, int grain, int blocks) {
+    shrink(key, grain, patch(key, grain).without(blocks));
   }
 
-  private void shrink(LayerKey key, int piece, Patch rest) {
-    Patch patch = patch(key, piece);
+  private void shrink(LayerKey key, int grain, Patch rest) {
+    Patch patch = patch(key, grain);
     if (patch.slot() != rest.slot()) {
       released.add(patch.slot());
     }
     if (!rest.equals(patch)) {
-      set(key, piece, rest);
+      set(key, grain, rest);
     }
   }
 
-  /** Replaces all patches of a piece by others that have some of their slots. */
-  void replace(int piece, Map<LayerKey, Patch> patches) {
+  /** Replaces all patches of a grain by others that have some of their slots. */
+  void replace(int grain, Map<LayerKey, Patch> patches) {
     Set<Integer> kept = patches.values().stream().map(Patch::slot).collect(Collectors.toSet());
     Map<LayerKey, Patch> changes = new HashMap<>(patches);
     for (Layer layer : layers) {
-      Patch old = layer.patch(piece);
+      Patch old = layer.patch(grain);
       changes.putIfAbsent(layer.key(), Patch.NONE);
       changes.remove(layer.key(), old);
       if (old.hasOwnSlot() && !kept.contains(old.slot())) {
         released.add(old.slot());
       }
     }
-    changes.forEach((key, patch) -> set(key, piece, patch));
+    changes.forEach((key, patch) -> set(key, grain, patch));
   }
 
   /**
@@ -154,29 +154,29 @@ final class UnitEdit implements AutoCloseable {
     for (Layer.Draft draft : drafts.values()) {
       changed.add(draft.finish(generation, records.generations().synced()));
     }
-    records.change(unit, changed, newHome, released, writer);
-    newHome = UnitMap.NONE;
+    records.change(unit, changed, newMainExtent, released, writer);
+    newMainExtent = UnitMap.NONE;
     taken.clear();
     // The reclaimer syncs the index before it touches them.
-    released.forEach(slots::freePiece);
+    released.forEach(slots::freeGrain);
     for (Hole hole : holes) {
       if (!released.contains(hole.slot)) {
-        slots.zero(home, hole.slot, hole.run.offset(), hole.run.length());
+        slots.zero(mainExtent, hole.slot, hole.run.offset(), hole.run.length());
       }
     }
   }
 
   @Override
   public void close() {
-    taken.forEach(slots::freePiece);
-    if (newHome != UnitMap.NONE) {
-      slots.freeHome(newHome);
+    taken.forEach(slots::freeGrain);
+    if (newMainExtent != UnitMap.NONE) {
+      slots.freeMainExtent(newMainExtent);
     }
   }
 
-  private void set(LayerKey key, int piece, Patch patch) {
-    records.merges().cancel(unit, piece);
-    draft(key).set(piece, patch);
+  private void set(LayerKey key, int grain, Patch patch) {
+    records.merges().cancel(unit, grain);
+    draft(key).set(grain, patch);
   }
 
   private Layer.Draft draft(LayerKey key) {
@@ -189,6 +189,6 @@ final class UnitEdit implements AutoCloseable {
         return layer;
       }
     }
-    return Layer.empty(key, records.pieces());
+    return Layer.empty(key, records.grains());
   }
 }

@@ -90,7 +90,7 @@ final class UnitIo {
 
   /** Whether a read needs no lookup in the index, unless a map is evicted before it. */
   boolean isAtHand(long unit, View view) {
-    return records.knownHome(unit) != UnitMap.UNKNOWN
+    return records.knownMainExtent(unit) != UnitMap.UNKNOWN
         && (records.isKnownPlain(unit) || records.known(unit, view) != null);
   }
 
@@ -104,10 +104,10 @@ final class UnitIo {
     long unit = write.unit();
     try {
       if (!isRetired) {
-        long home = records.home(unit);
+        long mainExtent = records.mainExtent(unit);
         boolean isLayered = records.isLayered(unit);
         ResolvedUnit map = isLayered ? records.known(unit, write.view()) : null;
-        paths.slots.prepare(home, likelySlot(write, home, isLayered, map));
+        paths.slots.prepare(mainExtent, likelySlot(write, mainExtent, isLayered, map));
       }
     } catch (IOException | UncheckedIOException e) {
       return failed(unit, "written", e);
@@ -121,13 +121,13 @@ final class UnitIo {
   }
 
   private static int likelySlot(
-      BlockRequest write, long home, boolean isLayered, @Nullable ResolvedUnit map) {
-    if ((!isLayered && write.view().from() == 0) || home == UnitMap.NONE) {
-      return Patch.HOME;
+      BlockRequest write, long mainExtent, boolean isLayered, @Nullable ResolvedUnit map) {
+    if ((!isLayered && write.view().from() == 0) || mainExtent == UnitMap.NONE) {
+      return Patch.MAIN;
     }
     return map == null || map.open().isEmpty() || map.view().from() != write.view().from()
         ? Patch.NO_SLOT
-        : map.open().get(map.open().size() - 1).patch(BlockMasks.pieceOf(write.offset())).slot();
+        : map.open().get(map.open().size() - 1).patch(BlockMasks.grainOf(write.offset())).slot();
   }
 
   /** Null if it would have to wait for the unit's lock, or is found to need the disk. */
@@ -139,15 +139,15 @@ final class UnitIo {
     }
     try {
       long unit = request.unit();
-      long home = records.knownHome(unit);
+      long mainExtent = records.knownMainExtent(unit);
       boolean isPlain = records.isKnownPlain(unit);
       ResolvedUnit map = isPlain ? null : records.known(unit, request.view());
-      if (home == UnitMap.UNKNOWN || (!isPlain && map == null)) {
+      if (mainExtent == UnitMap.UNKNOWN || (!isPlain && map == null)) {
         return null;
       }
       return isRetired
           ? IoStatus.UNAVAILABLE
-          : fetch(gate, home, map, request.offset(), destination, true);
+          : fetch(gate, mainExtent, map, request.offset(), destination, true);
     } catch (IOException | UncheckedIOException e) {
       return isDoubt(e) ? null : failed(request.unit(), "read", e);
     } finally {
@@ -171,14 +171,14 @@ final class UnitIo {
     }
     try {
       long version = lock.tryOptimisticRead();
-      long home = records.knownHome(unit);
+      long mainExtent = records.knownMainExtent(unit);
       return !isRetired
-          && home >= 0
+          && mainExtent >= 0
           && records
               .slots()
               .readDirectly(
                   queue,
-                  home,
+                  mainExtent,
                   onlySlot(request),
                   request.offset(),
                   request.length(),
@@ -193,7 +193,7 @@ final class UnitIo {
   /** The one slot that memory shows to have all of a read, or {@link Patch#NO_SLOT}. */
   private int onlySlot(BlockRequest read) {
     if (records.isKnownPlain(read.unit())) {
-      return Patch.HOME;
+      return Patch.MAIN;
     }
     ResolvedUnit map = records.known(read.unit(), read.view());
     int end = read.offset() + read.length();
@@ -244,10 +244,11 @@ final class UnitIo {
     int start = destination.position();
     try {
       ResolvedUnit map = records.isLayered(unit) ? records.resolve(unit, view, false) : null;
-      long home = records.home(unit);
+      long mainExtent = records.mainExtent(unit);
       for (boolean isFirst = !wasTried, isDecided = reportsDoubts; ; isFirst = false) {
         try {
-          IoStatus status = fetch(gate, home, map, offset, destination.position(start), isFirst);
+          IoStatus status =
+              fetch(gate, mainExtent, map, offset, destination.position(start), isFirst);
           if (status != null) {
             return status;
           }
@@ -273,7 +274,7 @@ final class UnitIo {
    */
   private @Nullable IoStatus fetch(
       IoDispatcher gate,
-      long home,
+      long mainExtent,
       @Nullable ResolvedUnit map,
       int offset,
       ByteBuffer destination,
@@ -281,7 +282,7 @@ final class UnitIo {
       throws IOException {
     int length = destination.remaining();
     if (map != null && !isFirst) {
-      usual.layered.prefetch(home, map, offset, offset + length);
+      usual.layered.prefetch(mainExtent, map, offset, offset + length);
     }
     boolean mayWait = !isFirst || !gate.asksFirst();
     ReadResult fetch = ReadResult.FROM_FILE;
@@ -289,8 +290,8 @@ final class UnitIo {
     try {
       fetch =
           map == null
-              ? usual.plain.read(home, offset, destination, mayWait)
-              : usual.layered.read(home, map, offset, destination, mayWait);
+              ? usual.plain.read(mainExtent, offset, destination, mayWait)
+              : usual.layered.read(mainExtent, map, offset, destination, mayWait);
     } finally {
       if (fetch == ReadResult.WOULD_WAIT) {
         gate.recordMiss(System.nanoTime() - began);
@@ -328,21 +329,22 @@ final class UnitIo {
       IoDispatcher gate, Paths paths, BlockRequest write, ByteBuffer source) {
     long unit = write.unit();
     View view = write.view();
-    long home = records.knownHome(unit);
+    long mainExtent = records.knownMainExtent(unit);
     boolean isPlain = records.isKnownPlain(unit);
-    if (home == UnitMap.UNKNOWN || !view.isWritable()) {
+    if (mainExtent == UnitMap.UNKNOWN || !view.isWritable()) {
       return null;
     }
     ResolvedUnit map = null;
     if (!isPlain || view.from() != 0) {
-      ResolvedUnit known = isPlain ? records.resolvePlain(home, view) : records.known(unit, view);
+      ResolvedUnit known =
+          isPlain ? records.resolvePlain(mainExtent, view) : records.known(unit, view);
       map = known == null ? null : known.forWrites(view);
       if (map == null || !layers.isFormatRaised()) {
         return null;
       }
     }
-    return paths.slots.isPrepared(home, likelySlot(write, home, !isPlain, map))
-        ? write(gate, paths, unit, home, map, write.offset(), source, System.nanoTime())
+    return paths.slots.isPrepared(mainExtent, likelySlot(write, mainExtent, !isPlain, map))
+        ? write(gate, paths, unit, mainExtent, map, write.offset(), source, System.nanoTime())
         : null;
   }
 
@@ -372,7 +374,7 @@ final class UnitIo {
     long began = System.nanoTime();
     try {
       ResolvedUnit map = staysPlain(unit, view) ? null : records.resolve(unit, view, true);
-      return write(gate, paths, unit, records.home(unit), map, offset, source, began);
+      return write(gate, paths, unit, records.mainExtent(unit), map, offset, source, began);
     } catch (IOException | UncheckedIOException | RocksDBException e) {
       return failed(unit, "written", e);
     }
@@ -385,7 +387,7 @@ final class UnitIo {
       IoDispatcher gate,
       Paths paths,
       long unit,
-      long home,
+      long mainExtent,
       @Nullable ResolvedUnit map,
       int offset,
       ByteBuffer source,
@@ -393,9 +395,9 @@ final class UnitIo {
     int length = source.remaining();
     try {
       if (map == null) {
-        paths.plain.write(unit, home, offset, source, began);
+        paths.plain.write(unit, mainExtent, offset, source, began);
       } else {
-        paths.layered.write(unit, home, map, offset, source, began);
+        paths.layered.write(unit, mainExtent, map, offset, source, began);
       }
       failures.succeeded();
       return IoStatus.OK;
@@ -501,10 +503,12 @@ final class UnitIo {
     if (e instanceof RocksDBException || e instanceof UncheckedIOException) {
       return "the extent index";
     }
-    SlotPool homes = records.slots().homes();
-    long home = records.knownHome(unit);
-    boolean isInOneFile = home >= 0 && records.isKnownPlain(unit);
+    SlotPool mainExtents = records.slots().mainExtents();
+    long mainExtent = records.knownMainExtent(unit);
+    boolean isInOneFile = mainExtent >= 0 && records.isKnownPlain(unit);
     return String.valueOf(
-        isInOneFile ? homes.path(homes.fileIndexOf(home)) : homes.path(0).getParent());
+        isInOneFile
+            ? mainExtents.path(mainExtents.fileIndexOf(mainExtent))
+            : mainExtents.path(0).getParent());
   }
 }

@@ -21,8 +21,8 @@ import org.rocksdb.RocksDBException;
 
 /**
  * The records of one volume's units, kept equal in the index and in memory. Memory caches each
- * unit's home and whether it has layer records; the records are read when they are needed. Safe for
- * all threads; callers hold the unit's lock, exclusively if they change it.
+ * unit's main extent and whether it has layer records; the records are read when they are needed.
+ * Safe for all threads; callers hold the unit's lock, exclusively if they change it.
  */
 final class UnitRecords {
 
@@ -34,7 +34,7 @@ final class UnitRecords {
   private final ResolvedCache cache;
   private final PendingMerges merges;
   private final SnapshotSeal seal;
-  private final UnitMap homes;
+  private final UnitMap mainExtents;
   private final LayeredUnits layered;
   private final UnitLocks locks;
 
@@ -44,7 +44,7 @@ final class UnitRecords {
   /** Guarded by this. */
   private boolean isFreed;
 
-  private record Retired(BitSet homes, BitSet pieces) {}
+  private record Retired(BitSet mainExtents, BitSet grains) {}
 
   interface Scan<T, E extends Exception> {
     T run() throws E;
@@ -58,7 +58,7 @@ final class UnitRecords {
     this.summary = summary;
     this.slots = new VolumeSlots(store, summary);
     this.index = store.index().layersOf(summary);
-    this.homes = new UnitMap(store.cache(), summary.units()::get, this::readHomes);
+    this.mainExtents = new UnitMap(store.cache(), summary.units()::get, this::readMainExtents);
     this.layered = new LayeredUnits(store.cache(), summary, index);
     this.locks = store.nextLocks();
     this.generations = new FlushGenerations(index, synced, summary.totals().generation());
@@ -67,23 +67,23 @@ final class UnitRecords {
     this.seal = new SnapshotSeal(index, store.syncer());
   }
 
-  private void readHomes(long first, long end, UnitMap.Sink sink) throws RocksDBException {
+  private void readMainExtents(long first, long end, UnitMap.Sink sink) throws RocksDBException {
     store.index().readExtents(summary.id(), first, end, sink);
   }
 
   /** Runs a pass over many units on this thread, and keeps none of the pages that it loads. */
   <T, E extends Exception> T scan(Scan<T, E> scan) throws E {
-    UnitMap.Window ofHomes = homes.openWindow();
+    UnitMap.Window ofMainExtents = mainExtents.openWindow();
     UnitMap.Window ofLayers = layered.openWindow();
-    try (ofHomes;
+    try (ofMainExtents;
         ofLayers) {
       return scan.run();
     }
   }
 
-  /** As {@link #home}, but gives {@link UnitMap#UNKNOWN} instead of reading the index. */
-  long knownHome(long unit) {
-    return homes.peek(unit);
+  /** As {@link #mainExtent}, but gives {@link UnitMap#UNKNOWN} instead of reading the index. */
+  long knownMainExtent(long unit) {
+    return mainExtents.peek(unit);
   }
 
   /** Whether memory alone shows that the unit has no layers. */
@@ -133,30 +133,30 @@ final class UnitRecords {
    * Condemns a doubted block that can't have been written. Goes by the map's own view, since a
    * cached map may be from before the newest snapshot.
    */
-  void condemnIfSealed(long home, ResolvedUnit map, int offset)
+  void condemnIfSealed(long mainExtent, ResolvedUnit map, int offset)
       throws IOException, RocksDBException {
-    if (slots.isDoubted(home, map.slotAt(offset), offset)
+    if (slots.isDoubted(mainExtent, map.slotAt(offset), offset)
         && map.isFrozenAt(offset)
         && seal.covers(map.view())) {
-      slots.condemn(home, map.slotAt(offset), offset);
+      slots.condemn(mainExtent, map.slotAt(offset), offset);
     }
   }
 
   int unitBytes() {
-    return slots.homes().slotBytes();
+    return slots.mainExtents().slotBytes();
   }
 
-  int pieces() {
-    return unitBytes() / BlockMasks.PIECE_BYTES;
+  int grains() {
+    return unitBytes() / BlockMasks.GRAIN_BYTES;
   }
 
   /** The unit's whole slot, or {@link UnitMap#NONE}. */
-  long home(long unit) {
-    return homes.get(unit);
+  long mainExtent(long unit) {
+    return mainExtents.get(unit);
   }
 
-  boolean hasHome(long unit) {
-    return homes.get(unit) != UnitMap.NONE;
+  boolean hasMainExtent(long unit) {
+    return mainExtents.get(unit) != UnitMap.NONE;
   }
 
   boolean isLayered(long unit) {
@@ -173,11 +173,11 @@ final class UnitRecords {
 
   /** May wait for the disk, if the unit is layered. */
   UnitLayers layers(long unit) throws RocksDBException {
-    return UnitLayers.of(pieces(), hasHome(unit), recorded(unit));
+    return UnitLayers.of(grains(), hasMainExtent(unit), recorded(unit));
   }
 
   private List<Layer> recorded(long unit) throws RocksDBException {
-    return isLayered(unit) ? index.read(unit, pieces()) : List.of();
+    return isLayered(unit) ? index.read(unit, grains()) : List.of();
   }
 
   /** A view's map of a layered unit, if it is in memory. */
@@ -186,14 +186,14 @@ final class UnitRecords {
   }
 
   /** A view's map of a unit without layers. */
-  ResolvedUnit resolvePlain(long home, View view) {
-    return ResolvedUnit.of(UnitLayers.of(pieces(), home != UnitMap.NONE, List.of()), view);
+  ResolvedUnit resolvePlain(long mainExtent, View view) {
+    return ResolvedUnit.of(UnitLayers.of(grains(), mainExtent != UnitMap.NONE, List.of()), view);
   }
 
   /** A view's map; may wait for the disk. */
   ResolvedUnit resolve(long unit, View view, boolean isForWrites) throws RocksDBException {
     if (!isLayered(unit)) {
-      return resolvePlain(home(unit), view);
+      return resolvePlain(mainExtent(unit), view);
     }
     ResolvedUnit known = known(unit, view);
     ResolvedUnit resolved = known != null && isForWrites ? known.forWrites(view) : known;
@@ -205,9 +205,9 @@ final class UnitRecords {
   }
 
   /** Makes a unit that had nothing a plain one. */
-  void enterHome(long unit, long home) throws RocksDBException {
-    store.index().put(summary.id(), unit, home);
-    homes.put(unit, home);
+  void enterMainExtent(long unit, long mainExtent) throws RocksDBException {
+    store.index().put(summary.id(), unit, mainExtent);
+    mainExtents.put(unit, mainExtent);
     // A unit that has lost its last record is plain once its page is loaded again.
     cache.forget(unit);
     slots.dirty().markMap();
@@ -216,30 +216,30 @@ final class UnitRecords {
   /**
    * Changes layers, all or none.
    *
-   * @param newHome what the unit gets with them, or {@link UnitMap#NONE}
+   * @param newMainExtent what the unit gets with them, or {@link UnitMap#NONE}
    * @param released the slots that they no longer name
    * @param writer the map by which they were written, if it was a view that did it
    */
   void change(
       long unit,
       List<Layer> layers,
-      long newHome,
+      long newMainExtent,
       List<Integer> released,
       @Nullable ResolvedUnit writer)
       throws IOException, RocksDBException {
     store.layers().raiseFormat();
     long synced = generations.synced();
-    boolean onlyGrows = writer != null && newHome == UnitMap.NONE && released.isEmpty();
+    boolean onlyGrows = writer != null && newMainExtent == UnitMap.NONE && released.isEmpty();
     if (onlyGrows && layers.size() == 1 && layers.get(0).needsRecord(synced) && isAllocated(unit)) {
       store.index().writer().defer(summary, unit, layers.get(0));
     } else {
-      index.write(unit, layers, newHome, released, synced);
+      index.write(unit, layers, newMainExtent, released, synced);
     }
     layered.changed(unit, layers);
     slots.dirty().markMap();
     store.clearer().wake();
-    if (newHome != UnitMap.NONE) {
-      homes.put(unit, newHome);
+    if (newMainExtent != UnitMap.NONE) {
+      mainExtents.put(unit, newMainExtent);
     }
     if (writer == null) {
       cache.forget(unit);
@@ -248,10 +248,10 @@ final class UnitRecords {
     }
   }
 
-  /** For a unit that is whole in its home as layer (0, 0), and has no other. */
+  /** For a unit that is whole in its main extent as layer (0, 0), and has no other. */
   void makePlain(long unit) throws RocksDBException {
     index.write(
-        unit, List.of(Layer.plain(pieces())), UnitMap.NONE, List.of(), generations.synced());
+        unit, List.of(Layer.plain(grains())), UnitMap.NONE, List.of(), generations.synced());
     forgetLayers(unit);
   }
 
@@ -260,17 +260,17 @@ final class UnitRecords {
     if (!isAllocated(unit)) {
       return;
     }
-    long home = home(unit);
-    UnitLayers layers = new UnitLayers(pieces(), recorded(unit));
+    long mainExtent = mainExtent(unit);
+    UnitLayers layers = new UnitLayers(grains(), recorded(unit));
     store
         .index()
         .writer()
-        .write(summary, unit, batch -> batch.deleteUnit(summary, unit, home, layers));
+        .write(summary, unit, batch -> batch.deleteUnit(summary, unit, mainExtent, layers));
     forgetLayers(unit);
-    layers.ownSlots().forEach(slots::freePiece);
-    if (home != UnitMap.NONE) {
-      homes.put(unit, UnitMap.NONE);
-      slots.freeHome(home);
+    layers.ownSlots().forEach(slots::freeGrain);
+    if (mainExtent != UnitMap.NONE) {
+      mainExtents.put(unit, UnitMap.NONE);
+      slots.freeMainExtent(mainExtent);
     }
   }
 
@@ -290,15 +290,22 @@ final class UnitRecords {
     Retired owned = new Retired(new BitSet(), new BitSet());
     store
         .index()
-        .readExtents(summary.id(), 0, Long.MAX_VALUE, (unit, home) -> owned.homes.set((int) home));
+        .readExtents(
+            summary.id(),
+            0,
+            Long.MAX_VALUE,
+            (unit, mainExtent) -> owned.mainExtents.set((int) mainExtent));
     index.scan(
         0,
         Long.MAX_VALUE,
         records -> {
           cache.forget(records.unit());
-          new UnitLayers(pieces(), records.decode(pieces())).ownSlots().forEach(owned.pieces::set);
+          new UnitLayers(grains(), records.decode(grains())).ownSlots().forEach(owned.grains::set);
         });
-    store.index().writer().write(batch -> batch.deleteVolume(summary, owned.homes, owned.pieces));
+    store
+        .index()
+        .writer()
+        .write(batch -> batch.deleteVolume(summary, owned.mainExtents, owned.grains));
     retired = owned;
   }
 
@@ -308,37 +315,40 @@ final class UnitRecords {
     // After the first call, the slots may be in use again.
     if (!isFreed) {
       isFreed = true;
-      slots.freeAll(owned.homes, owned.pieces);
+      slots.freeAll(owned.mainExtents, owned.grains);
     }
   }
 
-  /** Has the disk fetch the unit's home from an offset on, unless it begins or ends with a hole. */
+  /**
+   * Has the disk fetch the unit's main extent from an offset on, unless it begins or ends with a
+   * hole.
+   */
   void prefetch(long unit, int offset) throws IOException {
     int length = Math.min(SlotPool.PREFETCH_BYTES, unitBytes() - offset);
-    int last = offset + length - BlockMasks.PIECE_BYTES;
-    if (hasHome(unit)
-        && !isHoleInHome(unit, new BlockMasks.Run(offset, BlockMasks.PIECE_BYTES))
-        && !isHoleInHome(unit, new BlockMasks.Run(last, BlockMasks.PIECE_BYTES))) {
-      slots.homes().prefetch(home(unit), offset, length);
+    int last = offset + length - BlockMasks.GRAIN_BYTES;
+    if (hasMainExtent(unit)
+        && !isHoleInMainExtent(unit, new BlockMasks.Run(offset, BlockMasks.GRAIN_BYTES))
+        && !isHoleInMainExtent(unit, new BlockMasks.Run(last, BlockMasks.GRAIN_BYTES))) {
+      slots.mainExtents().prefetch(mainExtent(unit), offset, length);
     }
   }
 
   /** Reading a hole would fill the page cache with zeros. */
-  boolean isHoleInHome(long unit, BlockMasks.Run run) throws IOException {
-    return slots.homes().isKnownHole(home(unit), run.offset(), run.length());
+  boolean isHoleInMainExtent(long unit, BlockMasks.Run run) throws IOException {
+    return slots.mainExtents().isKnownHole(mainExtent(unit), run.offset(), run.length());
   }
 
   /** Has the disk fetch the checksum that a write is going to replace, if memory tells where. */
   void prefetchSums(long unit, View view, int offset) {
-    long home = knownHome(unit);
+    long mainExtent = knownMainExtent(unit);
     ResolvedUnit map = isKnownPlain(unit) ? null : known(unit, view);
-    if (home >= 0 && map == null && view.from() == 0) {
-      slots.prefetchSum(home, Patch.HOME, offset);
-    } else if (home >= 0
+    if (mainExtent >= 0 && map == null && view.from() == 0) {
+      slots.prefetchSum(mainExtent, Patch.MAIN, offset);
+    } else if (mainExtent >= 0
         && map != null
         && !map.isFrozenAt(offset)
         && map.slotAt(offset) != Patch.NO_SLOT) {
-      slots.prefetchSum(home, map.slotAt(offset), offset);
+      slots.prefetchSum(mainExtent, map.slotAt(offset), offset);
     }
   }
 
@@ -346,8 +356,8 @@ final class UnitRecords {
   void noteUnsynced(long unit) throws RocksDBException {
     VolumeSlots logged = slots.logged();
     slots.dirty().markMap();
-    if (hasHome(unit)) {
-      logged.mark(home(unit), Patch.HOME);
+    if (hasMainExtent(unit)) {
+      logged.mark(mainExtent(unit), Patch.MAIN);
     }
     layers(unit).ownSlots().forEach(slot -> logged.mark(UnitMap.NONE, slot));
   }

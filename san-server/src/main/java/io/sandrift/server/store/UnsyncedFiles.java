@@ -15,9 +15,9 @@ import java.util.concurrent.atomic.LongAdder;
 final class UnsyncedFiles {
 
   private final FileMarks files = new FileMarks();
-  private final FileMarks pieceFiles = new FileMarks();
+  private final FileMarks grainFiles = new FileMarks();
   private final FileMarks sums = new FileMarks();
-  private final FileMarks pieceSums = new FileMarks();
+  private final FileMarks grainSums = new FileMarks();
   private final AtomicBoolean isMapDirty = new AtomicBoolean();
   private final LongAdder bytes = new LongAdder();
   private final LongAdder bytesOfStore;
@@ -40,25 +40,25 @@ final class UnsyncedFiles {
   }
 
   /** One of the layers' 64 KiB slots, and its file. */
-  void markPieceFile(int index, long slot) {
-    pieceFiles.mark(index, slot);
+  void markGrainFile(int index, long slot) {
+    grainFiles.mark(index, slot);
   }
 
   /** A file in which a logged write has changed checksums. */
-  void markSums(boolean isOfPieces, int index) {
-    (isOfPieces ? pieceSums : sums).mark(index, 0);
+  void markSums(boolean isOfGrains, int index) {
+    (isOfGrains ? grainSums : sums).mark(index, 0);
   }
 
   boolean hasSums() {
-    return !sums.isEmpty() || !pieceSums.isEmpty();
+    return !sums.isEmpty() || !grainSums.isEmpty();
   }
 
   Written takeSums() {
     return sums.take();
   }
 
-  Written takePieceSums() {
-    return pieceSums.take();
+  Written takeGrainSums() {
+    return grainSums.take();
   }
 
   /** Counts bytes that were written; says nothing of which file they are in. */
@@ -99,7 +99,7 @@ final class UnsyncedFiles {
   }
 
   private boolean isClean() {
-    return !isMapDirty.get() && files.isEmpty() && pieceFiles.isEmpty();
+    return !isMapDirty.get() && files.isEmpty() && grainFiles.isEmpty();
   }
 
   /** Returns the marked files of whole units, and clears their marks. */
@@ -108,8 +108,8 @@ final class UnsyncedFiles {
     return files.take();
   }
 
-  Written takePieceFiles() {
-    return pieceFiles.take();
+  Written takeGrainFiles() {
+    return grainFiles.take();
   }
 
   /** Returns whether the map is marked, and clears the mark. */

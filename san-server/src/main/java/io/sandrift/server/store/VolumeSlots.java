@@ -22,22 +22,22 @@ import org.jspecify.annotations.Nullable;
  * The slots of one volume: all its reads and writes of extent files go through here, and are marked
  * for the next flush. Safe for all threads; callers hold the unit's lock.
  *
- * <p>A place is given by the unit's {@code home}, the {@code slot} of a {@link Patch}, and an
+ * <p>A place is given by the unit's {@code mainExtent}, the {@code slot} of a {@link Patch}, and an
  * {@code offset} from the unit's start.
  */
 final class VolumeSlots {
 
   private final ExtentStore store;
-  private final SlotPool homes;
-  private final SlotPool pieces;
+  private final SlotPool mainExtents;
+  private final SlotPool grains;
   private final UnsyncedFiles dirty;
   private final VolumeSpace space;
   private final boolean isLogged;
 
   VolumeSlots(ExtentStore store, VolumeSummary volume) {
     this.store = store;
-    this.homes = store.family(volume.unitBytes());
-    this.pieces = store.family(BlockMasks.PIECE_BYTES);
+    this.mainExtents = store.family(volume.unitBytes());
+    this.grains = store.family(BlockMasks.GRAIN_BYTES);
     this.dirty = new UnsyncedFiles(store.unflushedBytes());
     this.space = new VolumeSpace(store.space(), volume.totals().bytes());
     this.isLogged = false;
@@ -45,8 +45,8 @@ final class VolumeSlots {
 
   private VolumeSlots(VolumeSlots same) {
     this.store = same.store;
-    this.homes = same.homes;
-    this.pieces = same.pieces;
+    this.mainExtents = same.mainExtents;
+    this.grains = same.grains;
     this.dirty = same.dirty;
     this.space = same.space;
     this.isLogged = true;
@@ -57,12 +57,12 @@ final class VolumeSlots {
     return new VolumeSlots(this);
   }
 
-  SlotPool homes() {
-    return homes;
+  SlotPool mainExtents() {
+    return mainExtents;
   }
 
-  SlotPool pieces() {
-    return pieces;
+  SlotPool grains() {
+    return grains;
   }
 
   UnsyncedFiles dirty() {
@@ -81,12 +81,12 @@ final class VolumeSlots {
     }
   }
 
-  long takeHome() throws IoStatusException {
-    return take(homes);
+  long takeMainExtent() throws IoStatusException {
+    return take(mainExtents);
   }
 
-  int takePiece() throws IoStatusException {
-    return (int) take(pieces);
+  int takeGrain() throws IoStatusException {
+    return (int) take(grains);
   }
 
   private long take(SlotPool family) throws IoStatusException {
@@ -105,12 +105,12 @@ final class VolumeSlots {
   }
 
   /** To be called when the index doesn't name the slot any more, or never did. */
-  void freeHome(long home) {
-    free(homes, home);
+  void freeMainExtent(long mainExtent) {
+    free(mainExtents, mainExtent);
   }
 
-  void freePiece(int slot) {
-    free(pieces, slot);
+  void freeGrain(int slot) {
+    free(grains, slot);
   }
 
   private void free(SlotPool family, long slot) {
@@ -122,30 +122,31 @@ final class VolumeSlots {
   }
 
   /** For a volume that was deleted. */
-  void freeAll(BitSet allHomes, BitSet allPieces) {
+  void freeAll(BitSet allMainExtents, BitSet allGrains) {
     double fill = (double) space.writtenBytes() / Math.max(1, space.slotBytes());
     space.delete();
-    homes.addFreedData((long) (fill * allHomes.cardinality() * homes.slotBytes()));
-    pieces.addFreedData((long) (fill * allPieces.cardinality() * pieces.slotBytes()));
+    mainExtents.addFreedData(
+        (long) (fill * allMainExtents.cardinality() * mainExtents.slotBytes()));
+    grains.addFreedData((long) (fill * allGrains.cardinality() * grains.slotBytes()));
     dirty.forgetBytes();
-    allHomes.stream().forEach(homes::free);
-    allPieces.stream().forEach(pieces::free);
+    allMainExtents.stream().forEach(mainExtents::free);
+    allGrains.stream().forEach(grains::free);
   }
 
   /**
    * @param mayWait whether it may wait for the disk
    */
-  ReadResult read(long home, int slot, int offset, ByteBuffer destination, boolean mayWait)
+  ReadResult read(long mainExtent, int slot, int offset, ByteBuffer destination, boolean mayWait)
       throws IOException {
     if (slot == Patch.NO_SLOT) {
       Zeros.fill(destination);
       return ReadResult.ZEROS;
     }
     if (mayWait) {
-      family(slot).read(number(home, slot), within(slot, offset), destination);
+      family(slot).read(number(mainExtent, slot), within(slot, offset), destination);
       return ReadResult.FROM_FILE;
     }
-    return family(slot).readCached(number(home, slot), within(slot, offset), destination)
+    return family(slot).readCached(number(mainExtent, slot), within(slot, offset), destination)
         ? ReadResult.FROM_FILE
         : ReadResult.WOULD_WAIT;
   }
@@ -153,82 +154,84 @@ final class VolumeSlots {
   /** See {@link CheckedFile#readDirectly}. */
   boolean readDirectly(
       AioQueue queue,
-      long home,
+      long mainExtent,
       int slot,
       int offset,
       int length,
       Consumer<@Nullable ByteBuffer> then)
       throws IOException {
     return slot != Patch.NO_SLOT
-        && family(slot).readDirectly(queue, number(home, slot), within(slot, offset), length, then);
+        && family(slot)
+            .readDirectly(queue, number(mainExtent, slot), within(slot, offset), length, then);
   }
 
-  /** Has the disk fetch some blocks of a piece, without waiting for them. */
-  void prefetch(long home, int slot, int piece, int blocks) throws IOException {
-    for (BlockMasks.Run run : BlockMasks.runs(piece, blocks)) {
-      prefetch(home, slot, run);
+  /** Has the disk fetch some blocks of a grain, without waiting for them. */
+  void prefetch(long mainExtent, int slot, int grain, int blocks) throws IOException {
+    for (BlockMasks.Run run : BlockMasks.runs(grain, blocks)) {
+      prefetch(mainExtent, slot, run);
     }
   }
 
-  void prefetch(long home, int slot, BlockMasks.Run run) throws IOException {
+  void prefetch(long mainExtent, int slot, BlockMasks.Run run) throws IOException {
     if (slot != Patch.NO_SLOT) {
-      family(slot).prefetch(number(home, slot), within(slot, run.offset()), run.length());
+      family(slot).prefetch(number(mainExtent, slot), within(slot, run.offset()), run.length());
     }
   }
 
   /** Reads whole blocks, damaged or not; see {@link CheckedFile#salvage}. */
-  long @Nullable [] salvage(long home, int slot, int offset, ByteBuffer destination)
+  long @Nullable [] salvage(long mainExtent, int slot, int offset, ByteBuffer destination)
       throws IOException {
     if (slot == Patch.NO_SLOT) {
       Zeros.fill(destination);
       return null;
     }
-    return family(slot).salvage(number(home, slot), within(slot, offset), destination);
+    return family(slot).salvage(number(mainExtent, slot), within(slot, offset), destination);
   }
 
   /** The same for a copy to another store; see {@link CheckedFile#rescue}. */
-  long @Nullable [] rescue(long home, int slot, int offset, ByteBuffer destination)
+  long @Nullable [] rescue(long mainExtent, int slot, int offset, ByteBuffer destination)
       throws IOException {
     return slot == Patch.NO_SLOT
-        ? salvage(home, slot, offset, destination)
-        : family(slot).rescue(number(home, slot), within(slot, offset), destination);
+        ? salvage(mainExtent, slot, offset, destination)
+        : family(slot).rescue(number(mainExtent, slot), within(slot, offset), destination);
   }
 
   /** See {@link CheckedFile#checksum}. */
-  long checksum(long home, int slot, int offset) throws IOException {
+  long checksum(long mainExtent, int slot, int offset) throws IOException {
     return slot == Patch.NO_SLOT
         ? BlockChecksum.OF_ZEROS
-        : family(slot).checksum(number(home, slot), within(slot, offset));
+        : family(slot).checksum(number(mainExtent, slot), within(slot, offset));
   }
 
-  boolean isDamaged(long home, int slot, int offset, int length) {
+  boolean isDamaged(long mainExtent, int slot, int offset, int length) {
     return slot != Patch.NO_SLOT
-        && family(slot).isDamaged(number(home, slot), within(slot, offset), length);
+        && family(slot).isDamaged(number(mainExtent, slot), within(slot, offset), length);
   }
 
-  boolean isDoubted(long home, int slot, int offset) {
+  boolean isDoubted(long mainExtent, int slot, int offset) {
     return slot != Patch.NO_SLOT
-        && family(slot).isDoubted(number(home, slot), within(slot, offset), BlockMasks.BYTES);
+        && family(slot).isDoubted(number(mainExtent, slot), within(slot, offset), BlockMasks.BYTES);
   }
 
   /** See {@link SlotPool#believe}. */
-  void believe(long home, int slot, int offset, int length) throws IOException {
-    family(slot).believe(number(home, slot), within(slot, offset), length);
+  void believe(long mainExtent, int slot, int offset, int length) throws IOException {
+    family(slot).believe(number(mainExtent, slot), within(slot, offset), length);
   }
 
   /** See {@link CheckedFile#doubt}. */
-  void doubt(long home, int slot, int offset, long sum) throws IOException {
-    family(slot).doubt(number(home, slot), within(slot, offset), sum);
+  void doubt(long mainExtent, int slot, int offset, long sum) throws IOException {
+    family(slot).doubt(number(mainExtent, slot), within(slot, offset), sum);
   }
 
   /** See {@link CheckedFile#condemn}. */
-  void condemn(long home, int slot, int offset) throws IOException {
-    family(slot).condemn(number(home, slot), within(slot, offset));
+  void condemn(long mainExtent, int slot, int offset) throws IOException {
+    family(slot).condemn(number(mainExtent, slot), within(slot, offset));
   }
 
   /** See {@link CheckedFile#replaceDoubted}. */
-  void replaceDoubted(long home, int slot, int offset, ByteBuffer block) throws IOException {
-    space.add(0, family(slot).replaceDoubted(number(home, slot), within(slot, offset), block));
+  void replaceDoubted(long mainExtent, int slot, int offset, ByteBuffer block) throws IOException {
+    space.add(
+        0, family(slot).replaceDoubted(number(mainExtent, slot), within(slot, offset), block));
   }
 
   /**
@@ -236,88 +239,92 @@ final class VolumeSlots {
    *
    * @param slot {@link Patch#NO_SLOT} for a new one
    */
-  boolean isPrepared(long home, int slot) {
-    long number = numberOrNext(home, slot);
+  boolean isPrepared(long mainExtent, int slot) {
+    long number = numberOrNext(mainExtent, slot);
     return isLogged ? family(slot).isPreparedIfLogged(number) : family(slot).isPrepared(number);
   }
 
-  void prepare(long home, int slot) throws IOException {
+  void prepare(long mainExtent, int slot) throws IOException {
     if (!isLogged) {
-      family(slot).prepare(numberOrNext(home, slot));
+      family(slot).prepare(numberOrNext(mainExtent, slot));
     }
   }
 
-  void prefetchSum(long home, int slot, int offset) {
-    family(slot).prefetchSum(number(home, slot), within(slot, offset));
+  void prefetchSum(long mainExtent, int slot, int offset) {
+    family(slot).prefetchSum(number(mainExtent, slot), within(slot, offset));
   }
 
-  private long numberOrNext(long home, int slot) {
-    return home == UnitMap.NONE || slot == Patch.NO_SLOT ? family(slot).next() : number(home, slot);
+  private long numberOrNext(long mainExtent, int slot) {
+    return mainExtent == UnitMap.NONE || slot == Patch.NO_SLOT
+        ? family(slot).next()
+        : number(mainExtent, slot);
   }
 
-  void write(long home, int slot, int offset, ByteBuffer source, long now) throws IOException {
-    write(home, slot, offset, source, null, now);
+  void write(long mainExtent, int slot, int offset, ByteBuffer source, long now)
+      throws IOException {
+    write(mainExtent, slot, offset, source, null, now);
   }
 
   /**
    * @param damaged as {@link #salvage} gives it
    */
   void write(
-      long home, int slot, int offset, ByteBuffer source, long @Nullable [] damaged, long now)
+      long mainExtent, int slot, int offset, ByteBuffer source, long @Nullable [] damaged, long now)
       throws IOException {
-    requireRoom(home, slot, offset, source.remaining(), now);
-    put(home, slot, offset, source, damaged);
+    requireRoom(mainExtent, slot, offset, source.remaining(), now);
+    put(mainExtent, slot, offset, source, damaged);
   }
 
   /** For a merge, which may borrow from the reserve since it frees at least as much. */
-  void copy(long home, int from, int to, BlockMasks.Run run) throws IOException {
+  void copy(long mainExtent, int from, int to, BlockMasks.Run run) throws IOException {
     if (from == Patch.NO_SLOT) {
-      zero(home, to, run.offset(), run.length());
+      zero(mainExtent, to, run.offset(), run.length());
       return;
     }
     if (!store.space().hasHalfTheReserve()) {
-      requireRoom(home, to, run.offset(), run.length(), System.nanoTime());
+      requireRoom(mainExtent, to, run.offset(), run.length(), System.nanoTime());
     }
     ByteBuf buffer = PooledByteBufAllocator.DEFAULT.directBuffer(run.length());
     try {
-      long[] damaged = salvage(home, from, run.offset(), buffer.nioBuffer(0, run.length()));
-      put(home, to, run.offset(), buffer.nioBuffer(0, run.length()), damaged);
+      long[] damaged = salvage(mainExtent, from, run.offset(), buffer.nioBuffer(0, run.length()));
+      put(mainExtent, to, run.offset(), buffer.nioBuffer(0, run.length()), damaged);
     } finally {
       buffer.release();
     }
   }
 
-  void zero(long home, int slot, int offset, int length) throws IOException {
+  void zero(long mainExtent, int slot, int offset, int length) throws IOException {
     try {
-      space.add(0, family(slot).zero(number(home, slot), within(slot, offset), length));
+      space.add(0, family(slot).zero(number(mainExtent, slot), within(slot, offset), length));
     } finally {
-      mark(home, slot);
+      mark(mainExtent, slot);
     }
   }
 
   /** See {@link SlotPool#trimAround}. */
-  void trimAround(long home, int offset, int length) throws IOException {
+  void trimAround(long mainExtent, int offset, int length) throws IOException {
     try {
-      space.add(0, homes.trimAround(home, offset, length));
+      space.add(0, mainExtents.trimAround(mainExtent, offset, length));
     } finally {
-      mark(home, Patch.HOME);
+      mark(mainExtent, Patch.MAIN);
     }
   }
 
-  private void requireRoom(long home, int slot, int offset, int length, long now)
+  private void requireRoom(long mainExtent, int slot, int offset, int length, long now)
       throws IOException {
     if (!store
         .space()
-        .mayWrite(family(slot), number(home, slot), within(slot, offset), length, now)) {
+        .mayWrite(family(slot), number(mainExtent, slot), within(slot, offset), length, now)) {
       throw new IoStatusException(IoStatus.NO_SPACE);
     }
   }
 
-  private void put(long home, int slot, int offset, ByteBuffer source, long @Nullable [] damaged)
+  private void put(
+      long mainExtent, int slot, int offset, ByteBuffer source, long @Nullable [] damaged)
       throws IOException {
     int length = source.remaining();
     try {
-      long number = number(home, slot);
+      long number = number(mainExtent, slot);
       space.add(
           0,
           damaged == null
@@ -325,7 +332,7 @@ final class VolumeSlots {
               : family(slot).writeSalvaged(number, within(slot, offset), source, damaged));
     } finally {
       // After the write, so that a flush that takes the mark syncs the data as well.
-      mark(home, slot);
+      mark(mainExtent, slot);
     }
     dirty.count(length);
     if (!isLogged) {
@@ -334,26 +341,26 @@ final class VolumeSlots {
   }
 
   /** Has the next sync cover a slot. */
-  void mark(long home, int slot) {
+  void mark(long mainExtent, int slot) {
     if (isLogged) {
-      dirty.markSums(slot != Patch.HOME, family(slot).fileIndexOf(number(home, slot)));
+      dirty.markSums(slot != Patch.MAIN, family(slot).fileIndexOf(number(mainExtent, slot)));
     }
-    if (slot == Patch.HOME) {
-      dirty.markFile(homes.fileIndexOf(home), home);
+    if (slot == Patch.MAIN) {
+      dirty.markFile(mainExtents.fileIndexOf(mainExtent), mainExtent);
     } else {
-      dirty.markPieceFile(pieces.fileIndexOf(slot), slot);
+      dirty.markGrainFile(grains.fileIndexOf(slot), slot);
     }
   }
 
   private SlotPool family(int slot) {
-    return slot == Patch.HOME ? homes : pieces;
+    return slot == Patch.MAIN ? mainExtents : grains;
   }
 
-  private static long number(long home, int slot) {
-    return slot == Patch.HOME ? home : slot;
+  private static long number(long mainExtent, int slot) {
+    return slot == Patch.MAIN ? mainExtent : slot;
   }
 
   private static int within(int slot, int offset) {
-    return slot == Patch.HOME ? offset : offset % BlockMasks.PIECE_BYTES;
+    return slot == Patch.MAIN ? offset : offset % BlockMasks.GRAIN_BYTES;
   }
 }

@@ -11,9 +11,9 @@ import io.sandrift.server.iscsi.qos.Qos;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.peer.PeerTraffic;
-import io.sandrift.server.replication.JoinPace;
 import io.sandrift.server.replication.ReplicaControl;
 import io.sandrift.server.replication.ReplicaStatus;
+import io.sandrift.server.replication.ResyncPace;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.volume.balance.BalanceState;
 import io.sandrift.volume.balance.Mode;
@@ -68,7 +68,7 @@ class BalanceAgentTest {
         public void handOver(VolumeId volume, int partition, ServerId to) {}
 
         @Override
-        public void paceBy(JoinPace pace) {}
+        public void paceBy(ResyncPace pace) {}
 
         @Override
         public void onChange(Runnable listener) {}

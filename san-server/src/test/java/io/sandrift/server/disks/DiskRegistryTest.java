@@ -8,7 +8,7 @@ import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.recovery.SavedCatalog;
 import io.sandrift.server.replication.disks.Disk;
-import io.sandrift.server.replication.disks.Homes;
+import io.sandrift.server.replication.disks.Locations;
 import io.sandrift.volume.catalog.VolumeId;
 import java.nio.file.Path;
 import java.util.List;
@@ -44,7 +44,7 @@ class DiskRegistryTest {
   }
 
   @Test
-  void homesWithoutAMoveNumberAreRead() throws Exception {
+  void locationsWithoutAMoveNumberAreRead() throws Exception {
     zookeeper
         .create()
         .creatingParentsIfNeeded()
@@ -58,11 +58,11 @@ class DiskRegistryTest {
     }
   }
 
-  /** Without a home, it would stay in its set, get an empty one, and read as zeros. */
+  /** Without a location, it would stay in its set, get an empty one, and read as zeros. */
   @Test
-  void aPartitionThatLeftInADroppedHistoryKeepsItsRecordedHome() throws Exception {
-    SavedCatalog own = savedWith(Homes.of(List.of(2, Homes.NONE), 2));
-    registry.save(ID, Homes.of(List.of(1, 1), 0));
+  void aPartitionThatLeftInADroppedHistoryKeepsItsRecordedLocation() throws Exception {
+    SavedCatalog own = savedWith(Locations.of(List.of(2, Locations.NONE), 2));
+    registry.save(ID, Locations.of(List.of(1, 1), 0));
 
     registry.bringBack(own, any -> true);
 
@@ -71,7 +71,7 @@ class DiskRegistryTest {
 
   @Test
   void suchAPartitionWithoutARecordIsInTheDataDirectory() throws Exception {
-    SavedCatalog own = savedWith(Homes.of(List.of(2, Homes.NONE), 2));
+    SavedCatalog own = savedWith(Locations.of(List.of(2, Locations.NONE), 2));
     registry.delete(ID);
 
     registry.bringBack(own, any -> true);
@@ -80,17 +80,17 @@ class DiskRegistryTest {
   }
 
   @Test
-  void anOlderSavedCatalogChangesNoHome() throws Exception {
-    SavedCatalog own = savedWith(Homes.of(List.of(1, 1), 1));
-    registry.save(ID, Homes.of(List.of(2, 2), 2));
+  void anOlderSavedCatalogChangesNoLocation() throws Exception {
+    SavedCatalog own = savedWith(Locations.of(List.of(1, 1), 1));
+    registry.save(ID, Locations.of(List.of(2, 2), 2));
 
     registry.bringBack(own, any -> true);
 
     assertThat(registry.find(ID).orElseThrow().toList()).containsExactly(2, 2);
   }
 
-  private SavedCatalog savedWith(Homes homes) {
-    registry.save(ID, homes);
+  private SavedCatalog savedWith(Locations locations) {
+    registry.save(ID, locations);
     return SavedCatalog.read(zookeeper);
   }
 }

@@ -8,7 +8,7 @@ import io.netty.buffer.Unpooled;
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.replication.disks.Disk;
-import io.sandrift.server.replication.disks.Home;
+import io.sandrift.server.replication.disks.Location;
 import io.sandrift.server.replication.ledger.Ledger;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
 import io.sandrift.server.store.ExtentStore;
@@ -42,8 +42,8 @@ class PartitionCopierTest {
   private static final VolumeId ID = new VolumeId(new UUID(1, 1));
 
   @TempDir private Path directory;
-  private Home source;
-  private Home target;
+  private Location source;
+  private Location target;
   private PartitionCopier copier;
   private Recency recency = Recency.UNKNOWN;
 
@@ -59,10 +59,10 @@ class PartitionCopierTest {
 
   @AfterEach
   void close() {
-    for (Home home : List.of(source, target)) {
-      home.disk().stop();
-      home.disk().store().close();
-      home.disk().ledger().close();
+    for (Location location : List.of(source, target)) {
+      location.disk().stop();
+      location.disk().store().close();
+      location.disk().ledger().close();
     }
   }
 
@@ -122,7 +122,7 @@ class PartitionCopierTest {
   }
 
   @Test
-  void aLeftoverRepairsUnnoticedDamageAtTheNewHome() throws Exception {
+  void aLeftoverRepairsUnnoticedDamageAtTheNewLocation() throws Exception {
     rot(2);
 
     repairFromLeftover();
@@ -178,24 +178,25 @@ class PartitionCopierTest {
         .run(LAYOUT, 0, () -> {});
   }
 
-  private Home open(int number) throws Exception {
+  private Location open(int number) throws Exception {
     Path path = directory.resolve("d" + number);
     ExtentStore store = ExtentStore.open(path, new StoreOptions(0, 0, 2));
     Ledger ledger =
         Ledger.openIsolated(
             path.resolve("ledger"), new Ledger.Store("d", Set.of(), () -> true), "");
-    return new Home(
+    return new Location(
         new Disk(number, store, ledger),
         store.replica(ID, LAYOUT.unitBytes()),
         ledger.volume(ID, 2));
   }
 
   /** Returns the first byte of the buffer afterwards. */
-  private static int run(Home home, BlockRequest.Operation operation, long unit, int first)
+  private static int run(Location location, BlockRequest.Operation operation, long unit, int first)
       throws Exception {
     ByteBuf buffer = Unpooled.directBuffer(512).writeZero(512).setByte(0, first);
     CompletableFuture<IoStatus> ended = new CompletableFuture<>();
-    home.extents()
+    location
+        .extents()
         .submit(
             new BlockRequest(
                 operation, unit, 0, buffer, 0, 512, (request, status) -> ended.complete(status)));

@@ -16,8 +16,8 @@ import io.sandrift.server.block.LineageGates;
 import io.sandrift.server.block.NexusGate;
 import io.sandrift.server.block.StripedDevice;
 import io.sandrift.server.hosting.fencing.NexusEpochZnodes;
-import io.sandrift.server.replication.JoinPace;
 import io.sandrift.server.replication.Replication;
+import io.sandrift.server.replication.ResyncPace;
 import io.sandrift.server.replication.protocol.Answer;
 import io.sandrift.server.replication.protocol.Difference;
 import io.sandrift.server.replication.protocol.Range;
@@ -502,8 +502,8 @@ class LineageReplicasTest {
   }
 
   /** A pace that lets only so many pieces pass, one at a time. */
-  private static JoinPace onlyPieces(AtomicInteger allowed) {
-    return new JoinPace() {
+  private static ResyncPace onlyPieces(AtomicInteger allowed) {
+    return new ResyncPace() {
       @Override
       public long due(VolumeId id, int partition, ServerId to, int bytes) {
         return 0;

@@ -11,10 +11,10 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.replication.protocol.Answer;
 import io.sandrift.server.replication.protocol.Difference;
 import io.sandrift.server.replication.protocol.Digest;
+import io.sandrift.server.replication.protocol.GrainSet;
 import io.sandrift.server.replication.protocol.LinkId;
 import io.sandrift.server.replication.protocol.Message;
 import io.sandrift.server.replication.protocol.PartitionId;
-import io.sandrift.server.replication.protocol.PieceSet;
 import io.sandrift.server.replication.protocol.Range;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
 import io.sandrift.server.replication.protocol.RequestId;
@@ -114,9 +114,9 @@ class CodecTest {
             new ReplicaRecord(3, 2, true),
             false),
         new Answer.Granted(1, Map.of(PARTITION, LINK)),
-        new Answer.Opened(2, new ReplicaRecord(4, 3, true), pieces(0, 3, 131_000, 400_000), false),
-        new Answer.Opened(2, new ReplicaRecord(4, 3, true), pieces(0, 3, 131_000, 1 << 30), true),
-        new Answer.Held(pieces()),
+        new Answer.Opened(2, new ReplicaRecord(4, 3, true), grains(0, 3, 131_000, 400_000), false),
+        new Answer.Opened(2, new ReplicaRecord(4, 3, true), grains(0, 3, 131_000, 1 << 30), true),
+        new Answer.Held(grains()),
         new Answer.Settled(List.of(new Range(7, 8))));
   }
 
@@ -176,14 +176,14 @@ class CodecTest {
 
   @Test
   void theMarksOfAFullTerabyteAreShort() {
-    Answer opened = new Answer.Opened(1, ReplicaRecord.NONE, pieces(0, 1 << 24), false);
+    Answer opened = new Answer.Opened(1, ReplicaRecord.NONE, grains(0, 1 << 24), false);
 
     assertThat(AnswerCodec.encode(opened)).hasSizeLessThan(4096);
   }
 
   @Test
   void aMarkAtTheEndOfTheLargestPartitionTakesAFewBytes() {
-    Answer opened = new Answer.Opened(1, ReplicaRecord.NONE, pieces((1 << 30) - 1, 1 << 30), true);
+    Answer opened = new Answer.Opened(1, ReplicaRecord.NONE, grains((1 << 30) - 1, 1 << 30), true);
 
     assertThat(AnswerCodec.encode(opened)).hasSizeLessThan(64);
   }
@@ -194,32 +194,32 @@ class CodecTest {
     bits.set(5, 9);
     bits.set(131_070, 131_080);
     bits.set(900_000);
-    PieceSet marks = new PieceSet();
+    GrainSet marks = new GrainSet();
     marks.addBits(0, bits);
     ByteBuf out = Unpooled.buffer();
 
-    PieceSetCodec.putBitmap(out, marks);
+    GrainSetCodec.putBitmap(out, marks);
 
     assertThat(new InflaterInputStream(new ByteBufInputStream(out)).readAllBytes())
         .isEqualTo(bits.toByteArray());
   }
 
   @Test
-  void theMessagesOfASparseJoinArriveAsTheyWereSent() {
+  void theMessagesOfASparseResyncArriveAsTheyWereSent() {
     Message open =
         new Message.Open(PARTITION, LINK, 1, ENTRY, 2, new RequestIds.Known(0, List.of()), true);
-    Message skip = new Message.Skip(PARTITION, LINK, pieces(16, 32, 1 << 20, 1 << 21));
+    Message skip = new Message.Skip(PARTITION, LINK, grains(16, 32, 1 << 20, 1 << 21));
 
     assertThat(MessageCodec.decode(sent(open))).isEqualTo(open);
     assertThat(MessageCodec.decode(sent(skip))).isEqualTo(skip);
   }
 
-  private static PieceSet pieces(int... edges) {
-    PieceSet pieces = new PieceSet();
+  private static GrainSet grains(int... edges) {
+    GrainSet grains = new GrainSet();
     for (int i = 0; i < edges.length; i += 2) {
-      pieces.add(edges[i], edges[i + 1]);
+      grains.add(edges[i], edges[i + 1]);
     }
-    return pieces;
+    return grains;
   }
 
   private static ByteBuf sent(Message message) {

@@ -57,7 +57,7 @@ class BadSectorTest {
   void theCopyGetsABadSectorAsDamageAndAllElse() throws Exception {
     isBad = position -> position == BLOCK;
 
-    assertThat(copyFirstPiece()).isTrue();
+    assertThat(copyFirstGrain()).isTrue();
     assertThat(store.damage().ranges(copy.id(), 0, Map.of(0L, View.PLAIN)))
         .containsExactly(new DamagedRange(0, BLOCK, BLOCK, List.of(0L)));
     assertThat(new Disk(copy).read(0, 2 * BLOCK, 2 * BLOCK)).isEqualTo(filled(2 * BLOCK, 1));
@@ -65,17 +65,17 @@ class BadSectorTest {
 
   @Test
   void aCopyInSyncKeepsWhatTheSourceCannotRead() throws Exception {
-    copyFirstPiece();
+    copyFirstGrain();
     isBad = position -> position == BLOCK;
 
-    assertThat(copyFirstPiece()).isTrue();
+    assertThat(copyFirstGrain()).isTrue();
     assertThat(new Disk(copy).read(0, BLOCK, BLOCK)).isEqualTo(filled(BLOCK, 1));
   }
 
   @Test
   void theSourceServesTheSectorIfItCanBeReadAgain() throws Exception {
     isBad = position -> position == BLOCK;
-    copyFirstPiece();
+    copyFirstGrain();
     isBad = position -> false;
 
     assertThat(new Disk(source).read(0, BLOCK, BLOCK)).isEqualTo(filled(BLOCK, 1));
@@ -85,7 +85,7 @@ class BadSectorTest {
   void nothingIsCopiedFromADiskThatReadsNothing() {
     isBad = position -> true;
 
-    assertThat(copyFirstPiece()).isFalse();
+    assertThat(copyFirstGrain()).isFalse();
   }
 
   @Test
@@ -93,11 +93,11 @@ class BadSectorTest {
     isBad = position -> position == BLOCK;
     takesWrites = false;
 
-    assertThat(copyFirstPiece()).isFalse();
+    assertThat(copyFirstGrain()).isFalse();
     takesWrites = true;
   }
 
-  private boolean copyFirstPiece() {
+  private boolean copyFirstGrain() {
     CompletableFuture<HistoryPart> history = new CompletableFuture<>();
     source.readHistory(0, HistoryPart.Place.startOf(0), 1, history::complete);
     if (history.join() == null) {

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What a store keeps in the server's cache, and what it does when that is taken away. */
 @Tag("S11")
 class CacheBudgetTest {
-  private static final int UNIT = 2 * BlockMasks.PIECE_BYTES;
+  private static final int UNIT = 2 * BlockMasks.GRAIN_BYTES;
   private static final int BLOCK = BlockMasks.BYTES;
   private static final int LIMIT = 256 << 10;
   private static final int UNITS = 3000;
@@ -123,7 +123,7 @@ class CacheBudgetTest {
     IoStatus status = io().writeAtOnce(store.gate(), write, LineageStore.data(write), false);
 
     assertThat(status).isEqualTo(IoStatus.OK);
-    assertThat(volume.records().knownHome(0)).isEqualTo(UnitMap.UNKNOWN);
+    assertThat(volume.records().knownMainExtent(0)).isEqualTo(UnitMap.UNKNOWN);
     assertThat(disk(lineage.view(0)).read(0, BLOCK, BLOCK)).isEqualTo(filled(BLOCK, 3));
   }
 

@@ -39,7 +39,7 @@ final class CrashingStore implements AutoCloseable {
 
   static final int LOG_BYTES = 1 << 20;
 
-  final TestMarks marks = new TestMarks();
+  final TestChecksumMarks marks = new TestChecksumMarks();
   final VolatileFiles files = new VolatileFiles();
   ExtentStore store;
   LineageStore volume;
@@ -70,7 +70,7 @@ final class CrashingStore implements AutoCloseable {
     this.directory = parent.resolve("0");
     open();
     // A start looks into the real directory for the files that it has to empty.
-    for (int bytes : List.of(unitBytes, BlockMasks.PIECE_BYTES)) {
+    for (int bytes : List.of(unitBytes, BlockMasks.GRAIN_BYTES)) {
       Files.write(directory.resolve("extents-" + bytes / 1024 + "k-0"), new byte[0]);
     }
   }
@@ -288,8 +288,8 @@ final class CrashingStore implements AutoCloseable {
   }
 
   /** In a buffer that needs no release. */
-  PieceHistory history(long unit, int piece, PieceHistory.Cursor from) {
-    return history(unit, new HistoryPart.Place(piece, from), piece + 1).pieces().get(0);
+  GrainHistory history(long unit, int grain, GrainHistory.Cursor from) {
+    return history(unit, new HistoryPart.Place(grain, from), grain + 1).grains().get(0);
   }
 
   HistoryPart history(long unit, HistoryPart.Place from, int end) {
@@ -303,8 +303,8 @@ final class CrashingStore implements AutoCloseable {
     }
   }
 
-  IoStatus restore(long unit, int piece, PieceHistory part) {
-    return restore(unit, new HistoryPart(piece, List.of(part)));
+  IoStatus restore(long unit, int grain, GrainHistory part) {
+    return restore(unit, new HistoryPart(grain, List.of(part)));
   }
 
   IoStatus restore(long unit, HistoryPart part) {
@@ -313,8 +313,8 @@ final class CrashingStore implements AutoCloseable {
     return await(restored);
   }
 
-  void copyFrom(CrashingStore source, long unit, int piece) {
-    copyFrom(source, unit, piece, piece + 1);
+  void copyFrom(CrashingStore source, long unit, int grain) {
+    copyFrom(source, unit, grain, grain + 1);
   }
 
   void copyFrom(CrashingStore source, long unit, int first, int end) {

@@ -58,7 +58,7 @@ class DirectReadsTest {
     queue.giveBack();
     volume = store.replica(VolumeId.random(), UNIT);
     disk(View.PLAIN).write(0, 0, filled(UNIT, 1));
-    volume.records().home(0); // loads the map
+    volume.records().mainExtent(0); // loads the map
   }
 
   @AfterEach

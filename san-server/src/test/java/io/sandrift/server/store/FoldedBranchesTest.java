@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("S11")
 class FoldedBranchesTest {
 
-  private static final int UNIT = BlockMasks.PIECE_BYTES;
+  private static final int UNIT = BlockMasks.GRAIN_BYTES;
 
   private final TestLineage lineage = new TestLineage();
   private final byte[] data = new byte[UNIT];
@@ -69,7 +69,7 @@ class FoldedBranchesTest {
 
   @Test
   void aCopyThatWasReadBeforeTheLayersMovedIsRefusedAfterTheFinalAnswer() {
-    PieceHistory late = store.history(0, 0, PieceHistory.Cursor.FIRST);
+    GrainHistory late = store.history(0, 0, GrainHistory.Cursor.FIRST);
     collect();
     assertThat(store.volume.isFreeOf(foldable, true)).isTrue();
     lineage.fold(foldable);

@@ -144,7 +144,7 @@ class IndexSpaceTest {
       giveSpaceBack();
       await().atMost(Duration.ofSeconds(20)).until(() -> Files.exists(index.resolve("LOG")));
 
-      assertThat(store.replica(A, UNIT).records().knownHome(0)).isEqualTo(UnitMap.UNKNOWN);
+      assertThat(store.replica(A, UNIT).records().knownMainExtent(0)).isEqualTo(UnitMap.UNKNOWN);
       assertThat(disk.read(0, 0, 16)).isEqualTo(filled(16, 1));
 
       Files.delete(index.resolve("LOCK"));

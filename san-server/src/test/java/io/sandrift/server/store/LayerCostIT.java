@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 class LayerCostIT {
 
   private static final int UNIT = 1 << 20;
-  private static final int PIECES = UNIT / BlockMasks.PIECE_BYTES;
+  private static final int GRAINS = UNIT / BlockMasks.GRAIN_BYTES;
   private static final int TERABYTE_UNITS = 1 << 20;
   private static final int SNAPSHOTS = Integer.getInteger("sandrift.layers.snapshots", 100);
 
@@ -72,9 +72,9 @@ class LayerCostIT {
     for (int unit = 0; unit < TERABYTE_UNITS; unit++) {
       List<Layer> layers = new ArrayList<>();
       for (int number = 1 + unit % 20; number <= SNAPSHOTS; number += 20) {
-        Layer.Draft draft = Layer.empty(new LayerKey(0, number), PIECES).draft();
-        for (int piece = 0; piece < PIECES; piece++) {
-          draft.set(piece, new Patch(slot++, BlockMasks.ALL, 0));
+        Layer.Draft draft = Layer.empty(new LayerKey(0, number), GRAINS).draft();
+        for (int grain = 0; grain < GRAINS; grain++) {
+          draft.set(grain, new Patch(slot++, BlockMasks.ALL, 0));
         }
         layers.add(draft.finish(0, 0));
       }

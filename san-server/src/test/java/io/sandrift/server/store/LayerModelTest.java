@@ -36,7 +36,7 @@ import org.rocksdb.RocksDBException;
 @Tag("S11")
 class LayerModelTest {
 
-  private static final int SIZE = 4 * BlockMasks.PIECE_BYTES;
+  private static final int SIZE = 4 * BlockMasks.GRAIN_BYTES;
 
   private record Version(long view, int block, ByteBuffer bytes) {}
 
@@ -132,7 +132,7 @@ class LayerModelTest {
     for (int i = 0; i < 50; i++) {
       lineage.delete(lineage.snapshot(0));
     }
-    unitBytes = BlockMasks.PIECE_BYTES << (seed % 3);
+    unitBytes = BlockMasks.GRAIN_BYTES << (seed % 3);
     // No room at all, room for pages but hardly for a unit's map, and room for all.
     StoreCache cache = new StoreCache(List.of(0, 8 << 10, 1 << 20).get((int) (seed / 2 % 3)));
     store = new CrashingStore(directory.resolve("one"), unitBytes, cache);
@@ -327,7 +327,7 @@ class LayerModelTest {
       for (int at = 0; at < SIZE; at += BlockMasks.BYTES) {
         int slot = resolved(each, at).slotAt(at % unitBytes);
         if (slot != Patch.NO_SLOT) {
-          slots.add(List.of(at / unitBytes, Patch.HOME));
+          slots.add(List.of(at / unitBytes, Patch.MAIN));
           slots.add(List.of(at / unitBytes, slot));
         }
       }
@@ -336,7 +336,7 @@ class LayerModelTest {
         .as("space without view %d", view)
         .isEqualTo(
             slots.stream()
-                .mapToLong(slot -> slot.get(1) == Patch.HOME ? unitBytes : BlockMasks.PIECE_BYTES)
+                .mapToLong(slot -> slot.get(1) == Patch.MAIN ? unitBytes : BlockMasks.GRAIN_BYTES)
                 .sum());
   }
 
@@ -347,11 +347,11 @@ class LayerModelTest {
     for (int at = 0; at < SIZE; at += BlockMasks.BYTES) {
       int slot = resolved(view, at).slotAt(at % unitBytes);
       if (slot >= 0
-          || (slot == Patch.HOME
+          || (slot == Patch.MAIN
               && store
                   .volume
                   .slots()
-                  .writtenBlocks(records.home(at / unitBytes))
+                  .writtenBlocks(records.mainExtent(at / unitBytes))
                   .get(at % unitBytes / BlockMasks.BYTES))) {
         blocks.add(List.of(at, slot));
       }
@@ -434,7 +434,7 @@ class LayerModelTest {
     if (random.nextInt(3) == 0) {
       crashWhileCopying();
     }
-    copyAllPieces();
+    copyAllGrains();
     CrashingStore source = store;
     store = other;
     other = source;
@@ -442,13 +442,13 @@ class LayerModelTest {
     verify();
   }
 
-  private void copyAllPieces() {
-    int pieces = unitBytes / BlockMasks.PIECE_BYTES;
-    for (int piece = 0; piece < SIZE / BlockMasks.PIECE_BYTES; ) {
-      int first = piece % pieces;
-      int count = 1 + random.nextInt(pieces - first);
-      other.copyFrom(store, piece / pieces, first, first + count);
-      piece += count;
+  private void copyAllGrains() {
+    int grains = unitBytes / BlockMasks.GRAIN_BYTES;
+    for (int grain = 0; grain < SIZE / BlockMasks.GRAIN_BYTES; ) {
+      int first = grain % grains;
+      int count = 1 + random.nextInt(grains - first);
+      other.copyFrom(store, grain / grains, first, first + count);
+      grain += count;
     }
   }
 
@@ -457,7 +457,7 @@ class LayerModelTest {
     Map<Long, byte[]> before = new TreeMap<>();
     expected.keySet().forEach(view -> before.put(view, other.read(lineage.view(view), SIZE)));
     other.crashAfter(random.nextInt(20));
-    copyAllPieces();
+    copyAllGrains();
     other.restart(any(List.of(End.values())), random);
     before.forEach(
         (view, old) -> {

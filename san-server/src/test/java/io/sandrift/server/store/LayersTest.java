@@ -34,8 +34,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LayersTest {
 
   private static final int BLOCK = BlockMasks.BYTES;
-  private static final int PIECE = BlockMasks.PIECE_BYTES;
-  private static final int UNIT = 4 * PIECE;
+  private static final int GRAIN = BlockMasks.GRAIN_BYTES;
+  private static final int UNIT = 4 * GRAIN;
 
   private final TestLineage lineage = new TestLineage();
   private final long snapshot = lineage.snapshot(0);
@@ -67,13 +67,13 @@ class LayersTest {
     store.write(now(), BLOCK, filled(BLOCK, 2));
 
     assertThat(store.files.writtenBytes() - before).isEqualTo(BLOCK);
-    assertThat(store.volume.allocatedBytes()).isEqualTo(UNIT + PIECE);
+    assertThat(store.volume.allocatedBytes()).isEqualTo(UNIT + GRAIN);
   }
 
   @Test
   void aUnitThatHadNothingTakesOneWholeSlot() {
     store.write(now(), UNIT, filled(BLOCK, 2));
-    store.write(now(), UNIT + PIECE, filled(BLOCK, 2));
+    store.write(now(), UNIT + GRAIN, filled(BLOCK, 2));
 
     assertThat(store.volume.allocatedBytes()).isEqualTo(2 * UNIT);
   }
@@ -120,49 +120,49 @@ class LayersTest {
 
   @Test
   void pendingBlocksOutliveAKillButNotAPowerCut() throws Exception {
-    store.write(now(), 0, filled(PIECE, 2));
+    store.write(now(), 0, filled(GRAIN, 2));
 
     store.restart(End.KILL, random);
-    assertThat(store.read(now(), PIECE)).isEqualTo(filled(PIECE, 2));
+    assertThat(store.read(now(), GRAIN)).isEqualTo(filled(GRAIN, 2));
 
     store.restart(End.POWER_CUT, random);
-    assertThat(store.read(now(), PIECE)).isEqualTo(filled(PIECE, 1));
+    assertThat(store.read(now(), GRAIN)).isEqualTo(filled(GRAIN, 1));
   }
 
   @Test
   void aFlushCoversPendingBlocksWhoseMarksAnotherFlushHasTaken() throws Exception {
-    store.write(now(), 0, filled(PIECE, 2));
+    store.write(now(), 0, filled(GRAIN, 2));
     store.volume.dirty().takeFiles();
-    store.volume.dirty().takePieceFiles();
+    store.volume.dirty().takeGrainFiles();
     store.volume.dirty().takeMap();
-    store.volume.records().slots().pieces().syncAll();
+    store.volume.records().slots().grains().syncAll();
     store.flush();
     store.restart(End.POWER_CUT, random);
-    assertThat(store.read(now(), PIECE)).isEqualTo(filled(PIECE, 2));
+    assertThat(store.read(now(), GRAIN)).isEqualTo(filled(GRAIN, 2));
   }
 
   @Test
   void pendingBlocksBecomeDurableThoughNoHostFlushes() throws Exception {
-    store.write(now(), 0, filled(PIECE, 2));
+    store.write(now(), 0, filled(GRAIN, 2));
     store.store.clearer().round(true);
     await().atMost(Duration.ofSeconds(20)).until(store.volume.dirty()::isDurable);
     store.restart(End.POWER_CUT, random);
-    assertThat(store.read(now(), PIECE)).isEqualTo(filled(PIECE, 2));
+    assertThat(store.read(now(), GRAIN)).isEqualTo(filled(GRAIN, 2));
   }
 
   @Test
   void aStoreThatWasClosedHasNothingPending() throws Exception {
-    store.write(now(), 0, filled(PIECE, 2));
+    store.write(now(), 0, filled(GRAIN, 2));
     store.close();
     store.open();
 
     store.restart(End.POWER_CUT, random);
 
-    assertThat(store.read(now(), PIECE)).isEqualTo(filled(PIECE, 2));
+    assertThat(store.read(now(), GRAIN)).isEqualTo(filled(GRAIN, 2));
   }
 
   @Test
-  void theLastPieceOfTheLargestUnitHasLayersToo() throws Exception {
+  void theLastGrainOfTheLargestUnitHasLayersToo() throws Exception {
     int last = (16 << 20) - BLOCK;
     try (CrashingStore large = new CrashingStore(directory.resolve("large"), 16 << 20)) {
       large.write(View.PLAIN, last, filled(BLOCK, 1));
@@ -180,7 +180,7 @@ class LayersTest {
     store.write(now(), UNIT - 512, filled(512, 2));
     store.write(now(), UNIT, filled(BLOCK, 2));
     store.write(now(), 2 * UNIT, filled(BLOCK, 2));
-    store.disk(now()).zero(0, BLOCK, PIECE);
+    store.disk(now()).zero(0, BLOCK, GRAIN);
     List<String> found = new ArrayList<>();
 
     store.volume.changes(
@@ -256,14 +256,14 @@ class LayersTest {
   @ParameterizedTest(name = "after {0} changes of files")
   @ValueSource(ints = {0, 1, 2, 3})
   void aPowerCutInAMergeOfPendingBlocksLeavesTheOldDataOrTheNew(int changes) throws Exception {
-    store.write(now(), 0, filled(PIECE, 2));
+    store.write(now(), 0, filled(GRAIN, 2));
     lineage.delete(snapshot);
     store.crashAfter(changes);
     store.collect(lineage);
 
     store.restart(End.POWER_CUT_THAT_SPARES_THE_INDEX, random);
 
-    assertThat(store.read(now(), PIECE)).isIn(filled(PIECE, 1), filled(PIECE, 2));
+    assertThat(store.read(now(), GRAIN)).isIn(filled(GRAIN, 1), filled(GRAIN, 2));
   }
 
   @Test
@@ -315,7 +315,7 @@ class LayersTest {
     store.write(now(), UNIT, filled(BLOCK, 2));
 
     store.volume.erase(0);
-    assertThat(store.volume.allocatedBytes()).isEqualTo(UNIT + PIECE);
+    assertThat(store.volume.allocatedBytes()).isEqualTo(UNIT + GRAIN);
     store.store.delete(CrashingStore.ID);
 
     await().atMost(Duration.ofMinutes(1)).until(() -> store.files.usedBytes() == 0);
@@ -326,7 +326,7 @@ class LayersTest {
   @ValueSource(
       strings = {
         "0001 00 0000:too short",
-        "0001 04 00000002 0000 0001:piece 4 of 4",
+        "0001 04 00000002 0000 0001:grain 4 of 4",
         "0001 00 00000000 0000 0001:can't hold",
         "0001 00 00000001 0000 0001:another owner",
         "0001 00 ffffffff 0000 0001:belongs to 0 layers"

@@ -48,7 +48,7 @@ class ManyDisksIT {
         UnitRecords records = fill(stores.get(disk), disk);
         for (int slot = 0; slot < UNITS_ON_DISK; slot++) {
           long unit = slot * STEP + disk;
-          require(records.home(unit) == slot, "the unit has its home");
+          require(records.mainExtent(unit) == slot, "the unit has its home");
           require(
               records.resolve(unit, lineage.view(0), true).slotAt(0) == slot,
               "the volume reads its new block");
@@ -68,7 +68,7 @@ class ManyDisksIT {
               batch -> {
                 for (int slot = 0; slot < UNITS_ON_DISK; slot++) {
                   Layer.Draft layer =
-                      Layer.empty(new LayerKey(0, 1), UNIT / BlockMasks.PIECE_BYTES).draft();
+                      Layer.empty(new LayerKey(0, 1), UNIT / BlockMasks.GRAIN_BYTES).draft();
                   layer.set(0, new Patch(slot, 1, 0));
                   batch.putExtent(volume, slot * STEP + disk, slot);
                   batch.putLayer(volume, slot * STEP + disk, layer.finish(0, 0));

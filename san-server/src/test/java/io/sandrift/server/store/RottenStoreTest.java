@@ -59,7 +59,7 @@ class RottenStoreTest {
 
   @Test
   void aSectorWrittenAfterASnapshotTakesTheDamageOfItsBlockAlong() throws Exception {
-    flipAtHome(7);
+    flipInMainExtent(7);
 
     write(volume, AFTER, 512, 512, 2);
 
@@ -81,7 +81,7 @@ class RottenStoreTest {
 
   @Test
   void aNewCopyGetsTheDamageAndAllElse() throws Exception {
-    flipAtHome(BLOCK);
+    flipInMainExtent(BLOCK);
 
     LineageStore copy = copy();
 
@@ -93,8 +93,8 @@ class RottenStoreTest {
   void aReturningCopyKeepsWhatHasRottedAtTheSourceUnlessItIsStale() throws Exception {
     copy();
     write(volume, View.PLAIN, BLOCK, BLOCK, 2);
-    flipAtHome(0);
-    flipAtHome(BLOCK);
+    flipInMainExtent(0);
+    flipInMainExtent(BLOCK);
 
     LineageStore copy = copy();
 
@@ -106,8 +106,8 @@ class RottenStoreTest {
   void anOutdatedCopyGivesOnlyTheLostBlocksThatHaveNotChanged() throws Exception {
     LineageStore old = copy();
     write(volume, View.PLAIN, BLOCK, BLOCK, 2);
-    flipAtHome(0);
-    flipAtHome(BLOCK);
+    flipInMainExtent(0);
+    flipInMainExtent(BLOCK);
 
     ReadableSectors both = salvage(volume).withOutdated(salvage(old), at -> Recency.SAME);
 
@@ -124,9 +124,9 @@ class RottenStoreTest {
   @Test
   void aScrubFindsRotAndTheNextStartKnowsWhoShowsIt() throws Exception {
     write(volume, AFTER, 0, BLOCK, 2);
-    flipAtHome(0);
-    flipAtHome(BLOCK);
-    flipAtHome(2 * BLOCK);
+    flipInMainExtent(0);
+    flipInMainExtent(BLOCK);
+    flipInMainExtent(2 * BLOCK);
     store.scrubber().start(Duration.ofMillis(1), FAST);
     awaitScrub();
 
@@ -169,7 +169,7 @@ class RottenStoreTest {
     awaitScrub();
 
     assertThat(read(volume, View.PLAIN, 0, BLOCK)).isEqualTo(filled(BLOCK, 2));
-    flipAtHome(0);
+    flipInMainExtent(0);
     assertThat(read(volume, View.PLAIN, 0, BLOCK)).isNull();
   }
 
@@ -204,7 +204,7 @@ class RottenStoreTest {
     await().atMost(Duration.ofSeconds(20)).until(() -> store.scrubber().progress().ended() != null);
   }
 
-  private void flipAtHome(int position) throws IOException {
+  private void flipInMainExtent(int position) throws IOException {
     StoppedStore.flip(directory.resolve("extents-1024k-0"), position);
   }
 
@@ -268,8 +268,8 @@ class RottenStoreTest {
   }
 
   @Test
-  void aPieceWithDamageIsLeftOutOfComparisons() throws Exception {
-    flipAtHome(0);
+  void aGrainWithDamageIsLeftOutOfComparisons() throws Exception {
+    flipInMainExtent(0);
     read(volume, View.PLAIN, 0, BLOCK);
 
     assertThat(checksums(volume, View.PLAIN)).startsWith(0L).containsOnlyOnce(0L);
@@ -277,7 +277,7 @@ class RottenStoreTest {
 
   @Test
   void aBlockThatMayHaveBeenWrittenBeforeAPowerCutIsBelieved() throws Exception {
-    flipAtHome(0);
+    flipInMainExtent(0);
     cutPower();
 
     assertThat(read(volume, View.PLAIN, 0, BLOCK)).startsWith(5, 1);
@@ -286,7 +286,7 @@ class RottenStoreTest {
 
   @Test
   void aDoubtOutlastsARestartAndAScrub() throws Exception {
-    flipAtHome(BLOCK);
+    flipInMainExtent(BLOCK);
     cutPower();
     store.close();
     open();
@@ -312,7 +312,7 @@ class RottenStoreTest {
 
   @Test
   void aCopyOnAnotherDiskTakesADoubtAlong() throws Exception {
-    flipAtHome(0);
+    flipInMainExtent(0);
     cutPower();
 
     assertThat(salvage(copy()).doubted().stream()).containsExactly(0, 1, 2, 3, 4, 5, 6, 7);
@@ -320,7 +320,7 @@ class RottenStoreTest {
 
   @Test
   void aWrittenSectorDoesNotVouchForTheRestOfItsDoubtedBlock() throws Exception {
-    flipAtHome(0);
+    flipInMainExtent(0);
     cutPower();
 
     write(volume, View.PLAIN, 512, 512, 2);
@@ -332,7 +332,7 @@ class RottenStoreTest {
   @Test
   void aSealedSnapshotKeepsItsChecksumsThroughAPowerCut() throws Exception {
     seal();
-    flipAtHome(0);
+    flipInMainExtent(0);
     cutPower();
 
     assertThat(read(volume, SNAPSHOT, 0, BLOCK)).isNull();
@@ -342,7 +342,7 @@ class RottenStoreTest {
   @Test
   void aSectorWrittenOverASealedSnapshotTakesItsRotAlong() throws Exception {
     seal();
-    flipAtHome(0);
+    flipInMainExtent(0);
     cutPower();
 
     write(volume, AFTER, 512, 512, 2);
@@ -364,7 +364,7 @@ class RottenStoreTest {
     write(volume, AFTER, 0, BLOCK, 2);
     volume.flushAndWait();
     StoppedStore.flip(directory.resolve("extents-64k-0"), 7);
-    flipAtHome(BLOCK);
+    flipInMainExtent(BLOCK);
     cutPower();
 
     assertThat(read(volume, View.PLAIN, BLOCK, BLOCK)).as("with the snapshot deleted").isNotNull();

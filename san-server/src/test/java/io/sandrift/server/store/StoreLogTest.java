@@ -12,7 +12,7 @@ import io.sandrift.server.block.Requests;
 import io.sandrift.server.store.CrashingStore.End;
 import io.sandrift.server.store.file.FileLayer.ExtentFile;
 import io.sandrift.server.store.file.Superblock;
-import io.sandrift.server.store.log.LogRecord.Pieces;
+import io.sandrift.server.store.log.LogRecord.Grains;
 import io.sandrift.volume.lineage.View;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class StoreLogTest {
   private static final int BLOCK = 4096;
   private static final int UNIT = 128 << 10;
-  private static final Pieces PIECE = new Pieces(3, 7, 1);
+  private static final Grains GRAIN = new Grains(3, 7, 1);
   private static final View SNAPSHOT = new View(0, 1, 1, null);
   private static final View AFTER_SNAPSHOT = new View(0, 1, View.NOW, null);
 
@@ -198,7 +198,7 @@ class StoreLogTest {
     store.close();
     store.open();
 
-    assertThat(store.marks.restored).as("at both starts").containsExactly(PIECE, PIECE);
+    assertThat(store.marks.restored).as("at both starts").containsExactly(GRAIN, GRAIN);
   }
 
   @Test
@@ -515,7 +515,7 @@ class StoreLogTest {
 
   private LoggedWrite append(int at, int value) {
     ByteBuffer data = ByteBuffer.wrap(filled(BLOCK, value));
-    LoggedWrite write = store.volume.append(View.PLAIN, at / UNIT, at % UNIT, data, PIECE);
+    LoggedWrite write = store.volume.append(View.PLAIN, at / UNIT, at % UNIT, data, GRAIN);
     write.commit();
     await(write.written());
     return write;

@@ -59,7 +59,7 @@ class StoreStartTest {
 
     assertThat(volume().allocatedBytes()).isEqualTo(100_000L * UNIT);
     assertThat(volume().isAllocated(99_999)).isTrue();
-    assertThat(volume().records().knownHome(99_999)).isEqualTo(UnitMap.UNKNOWN);
+    assertThat(volume().records().knownMainExtent(99_999)).isEqualTo(UnitMap.UNKNOWN);
     assertThat(volume().slots().openFiles()).containsOnlyKeys(0);
     assertThat(volume().slots().next()).isEqualTo(100_000);
   }

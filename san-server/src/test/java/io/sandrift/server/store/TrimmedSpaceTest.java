@@ -18,11 +18,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What hosts trim counts as free, in whatever pieces they do it. */
+/** What hosts trim counts as free, in whatever grains they do it. */
 @Tag("S11")
 class TrimmedSpaceTest {
   private static final int UNIT = 1 << 20;
-  private static final int PIECE = 64 << 10;
+  private static final int GRAIN = 64 << 10;
   private static final int UNITS = 4;
   private static final VolumeId ID = new VolumeId(new UUID(1, 1));
 
@@ -46,8 +46,8 @@ class TrimmedSpaceTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {4096, PIECE, UNIT / 2})
-  void aUnitThatIsTrimmedInPiecesIsFreed(int step) throws Exception {
+  @ValueSource(ints = {4096, GRAIN, UNIT / 2})
+  void aUnitThatIsTrimmedInGrainsIsFreed(int step) throws Exception {
     for (int at = 0; at < UNIT; at += step) {
       disk.zero(0, at, step);
     }
@@ -56,18 +56,18 @@ class TrimmedSpaceTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {4096, UNIT - PIECE})
+  @ValueSource(ints = {4096, UNIT - GRAIN})
   void unitsThatKeepALittleCountAsThatLittleAlsoAfterARestart(int step) throws Exception {
     for (int unit = 0; unit < UNITS; unit++) {
-      for (int at = PIECE; at < UNIT; at += step) {
+      for (int at = GRAIN; at < UNIT; at += step) {
         disk.zero(unit, at, step);
       }
     }
     store.close();
     open();
 
-    assertThat(store.usage().allocated()).as("with checksums").isEqualTo(UNITS * PIECE + 4096);
-    assertThat(disk.read(1, 0, PIECE)).isEqualTo(filled(PIECE, 1));
+    assertThat(store.usage().allocated()).as("with checksums").isEqualTo(UNITS * GRAIN + 4096);
+    assertThat(disk.read(1, 0, GRAIN)).isEqualTo(filled(GRAIN, 1));
     assertThat(disk.write(UNITS, 0, filled(UNIT, 2))).isEqualTo(IoStatus.OK);
   }
 
@@ -77,18 +77,18 @@ class TrimmedSpaceTest {
     disk.zero(1, 0, UNIT / 2);
     disk.write(UNITS, 0, filled(UNIT, 2));
 
-    assertThat(disk.write(0, 0, filled(PIECE, 3))).isEqualTo(IoStatus.NO_SPACE);
-    assertThat(disk.write(0, UNIT / 2, filled(PIECE, 3))).as("an overwrite").isEqualTo(IoStatus.OK);
+    assertThat(disk.write(0, 0, filled(GRAIN, 3))).isEqualTo(IoStatus.NO_SPACE);
+    assertThat(disk.write(0, UNIT / 2, filled(GRAIN, 3))).as("an overwrite").isEqualTo(IoStatus.OK);
   }
 
   @Test
   void roundsOfTrimsAndWritesLeaveTheCountRight() throws Exception {
     for (int round = 0; round < 200; round++) {
-      disk.zero(0, PIECE, 3 * PIECE);
-      disk.zero(0, PIECE, 3 * PIECE);
-      assertThat(disk.write(0, 0, filled(3 * PIECE, 2))).isEqualTo(IoStatus.OK);
+      disk.zero(0, GRAIN, 3 * GRAIN);
+      disk.zero(0, GRAIN, 3 * GRAIN);
+      assertThat(disk.write(0, 0, filled(3 * GRAIN, 2))).isEqualTo(IoStatus.OK);
     }
-    assertThat(store.usage().allocated()).isEqualTo(UNITS * UNIT - PIECE);
+    assertThat(store.usage().allocated()).isEqualTo(UNITS * UNIT - GRAIN);
     store.delete(ID);
     new Disk(store.replica(VolumeId.random(), UNIT)).write(0, 0, filled(UNIT, 1));
     assertThat(store.usage().allocated()).isEqualTo(UNIT);

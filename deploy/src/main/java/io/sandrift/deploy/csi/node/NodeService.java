@@ -8,9 +8,9 @@ import io.sandrift.deploy.csi.wire.Identity;
 import io.sandrift.deploy.csi.wire.PublishContext;
 import io.sandrift.deploy.csi.wire.Refusal;
 import io.sandrift.deploy.csi.wire.VolumeUse;
-import io.sandrift.deploy.linux.Disks;
 import io.sandrift.deploy.linux.FileSystems;
 import io.sandrift.deploy.linux.Host;
+import io.sandrift.deploy.linux.HostDisks;
 import io.sandrift.deploy.linux.HostFailure;
 import io.sandrift.deploy.linux.Login;
 import io.sandrift.deploy.linux.Mounts;
@@ -51,7 +51,7 @@ public final class NodeService {
 
   private final String name;
   private final Host host;
-  private final Disks disks;
+  private final HostDisks disks;
   private final Mounts mounts;
   private final FileSystems fileSystems;
   private final Optional<ChapKey> key;
@@ -62,7 +62,7 @@ public final class NodeService {
    * @param stateDirectory outlives the driver
    */
   public NodeService(
-      String name, Host host, Disks disks, String stateDirectory, Optional<ChapKey> key) {
+      String name, Host host, HostDisks disks, String stateDirectory, Optional<ChapKey> key) {
     this.name = name;
     this.host = host;
     this.disks = disks;
@@ -94,7 +94,7 @@ public final class NodeService {
   public void cutOffFenced(Endpoint endpoint) {
     Map<String, Integer> before = Map.copyOf(roundsWithoutTarget);
     roundsWithoutTarget.clear();
-    for (Disks.Disk disk : disks.all()) {
+    for (HostDisks.Disk disk : disks.all()) {
       if (!disk.isUp()) {
         int rounds = before.getOrDefault(disk.key(), 0) + 1;
         try {
@@ -120,7 +120,7 @@ public final class NodeService {
    * @param isMissingFinal whether a missing target counts as a fence
    */
   private Admission cutOffIfFenced(String diskKey, boolean isMissingFinal) {
-    Disks.Disk disk = disks.find(diskKey).orElse(null);
+    HostDisks.Disk disk = disks.find(diskKey).orElse(null);
     Admission admission =
         disk == null || disk.isUp() ? Admission.POSSIBLE : TargetQueries.admission(disk);
     if (disk != null
@@ -158,7 +158,7 @@ public final class NodeService {
     if (disks.find(diskKey).isEmpty()) {
       mounts.unmount(point);
     }
-    Disks.Disk disk = disks.connect(diskKey, login, secret);
+    HostDisks.Disk disk = disks.connect(diskKey, login, secret);
     if (use.isBlock()) {
       // From now on the disk holds a workload's data, whatever an earlier call began.
       fileSystems.forget(diskKey);
@@ -204,7 +204,7 @@ public final class NodeService {
     String target = path(request.getTargetPath(), "target path");
     VolumeUse use = VolumeUse.of(request.getVolumeCapability());
     String point = path(request.getStagingTargetPath(), "staging path");
-    Disks.Disk disk =
+    HostDisks.Disk disk =
         disks
             .find(diskKey)
             .orElseThrow(
@@ -248,7 +248,7 @@ public final class NodeService {
   }
 
   private Csi.NodeExpandResponse expand(Csi.NodeExpandRequest request) {
-    Disks.Disk disk = mountedAt(request.getVolumeId(), request.getVolumePath());
+    HostDisks.Disk disk = mountedAt(request.getVolumeId(), request.getVolumePath());
     disks.rescan(disk);
     Waiting.until(
         "the disk to grow", () -> sizeOf(disk) >= request.getCapacityRange().getRequiredBytes());
@@ -264,7 +264,7 @@ public final class NodeService {
   }
 
   private Csi.VolumeStats stats(Csi.NodePathRequest request) {
-    Disks.Disk disk = mountedAt(request.getVolumeId(), request.getPath());
+    HostDisks.Disk disk = mountedAt(request.getVolumeId(), request.getPath());
     if (mounts.at(request.getPath()).filter(mount -> mount.root().equals("/")).isEmpty()) {
       return Csi.VolumeStats.newBuilder()
           .addUsage(Csi.VolumeUsage.newBuilder().setUnit(BYTES).setTotal(sizeOf(disk)))
@@ -298,7 +298,7 @@ public final class NodeService {
         .build();
   }
 
-  private Disks.Disk mountedAt(String volume, String path) {
+  private HostDisks.Disk mountedAt(String volume, String path) {
     String diskKey = keyOf(volume);
     Refusal.require(path, "volume path");
     return disks
@@ -310,14 +310,14 @@ public final class NodeService {
         .orElseThrow(() -> Refusal.notFound("volume '" + volume + "' is not mounted at " + path));
   }
 
-  private Mounts.Mount staged(Disks.Disk disk, String point) {
+  private Mounts.Mount staged(HostDisks.Disk disk, String point) {
     return mounts
         .at(point)
         .filter(mount -> mounts.shows(mount, disk))
         .orElseThrow(() -> Refusal.precondition(disk.target() + " is not mounted at " + point));
   }
 
-  private long sizeOf(Disks.Disk disk) {
+  private long sizeOf(HostDisks.Disk disk) {
     return SECTOR_BYTES
         * host.read("/sys/class/block/" + disk.device() + "/size").map(Long::parseLong).orElse(0L);
   }
@@ -333,7 +333,7 @@ public final class NodeService {
   }
 
   private static String keyOf(String volume) {
-    return Disks.keyOf(Refusal.require(volume, "volume id"));
+    return HostDisks.keyOf(Refusal.require(volume, "volume id"));
   }
 
   private static String path(String path, String field) {

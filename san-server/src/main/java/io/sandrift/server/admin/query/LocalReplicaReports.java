@@ -103,7 +103,7 @@ public final class LocalReplicaReports
         || (disks.hasAdded() && volumes.known().holders().contains(MissingDisk.of(self)))) {
       volumes.known().ids().stream().filter(isAsked).forEach(id -> addLost(reports, id));
     } else if (disks.hasAdded()) {
-      // A closed lineage corrects its homes as it opens; an open one may not have done so yet.
+      // A closed lineage corrects its locations as it opens; an open one may not have done so yet.
       volumes.allHosted().stream()
           .map(volume -> volume.spec().id())
           .filter(isAsked)

@@ -180,10 +180,10 @@ public final class DiskClasses implements AutoCloseable {
   }
 
   private Optional<String> classInUse(LineageSpec volume) {
-    Homes homes = disks.homesOf(volume.id());
+    Locations locations = disks.locationsOf(volume.id());
     List<String> used =
         disks.all().stream()
-            .filter(disk -> homes.uses(disk.number()))
+            .filter(disk -> locations.uses(disk.number()))
             .map(this::classOf)
             .distinct()
             .toList();

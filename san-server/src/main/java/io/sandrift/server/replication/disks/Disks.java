@@ -5,8 +5,8 @@ import io.sandrift.server.block.ExtentUsage;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.replication.ledger.Ledger;
 import io.sandrift.server.replication.ledger.LineageLedger;
-import io.sandrift.server.replication.protocol.HomeChoice;
-import io.sandrift.server.replication.protocol.HomeChoice.Verdict;
+import io.sandrift.server.replication.protocol.LocationChoice;
+import io.sandrift.server.replication.protocol.LocationChoice.Verdict;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.LineageStore;
@@ -48,10 +48,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The open disks of this server, and the homes of its lineages on them. Safe for all threads.
+ * The open disks of this server, and the locations of its lineages on them. Safe for all threads.
  *
- * <p>Methods that open lineages or change homes block, and exclude each other. The others take no
- * lock.
+ * <p>Methods that open lineages or change locations block, and exclude each other. The others take
+ * no lock.
  */
 public final class Disks {
   private static final Logger LOG = LoggerFactory.getLogger(Disks.class);
@@ -63,20 +63,20 @@ public final class Disks {
 
   private final ServerId self;
   private final Disk first;
-  private final HomeRecords records;
+  private final LocationRecords records;
   private final Map<Integer, Disk> open = new ConcurrentSkipListMap<>();
   private final Map<VolumeId, SpreadLineage> lineages = new ConcurrentHashMap<>();
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private final RandomGenerator random = new SplittableRandom();
   private volatile Map<VolumeId, Map<Integer, Integer>> planned = Map.of();
-  private volatile Consumer<VolumeId> onHomeless = id -> {};
+  private volatile Consumer<VolumeId> onUnplaced = id -> {};
   private volatile Suitable suitable = (spec, map, all) -> all;
   private volatile ToLongFunction<Disk> trashBytes = disk -> 0;
 
   /** The lineages of which ZooKeeper may have a correction that has failed. Guarded by this. */
   private final Set<VolumeId> inDoubt = new HashSet<>();
 
-  public Disks(ServerId self, ExtentStore store, Ledger ledger, HomeRecords records) {
+  public Disks(ServerId self, ExtentStore store, Ledger ledger, LocationRecords records) {
     this.self = self;
     this.first = new Disk(Disk.FIRST, store, ledger);
     this.records = records;
@@ -85,7 +85,7 @@ public final class Disks {
 
   /** The disks of a server that has only its data directory. */
   public static Disks one(ServerId self, ExtentStore store, Ledger ledger) {
-    return new Disks(self, store, ledger, HomeRecords.ONE_DISK);
+    return new Disks(self, store, ledger, LocationRecords.ONE_DISK);
   }
 
   public Disk first() {
@@ -172,8 +172,8 @@ public final class Disks {
   }
 
   /** Sets the disks that the planner wants for partitions, by lineage. Replaces the last call's. */
-  public void setPlanned(Map<VolumeId, Map<Integer, Integer>> homes) {
-    planned = homes;
+  public void setPlanned(Map<VolumeId, Map<Integer, Integer>> locations) {
+    planned = locations;
   }
 
   public Map<VolumeId, Map<Integer, Integer>> planned() {
@@ -186,21 +186,22 @@ public final class Disks {
   }
 
   /** Tells one listener of open lineages that may need {@link #place}. It must not block. */
-  public void onHomeless(Consumer<VolumeId> listener) {
-    onHomeless = listener;
+  public void onUnplaced(Consumer<VolumeId> listener) {
+    onUnplaced = listener;
   }
 
   // ---- Disks that come and go.
 
   /**
-   * Adds a disk whose copies are current, or have left their sets. Call {@link #reopenHomes} next.
+   * Adds a disk whose copies are current, or have left their sets. Call {@link #reopenLocations}
+   * next.
    */
   public void add(Disk disk) {
     open.put(disk.number(), disk);
     listeners.forEach(Runnable::run);
   }
 
-  /** Doesn't block. After a disk works again, call {@link #reopenHomes}. */
+  /** Doesn't block. After a disk works again, call {@link #reopenLocations}. */
   public void setState(Disk disk, Disk.State state) {
     disk.setState(state);
     lineages.values().forEach(SpreadLineage::changed);
@@ -212,36 +213,36 @@ public final class Disks {
     setState(disk, Disk.State.GONE);
   }
 
-  /** Opens the homes of open lineages that couldn't be reached before. */
-  public synchronized void reopenHomes() {
-    lineages.values().forEach(lineage -> openHomesOrWarn(lineage, Set.of()));
+  /** Opens the locations of open lineages that couldn't be reached before. */
+  public synchronized void reopenLocations() {
+    lineages.values().forEach(lineage -> openLocationsOrWarn(lineage, Set.of()));
   }
 
   // ---- Lineages.
 
-  /** A lineage's homes. Without a record, it is on the first disk or nowhere. */
-  public Homes homesOf(VolumeId id) {
+  /** A lineage's locations. Without a record, it is on the first disk or nowhere. */
+  public Locations locationsOf(VolumeId id) {
     return records
         .find(id)
         .orElseGet(
             () ->
                 !records.hasAddedDisks() || first.store().find(id).isPresent()
-                    ? Homes.FIRST_DISK
-                    : Homes.NOWHERE);
+                    ? Locations.FIRST_DISK
+                    : Locations.NOWHERE);
   }
 
   /**
    * Returns a lineage, and opens it if necessary. Partitions that are placed on this server get
-   * homes.
+   * locations.
    */
   public synchronized SpreadLineage open(LineageSpec spec, PartitionMap map) throws StoreException {
     SpreadLineage lineage = lineages.get(spec.id());
     if (lineage == null) {
-      lineage = new SpreadLineage(self, spec, map, id -> onHomeless.accept(id));
-      correctHomes(spec, map, any -> true);
+      lineage = new SpreadLineage(self, spec, map, id -> onUnplaced.accept(id));
+      correctLocations(spec, map, any -> true);
     }
-    giveHomes(spec, map);
-    openHomes(lineage, Set.of());
+    giveLocations(spec, map);
+    openLocations(lineage, Set.of());
     lineages.put(spec.id(), lineage);
     return lineage;
   }
@@ -273,8 +274,8 @@ public final class Disks {
 
   /** The space of a lineage, open or closed; empty if no open disk has anything of it. */
   public Optional<ExtentUsage> extents(LineageSpec spec) {
-    Homes homes = homesOf(spec.id());
-    if (homes.equals(Homes.FIRST_DISK)) {
+    Locations locations = locationsOf(spec.id());
+    if (locations.equals(Locations.FIRST_DISK)) {
       return first.store().find(spec.id()).map(ExtentUsage.class::cast);
     }
     Map<Integer, LineageStore> stores = new HashMap<>();
@@ -283,10 +284,10 @@ public final class Disks {
             disk -> disk.store().find(spec.id()).ifPresent(its -> stores.put(disk.number(), its)));
     return stores.isEmpty()
         ? Optional.empty()
-        : Optional.of(new StoredExtents(spec, homes, stores));
+        : Optional.of(new StoredExtents(spec, locations, stores));
   }
 
-  /** A lineage's stores on the working disks, whether they are homes or not. */
+  /** A lineage's stores on the working disks, whether they are locations or not. */
   public List<LineageStore> storesOf(VolumeId id) {
     return working().stream().flatMap(disk -> disk.store().find(id).stream()).toList();
   }
@@ -301,17 +302,17 @@ public final class Disks {
                     .orElse(true));
   }
 
-  /** The ledger at a partition's home; empty if there is none, or its disk doesn't work. */
+  /** The ledger at a partition's location; empty if there is none, or its disk doesn't work. */
   public Optional<LineageLedger> ledgerOf(VolumeId id, int partition) {
-    return find(homesOf(id).diskOf(partition))
+    return find(locationsOf(id).diskOf(partition))
         .filter(Disk::isWorking)
         .flatMap(disk -> disk.ledger().find(id));
   }
 
-  /** Whether a partition has a home whose disk is missing or doesn't work. */
+  /** Whether a partition has a location whose disk is missing or doesn't work. */
   public boolean isLost(VolumeId id, int partition) {
-    int disk = homesOf(id).diskOf(partition);
-    return disk != Homes.NONE && !isWorking(disk);
+    int disk = locationsOf(id).diskOf(partition);
+    return disk != Locations.NONE && !isWorking(disk);
   }
 
   /** The lineages that a disk or a record knows. */
@@ -349,20 +350,23 @@ public final class Disks {
     }
   }
 
-  // ---- Homes.
+  // ---- Locations.
 
   /**
-   * See {@link HomeChoice#home}. Whatever opens or recovers a partition asks this. Doesn't block.
+   * See {@link LocationChoice#location}. Whatever opens or recovers a partition asks this. Doesn't
+   * block.
    */
-  public int chooseHome(LineageSpec spec, int partition, PartitionEntry entry) {
-    HomeChoice.Catalog catalog = catalog(spec, partition, entry);
-    return hasAdded() ? HomeChoice.RULES.home(catalog, copies(spec, partition)) : catalog.home();
+  public int chooseLocation(LineageSpec spec, int partition, PartitionEntry entry) {
+    LocationChoice.Catalog catalog = catalog(spec, partition, entry);
+    return hasAdded()
+        ? LocationChoice.RULES.location(catalog, copies(spec, partition))
+        : catalog.location();
   }
 
-  /** See {@link HomeChoice#mayBeOnAbsentDisk}. Doesn't block. */
+  /** See {@link LocationChoice#mayBeOnAbsentDisk}. Doesn't block. */
   public boolean mayBeOnAbsentDisk(LineageSpec spec, int partition, PartitionEntry entry) {
     return hasAdded()
-        && HomeChoice.RULES.mayBeOnAbsentDisk(
+        && LocationChoice.RULES.mayBeOnAbsentDisk(
             catalog(spec, partition, entry), copies(spec, partition));
   }
 
@@ -370,14 +374,14 @@ public final class Disks {
   public synchronized Verdict judge(
       LineageSpec spec, int partition, PartitionEntry entry, Disk disk) throws StoreException {
     Verdict verdict =
-        HomeChoice.RULES.judge(
+        LocationChoice.RULES.judge(
             catalog(spec, partition, entry), copies(spec, partition), disk.number(), false);
     if (verdict == Verdict.PRESERVE && !isPreserved(disk, spec, partition)) {
       disk.call(
           () ->
               disk.ledger()
                   .volume(spec.id(), spec.partitions())
-                  .saveMove(partition, HomeChoice.PRESERVED)
+                  .saveMove(partition, LocationChoice.PRESERVED)
                   .thenApply(saved -> true)
                   .get(1, TimeUnit.MINUTES));
       LOG.warn(
@@ -390,17 +394,17 @@ public final class Disks {
   }
 
   public boolean isPreserved(Disk disk, LineageSpec spec, int partition) {
-    return copies(spec, partition).moveOn(disk) == HomeChoice.PRESERVED;
+    return copies(spec, partition).moveOn(disk) == LocationChoice.PRESERVED;
   }
 
-  private HomeChoice.Catalog catalog(LineageSpec spec, int partition, PartitionEntry entry) {
-    Homes homes = homesOf(spec.id());
-    return new HomeChoice.Catalog(
+  private LocationChoice.Catalog catalog(LineageSpec spec, int partition, PartitionEntry entry) {
+    Locations locations = locationsOf(spec.id());
+    return new LocationChoice.Catalog(
         entry,
         self,
-        homes.diskOf(partition),
+        locations.diskOf(partition),
         records.find(spec.id()).isPresent(),
-        homes.lastMove());
+        locations.lastMove());
   }
 
   private StoredCopies copies(LineageSpec spec, int partition) {
@@ -409,109 +413,111 @@ public final class Disks {
 
   /** Whether a partition's data may be on another disk than its record says. Doesn't block. */
   public boolean mayBeElsewhere(LineageSpec spec, int partition, PartitionEntry entry) {
-    return chooseHome(spec, partition, entry) != homesOf(spec.id()).diskOf(partition);
+    return chooseLocation(spec, partition, entry) != locationsOf(spec.id()).diskOf(partition);
   }
 
   /** The partitions whose data are on another disk than their record says, with that disk. */
   public Map<Integer, Integer> foundElsewhere(LineageSpec spec, PartitionMap map) {
-    Homes recorded = homesOf(spec.id());
+    Locations recorded = locationsOf(spec.id());
     Map<Integer, Integer> found = new HashMap<>();
     for (int partition = 0; partition < map.size(); partition++) {
-      int disk = chooseHome(spec, partition, map.entry(partition));
-      if (disk != HomeChoice.WAIT && disk != recorded.diskOf(partition)) {
+      int disk = chooseLocation(spec, partition, map.entry(partition));
+      if (disk != LocationChoice.WAIT && disk != recorded.diskOf(partition)) {
         found.put(partition, disk);
       }
     }
     return found;
   }
 
-  /** Gives homes to the partitions that are placed here and have none. */
+  /** Gives locations to the partitions that are placed here and have none. */
   public synchronized void place(LineageSpec spec, PartitionMap map) throws StoreException {
     SpreadLineage lineage = lineages.get(spec.id());
     boolean isNewer = lineage != null && lineage.map().version() > map.version();
-    giveHomes(spec, lineage != null && isNewer ? lineage.map() : map);
+    giveLocations(spec, lineage != null && isNewer ? lineage.map() : map);
     if (lineage != null && !isComplete(lineage)) {
-      openHomes(lineage, Set.of());
+      openLocations(lineage, Set.of());
     }
   }
 
   private boolean isComplete(SpreadLineage lineage) {
-    Homes homes = homesOf(lineage.spec().id());
-    return lineage.homes().equals(homes)
+    Locations locations = locationsOf(lineage.spec().id());
+    return lineage.locations().equals(locations)
         && working().stream()
             .allMatch(
                 disk ->
-                    !homes.uses(disk.number()) || lineage.openHomes().containsKey(disk.number()));
+                    !locations.uses(disk.number())
+                        || lineage.openLocations().containsKey(disk.number()));
   }
 
   /**
-   * Changes the homes of partitions that nothing uses.
+   * Changes the locations of partitions that nothing uses.
    *
    * @throws CatalogException if the outcome is unknown; the partitions must stay unused until a
    *     repetition succeeds
    */
-  public synchronized void changeHomes(SpreadLineage lineage, Map<Integer, Integer> disks) {
+  public synchronized void changeLocations(SpreadLineage lineage, Map<Integer, Integer> disks) {
     VolumeId id = lineage.spec().id();
     // A lineage that was deleted must not get a record again.
     if (lineage.equals(lineages.get(id))) {
       recordMove(lineage.spec(), disks);
-      openHomesOrWarn(lineage, disks.keySet());
+      openLocationsOrWarn(lineage, disks.keySet());
     }
   }
 
-  /** Records homes under a move number above any that the record or a disk knows. */
+  /** Records locations under a move number above any that the record or a disk knows. */
   private void recordMove(LineageSpec spec, Map<Integer, Integer> changes) {
-    Homes homes = homesOf(spec.id());
-    long last = homes.lastMove();
+    Locations locations = locationsOf(spec.id());
+    long last = locations.lastMove();
     for (int partition = 0; partition < spec.partitions(); partition++) {
-      last = Math.max(last, copies(spec, partition).highestMove(Homes.NONE));
+      last = Math.max(last, copies(spec, partition).highestMove(Locations.NONE));
     }
-    records.save(spec.id(), homes.with(spec.partitions(), changes, last + 1));
+    records.save(spec.id(), locations.with(spec.partitions(), changes, last + 1));
   }
 
   /**
    * Prepares a disk as the target of a move: opens the lineage there, erases what it has of the
    * given partitions, and notes that what it gets is no copy yet.
    */
-  public Home prepare(SpreadLineage lineage, Disk disk, Collection<Integer> partitions)
+  public Location prepare(SpreadLineage lineage, Disk disk, Collection<Integer> partitions)
       throws StoreException {
     LineageSpec spec = lineage.spec();
-    Home home;
+    Location location;
     synchronized (this) {
       if (!lineage.equals(lineages.get(spec.id()))) {
         throw new StoreException("the volume was closed or deleted");
       }
       PartitionMap map = lineage.map();
       if (partitions.stream().anyMatch(p -> mayBeElsewhere(spec, p, map.entry(p)))) {
-        throw new StoreException("its data may be on another disk, which becomes their home first");
+        throw new StoreException(
+            "its data may be on another disk, which becomes their location first");
       }
       // Without a record, a store on the first disk would claim all partitions.
       if (records.find(spec.id()).isEmpty()) {
-        changeHomes(lineage, Map.of());
+        changeLocations(lineage, Map.of());
       }
-      home = openHome(spec, disk);
+      location = openLocation(spec, disk);
     }
     for (int partition : partitions) {
       Leftover leftover = new Leftover(spec, partition, lineage.map().entry(partition), disk, true);
       leftover.disown();
       leftover.erase();
     }
-    return home;
+    return location;
   }
 
   /** Whether a disk that takes no new replicas holds no partition, and isn't about to get one. */
   public synchronized boolean isUnused(int disk) {
-    return volumes().stream().noneMatch(id -> mayBeHome(disk, id));
+    return volumes().stream().noneMatch(id -> mayBeLocation(disk, id));
   }
 
   /**
    * Whether the disk may hold a partition of the lineage. Without a readable record, any data on it
    * may be the only replica.
    */
-  public boolean mayBeHome(int disk, VolumeId id) {
-    Homes homes = homesOf(id);
-    boolean isUnknown = records.find(id).isEmpty() || homes.uses(Homes.UNKNOWN);
-    return homes.uses(disk)
+  public boolean mayBeLocation(int disk, VolumeId id) {
+    Locations locations = locationsOf(id);
+    boolean isUnknown = records.find(id).isEmpty() || locations.uses(Locations.UNKNOWN);
+    return locations.uses(disk)
         || (isUnknown && find(disk).filter(its -> its.store().allocatedBytes(id) > 0).isPresent());
   }
 
@@ -528,7 +534,7 @@ public final class Disks {
     new Leftover(spec, partition, entry, disk, false).erase();
   }
 
-  /** The only way to erase what a disk has of a partition whose home it isn't. */
+  /** The only way to erase what a disk has of a partition whose location it isn't. */
   private final class Leftover {
     private final LineageSpec spec;
     private final int partition;
@@ -537,7 +543,7 @@ public final class Disks {
     private final boolean isWanted;
 
     /**
-     * @param isWanted whether the disk is to become the partition's home
+     * @param isWanted whether the disk is to become the partition's location
      */
     Leftover(LineageSpec spec, int partition, PartitionEntry entry, Disk disk, boolean isWanted) {
       this.spec = spec;
@@ -556,7 +562,7 @@ public final class Disks {
       for (long unit : copies(spec, partition).unitsOn(disk).toArray()) {
         ifAllowed(() -> extents.erase(unit));
       }
-      // A power cut must not bring the units back once the disk is the partition's home.
+      // A power cut must not bring the units back once the disk is the partition's location.
       require(disk.call(extents::flushAndWait));
     }
 
@@ -566,14 +572,14 @@ public final class Disks {
           () -> {
             LineageLedger ledger = disk.ledger().volume(spec.id(), spec.partitions());
             ledger.partition(partition).save(ReplicaRecord.NONE, () -> {});
-            ledger.saveMove(partition, HomeChoice.NO_COPY).get(1, TimeUnit.MINUTES);
+            ledger.saveMove(partition, LocationChoice.NO_COPY).get(1, TimeUnit.MINUTES);
             return IoStatus.OK;
           });
     }
 
     private void ifAllowed(Callable<IoStatus> step) throws StoreException {
       synchronized (Disks.this) {
-        if (HomeChoice.RULES.judge(
+        if (LocationChoice.RULES.judge(
                 catalog(spec, partition, entry), copies(spec, partition), disk.number(), isWanted)
             != Verdict.ERASE) {
           throw new StoreException(
@@ -591,8 +597,8 @@ public final class Disks {
     }
   }
 
-  /** Records the homes that the disks know better, of partitions that nothing uses. */
-  private void correctHomes(LineageSpec spec, PartitionMap map, IntPredicate isUnused) {
+  /** Records the locations that the disks know better, of partitions that nothing uses. */
+  private void correctLocations(LineageSpec spec, PartitionMap map, IntPredicate isUnused) {
     Map<Integer, Integer> found = foundElsewhere(spec, map);
     found.keySet().removeIf(partition -> !isUnused.test(partition));
     if (!found.isEmpty() || inDoubt.contains(spec.id())) {
@@ -603,24 +609,26 @@ public final class Disks {
     }
   }
 
-  private void giveHomes(LineageSpec spec, PartitionMap map) throws StoreException {
-    Homes recorded = homesOf(spec.id());
-    if (!recorded.uses(Homes.NONE)) {
+  private void giveLocations(LineageSpec spec, PartitionMap map) throws StoreException {
+    Locations recorded = locationsOf(spec.id());
+    if (!recorded.uses(Locations.NONE)) {
       return;
     }
     // A disk that comes after the search for moved copies must not be chosen, and erased.
     List<Disk> candidates = preferred();
-    correctHomes(spec, map, partition -> recorded.diskOf(partition) == Homes.NONE);
-    Homes homes = homesOf(spec.id());
-    List<Integer> homeless =
+    correctLocations(spec, map, partition -> recorded.diskOf(partition) == Locations.NONE);
+    Locations locations = locationsOf(spec.id());
+    List<Integer> unlocated =
         IntStream.range(0, map.size())
-            .filter(p -> homes.diskOf(p) == Homes.NONE && map.entry(p).replicas().contains(self))
+            .filter(
+                p ->
+                    locations.diskOf(p) == Locations.NONE && map.entry(p).replicas().contains(self))
             .filter(p -> !mayBeElsewhere(spec, p, map.entry(p)))
             .boxed()
             // Disks take turns, so in this order each gets its share of the primaries, too.
             .sorted(Comparator.comparing(p -> !map.entry(p).primary().equals(self)))
             .toList();
-    if (homeless.isEmpty()) {
+    if (unlocated.isEmpty()) {
       return;
     }
     if (records.find(spec.id()).isEmpty() && allocatedBytes(spec.id()) > 0) {
@@ -629,19 +637,19 @@ public final class Disks {
               + spec.name()
               + "', but ZooKeeper doesn't say which of them count; nothing was changed");
     }
-    List<Integer> unplaced = homeless;
+    List<Integer> unplaced = unlocated;
     candidates =
         candidates.stream()
             .filter(disk -> unplaced.stream().noneMatch(p -> isPreserved(disk, spec, p)))
             .toList();
     if (candidates.isEmpty()) {
-      // Only in-sync replicas need a home at once; the others can wait for a disk.
-      homeless = homeless.stream().filter(p -> map.entry(p).inSync().contains(self)).toList();
+      // Only in-sync replicas need a location at once; the others can wait for a disk.
+      unlocated = unlocated.stream().filter(p -> map.entry(p).inSync().contains(self)).toList();
       candidates = List.of(first);
     }
     Map<Integer, Integer> chosen =
         DiskChoice.choose(
-            homeless,
+            unlocated,
             suitable.among(spec, map, candidates).stream()
                 .collect(Collectors.toMap(Disk::number, disk -> disk.usage().free())),
             random);
@@ -656,20 +664,20 @@ public final class Disks {
               });
     }
     for (Disk disk : candidates) {
-      for (int partition : homeless) {
+      for (int partition : unlocated) {
         if (Objects.equals(chosen.get(partition), disk.number())) {
           new Leftover(spec, partition, map.entry(partition), disk, true).erase();
         }
       }
     }
     if (!chosen.isEmpty()) {
-      records.save(spec.id(), homes.with(map.size(), chosen, homes.lastMove()));
+      records.save(spec.id(), locations.with(map.size(), chosen, locations.lastMove()));
     }
   }
 
-  private void openHomesOrWarn(SpreadLineage lineage, Set<Integer> moved) {
+  private void openLocationsOrWarn(SpreadLineage lineage, Set<Integer> moved) {
     try {
-      openHomes(lineage, moved);
+      openLocations(lineage, moved);
     } catch (StoreException | UncheckedIOException e) {
       LOG.warn(
           "Volume '{}' can't use the data directory: {}", lineage.spec().name(), e.getMessage());
@@ -677,20 +685,20 @@ public final class Disks {
   }
 
   /** A failure of an added disk costs only its own partitions. */
-  private void openHomes(SpreadLineage lineage, Set<Integer> moved) throws StoreException {
-    Homes homes = homesOf(lineage.spec().id());
-    Map<Integer, Home> found = new HashMap<>();
+  private void openLocations(SpreadLineage lineage, Set<Integer> moved) throws StoreException {
+    Locations locations = locationsOf(lineage.spec().id());
+    Map<Integer, Location> found = new HashMap<>();
     try {
       for (Disk disk : all()) {
-        if (!homes.uses(disk.number())) {
+        if (!locations.uses(disk.number())) {
           continue;
         }
-        Home known = lineage.openHomes().get(disk.number());
+        Location known = lineage.openLocations().get(disk.number());
         try {
           if (known != null && known.disk().equals(disk)) {
             found.put(disk.number(), numbered(known, lineage, moved));
           } else if (disk.answers()) {
-            found.put(disk.number(), numbered(openHome(lineage.spec(), disk), lineage, moved));
+            found.put(disk.number(), numbered(openLocation(lineage.spec(), disk), lineage, moved));
           }
         } catch (StoreException e) {
           if (disk.isFirst()) {
@@ -700,44 +708,44 @@ public final class Disks {
               "Volume '{}' can't use one of its disks now: {}",
               lineage.spec().name(),
               e.getMessage());
-          onHomeless.accept(lineage.spec().id());
+          onUnplaced.accept(lineage.spec().id());
         }
       }
     } finally {
-      lineage.set(homes, found);
+      lineage.set(locations, found);
     }
   }
 
   /**
-   * Gives a home the move numbers that it lacks, also after a crash at the end of a move. A record
-   * that may be out of date gives none.
+   * Gives a location the move numbers that it lacks, also after a crash at the end of a move. A
+   * record that may be out of date gives none.
    */
-  private Home numbered(Home home, SpreadLineage lineage, Set<Integer> moved)
+  private Location numbered(Location location, SpreadLineage lineage, Set<Integer> moved)
       throws StoreException {
-    Homes homes = homesOf(lineage.spec().id());
-    if (!hasAdded() || !home.disk().isWorking()) {
-      return home;
+    Locations locations = locationsOf(lineage.spec().id());
+    if (!hasAdded() || !location.disk().isWorking()) {
+      return location;
     }
     List<CompletableFuture<?>> arrivals = new ArrayList<>();
     PartitionMap map = lineage.map();
     for (int p = 0; p < map.size(); p++) {
-      if (homes.diskOf(p) != home.disk().number()) {
+      if (locations.diskOf(p) != location.disk().number()) {
         continue;
       }
-      long own = home.ledger().move(p);
-      long elsewhere = copies(lineage.spec(), p).highestMove(home.disk().number());
-      long wanted = HomeChoice.numberOfHome(own, elsewhere, homes.lastMove());
+      long own = location.ledger().move(p);
+      long elsewhere = copies(lineage.spec(), p).highestMove(location.disk().number());
+      long wanted = LocationChoice.numberOfLocation(own, elsewhere, locations.lastMove());
       if (wanted != own
           && (moved.contains(p)
-              || HomeChoice.RULES.mayNumber(
+              || LocationChoice.RULES.mayNumber(
                   catalog(lineage.spec(), p, map.entry(p)), copies(lineage.spec(), p)))) {
         // The new number hides that a recovery has passed another copy over.
-        for (Disk other : elsewhere > HomeChoice.UNNUMBERED ? working() : List.<Disk>of()) {
+        for (Disk other : elsewhere > LocationChoice.UNNUMBERED ? working() : List.<Disk>of()) {
           judge(lineage.spec(), p, map.entry(p), other);
         }
-        CompletableFuture<?> saved = home.ledger().saveMove(p, wanted);
-        // A home that would be chosen without its number needn't wait for the disk.
-        if (own == HomeChoice.NO_COPY || elsewhere > HomeChoice.UNNUMBERED) {
+        CompletableFuture<?> saved = location.ledger().saveMove(p, wanted);
+        // A location that would be chosen without its number needn't wait for the disk.
+        if (own == LocationChoice.NO_COPY || elsewhere > LocationChoice.UNNUMBERED) {
           arrivals.add(saved);
         }
       }
@@ -745,15 +753,15 @@ public final class Disks {
     if (!arrivals.isEmpty()) {
       CompletableFuture<?> all =
           CompletableFuture.allOf(arrivals.toArray(CompletableFuture<?>[]::new));
-      home.disk().call(() -> all.thenApply(done -> true).get(1, TimeUnit.MINUTES));
+      location.disk().call(() -> all.thenApply(done -> true).get(1, TimeUnit.MINUTES));
     }
-    return home;
+    return location;
   }
 
-  private static Home openHome(LineageSpec spec, Disk disk) throws StoreException {
+  private static Location openLocation(LineageSpec spec, Disk disk) throws StoreException {
     return disk.use(
         () ->
-            new Home(
+            new Location(
                 disk,
                 disk.store().replica(spec.id(), spec.stripeUnitBytes()),
                 disk.ledger().volume(spec.id(), spec.partitions())));

@@ -33,40 +33,40 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One lineage's share of this server, over all its disks. It sends each request to the home of its
- * partition. Safe for all threads.
+ * One lineage's share of this server, over all its disks. It sends each request to the location of
+ * its partition. Safe for all threads.
  */
 public final class SpreadLineage implements Stage, ExtentUsage {
   /**
-   * The homes at one moment.
+   * The locations at one moment.
    *
-   * @param open the homes that exist, by disk
-   * @param only the first disk, if it is the home of all partitions
+   * @param open the locations that exist, by disk
+   * @param only the first disk, if it is the location of all partitions
    */
-  private record Layout(Homes homes, Map<Integer, Home> open, @Nullable Home only) {
-    @Nullable Home of(int partition) {
-      return only != null ? only : open.get(homes.diskOf(partition));
+  private record Layout(Locations locations, Map<Integer, Location> open, @Nullable Location only) {
+    @Nullable Location of(int partition) {
+      return only != null ? only : open.get(locations.diskOf(partition));
     }
   }
 
   private final ServerId self;
   private final LineageSpec spec;
   private final StripeLayout stripes;
-  private final Consumer<VolumeId> onHomeless;
+  private final Consumer<VolumeId> onUnplaced;
   private final Set<Integer> suspended = ConcurrentHashMap.newKeySet();
-  private volatile Layout layout = new Layout(Homes.NOWHERE, Map.of(), null);
+  private volatile Layout layout = new Layout(Locations.NOWHERE, Map.of(), null);
   private volatile PartitionMap map;
   private volatile Runnable listener = () -> {};
 
   /**
-   * @param onHomeless told when the map places a partition here that has no home yet
+   * @param onUnplaced told when the map places a partition here that has no location yet
    */
-  SpreadLineage(ServerId self, LineageSpec spec, PartitionMap map, Consumer<VolumeId> onHomeless) {
+  SpreadLineage(ServerId self, LineageSpec spec, PartitionMap map, Consumer<VolumeId> onUnplaced) {
     this.self = self;
     this.spec = spec;
     this.stripes = new StripeLayout(spec.stripeUnitBytes(), spec.partitions());
     this.map = map;
-    this.onHomeless = onHomeless;
+    this.onUnplaced = onUnplaced;
   }
 
   public LineageSpec spec() {
@@ -81,19 +81,21 @@ public final class SpreadLineage implements Stage, ExtentUsage {
     return stripes;
   }
 
-  Homes homes() {
-    return layout.homes();
+  Locations locations() {
+    return layout.locations();
   }
 
-  Map<Integer, Home> openHomes() {
+  Map<Integer, Location> openLocations() {
     return layout.open();
   }
 
-  /** Replaces the homes, and the open disks behind them. */
-  void set(Homes homes, Map<Integer, Home> open) {
+  /** Replaces the locations, and the open disks behind them. */
+  void set(Locations locations, Map<Integer, Location> open) {
     Layout now =
         new Layout(
-            homes, Map.copyOf(open), homes.equals(Homes.FIRST_DISK) ? open.get(Disk.FIRST) : null);
+            locations,
+            Map.copyOf(open),
+            locations.equals(Locations.FIRST_DISK) ? open.get(Disk.FIRST) : null);
     layout = now;
     changed();
   }
@@ -102,7 +104,7 @@ public final class SpreadLineage implements Stage, ExtentUsage {
     listener.run();
   }
 
-  /** Tells one listener whenever a home or the state of its disk changes. It must not block. */
+  /** Tells one listener whenever a location or the state of its disk changes. It must not block. */
   public void onChange(Runnable newListener) {
     listener = newListener;
   }
@@ -111,30 +113,32 @@ public final class SpreadLineage implements Stage, ExtentUsage {
   public synchronized void follow(PartitionMap newer) {
     if (newer.version() >= map.version()) {
       map = newer;
-      if (layout.homes().uses(Homes.NONE)) {
-        onHomeless.accept(spec.id());
+      if (layout.locations().uses(Locations.NONE)) {
+        onUnplaced.accept(spec.id());
       }
     }
   }
 
-  /** The number of a partition's disk, or one of the constants of {@link Homes}. */
+  /** The number of a partition's disk, or one of the constants of {@link Locations}. */
   public int diskOf(int partition) {
-    return layout.homes().diskOf(partition);
+    return layout.locations().diskOf(partition);
   }
 
-  /** Null if the partition has no home, or its disk is missing. */
-  public @Nullable Home home(int partition) {
+  /** Null if the partition has no location, or its disk is missing. */
+  public @Nullable Location location(int partition) {
     return layout.of(partition);
   }
 
-  /** Whether the partition has a home whose disk is missing or doesn't work. */
+  /** Whether the partition has a location whose disk is missing or doesn't work. */
   public boolean isLost(int partition) {
     Layout now = layout;
-    Home home = now.of(partition);
-    return home == null ? now.homes().diskOf(partition) != Homes.NONE : !home.disk().isWorking();
+    Location location = now.of(partition);
+    return location == null
+        ? now.locations().diskOf(partition) != Locations.NONE
+        : !location.disk().isWorking();
   }
 
-  /** Whether the partition must have no replica, because its home is about to change. */
+  /** Whether the partition must have no replica, because its location is about to change. */
   public boolean isSuspended(int partition) {
     return suspended.contains(partition);
   }
@@ -148,12 +152,12 @@ public final class SpreadLineage implements Stage, ExtentUsage {
     changed();
   }
 
-  // ---- Requests for single copies. Replicas use their homes directly.
+  // ---- Requests for single copies. Replicas use their locations directly.
 
   @Override
   public void submit(BlockRequest request) {
     Layout now = layout;
-    Home only = now.only();
+    Location only = now.only();
     if (only != null) {
       only.extents().submit(request);
     } else if (request.operation() == BlockRequest.Operation.FLUSH) {
@@ -161,47 +165,50 @@ public final class SpreadLineage implements Stage, ExtentUsage {
     } else if (request.operation() == BlockRequest.Operation.ALLOCATION) {
       findAllocated(now, request);
     } else {
-      toHome(now, request);
+      toLocation(now, request);
     }
   }
 
-  private void toHome(Layout now, BlockRequest request) {
+  private void toLocation(Layout now, BlockRequest request) {
     int partition = stripes.partitionOf(request.unit());
-    Home home = now.of(partition);
-    if (home == null || !home.disk().answers()) {
+    Location location = now.of(partition);
+    if (location == null || !location.disk().answers()) {
       request.end(
-          now.homes().diskOf(partition) == Homes.NONE ? IoStatus.MOVED : IoStatus.UNAVAILABLE);
-    } else if (crossesDisks(now, request, home)) {
+          now.locations().diskOf(partition) == Locations.NONE
+              ? IoStatus.MOVED
+              : IoStatus.UNAVAILABLE);
+    } else if (crossesDisks(now, request, location)) {
       request.end(IoStatus.SPLIT);
-    } else if (home.disk().isFirst()) {
-      home.extents().submit(request);
+    } else if (location.disk().isFirst()) {
+      location.extents().submit(request);
     } else {
-      DiskWatch watch = home.disk().store().health().watch();
+      DiskWatch watch = location.disk().store().health().watch();
       if (request.operation() == BlockRequest.Operation.READ) {
-        watch.read(home.extents(), request);
+        watch.read(location.extents(), request);
       } else {
-        submitWatched(request.wantsDurability() ? watch.syncs : watch.writes, home, request);
+        submitWatched(request.wantsDurability() ? watch.syncs : watch.writes, location, request);
       }
     }
   }
 
-  private static void submitWatched(DiskWatch.Progress progress, Home home, BlockRequest request) {
+  private static void submitWatched(
+      DiskWatch.Progress progress, Location location, BlockRequest request) {
     progress.begin();
     request.onEnd(
         (same, status) -> {
           progress.end();
           same.end(status);
         });
-    home.extents().submit(request);
+    location.extents().submit(request);
   }
 
-  private boolean crossesDisks(Layout now, BlockRequest request, Home home) {
+  private boolean crossesDisks(Layout now, BlockRequest request, Location location) {
     if (!request.operation().mayCrossUnits()) {
       return false;
     }
     long last = request.unit() + (request.offset() + request.length() - 1L) / stripes.unitBytes();
     return LongStream.rangeClosed(request.unit() + 1, last)
-        .anyMatch(unit -> !home.equals(now.of(stripes.partitionOf(unit))));
+        .anyMatch(unit -> !location.equals(now.of(stripes.partitionOf(unit))));
   }
 
   /**
@@ -210,46 +217,48 @@ public final class SpreadLineage implements Stage, ExtentUsage {
    */
   private void flush(Layout now, BlockRequest request) {
     PartitionMap placed = map;
-    Set<Home> homes = new HashSet<>();
+    Set<Location> locations = new HashSet<>();
     for (int partition = 0; partition < placed.size(); partition++) {
-      Home home = now.of(partition);
+      Location location = now.of(partition);
       PartitionEntry entry = placed.entry(partition);
       boolean isOnlyHere = !entry.isReplicated() && entry.primary().equals(self);
-      if (home != null && (home.disk().isWorking() || (isOnlyHere && home.disk().answers()))) {
-        homes.add(home);
-      } else if (isOnlyHere && now.homes().diskOf(partition) != Homes.NONE) {
+      if (location != null
+          && (location.disk().isWorking() || (isOnlyHere && location.disk().answers()))) {
+        locations.add(location);
+      } else if (isOnlyHere && now.locations().diskOf(partition) != Locations.NONE) {
         request.end(IoStatus.UNAVAILABLE);
         return;
       }
     }
-    Parts parts = new Parts(request, homes.size());
-    for (Home home : homes) {
+    Parts parts = new Parts(request, locations.size());
+    for (Location location : locations) {
       BlockRequest part = new BlockRequest(BlockRequest.Operation.FLUSH, 0, 0, 0, parts);
-      submitWatched(home.disk().store().health().watch().syncs, home, part);
+      submitWatched(location.disk().store().health().watch().syncs, location, part);
     }
     parts.ended(request, IoStatus.OK);
   }
 
-  /** A unit whose home doesn't answer may have data, so it counts as allocated. */
+  /** A unit whose location doesn't answer may have data, so it counts as allocated. */
   private void findAllocated(Layout now, BlockRequest request) {
     BitSet allocated = new BitSet();
-    Map<Home, BitSet> asked = new HashMap<>();
+    Map<Location, BitSet> asked = new HashMap<>();
     for (int i = 0; i < request.length(); i++) {
       int partition = stripes.partitionOf(request.unit() + i);
-      Home home = now.of(partition);
-      if (home != null && home.disk().isWorking()) {
-        asked.computeIfAbsent(home, first -> new BitSet()).set(i);
-      } else if (now.homes().diskOf(partition) != Homes.NONE) {
+      Location location = now.of(partition);
+      if (location != null && location.disk().isWorking()) {
+        asked.computeIfAbsent(location, first -> new BitSet()).set(i);
+      } else if (now.locations().diskOf(partition) != Locations.NONE) {
         allocated.set(i);
       }
     }
     request.setAllocated(allocated);
-    // The source of a move is freed once the home has changed.
+    // The source of a move is freed once the location has changed.
     request.onEnd(
-        (same, status) -> same.end(layout.homes().equals(now.homes()) ? status : IoStatus.MOVED));
+        (same, status) ->
+            same.end(layout.locations().equals(now.locations()) ? status : IoStatus.MOVED));
     Parts parts = new Parts(request, asked.size());
     asked.forEach(
-        (home, its) -> {
+        (location, its) -> {
           BlockRequest part =
               new BlockRequest(
                   BlockRequest.Operation.ALLOCATION,
@@ -264,7 +273,7 @@ public final class SpreadLineage implements Stage, ExtentUsage {
                     parts.ended(answer, status);
                   });
           part.setView(request.view());
-          home.extents().submit(part);
+          location.extents().submit(part);
         });
     parts.ended(request, IoStatus.OK);
   }
@@ -291,15 +300,15 @@ public final class SpreadLineage implements Stage, ExtentUsage {
     }
   }
 
-  // ---- Space, as far as the homes can be reached.
+  // ---- Space, as far as the locations can be reached.
 
   private ExtentUsage extents() {
     Layout now = layout;
     Map<Integer, LineageStore> stores = new HashMap<>();
     now.open().values().stream()
-        .filter(home -> home.disk().isWorking())
-        .forEach(home -> stores.put(home.disk().number(), home.extents()));
-    return new StoredExtents(spec, now.homes(), stores);
+        .filter(location -> location.disk().isWorking())
+        .forEach(location -> stores.put(location.disk().number(), location.extents()));
+    return new StoredExtents(spec, now.locations(), stores);
   }
 
   @Override
@@ -329,43 +338,44 @@ public final class SpreadLineage implements Stage, ExtentUsage {
   @Override
   public IoStatus erase(long unit) {
     int partition = stripes.partitionOf(unit);
-    Home home = home(partition);
-    if (home == null || (!home.disk().isFirst() && !home.ledger().record(partition).isNone())) {
+    Location location = location(partition);
+    if (location == null
+        || (!location.disk().isFirst() && !location.ledger().record(partition).isNone())) {
       return IoStatus.UNAVAILABLE;
     }
     try {
-      return home.disk().use(() -> home.extents().erase(unit));
+      return location.disk().use(() -> location.extents().erase(unit));
     } catch (StoreException e) {
       return IoStatus.UNAVAILABLE;
     }
   }
 
   /**
-   * Asks the homes of some partitions, each for its own units. Blocks.
+   * Asks the locations of some partitions, each for its own units. Blocks.
    *
-   * @throws UncheckedIOException if a home can't be reached, or has changed meanwhile
+   * @throws UncheckedIOException if a location can't be reached, or has changed meanwhile
    */
   public <T> List<T> survey(
       Collection<Integer> partitions, BiFunction<LineageStore, LongPredicate, T> question) {
     Layout before = layout;
-    Map<Home, BitSet> asked = new HashMap<>();
+    Map<Location, BitSet> asked = new HashMap<>();
     for (int partition : partitions) {
-      Home home = before.of(partition);
-      if (home == null || !home.disk().answers()) {
+      Location location = before.of(partition);
+      if (location == null || !location.disk().answers()) {
         throw new UncheckedIOException(
             new IOException(
                 "a disk of "
                     + self
                     + " with parts of the volume is missing or hangs; see 'sandrift disk list'"));
       }
-      asked.computeIfAbsent(home, first -> new BitSet()).set(partition);
+      asked.computeIfAbsent(location, first -> new BitSet()).set(partition);
     }
     List<T> answers = new ArrayList<>();
     asked.forEach(
-        (home, its) ->
+        (location, its) ->
             answers.add(
-                question.apply(home.extents(), unit -> its.get(stripes.partitionOf(unit)))));
-    if (!layout.homes().equals(before.homes())) {
+                question.apply(location.extents(), unit -> its.get(stripes.partitionOf(unit)))));
+    if (!layout.locations().equals(before.locations())) {
       throw new UncheckedIOException(
           new IOException("parts of the volume are changing their disks; repeat"));
     }

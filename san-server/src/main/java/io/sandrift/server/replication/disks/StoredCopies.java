@@ -1,6 +1,6 @@
 package io.sandrift.server.replication.disks;
 
-import io.sandrift.server.replication.protocol.HomeChoice;
+import io.sandrift.server.replication.protocol.LocationChoice;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.stripe.StripeLayout;
@@ -8,17 +8,18 @@ import java.util.List;
 import java.util.stream.LongStream;
 
 /**
- * What this server's disks have of one partition, as {@link HomeChoice} asks for it. Doesn't block.
+ * What this server's disks have of one partition, as {@link LocationChoice} asks for it. Doesn't
+ * block.
  */
-record StoredCopies(Disks disks, HomeRecords records, LineageSpec spec, int partition)
-    implements HomeChoice.DiskFacts {
+record StoredCopies(Disks disks, LocationRecords records, LineageSpec spec, int partition)
+    implements LocationChoice.DiskFacts {
 
   @Override
-  public List<HomeChoice.Copy> copies() {
+  public List<LocationChoice.Copy> copies() {
     return disks.working().stream()
         .map(
             disk ->
-                new HomeChoice.Copy(
+                new LocationChoice.Copy(
                     disk.number(),
                     records.isGivenUp(disk.number()),
                     moveOn(disk),
@@ -35,7 +36,7 @@ record StoredCopies(Disks disks, HomeRecords records, LineageSpec spec, int part
   /** Whether a disk has data, a record or a move number. */
   boolean hasAnything(Disk disk) {
     return !recordOn(disk).isNone()
-        || moveOn(disk) > HomeChoice.UNNUMBERED
+        || moveOn(disk) > LocationChoice.UNNUMBERED
         || unitsOn(disk).findAny().isPresent();
   }
 
@@ -43,14 +44,14 @@ record StoredCopies(Disks disks, HomeRecords records, LineageSpec spec, int part
     return disks.all().stream()
         .filter(disk -> disk.number() != exceptDisk)
         .mapToLong(this::moveOn)
-        .reduce(HomeChoice.UNNUMBERED, Math::max);
+        .reduce(LocationChoice.UNNUMBERED, Math::max);
   }
 
   long moveOn(Disk disk) {
     return disk.ledger()
         .find(spec.id())
         .map(its -> its.move(partition))
-        .orElse(HomeChoice.UNNUMBERED);
+        .orElse(LocationChoice.UNNUMBERED);
   }
 
   LongStream unitsOn(Disk disk) {

@@ -9,8 +9,8 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.stream.LongStream;
 
-/** A view of the space that a lineage takes at its homes, which needs no open lineage. */
-record StoredExtents(LineageSpec spec, Homes homes, Map<Integer, LineageStore> stores)
+/** A view of the space that a lineage takes at its locations, which needs no open lineage. */
+record StoredExtents(LineageSpec spec, Locations locations, Map<Integer, LineageStore> stores)
     implements ExtentUsage {
   @Override
   public long unitLimit() {
@@ -19,14 +19,14 @@ record StoredExtents(LineageSpec spec, Homes homes, Map<Integer, LineageStore> s
 
   @Override
   public boolean isAllocated(long unit) {
-    LineageStore home = stores.get(homes.diskOf((int) (unit % spec.partitions())));
-    return home != null && home.isAllocated(unit);
+    LineageStore location = stores.get(locations.diskOf((int) (unit % spec.partitions())));
+    return location != null && location.isAllocated(unit);
   }
 
   @Override
   public LongStream unitsOf(StripeLayout layout, int partition) {
-    LineageStore home = stores.get(homes.diskOf(partition));
-    return home == null ? LongStream.empty() : home.unitsOf(layout, partition);
+    LineageStore location = stores.get(locations.diskOf(partition));
+    return location == null ? LongStream.empty() : location.unitsOf(layout, partition);
   }
 
   @Override
@@ -37,7 +37,7 @@ record StoredExtents(LineageSpec spec, Homes homes, Map<Integer, LineageStore> s
           long[] its = store.bytesByPartition(layout);
           Arrays.setAll(
               bytes,
-              partition -> homes.diskOf(partition) == disk ? its[partition] : bytes[partition]);
+              partition -> locations.diskOf(partition) == disk ? its[partition] : bytes[partition]);
         });
     return bytes;
   }

@@ -71,14 +71,14 @@ public final class Ledger implements AutoCloseable {
   /**
    * Opens the ledger with the store's id for the page cache.
    *
-   * @param cacheId changes when unsynced piece marks may be lost; empty if that is unknown
+   * @param cacheId changes when unsynced grain marks may be lost; empty if that is unknown
    */
   public static Ledger open(Path directory, Store store, String cacheId) throws IOException {
     return open(new DiskFiles(directory), store, cacheId);
   }
 
   /**
-   * Opens a ledger that keeps its piece marks on the heap, since a mapped page of a hung disk would
+   * Opens a ledger that keeps its grain marks on the heap, since a mapped page of a hung disk would
    * stop the thread that marks it. After a kill, marked regions count whole.
    */
   public static Ledger openIsolated(Path directory, Store store, String cacheId)
@@ -159,13 +159,13 @@ public final class Ledger implements AutoCloseable {
   public StoreLog.Marks loggedMarks() {
     return new StoreLog.Marks() {
       @Override
-      public void restore(VolumeId lineage, LogRecord.Pieces pieces) {
+      public void restore(VolumeId lineage, LogRecord.Grains grains) {
         volumes
             .computeIfAbsent(lineage, key -> new LineageLedger(key, writer))
-            .stored(pieces.partition())
+            .stored(grains.partition())
             .mark(
-                pieces.first(),
-                pieces.count(),
+                grains.first(),
+                grains.count(),
                 (first, count) -> false,
                 PartitionLedger.Writer.LOGGED);
       }
@@ -183,7 +183,7 @@ public final class Ledger implements AutoCloseable {
   }
 
   void releaseIdleRegions() {
-    if (writer.budget().regions() < MarkBudget.SPARE_REGIONS) {
+    if (writer.budget().regions() < ResyncMarkBudget.SPARE_REGIONS) {
       return; // nobody lacks them
     }
     for (LineageLedger volume : volumes.values()) {
@@ -202,7 +202,7 @@ public final class Ledger implements AutoCloseable {
   }
 
   /**
-   * Closes once the store has closed. If both were healthy, the next start trusts records and piece
+   * Closes once the store has closed. If both were healthy, the next start trusts records and grain
    * marks, in whichever boot.
    */
   public void closeAfterStore() {

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 final class LedgerRecovery {
 
   /**
-   * The record of a replica whose marks are lost: the next join compares all pieces, whichever
+   * The record of a replica whose marks are lost: the next resync compares all grains, whichever
    * replica is primary.
    */
   static final ReplicaRecord MARKS_LOST = new ReplicaRecord(1, Long.MAX_VALUE, true);
@@ -62,7 +62,7 @@ final class LedgerRecovery {
     // A failing disk may have saved the ledger's note of a failed sync, but not the store's.
     hasLostWrites =
         hasStoreLostWrites || lastRun == null || lastRun.state() == RunRow.State.SYNC_FAILED;
-    arePagesLost = hasLostWrites || lastRun == null || !lastRun.leftPieceMarksTo(thisRun);
+    arePagesLost = hasLostWrites || lastRun == null || !lastRun.leftGrainMarksTo(thisRun);
     if (!areRecordsWhole && (lastRun != null || !volumes.isEmpty())) {
       LOG.error(
           "records in the ledger are damaged or missing. Their replicas count as new: they can't lead, and are copied again from other servers. If there is no other copy, see 'sandrift volume recover --help'. Check the data directory's disk");
@@ -107,12 +107,12 @@ final class LedgerRecovery {
   }
 
   private void checkPages() throws IOException {
-    tables.pieces().keepUpTo(spans.keySet().stream().reduce(0, Math::max));
+    tables.grains().keepUpTo(spans.keySet().stream().reduce(0, Math::max));
     if (arePagesLost) {
-      return; // no page of piece marks is trusted
+      return; // no page of grain marks is trusted
     }
     for (Map.Entry<Integer, RegionRow> span : spans.entrySet()) {
-      if (!tables.pieces().page(span.getKey()).isWhole()) {
+      if (!tables.grains().page(span.getKey()).isWhole()) {
         withDamagedPages.add(span.getValue().key());
       }
     }
@@ -177,17 +177,17 @@ final class LedgerRecovery {
       PartitionKey key = span.getValue().key();
       if (stored.contains(key.volume())) {
         boolean isPageTrusted = !arePagesLost && !withDamagedPages.contains(key);
-        PieceFile pieces = tables.pieces();
+        GrainFile grains = tables.grains();
         Span restored =
-            Span.restore(row, span.getValue(), pieces.page(row), isPageTrusted, werePagesSynced);
-        restored.place(row, pieces.mapped(row));
-        pieces.save(restored, restored.stage(key), restored.marks());
+            Span.restore(row, span.getValue(), grains.page(row), isPageTrusted, werePagesSynced);
+        restored.place(row, grains.mapped(row));
+        grains.save(restored, restored.stage(key), restored.marks());
         volume(key.volume()).stored(key.partition()).marked().add(restored);
       } else {
         orphans.add(row);
       }
     }
-    tables.pieces().syncExact();
+    tables.grains().syncExact();
     tables.regions().erase(orphans);
   }
 

@@ -8,7 +8,7 @@ record LedgerTables(
     LedgerTable records,
     LedgerTable regions,
     LedgerTable clean,
-    PieceFile pieces) {
+    GrainFile grains) {
 
   static LedgerTables open(LedgerFiles files, String storeId) throws IOException {
     return new LedgerTables(
@@ -16,7 +16,7 @@ record LedgerTables(
         new LedgerTable(files, "records", storeId),
         new LedgerTable(files, "regions", storeId),
         new LedgerTable(files, "clean", storeId),
-        new PieceFile(files));
+        new GrainFile(files));
   }
 
   /** Durably records the state of the server's current run. */

@@ -37,7 +37,7 @@ final class LedgerWriter {
   private final GroupCommit records;
   private final GroupCommit regions;
   private final GroupCommit flags;
-  private final MarkBudget budget = new MarkBudget();
+  private final ResyncMarkBudget budget = new ResyncMarkBudget();
   private final AtomicBoolean isWoken = new AtomicBoolean();
   private final Worker thread = new Worker("ledger");
   private volatile DiskMeter meter = new DiskMeter();
@@ -56,7 +56,7 @@ final class LedgerWriter {
     this.boot = boot;
     this.isStoreHealthy = isStoreHealthy;
     this.records = new GroupCommit(tables.records(), this::wake);
-    this.regions = new GroupCommit(tables.regions(), this::wake, tables.pieces()::syncExact);
+    this.regions = new GroupCommit(tables.regions(), this::wake, tables.grains()::syncExact);
     this.flags = new GroupCommit(tables.clean(), this::wake);
   }
 
@@ -85,11 +85,11 @@ final class LedgerWriter {
     use();
     return new StoredPartition(
         new PartitionRecord(key, records),
-        new ResyncBitmap(key, regions, tables.pieces(), budget),
+        new ResyncBitmap(key, regions, tables.grains(), budget),
         flag);
   }
 
-  MarkBudget budget() {
+  ResyncMarkBudget budget() {
     return budget;
   }
 
@@ -144,7 +144,7 @@ final class LedgerWriter {
       return;
     }
     try {
-      tables.pieces().sync();
+      tables.grains().sync();
     } catch (IOException e) {
       tables.note(new RunRow(RunRow.State.SYNC_FAILED, boot));
       throw e;

@@ -1,6 +1,6 @@
 package io.sandrift.server.replication.ledger;
 
-import io.sandrift.server.replication.protocol.HomeChoice;
+import io.sandrift.server.replication.protocol.LocationChoice;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
 import io.sandrift.volume.catalog.VolumeId;
 import java.io.IOException;
@@ -53,7 +53,7 @@ public final class LineageLedger {
     return partition == null ? packed.record(number) : partition.record();
   }
 
-  /** A partition's move number on this disk; see {@link HomeChoice}. */
+  /** A partition's move number on this disk; see {@link LocationChoice}. */
   public synchronized long move(int number) {
     StoredPartition partition = partitions.get(number);
     return partition == null ? packed.move(number) : partition.saved().move();
@@ -71,7 +71,7 @@ public final class LineageLedger {
     return partitions.containsKey(number);
   }
 
-  /** Whether all writes to its replicas are synced. Marking a piece ends that. */
+  /** Whether all writes to its replicas are synced. Marking a grain ends that. */
   public boolean isClean() {
     return flag.isClean();
   }
@@ -101,7 +101,7 @@ public final class LineageLedger {
   }
 
   /**
-   * See {@link Ledger#pack}. It may drop marked regions without marked pieces, which only save a
+   * See {@link Ledger#pack}. It may drop marked regions without marked grains, which only save a
    * later write a commit, and the marks of a replica without a record, which is compared in full
    * anyway.
    */

@@ -1,21 +1,21 @@
 package io.sandrift.server.replication.ledger;
 
-import io.sandrift.server.replication.protocol.PieceSet;
+import io.sandrift.server.replication.protocol.GrainSet;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
 import java.util.function.Consumer;
 
 /**
- * The persistent state of one replica: its record, and which of its pieces have changed. Called by
+ * The persistent state of one replica: its record, and which of its grains have changed. Called by
  * one event loop at a time, and never waits for the disk. Callbacks run on any thread.
  */
 public interface PartitionLedger {
 
-  /** The size of the piece that one mark covers. */
-  int PIECE_BYTES = 64 * 1024;
+  /** The size of the grain that one mark covers. */
+  int GRAIN_BYTES = 64 * 1024;
 
   /** Tells where the replica has no data. A wrong answer costs only time. */
   interface Allocation {
-    boolean isEmpty(int firstPiece, int count);
+    boolean isEmpty(int firstGrain, int count);
   }
 
   /** Whether a write waits for its marks. A logged one doesn't: its record stands for them. */
@@ -28,7 +28,7 @@ public interface PartitionLedger {
      */
     CACHED,
     /**
-     * A durable write. Only its own pieces are marked, and the log's next checkpoint saves them.
+     * A durable write. Only its own grains are marked, and the log's next checkpoint saves them.
      */
     LOGGED
   }
@@ -44,16 +44,16 @@ public interface PartitionLedger {
   void save(ReplicaRecord record, Runnable then);
 
   /**
-   * Marks pieces before they are written.
+   * Marks grains before they are written.
    *
    * @param first counted within the partition
    * @return whether they may be written at once; else see {@link #whenDurable}
    */
   boolean mark(int first, int count, Allocation allocation, Writer writer);
 
-  /** The same, for pieces that no write waits for. */
+  /** The same, for grains that no write waits for. */
   default boolean mark(int first, int count) {
-    return mark(first, count, (piece, length) -> false, Writer.UNLOGGED);
+    return mark(first, count, (grain, length) -> false, Writer.UNLOGGED);
   }
 
   /**
@@ -63,15 +63,15 @@ public interface PartitionLedger {
    */
   void whenDurable(Consumer<Boolean> then);
 
-  /** Returns the marked pieces. The caller may change the result. */
-  PieceSet marks();
+  /** Returns the marked grains. The caller may change the result. */
+  GrainSet marks();
 
-  boolean isMarked(int piece);
+  boolean isMarked(int grain);
 
-  /** How many pieces this run has marked on the whole disk. A whole region counts in full. */
-  long piecesMarkedOnDisk();
+  /** How many grains this run has marked on the whole disk. A whole region counts in full. */
+  long grainsMarkedOnDisk();
 
-  /** From now on pieces are marked in a second set. */
+  /** From now on grains are marked in a second set. */
   void turnMarks();
 
   /** Drops the marks from before {@link #turnMarks}. */

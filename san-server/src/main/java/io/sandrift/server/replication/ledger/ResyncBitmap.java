@@ -1,7 +1,7 @@
 package io.sandrift.server.replication.ledger;
 
 import io.sandrift.server.replication.ledger.PartitionLedger.Writer;
-import io.sandrift.server.replication.protocol.PieceSet;
+import io.sandrift.server.replication.protocol.GrainSet;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A partition's marks, shared by its replica and the ledger's thread. The lock is never held during
- * a write or a sync, and a piece that is marked already takes none.
+ * a write or a sync, and a grain that is marked already takes none.
  */
 final class ResyncBitmap implements TableChange {
 
@@ -28,8 +28,8 @@ final class ResyncBitmap implements TableChange {
 
   private final PartitionKey key;
   private final GroupCommit commits;
-  private final PieceFile pieces;
-  private final MarkBudget budget;
+  private final GrainFile grains;
+  private final ResyncMarkBudget budget;
   private final CommitWaiters waiters = new CommitWaiters();
 
   /** By number; null where nothing was ever marked. */
@@ -43,13 +43,13 @@ final class ResyncBitmap implements TableChange {
 
   private boolean isRetired;
 
-  /** Whether a piece was marked since the last {@link #releaseIfIdle}. */
+  /** Whether a grain was marked since the last {@link #releaseIfIdle}. */
   private boolean isInUse;
 
-  ResyncBitmap(PartitionKey key, GroupCommit commits, PieceFile pieces, MarkBudget budget) {
+  ResyncBitmap(PartitionKey key, GroupCommit commits, GrainFile grains, ResyncMarkBudget budget) {
     this.key = key;
     this.commits = commits;
-    this.pieces = pieces;
+    this.grains = grains;
     this.budget = budget;
   }
 
@@ -67,19 +67,19 @@ final class ResyncBitmap implements TableChange {
     budget.countWait();
   }
 
-  long piecesMarkedOnDisk() {
-    return budget.piecesSoFar();
+  long grainsMarkedOnDisk() {
+    return budget.grainsSoFar();
   }
 
   boolean mark(int first, int count, PartitionLedger.Allocation allocation, Writer writer) {
     Objects.checkFromIndexSize(first, count, Integer.MAX_VALUE);
     boolean isWritable = true;
-    int piece = first;
+    int grain = first;
     int end = first + count;
-    while (piece < end) {
-      int number = piece / Span.PIECES;
-      int offset = piece % Span.PIECES;
-      int length = Math.min(end - piece, Span.PIECES - offset);
+    while (grain < end) {
+      int number = grain / Span.GRAINS;
+      int offset = grain % Span.GRAINS;
+      int length = Math.min(end - grain, Span.GRAINS - offset);
       int last = offset + length - 1;
       Span span = find(number);
       if (span == null || !span.isWritable(offset, last)) {
@@ -88,7 +88,7 @@ final class ResyncBitmap implements TableChange {
                 ? markLogged(number, offset, last)
                 : markWidely(number, offset, last, allocation, writer == Writer.UNLOGGED);
       }
-      piece += length;
+      grain += length;
     }
     return isWritable;
   }
@@ -111,15 +111,15 @@ final class ResyncBitmap implements TableChange {
     then.accept(isDurable);
   }
 
-  synchronized PieceSet marks() {
-    PieceSet marks = new PieceSet();
+  synchronized GrainSet marks() {
+    GrainSet marks = new GrainSet();
     all().forEach(span -> span.copyMarksTo(marks));
     return marks;
   }
 
-  synchronized boolean isMarked(int piece) {
-    Span span = find(piece / Span.PIECES);
-    return span != null && span.isMarked(piece % Span.PIECES);
+  synchronized boolean isMarked(int grain) {
+    Span span = find(grain / Span.GRAINS);
+    return span != null && span.isMarked(grain % Span.GRAINS);
   }
 
   synchronized void turn() {
@@ -153,21 +153,21 @@ final class ResyncBitmap implements TableChange {
       if (span.row() == LedgerTable.NO_ROW) {
         place(span, table);
       }
-      pieces.save(span, entry.getValue(), marksOf(span));
+      grains.save(span, entry.getValue(), marksOf(span));
     }
   }
 
   /** The page is whole before a row points to it. */
   private void place(Span span, LedgerTable table) throws IOException {
     int row = table.freeRow();
-    PiecePage page = pieces.provide(row);
+    GrainPage page = grains.provide(row);
     synchronized (this) {
       span.place(row, page);
     }
     table.put(row, new RegionRow(key, span.number(), 0, false).content());
   }
 
-  private synchronized PieceBits marksOf(Span span) {
+  private synchronized GrainBits marksOf(Span span) {
     return span.marks();
   }
 
@@ -212,7 +212,7 @@ final class ResyncBitmap implements TableChange {
     waiters.answer(false);
   }
 
-  /** Marks only the pieces, and leaves them to the log's next checkpoint. */
+  /** Marks only the grains, and leaves them to the log's next checkpoint. */
   private synchronized boolean markLogged(int number, int first, int last) {
     if (isRetired) {
       return false;
@@ -225,7 +225,7 @@ final class ResyncBitmap implements TableChange {
   }
 
   /**
-   * Marks the pieces, and whole regions where that spares later writes a wait.
+   * Marks the grains, and whole regions where that spares later writes a wait.
    *
    * @param waits whether this write waits for its marks; if not, it goes to the log
    */
@@ -247,11 +247,11 @@ final class ResyncBitmap implements TableChange {
     if ((isAwaited && changed.contains(span)) || span.wholeRegions() != regionsBefore) {
       commits.submit(this);
     }
-    int regionStart = number * Span.PIECES + first - first % Span.REGION_PIECES;
+    int regionStart = number * Span.GRAINS + first - first % Span.REGION_GRAINS;
     if ((isChanged || isAwaited)
         && !span.isInWholeRegion(first)
         && !span.hasEmptyRegions()
-        && allocation.isEmpty(regionStart, Span.REGION_PIECES)) {
+        && allocation.isEmpty(regionStart, Span.REGION_GRAINS)) {
       markEmptyRegionsAround(number, allocation);
     }
     return isWritable;

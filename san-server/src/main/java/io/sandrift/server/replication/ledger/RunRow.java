@@ -52,8 +52,8 @@ record RunRow(State state, UUID boot, boolean hasFlags, boolean syncsPages) {
         state, new UUID(row.getLong(), row.getLong()), row.get() == 1, row.get() == 1);
   }
 
-  /** Whether the next run finds all piece marks of this one, synced or not. */
-  boolean leftPieceMarksTo(RunRow next) {
+  /** Whether the next run finds all grain marks of this one, synced or not. */
+  boolean leftGrainMarksTo(RunRow next) {
     return switch (state) {
       case RUNNING -> boot.equals(next.boot) && !boot.equals(UNKNOWN_BOOT);
       case CLOSED_IN_ORDER -> true;

@@ -1,21 +1,21 @@
 package io.sandrift.server.replication.ledger;
 
-import io.sandrift.server.replication.protocol.PieceSet;
+import io.sandrift.server.replication.protocol.GrainSet;
 import java.util.Arrays;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The marks of 1 GiB of a partition: 64 regions of 256 pieces. A set of regions is a {@code long}.
+ * The marks of 1 GiB of a partition: 64 regions of 256 grains. A set of regions is a {@code long}.
  *
- * <p>A piece may be written once its mark would outlast a power cut. Either the row has its region,
- * which then counts whole, or the span is exact: its page is synced with the piece. Regions are for
- * streams, for busy places, and for whatever the {@link MarkBudget} has to spare.
+ * <p>A grain may be written once its mark would outlast a power cut. Either the row has its region,
+ * which then counts whole, or the span is exact: its page is synced with the grain. Regions are for
+ * streams, for busy places, and for whatever the {@link ResyncMarkBudget} has to spare.
  *
- * <p>The row also has <em>empty</em> regions, which held no data when they were marked. A join
- * reads only what was written there, so only those pieces count against that budget.
+ * <p>The row also has <em>empty</em> regions, which held no data when they were marked. A resync
+ * reads only what was written there, so only those grains count against that budget.
  *
- * <p>The page has the piece marks of both generations; only the heap knows which are young, that is
+ * <p>The page has the grain marks of both generations; only the heap knows which are young, that is
  * made since the last turn. A turn thus changes no file, a drop only takes old marks away, and
  * after a restart all marks are young. No kill can lose one.
  *
@@ -23,17 +23,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class Span {
 
-  static final int PIECES = PiecePage.WORDS * Integer.SIZE;
+  static final int GRAINS = GrainPage.WORDS * Integer.SIZE;
 
   static final int REGIONS = Long.SIZE;
 
-  static final int REGION_PIECES = PIECES / REGIONS;
+  static final int REGION_GRAINS = GRAINS / REGIONS;
 
-  /** A spare region stays marked for this many clearings after its last piece was marked. */
+  /** A spare region stays marked for this many clearings after its last grain was marked. */
   static final int STICKY_CLEARINGS = 8;
 
-  /** A region with so many marked pieces is busy. */
-  static final int BUSY_PIECES = REGION_PIECES / 4;
+  /** A region with so many marked grains is busy. */
+  static final int BUSY_GRAINS = REGION_GRAINS / 4;
 
   /** A stream marks one region ahead of itself for every so many words that it has filled. */
   private static final int WORDS_PER_REGION_AHEAD = 4;
@@ -41,20 +41,20 @@ final class Span {
   private static final int MOST_REGIONS_AHEAD = 32;
 
   /** Shared, and never changed. */
-  private static final PieceBits NO_PIECES = new PieceBits();
+  private static final GrainBits NO_GRAINS = new GrainBits();
 
   private final int number;
   private int row = LedgerTable.NO_ROW;
 
   /** Follows {@link #marks}; null if the span has no mapped page. */
-  private @Nullable PiecePage page;
+  private @Nullable GrainPage page;
 
-  private PieceBits marks = new PieceBits();
+  private GrainBits marks = new GrainBits();
 
   /** Only the partition's replica uses these. */
-  private PieceBits young = new PieceBits();
+  private GrainBits young = new GrainBits();
 
-  /** The regions with marked pieces at each of the last clearings, the latest first. */
+  /** The regions with marked grains at each of the last clearings, the latest first. */
   private final long[] recentRegions = new long[STICKY_CLEARINGS];
 
   // What the row should say.
@@ -65,12 +65,12 @@ final class Span {
   /** What the row says on the disk; null if that isn't known. */
   private @Nullable RegionRow saved;
 
-  /** The pieces that the commit under way makes durable. */
-  private PieceBits stagedPieces = NO_PIECES;
+  /** The grains that the commit under way makes durable. */
+  private GrainBits stagedGrains = NO_GRAINS;
 
   // Marked on the disk, and in every commit that is under way.
   private volatile long durableRegions;
-  private volatile PieceBits durablePieces = NO_PIECES;
+  private volatile GrainBits durableGrains = NO_GRAINS;
 
   Span(int number) {
     this.number = number;
@@ -79,15 +79,15 @@ final class Span {
   /**
    * Restores a span at startup. The page of an exact one must be saved and synced before its use.
    *
-   * @param isPageTrusted whether the page has every piece mark of the last run
+   * @param isPageTrusted whether the page has every grain mark of the last run
    * @param wasPageSynced whether the last run synced the pages of exact spans
    */
   static Span restore(
-      int row, RegionRow saved, PiecePage page, boolean isPageTrusted, boolean wasPageSynced) {
+      int row, RegionRow saved, GrainPage page, boolean isPageTrusted, boolean wasPageSynced) {
     Span span = new Span(saved.span());
-    for (int word = 0; word < PiecePage.WORDS; word++) {
+    for (int word = 0; word < GrainPage.WORDS; word++) {
       boolean isInRegion = (saved.regions() & regionOf(word)) != 0;
-      // Any other piece was still waiting for its mark, so it was never written.
+      // Any other grain was still waiting for its mark, so it was never written.
       if (isInRegion || saved.isExact()) {
         boolean isKnown = isPageTrusted || (!isInRegion && wasPageSynced && page.isWhole(word));
         span.marks.set(word, isKnown ? page.get(word) : -1);
@@ -100,7 +100,7 @@ final class Span {
     span.isExact = saved.isExact();
     span.recentRegions[0] = saved.regions();
     span.durableRegions = saved.regions();
-    span.durablePieces = saved.isExact() ? span.marks.copy() : NO_PIECES;
+    span.durableGrains = saved.isExact() ? span.marks.copy() : NO_GRAINS;
     return span;
   }
 
@@ -125,17 +125,17 @@ final class Span {
     return regions | emptyRegions;
   }
 
-  boolean isInWholeRegion(int piece) {
-    return (wholeRegions() & regionOf(piece / Integer.SIZE)) != 0;
+  boolean isInWholeRegion(int grain) {
+    return (wholeRegions() & regionOf(grain / Integer.SIZE)) != 0;
   }
 
   /** Marks the regions without data until the next drop; returns whether it has to be saved. */
-  boolean markEmptyRegions(PartitionLedger.Allocation allocation, MarkBudget budget) {
+  boolean markEmptyRegions(PartitionLedger.Allocation allocation, ResyncMarkBudget budget) {
     if (hasEmptyRegions()) {
       return false;
     }
     for (int region = 0; region < REGIONS; region++) {
-      if (allocation.isEmpty(number * PIECES + region * REGION_PIECES, REGION_PIECES)) {
+      if (allocation.isEmpty(number * GRAINS + region * REGION_GRAINS, REGION_GRAINS)) {
         emptyRegions |= 1L << region;
       }
     }
@@ -144,15 +144,15 @@ final class Span {
   }
 
   /** Gives its regions back to the budget. */
-  void retire(MarkBudget budget) {
+  void retire(ResyncMarkBudget budget) {
     budget.change(regions, 0);
     budget.addEmptySpans(hasEmptyRegions() ? -1 : 0);
   }
 
-  /** Whether pieces, the last included, have marks that are young and durable. */
+  /** Whether grains, the last included, have marks that are young and durable. */
   boolean isWritable(int first, int last) {
     long whole = durableRegions;
-    PieceBits single = durablePieces;
+    GrainBits single = durableGrains;
     for (int word = first / Integer.SIZE; word <= last / Integer.SIZE; word++) {
       int durable = (whole & regionOf(word)) != 0 ? -1 : single.get(word);
       if ((mask(word, first, last) & ~(young.get(word) & durable)) != 0) {
@@ -163,11 +163,11 @@ final class Span {
   }
 
   /**
-   * Marks pieces, the last included; returns whether the span has to be saved.
+   * Marks grains, the last included; returns whether the span has to be saved.
    *
    * @param mayWiden whether whole regions may be marked with them
    */
-  boolean mark(int first, int last, boolean mayWiden, MarkBudget budget) {
+  boolean mark(int first, int last, boolean mayWiden, ResyncMarkBudget budget) {
     long before = wholeRegions();
     boolean needsPage = false;
     for (int word = first / Integer.SIZE; word <= last / Integer.SIZE; word++) {
@@ -193,7 +193,7 @@ final class Span {
   }
 
   /** The regions that are worth marking whole, now that this word was marked. */
-  private long regionsFor(int word, MarkBudget budget) {
+  private long regionsFor(int word, ResyncMarkBudget budget) {
     long own = regionOf(word);
     long near = own | own << 1;
     if ((regions & near) == near) {
@@ -205,13 +205,14 @@ final class Span {
         && marks.get(end - filled - 1) == -1) {
       filled++;
     }
-    int region = word / PieceBits.REGION_WORDS;
+    int region = word / GrainBits.REGION_WORDS;
     if (filled > 0) {
       // The stream's next regions become durable while it writes this one.
       return ((2L << (filled / WORDS_PER_REGION_AHEAD)) - 1) << region;
     }
-    int limit = own == firstRegion() ? MarkBudget.KEPT_REGIONS : MarkBudget.SPARE_REGIONS;
-    return budget.regions() < limit || marks.countIn(region) >= BUSY_PIECES ? own : 0;
+    int limit =
+        own == firstRegion() ? ResyncMarkBudget.KEPT_REGIONS : ResyncMarkBudget.SPARE_REGIONS;
+    return budget.regions() < limit || marks.countIn(region) >= BUSY_GRAINS ? own : 0;
   }
 
   /** A partition's first region is preferred: a small volume has no others, and doesn't fill it. */
@@ -219,29 +220,29 @@ final class Span {
     return number == 0 ? 1 : 0;
   }
 
-  boolean isMarked(int piece) {
-    return (marks.get(piece / Integer.SIZE) & (1 << (piece % Integer.SIZE))) != 0;
+  boolean isMarked(int grain) {
+    return (marks.get(grain / Integer.SIZE) & (1 << (grain % Integer.SIZE))) != 0;
   }
 
-  void copyMarksTo(PieceSet partition) {
+  void copyMarksTo(GrainSet partition) {
     if (marks.regionsWith(1) == 0) {
       return;
     }
-    long[] words = new long[PIECES / Long.SIZE];
-    for (int word = 0; word < PiecePage.WORDS; word++) {
+    long[] words = new long[GRAINS / Long.SIZE];
+    for (int word = 0; word < GrainPage.WORDS; word++) {
       words[word / 2] |= Integer.toUnsignedLong(marks.get(word)) << (word % 2 * Integer.SIZE);
     }
-    partition.addBits(number * PIECES, BitSet.valueOf(words));
+    partition.addBits(number * GRAINS, BitSet.valueOf(words));
   }
 
   void turn() {
     if (wholeRegions() != 0 || isExact) {
-      young = new PieceBits();
+      young = new GrainBits();
     }
   }
 
   /** Drops the old marks, and regions beyond the budget; returns whether it has to be saved. */
-  boolean drop(MarkBudget budget) {
+  boolean drop(ResyncMarkBudget budget) {
     if (wholeRegions() == 0 && !isExact) {
       return false;
     }
@@ -249,10 +250,10 @@ final class Span {
     recentRegions[0] = marks.regionsWith(1);
     long recent = Arrays.stream(recentRegions).reduce(0, (a, b) -> a | b);
     long before = regions;
-    if (budget.regions() <= MarkBudget.SPARE_REGIONS) {
+    if (budget.regions() <= ResyncMarkBudget.SPARE_REGIONS) {
       regions &= recent;
-    } else if (budget.regions() <= MarkBudget.KEPT_REGIONS) {
-      regions &= marks.regionsWith(BUSY_PIECES) | (recent & firstRegion());
+    } else if (budget.regions() <= ResyncMarkBudget.KEPT_REGIONS) {
+      regions &= marks.regionsWith(BUSY_GRAINS) | (recent & firstRegion());
     } else {
       regions = 0;
     }
@@ -265,13 +266,13 @@ final class Span {
     boolean wasExact = isExact;
     isExact = (isExact && recent != 0) || (marks.regionsWith(1) & ~regions) != 0;
     durableRegions = durableRegions & regions;
-    durablePieces = durablePieces.within(marks);
-    stagedPieces = stagedPieces.within(marks);
+    durableGrains = durableGrains.within(marks);
+    stagedGrains = stagedGrains.within(marks);
     return hasShrunk || isExact != wasExact || (isExact && recentRegions[0] != 0);
   }
 
-  /** Gives back the regions without marked pieces; returns whether it has to be saved. */
-  boolean releaseUnusedRegions(MarkBudget budget) {
+  /** Gives back the regions without marked grains; returns whether it has to be saved. */
+  boolean releaseUnusedRegions(ResyncMarkBudget budget) {
     long before = regions;
     regions &= marks.regionsWith(1);
     budget.change(before, regions);
@@ -284,26 +285,26 @@ final class Span {
    *
    * @param mapped null if pages aren't mapped
    */
-  void place(int newRow, @Nullable PiecePage mapped) {
+  void place(int newRow, @Nullable GrainPage mapped) {
     row = newRow;
     page = mapped;
     fillPage();
   }
 
   private void fillPage() {
-    for (int word = 0; page != null && word < PiecePage.WORDS; word++) {
+    for (int word = 0; page != null && word < GrainPage.WORDS; word++) {
       page.set(word, marks.get(word));
     }
   }
 
-  /** Returns a copy of the piece marks. */
-  PieceBits marks() {
+  /** Returns a copy of the grain marks. */
+  GrainBits marks() {
     return marks.copy();
   }
 
   /** Begins a commit; returns the row that it saves. */
   RegionRow stage(PartitionKey key) {
-    stagedPieces = isExact ? marks.copy() : NO_PIECES;
+    stagedGrains = isExact ? marks.copy() : NO_GRAINS;
     if (isExact && page != null) {
       fillPage(); // after a failed sync, the kernel may have read the old page again
       page.rewrite(0, marks.get(0));
@@ -321,14 +322,14 @@ final class Span {
   void committed(RegionRow staged) {
     saved = staged;
     durableRegions = staged.regions() & wholeRegions();
-    durablePieces = stagedPieces;
+    durableGrains = stagedGrains;
   }
 
   static long regionOf(int word) {
-    return 1L << (word / PieceBits.REGION_WORDS);
+    return 1L << (word / GrainBits.REGION_WORDS);
   }
 
-  /** The bits of a word that stand for pieces from first to last. */
+  /** The bits of a word that stand for grains from first to last. */
   private static int mask(int word, int first, int last) {
     int start = word * Integer.SIZE;
     return (-1 << Math.max(0, first - start))

@@ -1,6 +1,6 @@
 package io.sandrift.server.replication.ledger;
 
-import io.sandrift.server.replication.protocol.PieceSet;
+import io.sandrift.server.replication.protocol.GrainSet;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
 import java.util.function.Consumer;
 
@@ -39,18 +39,18 @@ record StoredPartition(PartitionRecord saved, ResyncBitmap marked, CleanFlag fla
   }
 
   @Override
-  public PieceSet marks() {
+  public GrainSet marks() {
     return marked.marks();
   }
 
   @Override
-  public boolean isMarked(int piece) {
-    return marked.isMarked(piece);
+  public boolean isMarked(int grain) {
+    return marked.isMarked(grain);
   }
 
   @Override
-  public long piecesMarkedOnDisk() {
-    return marked.piecesMarkedOnDisk();
+  public long grainsMarkedOnDisk() {
+    return marked.grainsMarkedOnDisk();
   }
 
   @Override

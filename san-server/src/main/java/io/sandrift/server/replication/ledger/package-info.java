@@ -1,5 +1,5 @@
 /**
- * What a server's disk says of its replicas: their records, and which of their pieces have changed.
+ * What a server's disk says of its replicas: their records, and which of their grains have changed.
  * All volumes share nine files, so one commit serves all who wait.
  *
  * <pre>
@@ -8,8 +8,8 @@
  *   regions.a, regions.b  a row for each span (1 GiB of a partition) that was ever marked: a bit
  *                         for each region of 16 MiB that counts whole after a power cut
  *   clean.a, clean.b      a row for each volume: whether all writes to it are synced
- *   pieces                 mapped; page n has a bit for each 64 KiB of the span in row n; synced
- *                         before a piece outside the row's regions is written
+ *   grains                 mapped; page n has a bit for each 64 KiB of the span in row n; synced
+ *                         before a grain outside the row's regions is written
  * </pre>
  *
  * <p>Opened by the node, after the store; called by replication, on event loops. One thread of its

@@ -34,16 +34,16 @@ public sealed interface Answer {
    * Answers {@link Message.Open}.
    *
    * @param record the receiver's persistent replica state
-   * @param marks the pieces that the receiver has changed; also all its allocated pieces, if the
+   * @param marks the grains that the receiver has changed; also all its allocated grains, if the
    *     primary's marks don't reach back far enough
-   * @param isSparse whether both servers read pieces as runs, copy them so, and know {@link
+   * @param isSparse whether both servers read grains as runs, copy them so, and know {@link
    *     Message.Skip}
    */
-  record Opened(long process, ReplicaRecord record, PieceSet marks, boolean isSparse)
+  record Opened(long process, ReplicaRecord record, GrainSet marks, boolean isSparse)
       implements Answer {}
 
-  /** Answers {@link Message.Skip} with those of its pieces in which the receiver may have data. */
-  record Held(PieceSet pieces) implements Answer {}
+  /** Answers {@link Message.Skip} with those of its grains in which the receiver may have data. */
+  record Held(GrainSet grains) implements Answer {}
 
   /**
    * Answers {@link Message.AskReadLease}: the asker has every write that was acknowledged so far.
@@ -57,7 +57,7 @@ public sealed interface Answer {
    * To {@link Message.AskSalvage}.
    *
    * @param record the receiver's; {@link ReplicaRecord#NONE} from versions before 0.5
-   * @param isMarked whether it has marked the range's piece
+   * @param isMarked whether it has marked the range's grain
    */
   record Salvaged(SalvagedRange salvage, ReplicaRecord record, boolean isMarked)
       implements Answer {}

@@ -12,7 +12,7 @@ public final class ChangedBlocks {
   /** Blocks that lie 4 TiB apart share a number. */
   private static final int NUMBERS = 1 << 30;
 
-  private final PieceSet blocks = new PieceSet();
+  private final GrainSet blocks = new GrainSet();
   private int changes;
 
   public synchronized void add(Range range) {

@@ -3,7 +3,7 @@ package io.sandrift.server.replication.protocol;
 /** The data of a read or write. Replicas pass it on and never look at it. */
 public interface Content {
 
-  /** Whether this is the last part that {@link LocalCopy#readToCopy} returns for its piece. */
+  /** Whether this is the last part that {@link LocalCopy#readToCopy} returns for its grain. */
   default boolean isLastPart() {
     return true;
   }

@@ -7,15 +7,15 @@ import java.util.List;
  * LocalCopy#digestHistory @see LocalCopy#digestViews
  */
 public record Digest(List<Long> words) {
-  /** The word of a piece that has a damaged block, and so can't be compared. */
+  /** The word of a grain that has a damaged block, and so can't be compared. */
   public static final long DAMAGED = 0;
 
   public Digest {
     words = List.copyOf(words);
   }
 
-  /** The words of one of so many pieces. */
-  List<Long> ofPiece(int index, int pieces) {
-    return words.subList(index * words.size() / pieces, (index + 1) * words.size() / pieces);
+  /** The words of one of so many grains. */
+  List<Long> ofGrain(int index, int grains) {
+    return words.subList(index * words.size() / grains, (index + 1) * words.size() / grains);
   }
 }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps a replica from being dropped while it may have the only good copy of a block. The primary
  * always stays, so it first reads its own replica, snapshots included, and repairs what is damaged.
- * It skips what a join has just copied undamaged. A block that stays lost holds the drop up only
+ * It skips what a resync has just copied undamaged. A block that stays lost holds the drop up only
  * while a leaving replica can't be asked for it.
  *
  * <p>Nothing is stored: after a restart or a hand-over, the new primary begins anew.
@@ -22,7 +22,7 @@ final class DropCheck {
   /** Reading pauses if the order isn't repeated within this time. */
   private static final long ORDER_LASTS = Duration.ofSeconds(2).toNanos();
 
-  /** What a join has read counts if the drop is ordered so soon after its end. */
+  /** What a resync has read counts if the drop is ordered so soon after its end. */
   private static final long STALE = Duration.ofSeconds(5).toNanos();
 
   /** After so long without an order, the check begins anew. */
@@ -33,10 +33,10 @@ final class DropCheck {
   private final Replica replica;
   private final PrimaryRole primaryRole;
   private final RangeLocks ranges;
-  private final PieceCopier copier;
+  private final GrainCopier copier;
   private @Nullable Pass pass;
 
-  DropCheck(Replica replica, PrimaryRole primaryRole, RangeLocks ranges, PieceCopier copier) {
+  DropCheck(Replica replica, PrimaryRole primaryRole, RangeLocks ranges, GrainCopier copier) {
     this.replica = replica;
     this.primaryRole = primaryRole;
     this.ranges = ranges;
@@ -89,10 +89,10 @@ final class DropCheck {
     return current == null ? Set.of() : current.awaited;
   }
 
-  /** The check before these replicas leave. Pieces that it can't decide get further rounds. */
+  /** The check before these replicas leave. Grains that it can't decide get further rounds. */
   private final class Pass {
-    private final PieceSet unchecked = replica.store().allocated();
-    private PieceSet undecided = new PieceSet();
+    private final GrainSet unchecked = replica.store().allocated();
+    private GrainSet undecided = new GrainSet();
     private final Set<ServerId> unread = new HashSet<>();
     private Set<ServerId> awaited = Set.of();
     private List<ServerId> leaving;
@@ -106,8 +106,9 @@ final class DropCheck {
       this.leaving = leaving;
       this.staying = staying;
       for (SecondaryLink member : primaryRole.membership().members()) {
-        if (member.step == SecondaryLink.Step.COMPLETE && replica.now() - member.joinedAt < STALE) {
-          unchecked.removeAll(member.soundPieces);
+        if (member.step == SecondaryLink.Step.COMPLETE
+            && replica.now() - member.resyncedAt < STALE) {
+          unchecked.removeAll(member.soundGrains);
         }
       }
     }
@@ -120,7 +121,7 @@ final class DropCheck {
       orderedAt = replica.now();
       if (isRoundOver() && orderedAt - retryAt >= 0) {
         unchecked.addAll(undecided);
-        undecided = new PieceSet();
+        undecided = new GrainSet();
         unread.clear();
       }
       goOn();
@@ -148,14 +149,14 @@ final class DropCheck {
                 replica.partition(),
                 replica.self(),
                 staying.size(),
-                replica.store().pieceAt(run.end()) - first,
+                replica.store().grainAt(run.end()) - first,
                 endTurn -> check(run, endTurn));
       }
     }
 
-    private void set(PieceSet pieces, Range run, boolean isMember) {
-      pieces.set(
-          replica.store().pieceAt(run.offset()), replica.store().pieceAt(run.end()), isMember);
+    private void set(GrainSet grains, Range run, boolean isMember) {
+      grains.set(
+          replica.store().grainAt(run.offset()), replica.store().grainAt(run.end()), isMember);
     }
 
     private void check(Range run, Consumer<@Nullable Content> endTurn) {

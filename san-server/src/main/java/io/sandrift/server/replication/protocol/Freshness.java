@@ -21,7 +21,7 @@ public final class Freshness {
   /** The rules that servers use. */
   public static final Freshness RULES = new Freshness(SafetyRule.Book.ALL);
 
-  /** The record of a copy of unknown age. The next join compares all its pieces. */
+  /** The record of a copy of unknown age. The next resync compares all its grains. */
   public static final ReplicaRecord OLD_COPY = new ReplicaRecord(1, Long.MAX_VALUE, true);
 
   /**
@@ -73,7 +73,7 @@ public final class Freshness {
   public Age compareDisk(long value, long confirmed, OptionalLong inZooKeeper, long inDirectory) {
     if (inZooKeeper.isPresent()
         && confirmed > Math.max(inZooKeeper.getAsLong(), inDirectory)
-        && rules.has(SafetyRule.DISKS_REFUSE_OLD_HOMES)) {
+        && rules.has(SafetyRule.DISKS_REFUSE_OLD_LOCATIONS)) {
       return Age.OLD_CATALOG;
     }
     boolean isOld =

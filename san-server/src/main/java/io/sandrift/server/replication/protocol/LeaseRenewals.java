@@ -119,7 +119,7 @@ final class LeaseRenewals {
   }
 
   /**
-   * Requests leases from new peers at once, since a short join ends before the next periodic
+   * Requests leases from new peers at once, since a short resync ends before the next periodic
    * renewal.
    */
   void meet(PartitionEntry entry) {

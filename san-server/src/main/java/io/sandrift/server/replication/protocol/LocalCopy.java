@@ -35,14 +35,14 @@ public interface LocalCopy {
 
   /**
    * Reads the next part of a {@link #run} for a resync, snapshots included. A replica that has
-   * written all parts has identical pieces.
+   * written all parts has identical grains.
    *
-   * @param joinsPieces whether a part may have several pieces, which older versions don't take
+   * @param mergesGrains whether a part may have several grains, which older versions don't take
    * @param after the previous part; null for the first
    * @param then gets null if the part can't be read
    */
   void readToCopy(
-      Range run, boolean joinsPieces, @Nullable Content after, Consumer<@Nullable Content> then);
+      Range run, boolean mergesGrains, @Nullable Content after, Consumer<@Nullable Content> then);
 
   /**
    * Reads the undamaged sectors of a range, in the given view.
@@ -52,15 +52,15 @@ public interface LocalCopy {
   void salvage(Range range, long view, Consumer<@Nullable SalvagedRange> then);
 
   /**
-   * Digests what {@link #readToCopy} would give, into equally many words for each piece.
+   * Digests what {@link #readToCopy} would give, into equally many words for each grain.
    *
-   * @param then gets null if it can't be read, or a piece has several parts
+   * @param then gets null if it can't be read, or a grain has several parts
    */
-  void digestHistory(Range piece, Consumer<@Nullable Digest> then);
+  void digestHistory(Range grain, Consumer<@Nullable Digest> then);
 
   /**
    * Digests the data or the checksums of a range as the given views see it, into one word for each
-   * piece. Equal data give equal words, however they are stored.
+   * grain. Equal data give equal words, however they are stored.
    *
    * @param then gets null if the store has failed, or a view isn't known
    */
@@ -76,7 +76,7 @@ public interface LocalCopy {
   /** Whether the store has no space for another unit. */
   boolean isFull();
 
-  /** Marks the pieces that the range touches; returns whether the marks are durable already. */
+  /** Marks the grains that the range touches; returns whether the marks are durable already. */
   boolean mark(Range range);
 
   /**
@@ -94,13 +94,13 @@ public interface LocalCopy {
   Content prepare(Range range, Content content, boolean wantsDurability);
 
   /**
-   * Marks pieces that aren't written.
+   * Marks grains that aren't written.
    *
    * @param then gets whether the marks have become durable
    */
-  void markAll(PieceSet pieces, Consumer<Boolean> then);
+  void markAll(GrainSet grains, Consumer<Boolean> then);
 
-  /** Marks the pieces that the range touches, and writes it. */
+  /** Marks the grains that the range touches, and writes it. */
   void write(Range range, Content content, Consumer<Written> then);
 
   /**
@@ -111,35 +111,35 @@ public interface LocalCopy {
    */
   void sync(Consumer<Boolean> then);
 
-  /** Returns the pieces that may hold nonzero data. The caller may change the result. */
-  PieceSet allocated();
+  /** Returns the grains that may hold nonzero data. The caller may change the result. */
+  GrainSet allocated();
 
-  /** Those of these pieces that may hold nonzero data. Looks at no others. */
-  PieceSet allocatedAmong(PieceSet pieces);
+  /** Those of these grains that may hold nonzero data. Looks at no others. */
+  GrainSet allocatedAmong(GrainSet grains);
 
-  /** The number of the piece that holds a byte. */
-  int pieceAt(long offset);
+  /** The number of the grain that holds a byte. */
+  int grainAt(long offset);
 
   /**
-   * The range that is copied for a piece: that piece, and perhaps neighbours that are freed with
+   * The range that is copied for a grain: that grain, and perhaps neighbours that are freed with
    * it.
    */
-  default Range piece(int number) {
+  default Range grain(int number) {
     return run(number, 1);
   }
 
-  /** The same for up to so many neighbouring pieces. A run ends with its unit. */
+  /** The same for up to so many neighbouring grains. A run ends with its unit. */
   Range run(int first, int most);
 
-  /** The pieces that were changed since the marks were last cleared. */
-  PieceSet marks();
+  /** The grains that were changed since the marks were last cleared. */
+  GrainSet marks();
 
-  default boolean isMarked(int piece) {
-    return marks().contains(piece);
+  default boolean isMarked(int grain) {
+    return marks().contains(grain);
   }
 
-  /** Grows by each piece that gets a durable mark, in any partition of this copy's disk. */
-  long piecesMarkedOnDisk();
+  /** Grows by each grain that gets a durable mark, in any partition of this copy's disk. */
+  long grainsMarkedOnDisk();
 
   /** Starts a second bitmap of marks for all later writes. */
   void turnMarks();

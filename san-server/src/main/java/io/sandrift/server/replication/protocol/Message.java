@@ -27,7 +27,7 @@ public sealed interface Message {
    * and follows the new one.
    *
    * @param cleared the epoch that the primary's marks reach back to
-   * @param isSparse whether the sender reads pieces as runs; older versions read only a bitmap
+   * @param isSparse whether the sender reads grains as runs; older versions read only a bitmap
    */
   record Open(
       PartitionId partition,
@@ -40,11 +40,11 @@ public sealed interface Message {
       implements OfPartition {}
 
   /**
-   * Names pieces that a resync may not send: those in whose units the primary has nothing, and
+   * Names grains that a resync may not send: those in whose units the primary has nothing, and
    * those that may turn out equal. The receiver marks them, as a copy would, and tells which it
    * holds.
    */
-  record Skip(PartitionId partition, LinkId link, PieceSet pieces) implements OfPartition {}
+  record Skip(PartitionId partition, LinkId link, GrainSet grains) implements OfPartition {}
 
   /**
    * Replicates a write.
@@ -102,8 +102,8 @@ public sealed interface Message {
   /** The sender has found damage in its replica, and asks the primary to repair the range. */
   record AskRepair(PartitionId partition, Range range, long view) implements OfPartition {}
 
-  /** Asks for the receiver's {@link LocalCopy#digestHistory}. The primary has locked the piece. */
-  record AskHistoryDigest(PartitionId partition, LinkId link, Range piece) implements OfPartition {}
+  /** Asks for the receiver's {@link LocalCopy#digestHistory}. The primary has locked the grain. */
+  record AskHistoryDigest(PartitionId partition, LinkId link, Range grain) implements OfPartition {}
 
   /** Asks for the receiver's {@link LocalCopy#digestViews}. The primary has locked the range. */
   record AskViewDigest(
@@ -125,7 +125,7 @@ public sealed interface Message {
   /** A secondary uses no read lease of this link any more. */
   record ReturnReadLease(PartitionId partition, LinkId link) implements OfPartition {}
 
-  /** Asks for one step of {@link MarkClearing}. */
+  /** Asks for one step of {@link ResyncMarkClearer}. */
   record Clear(PartitionId partition, LinkId link, Step step, long epoch) implements OfPartition {
 
     public enum Step {

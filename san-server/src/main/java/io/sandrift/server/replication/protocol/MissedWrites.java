@@ -11,7 +11,7 @@ import java.util.Set;
 
 /**
  * A primary's record of what the replicas outside the set have missed. Marks tell that too, but
- * only by the piece, and they include the writes of a replica's last minute in the set. This record
+ * only by the grain, and they include the writes of a replica's last minute in the set. This record
  * is exact. It knows the replicas that left in this term or with its takeover, and ends with the
  * term.
  */
@@ -54,7 +54,7 @@ final class MissedWrites {
   }
 
   /**
-   * What is proved about a server's block, by what it has said of the block's piece.
+   * What is proved about a server's block, by what it has said of the block's grain.
    *
    * @param members what the other replicas in sync have said; a rebuilt primary has marked
    *     everything
@@ -70,7 +70,7 @@ final class MissedWrites {
     boolean isUnmarkedInSet =
         vouches(
                 replica.copy().record(),
-                replica.store().isMarked(replica.store().pieceAt(offset)),
+                replica.store().isMarked(replica.store().grainAt(offset)),
                 record)
             || members.stream()
                 .anyMatch(member -> vouches(member.record(), member.isMarked(), record));
@@ -83,7 +83,7 @@ final class MissedWrites {
     return record.isUnsure() && !cutOff.contains(server) ? Recency.FLUSHED : Recency.ACKNOWLEDGED;
   }
 
-  /** Whether a member's marks show that it hasn't changed a piece since it equalled the other's. */
+  /** Whether a member's marks show that it hasn't changed a grain since it equalled the other's. */
   private static boolean vouches(ReplicaRecord member, boolean isMarked, ReplicaRecord other) {
     return !isMarked && other.isCoveredBy(member.cleared()) && member.isCoveredBy(other.cleared());
   }

@@ -74,10 +74,10 @@ public final class PrimaryRole {
   private final RangeLocks ranges = new RangeLocks();
   private final ReplicaSet membership;
   private final ReplicatedWrites writes;
-  private final PieceCopier copier;
-  private final ReplicaJoin joining;
+  private final GrainCopier copier;
+  private final ReplicaResync resyncing;
   private final LeaseCheck leaseCheck;
-  private final MarkClearing clearing;
+  private final ResyncMarkClearer clearing;
   private final OldCopies oldCopies;
   private final MissedWrites missed;
   private final DropCheck dropCheck;
@@ -105,14 +105,14 @@ public final class PrimaryRole {
     this.sureUntil = replica.now();
     this.membership = new ReplicaSet(replica, this);
     this.writes = new ReplicatedWrites(replica, membership.members(), this::lost);
-    this.copier = new PieceCopier(replica, this, ranges, writes);
-    this.joining = new ReplicaJoin(replica, this, ranges, writes, copier, isResumed);
+    this.copier = new GrainCopier(replica, this, ranges, writes);
+    this.resyncing = new ReplicaResync(replica, this, ranges, writes, copier, isResumed);
     this.leaseCheck = new LeaseCheck(replica, membership.members());
-    this.clearing = new MarkClearing(replica, this, membership, writes);
+    this.clearing = new ResyncMarkClearer(replica, this, membership, writes);
     this.oldCopies = new OldCopies(replica);
     this.dropCheck = new DropCheck(replica, this, ranges, copier);
     settled.forEach(
-        (server, unfinished) -> joining.begin(membership.open(server, true), unfinished));
+        (server, unfinished) -> resyncing.begin(membership.open(server, true), unfinished));
   }
 
   /**
@@ -271,10 +271,10 @@ public final class PrimaryRole {
     return missed;
   }
 
-  /** Has the joins copy a range again, since the primary is taking another version of it. */
+  /** Has the resyncs copy a range again, since the primary is taking another version of it. */
   void copyAgain(Range range) {
-    membership.closeJoining(
-        member -> member.step == SecondaryLink.Step.OPENING || joining.takeBack(member, range));
+    membership.closeResyncing(
+        member -> member.step == SecondaryLink.Step.OPENING || resyncing.takeBack(member, range));
   }
 
   /** See {@link RangeComparison}. */
@@ -485,7 +485,8 @@ public final class PrimaryRole {
             stepDown();
             ranges.release(hold);
             boolean canTakeBack = written == LocalCopy.Written.FULL && id == null;
-            membership.closeJoining(member -> canTakeBack && joining.takeBack(member, hold.range));
+            membership.closeResyncing(
+                member -> canTakeBack && resyncing.takeBack(member, hold.range));
             request.end(outcome(written));
           }
         });
@@ -521,12 +522,12 @@ public final class PrimaryRole {
       isTakenBack = true;
       missed.add(hold.range);
       ranges.release(hold);
-      membership.closeJoining(member -> joining.takeBack(member, hold.range));
-      Map<SecondaryLink, List<Range>> pieces = new LinkedHashMap<>();
+      membership.closeResyncing(member -> resyncing.takeBack(member, hold.range));
+      Map<SecondaryLink, List<Range>> grains = new LinkedHashMap<>();
       if (replica.rules().has(SafetyRule.REFUSED_WRITES_ARE_TAKEN_BACK)) {
-        members.forEach(member -> pieces.put(member, copier.piecesOf(hold.range)));
+        members.forEach(member -> grains.put(member, copier.grainsOf(hold.range)));
       }
-      copier.copyAll(pieces, then);
+      copier.copyAll(grains, then);
     }
   }
 
@@ -564,8 +565,8 @@ public final class PrimaryRole {
   }
 
   /**
-   * Syncs the local replica. A join that completes later ends with its own sync, which covers this
-   * flush.
+   * Syncs the local replica. A resync that completes later ends with its own sync, which covers
+   * this flush.
    */
   private void flush(Request request, long epoch) {
     if (epoch < grownAt) {
@@ -669,27 +670,27 @@ public final class PrimaryRole {
     return dropCheck.awaited();
   }
 
-  /** How many pieces each joining replica still lacks. Stalled joins are left out. */
-  public Map<ServerId, Integer> piecesToCopy() {
-    Map<ServerId, Integer> pieces = new HashMap<>();
+  /** How many grains each resyncing replica still lacks. Stalled resyncs are left out. */
+  public Map<ServerId, Integer> grainsToCopy() {
+    Map<ServerId, Integer> grains = new HashMap<>();
     for (SecondaryLink member : membership.members()) {
       if (!member.isCounted
           && member.step != SecondaryLink.Step.OPENING
           && !member.backlog.isStanding()) {
-        pieces.put(member.server, member.backlog.size());
+        grains.put(member.server, member.backlog.size());
       }
     }
-    return pieces;
+    return grains;
   }
 
-  /** How many pieces each replica lacks whose join has stalled. */
-  public Map<ServerId, Integer> piecesWithoutSpace() {
+  /** How many grains each replica lacks whose resync has stalled. */
+  public Map<ServerId, Integer> grainsWithoutSpace() {
     return membership.members().stream()
         .filter(member -> member.backlog.isStanding())
         .collect(Collectors.toMap(member -> member.server, member -> member.backlog.size()));
   }
 
-  /** The servers whose joins have stalled for lack of space. */
+  /** The servers whose resyncs have stalled for lack of space. */
   public Set<ServerId> withoutSpace() {
     return membership.members().stream()
         .filter(member -> member.backlog.isStanding())
@@ -775,7 +776,7 @@ public final class PrimaryRole {
     } else {
       oldCopies.giveUp(); // hosts wait until the hand-over is through
     }
-    joining.tick();
+    resyncing.tick();
     clearing.tick(now);
     for (Request request : List.copyOf(requests)) {
       if (request.syncs != null) {
@@ -786,8 +787,8 @@ public final class PrimaryRole {
     becomeQuiet();
   }
 
-  void join(SecondaryLink member) {
-    joining.begin(member, List.of());
+  void resync(SecondaryLink member) {
+    resyncing.begin(member, List.of());
   }
 
   void lost(SecondaryLink member) {

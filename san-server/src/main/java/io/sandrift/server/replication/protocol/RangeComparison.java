@@ -11,13 +11,13 @@ import java.util.function.Consumer;
 
 /**
  * Compares a range in all in-sync replicas by their data or their checksums, while the primary has
- * it locked, and repairs the pieces in which a majority outvotes one. Without a majority, nothing
+ * it locked, and repairs the grains in which a majority outvotes one. Without a majority, nothing
  * shows which is right, so both stay unless an administrator has chosen the primary's. Used once.
  */
 final class RangeComparison {
   private final Replica replica;
   private final PrimaryRole primaryRole;
-  private final PieceCopier copier;
+  private final GrainCopier copier;
   private final Range range;
   private final boolean wantsData;
   private final boolean keepsPrimary;
@@ -34,7 +34,7 @@ final class RangeComparison {
   RangeComparison(
       Replica replica,
       PrimaryRole primaryRole,
-      PieceCopier copier,
+      GrainCopier copier,
       Range range,
       boolean wantsData,
       boolean keepsPrimary,
@@ -128,65 +128,65 @@ final class RangeComparison {
     }
     List<Difference> differences = new ArrayList<>();
     Map<SecondaryLink, List<Range>> repairs = new LinkedHashMap<>();
-    long pieceBytes = range.length() / own.words().size();
+    long grainBytes = range.length() / own.words().size();
     for (int i = 0; i < own.words().size(); i++) {
-      Range piece = new Range(range.offset() + i * pieceBytes, pieceBytes);
+      Range grain = new Range(range.offset() + i * grainBytes, grainBytes);
       List<SecondaryLink> differing = differingAt(i, own.words().get(i));
       if (isOutvotedAt(i, differing)) {
-        differences.add(new Difference(replica.self(), piece));
+        differences.add(new Difference(replica.self(), grain));
         continue;
       }
       boolean mayRepair = keepsPrimary || isSecondedAt(i, own.words().get(i));
       for (SecondaryLink member : differing) {
-        differences.add(new Difference(member.server, piece));
+        differences.add(new Difference(member.server, grain));
         if (mayRepair) {
           repairs
               .computeIfAbsent(member, first -> new ArrayList<>())
-              .addAll(copier.piecesOf(piece));
+              .addAll(copier.grainsOf(grain));
         }
       }
     }
     repair(differences, repairs);
   }
 
-  private List<SecondaryLink> differingAt(int piece, long own) {
+  private List<SecondaryLink> differingAt(int grain, long own) {
     return members.stream()
         .filter(
             member ->
                 own != Digest.DAMAGED
-                    && word(member, piece) != Digest.DAMAGED
-                    && word(member, piece) != own)
+                    && word(member, grain) != Digest.DAMAGED
+                    && word(member, grain) != own)
         .toList();
   }
 
-  private boolean isSecondedAt(int piece, long own) {
-    return members.stream().anyMatch(member -> word(member, piece) == own);
+  private boolean isSecondedAt(int grain, long own) {
+    return members.stream().anyMatch(member -> word(member, grain) == own);
   }
 
-  private boolean isOutvotedAt(int piece, List<SecondaryLink> differing) {
+  private boolean isOutvotedAt(int grain, List<SecondaryLink> differing) {
     return differing.size() > 1
         && differing.size() == members.size()
-        && differing.stream().map(member -> word(member, piece)).distinct().count() == 1;
+        && differing.stream().map(member -> word(member, grain)).distinct().count() == 1;
   }
 
-  private long word(SecondaryLink member, int piece) {
-    return Objects.requireNonNull(digests.get(member.server)).words().get(piece);
+  private long word(SecondaryLink member, int grain) {
+    return Objects.requireNonNull(digests.get(member.server)).words().get(grain);
   }
 
-  /** Marks the pieces first, so that a resync repairs any replica that leaves the set meanwhile. */
+  /** Marks the grains first, so that a resync repairs any replica that leaves the set meanwhile. */
   private void repair(List<Difference> differences, Map<SecondaryLink, List<Range>> repairs) {
     List<Difference> own =
         differences.stream()
             .filter(difference -> difference.server().equals(replica.self()))
             .toList();
     own.forEach(difference -> replica.store().mark(difference.range()));
-    repairs.values().forEach(pieces -> pieces.forEach(replica.store()::mark));
+    repairs.values().forEach(grains -> grains.forEach(replica.store()::mark));
     Answer compared = new Answer.Compared(differences);
     if (!own.isEmpty()) {
       primaryRole.stepDown();
       reply.accept(compared);
     } else {
-      repairs.replaceAll((member, pieces) -> pieces.stream().distinct().toList());
+      repairs.replaceAll((member, grains) -> grains.stream().distinct().toList());
       copier.copyAll(repairs, () -> reply.accept(compared));
     }
   }

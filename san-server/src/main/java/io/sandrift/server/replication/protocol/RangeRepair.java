@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Repairs a range in all replicas while the primary holds its lock. Piece by piece, it combines the
+ * Repairs a range in all replicas while the primary holds its lock. Grain by grain, it combines the
  * sectors that the replicas can still read, and sends the result to each. No replica leaves the
  * set, so two replicas that are damaged in different places lose nothing. What the set has lost is
  * taken from a replica that is out of sync, if that provably has the same version.
@@ -207,7 +207,7 @@ final class RangeRepair {
       send();
     }
 
-    /** A joining replica is asked over its link, on which older versions answer too. */
+    /** A resyncing replica is asked over its link, on which older versions answer too. */
     private void askOldCopy(ServerId server, Consumer<Answer> reply) {
       SecondaryLink member = primaryRole.membership().member(server);
       if (member != null && member.isCatchingUp()) {
@@ -268,13 +268,13 @@ final class RangeRepair {
 
     /** A third replica may have the version that is given up, and no doubt about it. */
     private void markAndWrite() {
-      int first = replica.store().pieceAt(part.offset());
-      PieceSet piece = new PieceSet();
-      piece.add(first, first + 1);
+      int first = replica.store().grainAt(part.offset());
+      GrainSet grain = new GrainSet();
+      grain.add(first, first + 1);
       replica
           .store()
           .markAll(
-              piece,
+              grain,
               isDurable -> {
                 if (isDurable && !primaryRole.isOver()) {
                   primaryRole.copyAgain(part);

@@ -354,7 +354,7 @@ public final class Replica {
    * Becomes primary again at once with the same in-sync set, if the entry names this server as
    * primary and its replica has no marks. It needn't wait for a promise to expire: if the
    * compare-and-set succeeds, no other server has been primary since. Replicas without marks are
-   * equal; a member that turns out to have marks is removed, and joins again.
+   * equal; a member that turns out to have marks is removed, and resyncs again.
    */
   public void resume() {
     if (mayFollow()

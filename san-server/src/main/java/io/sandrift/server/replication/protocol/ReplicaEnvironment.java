@@ -123,24 +123,24 @@ public interface ReplicaEnvironment {
    */
   void raiseCounter(Consumer<Boolean> then);
 
-  /** How many neighbouring pieces a resync may copy in one turn. */
+  /** How many neighbouring grains a resync may copy in one turn. */
   int longestRun(PartitionId partition, ServerId to);
 
   /**
-   * Queues the copying of some pieces of a resync, or their mere reading if they go to this server.
+   * Queues the copying of some grains of a resync, or their mere reading if they go to this server.
    *
    * @param inSync how many in-sync replicas the partition has; partitions with the fewest go first
-   * @param copy copies the pieces, and then calls its argument once, with the content sent or null
+   * @param copy copies the grains, and then calls its argument once, with the content sent or null
    */
   void inTurn(
       PartitionId partition,
       ServerId to,
       int inSync,
-      int pieces,
+      int grains,
       Consumer<Consumer<@Nullable Content>> copy);
 
-  /** Reports that a resync has so many pieces fewer to go, whether or not it sent them. */
-  default void advanced(int pieces) {}
+  /** Reports that a resync has so many grains fewer to go, whether or not it sent them. */
+  default void advanced(int grains) {}
 
   /** Reports that a replica's role has changed. */
   void changed(PartitionId partition, Replica.Role role, long epoch, String reason);

@@ -7,7 +7,7 @@ package io.sandrift.server.replication.protocol;
  *     a new disk
  * @param cleared the epoch at which its marks were last cleared
  * @param isUnsure whether acknowledged writes may be missing, after a power cut or a failed sync;
- *     true until the replica has joined again
+ *     true until the replica has resynced again
  */
 public record ReplicaRecord(long member, long cleared, boolean isUnsure) {
 

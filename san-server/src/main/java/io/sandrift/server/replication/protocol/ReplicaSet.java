@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * outcome.
  *
  * <pre>
- *   not linked ──▶ joining ──▶ counted ──▶ in the set ──▶ lost ──▶ not linked
- *       ▲             │      (sent)      (ZooKeeper)   (silent)      (ZooKeeper)
+ *   not linked ──▶ resyncing ──▶ counted ──▶ in the set ──▶ lost ──▶ not linked
+ *       ▲             │        (sent)      (ZooKeeper)   (silent)      (ZooKeeper)
  *       └─────────────┘
  * </pre>
  */
@@ -133,7 +133,7 @@ final class ReplicaSet {
         && members.keySet().stream().allMatch(replica.environment()::knowsReadLeases);
   }
 
-  /** Creates a link to an in-sync member, or to a replica that is to join. */
+  /** Creates a link to an in-sync member, or to a replica that is to resync. */
   SecondaryLink open(ServerId server, boolean isCounted) {
     SecondaryLink member =
         new SecondaryLink(server, new LinkId(primaryRole.since(), ++links), isCounted, replica);
@@ -194,7 +194,7 @@ final class ReplicaSet {
           && !replica.entry().inSync().contains(server)
           && now - restUntil.getOrDefault(server, now) >= 0
           && !isAside(server)) {
-        primaryRole.join(open(server, false));
+        primaryRole.resync(open(server, false));
       }
     }
     change();
@@ -368,10 +368,10 @@ final class ReplicaSet {
   }
 
   /**
-   * Restarts the joins of replicas outside the set, because this server's replica lacks data that
+   * Restarts the resyncs of replicas outside the set, because this server's replica lacks data that
    * they have.
    */
-  void closeJoining(Predicate<SecondaryLink> mayGoOn) {
+  void closeResyncing(Predicate<SecondaryLink> mayGoOn) {
     for (SecondaryLink member : new ArrayList<>(members.values())) {
       if (!member.isCounted && !mayGoOn.test(member)) {
         close(member);

@@ -243,7 +243,7 @@ final class ReplicatedWrites {
     for (SecondaryLink member : members) {
       boolean isOpen = member.step != SecondaryLink.Step.OPENING && !member.isLost;
       if (member.isCatchingUp() && member.backlog.isStanding() && !content.isEmpty()) {
-        if (replica.rules().has(SafetyRule.WRITES_THAT_A_JOIN_MISSES_ARE_COPIED)) {
+        if (replica.rules().has(SafetyRule.WRITES_THAT_A_RESYNC_MISSES_ARE_COPIED)) {
           member.backlog.add(range);
         }
       } else if (isOpen || member.isCounted) {
@@ -275,7 +275,7 @@ final class ReplicatedWrites {
     return !write.awaited.isEmpty() && !write.isHere;
   }
 
-  /** Builds the message that copies a piece to a member. The caller has locked the range. */
+  /** Builds the message that copies a grain to a member. The caller has locked the range. */
   Message.Write copy(SecondaryLink member, Range range, Content content) {
     return new Message.Write(
         replica.partition(), member.link, next++, finished(), range, content, null);

@@ -59,7 +59,7 @@ public final class RequestIds {
     since = epoch;
   }
 
-  /** Returns the ids to send to a joining replica, the oldest first. */
+  /** Returns the ids to send to a resyncing replica, the oldest first. */
   Known known() {
     List<RequestId> all = new ArrayList<>();
     byNexus.values().forEach(all::addAll);

@@ -63,7 +63,7 @@ enum SafetyRule {
 
   /** Otherwise two writes land in different orders on different copies. */
   OVERLAPPING_WRITES_WAIT,
-  /** Otherwise a copied piece lands on top of a newer write. */
+  /** Otherwise a copied grain lands on top of a newer write. */
   COPIES_HOLD_THEIR_RANGE,
   /** Late messages on a closed link are refused. */
   OLDER_LINKS_ARE_REFUSED,
@@ -92,14 +92,18 @@ enum SafetyRule {
   /** An added disk may be restored while a recovery has dropped its counter from ZooKeeper. */
   DATA_DIRECTORIES_KNOW_OLD_DISKS,
 
-  /** Otherwise a disk whose counter nobody knows stays in sync, whatever its age and its homes. */
+  /**
+   * Otherwise a disk whose counter nobody knows stays in sync, whatever its age and its locations.
+   */
   UNCOUNTED_DISKS_ARE_OLD,
 
-  /** ZooKeeper and the data directory, restored together, name homes that moves have emptied. */
-  DISKS_REFUSE_OLD_HOMES,
+  /**
+   * ZooKeeper and the data directory, restored together, name locations that moves have emptied.
+   */
+  DISKS_REFUSE_OLD_LOCATIONS,
 
   /** Size tells neither a newer copy from an older one, nor a finished move from a broken one. */
-  HOMES_FOLLOW_MOVE_NUMBERS,
+  LOCATIONS_FOLLOW_MOVE_NUMBERS,
 
   /** The disk that is away may have the highest move number. */
   RECOVERIES_WAIT_FOR_ALL_DISKS,
@@ -126,20 +130,20 @@ enum SafetyRule {
 
   /** A replica that doesn't answer a recovery may have gone on alone. */
   RECOVERY_HEARS_ALL_REPLICAS,
-  /** A piece differs as well when only the returning replica has changed it. */
+  /** A grain differs as well when only the returning replica has changed it. */
   MARKS_OF_BOTH_SIDES_COUNT,
-  /** A piece that an interrupted join has copied may have changed since. */
-  JOINS_SKIP_ONLY_EQUAL_PIECES,
-  /** A unit that the primary has freed may still have data in the joining replica. */
-  JOINS_FREE_WHAT_THE_PRIMARY_LACKS,
-  /** A unit that neither side of a join has may still have data in a third replica. */
-  JOINS_MARK_WHAT_THEY_SKIP,
-  /** A replica without space isn't sent writes, so it gets their pieces before its join ends. */
-  WRITES_THAT_A_JOIN_MISSES_ARE_COPIED,
+  /** A grain that an interrupted resync has copied may have changed since. */
+  RESYNCS_SKIP_ONLY_EQUAL_GRAINS,
+  /** A unit that the primary has freed may still have data in the resyncing replica. */
+  RESYNCS_FREE_WHAT_THE_PRIMARY_LACKS,
+  /** A unit that neither side of a resync has may still have data in a third replica. */
+  RESYNCS_MARK_WHAT_THEY_SKIP,
+  /** A replica without space isn't sent writes, so it gets their grains before its resync ends. */
+  WRITES_THAT_A_RESYNC_MISSES_ARE_COPIED,
   /** A write that failed for lack of space at one copy may have reached the others. */
   REFUSED_WRITES_ARE_TAKEN_BACK,
-  /** Data flushed before the join are on the new member's disk, too. */
-  JOINS_END_WITH_A_FLUSH,
+  /** Data flushed before the resync are on the new member's disk, too. */
+  RESYNCS_END_WITH_A_FLUSH,
   /** Otherwise data flushed during the addition would not be on the new member's disk. */
   FLUSHES_WAIT_FOR_ADDITIONS,
   /** Any member of the set can become primary, so its copy must be complete. */
@@ -202,7 +206,9 @@ enum SafetyRule {
   SYNCS_FOLLOW_THEIR_WRITES,
   /** A write counts as durable only if the primary and every member have synced it. */
   DURABLE_WRITES_NEED_EVERY_SYNC,
-  /** A joining replica may have ended its own sync before the write, and enter the set after it. */
+  /**
+   * A resyncing replica may have ended its own sync before the write, and enter the set after it.
+   */
   DURABLE_WRITES_NEED_A_COMPLETE_SET,
 
   /** A disk may pass its log by. The write then needs a flush, whatever the other disks did. */

@@ -28,7 +28,7 @@ final class SecondaryLink {
   enum Step {
     /** The link isn't accepted yet. */
     OPENING,
-    /** The replica gets every write, and the pieces that differ. */
+    /** The replica gets every write, and the grains that differ. */
     COPYING,
     /** The replica is complete, and is being flushed. */
     COMPLETING,
@@ -90,21 +90,21 @@ final class SecondaryLink {
   /** When the lease was first seen to have ended, or 0. */
   long withoutLeaseSince;
 
-  final JoinBacklog backlog;
+  final ResyncBacklog backlog;
 
   /** Whether the replica had never been in sync when it accepted the link. */
   boolean isNew;
 
-  /** Whether its version takes several pieces in one message. */
+  /** Whether its version takes several grains in one message. */
   boolean takesRuns;
 
-  /** The pieces that its join has read undamaged, and sent. */
-  final PieceSet soundPieces = new PieceSet();
+  /** The grains that its resync has read undamaged, and sent. */
+  final GrainSet soundGrains = new GrainSet();
 
-  /** When its join ended. */
-  long joinedAt;
+  /** When its resync ended. */
+  long resyncedAt;
 
-  /** Whether the long flush at the end of its join has begun, and has ended. */
+  /** Whether the long flush at the end of its resync has begun, and has ended. */
   boolean isSyncing;
 
   boolean isSynced;
@@ -119,7 +119,7 @@ final class SecondaryLink {
     this.link = link;
     this.isCounted = isCounted;
     this.primary = primary;
-    this.backlog = new JoinBacklog(primary.store());
+    this.backlog = new ResyncBacklog(primary.store());
   }
 
   /**

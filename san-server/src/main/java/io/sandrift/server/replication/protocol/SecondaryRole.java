@@ -98,12 +98,12 @@ final class SecondaryRole {
           replica.ids().beginAt(0);
           replica.ids().add(open.ids());
           replica.follow(from);
-          PieceSet pieces = replica.store().marks();
+          GrainSet grains = replica.store().marks();
           if (!copy.record().isCoveredBy(open.cleared())) {
-            pieces.addAll(replica.store().allocated());
+            grains.addAll(replica.store().allocated());
           }
           reply.accept(
-              new Answer.Opened(replica.process(), copy.record(), pieces, open.isSparse()));
+              new Answer.Opened(replica.process(), copy.record(), grains, open.isSparse()));
         });
   }
 
@@ -114,11 +114,13 @@ final class SecondaryRole {
       return;
     }
     store.markAll(
-        replica.rules().has(SafetyRule.JOINS_MARK_WHAT_THEY_SKIP) ? skip.pieces() : new PieceSet(),
+        replica.rules().has(SafetyRule.RESYNCS_MARK_WHAT_THEY_SKIP)
+            ? skip.grains()
+            : new GrainSet(),
         isDurable ->
             reply.accept(
                 isDurable && follows(skip.link())
-                    ? new Answer.Held(store.allocatedAmong(skip.pieces()))
+                    ? new Answer.Held(store.allocatedAmong(skip.grains()))
                     : Answer.Plain.REFUSED));
   }
 
@@ -180,7 +182,7 @@ final class SecondaryRole {
    */
   private void digestHistory(Message.AskHistoryDigest ask, Consumer<Answer> reply) {
     if (replica.store().isCacheTrusted()) {
-      replica.store().digestHistory(ask.piece(), digested(ask.link(), reply));
+      replica.store().digestHistory(ask.grain(), digested(ask.link(), reply));
     } else {
       reply.accept(Answer.Plain.REFUSED);
     }
@@ -208,7 +210,7 @@ final class SecondaryRole {
                         ? new Answer.Salvaged(
                             found,
                             copy.record(),
-                            replica.store().isMarked(replica.store().pieceAt(ask.range().offset())))
+                            replica.store().isMarked(replica.store().grainAt(ask.range().offset())))
                         : Answer.Plain.REFUSED));
   }
 
@@ -219,7 +221,7 @@ final class SecondaryRole {
     }
     following.isWhole = true;
     replica.ids().add(complete.ids());
-    if (replica.rules().has(SafetyRule.JOINS_END_WITH_A_FLUSH)) {
+    if (replica.rules().has(SafetyRule.RESYNCS_END_WITH_A_FLUSH)) {
       copy.sync(isDone -> completed(complete, isDone, reply));
     } else {
       completed(complete, true, reply);
@@ -242,7 +244,7 @@ final class SecondaryRole {
       reply.accept(Answer.Plain.REFUSED);
       return;
     }
-    boolean isJoining = following != null && !following.isWhole;
+    boolean isResyncing = following != null && !following.isWhole;
     copy.clear(
         clear.step(),
         clear.epoch(),
@@ -253,13 +255,15 @@ final class SecondaryRole {
           if (isDone
               && clear.step() == Message.Clear.Step.SYNC
               && replica.rules().has(SafetyRule.CLEARINGS_RAISE_THE_COUNTER)) {
-            // A join drops no marks, so it continues even if the counter can't be raised.
+            // A resync drops no marks, so it continues even if the counter can't be raised.
             replica
                 .environment()
                 .raiseCounter(
                     isRaised ->
                         reply.accept(
-                            isRaised || isJoining ? Answer.Plain.DONE : MarkClearing.KEEP_MARKS));
+                            isRaised || isResyncing
+                                ? Answer.Plain.DONE
+                                : ResyncMarkClearer.KEEP_MARKS));
           } else {
             reply.accept(isDone ? Answer.Plain.DONE : Answer.Plain.FAILED);
           }

@@ -58,8 +58,8 @@ final class TrackedCopy {
   }
 
   /**
-   * Makes completed writes durable. If that fails, the replica is unsure until it has joined again,
-   * even across restarts.
+   * Makes completed writes durable. If that fails, the replica is unsure until it has resynced
+   * again, even across restarts.
    */
   void sync(Consumer<Boolean> then) {
     long ended = writes - writing;

@@ -26,7 +26,7 @@ final class Destinations {
   private static final Logger LOG = LoggerFactory.getLogger(Destinations.class);
 
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
-  private static final long RENEWAL_NANOS = JoinAdmission.LAPSE_NANOS / 5;
+  private static final long RENEWAL_NANOS = NewReplicaAdmission.LAPSE_NANOS / 5;
   private static final long ROOM_KNOWN_NANOS = Duration.ofSeconds(5).toNanos();
 
   private static final long BUSY_NANOS = Duration.ofMillis(300).toNanos();
@@ -53,7 +53,7 @@ final class Destinations {
   /** Returns false if the server has recently reported too little room, or has failed to answer. */
   boolean mayHaveRoom(ServerId server, long bytes) {
     Heard last = heard.get(server);
-    return last == null || JoinAdmission.fits(bytes, last.roomBytes());
+    return last == null || NewReplicaAdmission.fits(bytes, last.roomBytes());
   }
 
   /**

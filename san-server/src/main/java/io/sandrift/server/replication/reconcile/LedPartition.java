@@ -62,10 +62,10 @@ final class LedPartition {
   /**
    * Records the current state.
    *
-   * @param bytesToCopy the bytes that each joining replica lacks
-   * @param isCopying whether some join of this server is progressing, so that others may be
+   * @param bytesToCopy the bytes that each resyncing replica lacks
+   * @param isCopying whether some resync of this server is progressing, so that others may be
    *     awaiting their turn
-   * @return whether a join of this partition has progressed
+   * @return whether a resync of this partition has progressed
    */
   boolean observe(
       PartitionEntry current,
@@ -126,7 +126,7 @@ final class LedPartition {
         && (!servers.isPresent(server) || straggler.stalledNanos >= STALL_NANOS);
   }
 
-  /** The bytes that a joining replica lacks; empty if it isn't joining. */
+  /** The bytes that a resyncing replica lacks; empty if it isn't resyncing. */
   Optional<Long> bytesToCopy(ServerId server) {
     return Optional.ofNullable(toCopy.get(server));
   }

@@ -44,7 +44,7 @@ public final class Reconciler implements AutoCloseable {
   private final Supplier<Room> room;
   private final ResyncAdmission resyncs;
   private final Reconciliation reconciliation;
-  private final JoinAdmission admission = new JoinAdmission();
+  private final NewReplicaAdmission admission = new NewReplicaAdmission();
   private final Thread polling = daemon(this::run, "reconcile");
   private final Thread sweeping = daemon(this::sweep, "reconcile-sweep");
   private final AtomicBoolean isCalled = new AtomicBoolean();

@@ -77,7 +77,7 @@ final class Reconciliation {
    */
   private Set<ServerId> absent = Set.of();
 
-  /** When a join last made progress. */
+  /** When a resync last made progress. */
   private OptionalLong copiedAt = OptionalLong.empty();
 
   private long standingsVersion;
@@ -279,7 +279,7 @@ final class Reconciliation {
             : ReplicaPolicy.next(situation, servers, shares);
     if (mayDropACopy(step, slow.isEmpty() ? entry.inSync() : entry.replicas())
         && cluster.isRepairing()) {
-      // A join may just have copied the damage, and that copy be the only good one.
+      // A resync may just have copied the damage, and that copy be the only good one.
       step = new PlacementStep.Wait();
     }
     boolean hasNoRoom = false;

@@ -1,5 +1,6 @@
 package io.sandrift.server.replication.reconcile;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Rounds;
 import io.sandrift.load.task.Worker;
@@ -36,12 +37,12 @@ final class ResyncAdmission implements AutoCloseable {
   private record Question(String volume) {}
 
   /**
-   * A partition that the asking server is joining.
+   * A partition that the asking server is resyncing.
    *
    * @param bytes what the primary stores of it
    * @param bytesToCopy what the resync still has to send
    */
-  record Join(int partition, long bytes, long bytesToCopy) {
+  record Resync(int partition, long bytes, long bytesToCopy) {
 
     /** How much a replica of that size will grow; negative if it will shrink. */
     long growth(long ownBytes) {
@@ -49,7 +50,7 @@ final class ResyncAdmission implements AutoCloseable {
     }
   }
 
-  private record Answer(List<Join> joins) {}
+  private record Answer(@JsonProperty("joins") List<Resync> resyncs) {}
 
   /** The stale replicas of one volume, and the space that they need together. */
   record Need(Set<PartitionId> partitions, long bytes) {}
@@ -97,14 +98,14 @@ final class ResyncAdmission implements AutoCloseable {
       return new Answer(List.of());
     }
     long[] bytes = volume.extents().bytesByPartition(volume.layout());
-    List<Join> joins = new ArrayList<>();
+    List<Resync> resyncs = new ArrayList<>();
     for (ReplicaStatus status : control.standings(id)) {
       Long toCopy = status.bytesToCopy().getOrDefault(from, status.stalledBytes().get(from));
       if (toCopy != null) {
-        joins.add(new Join(status.partition(), bytes[status.partition()], toCopy));
+        resyncs.add(new Resync(status.partition(), bytes[status.partition()], toCopy));
       }
     }
-    return new Answer(joins);
+    return new Answer(resyncs);
   }
 
   /** Returns whether a replica is behind. */
@@ -129,7 +130,7 @@ final class ResyncAdmission implements AutoCloseable {
 
   /**
    * Sends the questions; the result waits for the answers. Replicas that were never in sync are
-   * left to {@link JoinAdmission}.
+   * left to {@link NewReplicaAdmission}.
    */
   private Supplier<Need> ask(HostedLineage volume, PartitionMap map) {
     Map<Integer, ServerId> primaries =
@@ -151,16 +152,16 @@ final class ResyncAdmission implements AutoCloseable {
             ANSWER_LIMIT);
     return () -> {
       long[] own = volume.extents().bytesByPartition(volume.layout());
-      List<Join> joins =
+      List<Resync> resyncs =
           answers.join().values().stream()
-              .flatMap(answer -> answer.joins().stream())
-              .filter(join -> primaries.containsKey(join.partition()))
+              .flatMap(answer -> answer.resyncs().stream())
+              .filter(resync -> primaries.containsKey(resync.partition()))
               .toList();
       return new Need(
-          joins.stream()
-              .map(join -> new PartitionId(map.volume(), join.partition()))
+          resyncs.stream()
+              .map(resync -> new PartitionId(map.volume(), resync.partition()))
               .collect(Collectors.toSet()),
-          joins.stream().mapToLong(join -> join.growth(own[join.partition()])).sum());
+          resyncs.stream().mapToLong(resync -> resync.growth(own[resync.partition()])).sum());
     };
   }
 

@@ -4,7 +4,7 @@
  *
  * <pre>
  *  maps, members, plans ──▶ ReplicaPolicy ──▶ drop, hand over ───────────────▶ ReplicaControl
- *                                 └─────────▶ ReplicaBuilder ──"room?"──▶ JoinAdmission (remote)
+ *                                 └─────────▶ ReplicaBuilder ──"room?"──▶ NewReplicaAdmission (remote)
  * </pre>
  *
  * <p>There is no coordinator, and no state but the maps. Wired by the node; {@code repartition}

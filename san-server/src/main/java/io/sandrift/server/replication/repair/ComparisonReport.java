@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 /**
  * What one server has found by comparing its copies with the others.
  *
- * @param differingBytes in pieces of 64 KiB
+ * @param differingBytes in grains of 64 KiB
  * @param unrepairedBytes of those, what still differed afterwards
  * @param skippedPartitions how many couldn't be compared to their end
  * @param ranges the first of those that differed

@@ -166,7 +166,7 @@ public final class CopyRateControl {
       adapt(now);
     }
     double rate = rate();
-    // Little credit accumulates, so that pieces are copied one by one rather than in bursts.
+    // Little credit accumulates, so that grains are copied one by one rather than in bursts.
     credit = Math.min(rate / 500, credit + (now - lastNanos) / 1e9 * rate);
     lastNanos = now;
     credit -= bytes;

@@ -2,7 +2,7 @@ package io.sandrift.server.replication.repartition;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.HostedLineages;
-import io.sandrift.server.replication.JoinPace;
+import io.sandrift.server.replication.ResyncPace;
 import io.sandrift.server.replication.reconcile.MoveOrders;
 import io.sandrift.server.replication.reconcile.MoveStatus;
 import io.sandrift.server.replication.repartition.MoveFailures.Trouble;
@@ -140,7 +140,7 @@ public final class RepartitionAgent implements AutoCloseable {
     return orders;
   }
 
-  JoinPace joinPace() {
+  ResyncPace resyncPace() {
     return replicaPace;
   }
 

@@ -7,7 +7,7 @@ import io.sandrift.load.task.Worker;
 import io.sandrift.load.view.SystemLoad;
 import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.net.peer.PeerCalls;
-import io.sandrift.server.replication.JoinPace;
+import io.sandrift.server.replication.ResyncPace;
 import io.sandrift.server.replication.reconcile.MoveOrders;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
@@ -155,8 +155,8 @@ public final class Repartitioner implements PlannerMoves, AutoCloseable {
   }
 
   /** How fast replicas are to be copied, for plans and otherwise. */
-  public JoinPace joinPace() {
-    return agent.joinPace();
+  public ResyncPace resyncPace() {
+    return agent.resyncPace();
   }
 
   /** Answers surveys from now on. Others ask as soon as this server is a member. */

@@ -1,7 +1,7 @@
 package io.sandrift.server.replication.repartition;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.replication.JoinPace;
+import io.sandrift.server.replication.ResyncPace;
 import io.sandrift.server.replication.ledger.PartitionLedger;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.repartition.Move;
@@ -13,39 +13,39 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * The copy rate of this server's joins. All back off for clients. Joins caused by a plan also obey
- * its rate; the others are repairs and back off less. Called on one thread.
+ * The copy rate of this server's resyncs. All back off for clients. Resyncs caused by a plan also
+ * obey its rate; the others are repairs and back off less. Called on one thread.
  */
-final class ReplicaPace implements JoinPace {
+final class ReplicaPace implements ResyncPace {
 
-  /** How long a server's client latency counts after its last piece. */
+  /** How long a server's client latency counts after its last grain. */
   private static final long LATELY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   /** Maximum wait, because the plan's rate may change meanwhile. */
   private static final long LONGEST_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  private record Join(VolumeId volume, int partition, ServerId to) {}
+  private record Resync(VolumeId volume, int partition, ServerId to) {}
 
   private final LongSupplier nanoTime;
   private final CopyRateControl repairs;
   private final CopyRateControl moves;
   private final Map<ServerId, Long> lastSent = new HashMap<>();
 
-  /** The joins of plans, each with its limit in bytes a second; 0 for none. */
-  private volatile Map<Join, Double> planned = Map.of();
+  /** The resyncs of plans, each with its limit in bytes a second; 0 for none. */
+  private volatile Map<Resync, Double> planned = Map.of();
 
   private volatile double movedPerSecond;
 
   /**
-   * Joins that no plan needs any more, with the time this became known. They are about to be
+   * Resyncs that no plan needs any more, with the time this became known. They are about to be
    * dropped.
    */
-  private final Map<Join, Long> withdrawn = new ConcurrentHashMap<>();
+  private final Map<Resync, Long> withdrawn = new ConcurrentHashMap<>();
 
   /** When a move last had to wait. */
   private volatile long heldAt;
 
-  /** Whether the next piece is counted already, whichever move sends it. */
+  /** Whether the next grain is counted already, whichever move sends it. */
   private boolean isCounted;
 
   ReplicaPace(
@@ -61,15 +61,16 @@ final class ReplicaPace implements JoinPace {
 
   /** These are the moves that plans ask for, each with its limit in bytes a second; 0 for none. */
   void limit(Map<Move, Double> limits) {
-    Map<Join, Double> joins = new HashMap<>();
+    Map<Resync, Double> resyncs = new HashMap<>();
     limits.forEach(
-        (move, limit) -> joins.put(new Join(move.volumeId(), move.partition(), move.to()), limit));
+        (move, limit) ->
+            resyncs.put(new Resync(move.volumeId(), move.partition(), move.to()), limit));
     long now = nanoTime.getAsLong();
     withdrawn.values().removeIf(at -> now - at >= LATELY_NANOS);
     planned.keySet().stream()
-        .filter(join -> !joins.containsKey(join))
-        .forEach(join -> withdrawn.put(join, now));
-    planned = joins;
+        .filter(resync -> !resyncs.containsKey(resync))
+        .forEach(resync -> withdrawn.put(resync, now));
+    planned = resyncs;
   }
 
   /** The current or last copy rate for plans, in bytes a second. */
@@ -83,20 +84,20 @@ final class ReplicaPace implements JoinPace {
   }
 
   /**
-   * Charges a move for each piece before it is sent, so that pieces are evenly spaced at any rate.
+   * Charges a move for each grain before it is sent, so that grains are evenly spaced at any rate.
    */
   @Override
   public long untilTurn(VolumeId volume, int partition, ServerId to) {
     long now = nanoTime.getAsLong();
-    Join join = new Join(volume, partition, to);
-    Double limit = planned.get(join);
+    Resync resync = new Resync(volume, partition, to);
+    Double limit = planned.get(resync);
     if (limit == null) {
-      Long since = withdrawn.get(join);
+      Long since = withdrawn.get(resync);
       return since != null && now - since < LATELY_NANOS ? LONGEST_WAIT_NANOS : 0;
     }
     lastSent.put(to, now);
     moves.limit(limit);
-    long wait = moves.dueOfSeveral(isCounted ? 0 : PartitionLedger.PIECE_BYTES);
+    long wait = moves.dueOfSeveral(isCounted ? 0 : PartitionLedger.GRAIN_BYTES);
     movedPerSecond = moves.measured();
     isCounted = wait > 0;
     if (wait > 0) {
@@ -107,7 +108,7 @@ final class ReplicaPace implements JoinPace {
 
   @Override
   public boolean hasLowRate(VolumeId volume, int partition, ServerId to) {
-    double limit = planned.getOrDefault(new Join(volume, partition, to), 0.0);
+    double limit = planned.getOrDefault(new Resync(volume, partition, to), 0.0);
     return limit > 0 && limit < CopyRateControl.LEAST_RATE_OF_REPAIRS;
   }
 
@@ -119,11 +120,11 @@ final class ReplicaPace implements JoinPace {
   @Override
   public long due(VolumeId volume, int partition, ServerId to, int bytes) {
     lastSent.put(to, nanoTime.getAsLong());
-    if (!planned.containsKey(new Join(volume, partition, to))) {
+    if (!planned.containsKey(new Resync(volume, partition, to))) {
       return repairs.dueOfSeveral(bytes);
     }
-    // The next copy waits for the further pieces and layers of this one.
-    moves.dueOfSeveral(Math.max(0, bytes - PartitionLedger.PIECE_BYTES));
+    // The next copy waits for the further grains and layers of this one.
+    moves.dueOfSeveral(Math.max(0, bytes - PartitionLedger.GRAIN_BYTES));
     return 0;
   }
 

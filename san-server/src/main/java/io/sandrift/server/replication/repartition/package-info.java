@@ -1,7 +1,7 @@
 /**
  * Carries out the plans stored in ZooKeeper: surveys the servers for them, hands their moves to
- * {@code reconcile}, sets the pace of joins, and reports progress. A move adds a replica and drops
- * another, even for a partition with a single replica.
+ * {@code reconcile}, sets the pace of resyncs, and reports progress. A move adds a replica and
+ * drops another, even for a partition with a single replica.
  *
  * <p>Wired by the node, queried by admin. Has threads of its own, and knows neither SCSI nor iSCSI.
  */

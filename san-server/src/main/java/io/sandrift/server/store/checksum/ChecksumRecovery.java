@@ -6,7 +6,8 @@ import java.util.BitSet;
 /**
  * Keeps one extent file's checksums valid across power cuts. After a power cut it doubts the
  * checksums of marked regions; in normal operation it clears the marks of idle regions. After
- * startup, the {@link Scrubber} asks for those regions, and the {@link MarkClearer} does the rest.
+ * startup, the {@link Scrubber} asks for those regions, and the {@link ChecksumMarkClearer} does
+ * the rest.
  */
 public final class ChecksumRecovery {
 

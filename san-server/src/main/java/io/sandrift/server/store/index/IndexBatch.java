@@ -43,11 +43,11 @@ public final class IndexBatch implements AutoCloseable {
     records.put(IndexKeys.layer(volume.id(), unit, layer.key()), LayerCodec.encode(layer));
     set(volume.units(), unit, true);
     totals.put(volume, totalsOf(volume).with(layer));
-    StoredBitmap owned = summary.slots(BlockMasks.PIECE_BYTES);
-    for (int piece = 0; piece < layer.pieces(); piece++) {
-      Patch patch = layer.patch(piece);
+    StoredBitmap owned = summary.slots(BlockMasks.GRAIN_BYTES);
+    for (int grain = 0; grain < layer.grains(); grain++) {
+      Patch patch = layer.patch(grain);
       if (patch.hasOwnSlot() && !owned.get(patch.slot())) {
-        setOwned(volume, BlockMasks.PIECE_BYTES, patch.slot(), true);
+        setOwned(volume, BlockMasks.GRAIN_BYTES, patch.slot(), true);
       }
     }
   }
@@ -58,26 +58,26 @@ public final class IndexBatch implements AutoCloseable {
 
   /** For a slot of 64 KiB that no layer names any more. */
   void release(VolumeSummary volume, int slot) {
-    setOwned(volume, BlockMasks.PIECE_BYTES, slot, false);
+    setOwned(volume, BlockMasks.GRAIN_BYTES, slot, false);
   }
 
   /**
-   * @param home the unit's, or {@link UnitMap#NONE}
+   * @param mainExtent the unit's, or {@link UnitMap#NONE}
    */
-  public void deleteUnit(VolumeSummary volume, long unit, long home, UnitLayers layers)
+  public void deleteUnit(VolumeSummary volume, long unit, long mainExtent, UnitLayers layers)
       throws RocksDBException {
     for (Layer layer : layers.layers()) {
       deleteLayer(volume, unit, layer.key());
     }
     layers.ownSlots().forEach(slot -> release(volume, slot));
-    if (home != UnitMap.NONE) {
+    if (mainExtent != UnitMap.NONE) {
       records.delete(IndexKeys.extent(volume.id(), unit));
-      setOwned(volume, volume.unitBytes(), home, false);
+      setOwned(volume, volume.unitBytes(), mainExtent, false);
     }
     set(volume.units(), unit, false);
   }
 
-  public void deleteVolume(VolumeSummary volume, BitSet homes, BitSet pieces)
+  public void deleteVolume(VolumeSummary volume, BitSet mainExtents, BitSet grains)
       throws RocksDBException {
 
     VolumeId id = volume.id();
@@ -85,7 +85,7 @@ public final class IndexBatch implements AutoCloseable {
     records.delete(IndexKeys.of(IndexKeys.GENERATION, id));
     records.delete(IndexKeys.of(IndexKeys.SEAL, id));
     records.delete(IndexKeys.of(IndexKeys.TOTALS, id));
-    if (!homes.isEmpty()) {
+    if (!mainExtents.isEmpty()) {
       records.deleteRange(IndexKeys.extent(id, 0), IndexKeys.extent(id, -1L));
     }
     if (volume.totals().hasLayers()) {
@@ -93,8 +93,8 @@ public final class IndexBatch implements AutoCloseable {
           IndexKeys.layer(id, 0, LayerKey.BASE), IndexKeys.layer(id, -1L, LayerKey.BASE));
     }
     volume.units().pageNumbers().forEach(number -> page(volume.units(), number).clear());
-    clear(summary.slots(volume.unitBytes()), homes);
-    clear(summary.slots(BlockMasks.PIECE_BYTES), pieces);
+    clear(summary.slots(volume.unitBytes()), mainExtents);
+    clear(summary.slots(BlockMasks.GRAIN_BYTES), grains);
     removed.add(volume);
   }
 

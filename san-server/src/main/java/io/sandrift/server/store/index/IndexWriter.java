@@ -63,7 +63,7 @@ public final class IndexWriter {
     commit(edit);
   }
 
-  /** Puts a layer that keeps all its slots, in a unit that has a home. */
+  /** Puts a layer that keeps all its slots, in a unit that has a main extent. */
   public void defer(VolumeSummary volume, long number, Layer layer)
       throws IOException, RocksDBException {
     byte[] key = IndexKeys.layer(volume.id(), number, layer.key());
@@ -139,7 +139,7 @@ public final class IndexWriter {
             batch.putLayer(
                 volume,
                 IndexKeys.unitOf(entry),
-                LayerCodec.decode(IndexKeys.layerOf(entry), value, volume.pieces()));
+                LayerCodec.decode(IndexKeys.layerOf(entry), value, volume.grains()));
           }
         });
   }

@@ -47,10 +47,10 @@ public final class LayerIndex {
       }
     }
 
-    public List<Layer> decode(int pieces) {
+    public List<Layer> decode(int grains) {
       List<Layer> layers = new ArrayList<>(keys.size());
       for (int i = 0; i < keys.size(); i++) {
-        layers.add(LayerCodec.decode(keys.get(i), values.get(i), pieces));
+        layers.add(LayerCodec.decode(keys.get(i), values.get(i), grains));
       }
       return layers;
     }
@@ -74,9 +74,9 @@ public final class LayerIndex {
     this.volume = volume;
   }
 
-  public List<Layer> read(long unit, int pieces) throws RocksDBException {
+  public List<Layer> read(long unit, int grains) throws RocksDBException {
     List<Records> found = database.read(entries -> readSome(entries, unit, unit + 1, any -> true));
-    return found.isEmpty() ? List.of() : found.get(0).decode(pieces);
+    return found.isEmpty() ? List.of() : found.get(0).decode(grains);
   }
 
   /** Visits the units that have records, in order; each as it was at one moment. */
@@ -185,18 +185,18 @@ public final class LayerIndex {
   /**
    * Changes a unit's layers, all at once.
    *
-   * @param newHome the slot that the unit gets with them, or {@link UnitMap#NONE}
+   * @param newMainExtent the slot that the unit gets with them, or {@link UnitMap#NONE}
    * @param released the slots that the unit's layers no longer name
    */
   public void write(
-      long unit, List<Layer> layers, long newHome, List<Integer> released, long synced)
+      long unit, List<Layer> layers, long newMainExtent, List<Integer> released, long synced)
       throws RocksDBException {
     writer.write(
         volume,
         unit,
         batch -> {
-          if (newHome != UnitMap.NONE) {
-            batch.putExtent(volume, unit, newHome);
+          if (newMainExtent != UnitMap.NONE) {
+            batch.putExtent(volume, unit, newMainExtent);
           }
           for (Layer layer : layers) {
             if (layer.needsRecord(synced)) {
@@ -215,7 +215,7 @@ public final class LayerIndex {
         0,
         Long.MAX_VALUE,
         records -> {
-          List<Layer> layers = records.decode(volume.pieces());
+          List<Layer> layers = records.decode(volume.grains());
           layers.removeIf(layer -> layer.generation() <= synced);
           if (!layers.isEmpty()) {
             Set<Integer> released = slotsOf(layers);
@@ -227,7 +227,7 @@ public final class LayerIndex {
   }
 
   private Set<Integer> slotsOf(List<Layer> layers) {
-    return new UnitLayers(volume.pieces(), layers)
+    return new UnitLayers(volume.grains(), layers)
         .ownSlots()
         .boxed()
         .collect(Collectors.toCollection(HashSet::new));

@@ -49,10 +49,11 @@ final class SummaryBuilder {
 
   private void addLayers(VolumeSummary volume, LayerIndex.Records records) {
     try {
-      boolean hasHome = !addUnit(volume, records.unit());
-      UnitLayers layers = UnitLayers.of(volume.pieces(), hasHome, records.decode(volume.pieces()));
-      layers.check(hasHome);
-      layers.ownSlots().forEach(slot -> addSlot(volume, BlockMasks.PIECE_BYTES, slot));
+      boolean hasMainExtent = !addUnit(volume, records.unit());
+      UnitLayers layers =
+          UnitLayers.of(volume.grains(), hasMainExtent, records.decode(volume.grains()));
+      layers.check(hasMainExtent);
+      layers.ownSlots().forEach(slot -> addSlot(volume, BlockMasks.GRAIN_BYTES, slot));
       layers.layers().forEach(layer -> volume.setTotals(volume.totals().with(layer)));
     } catch (IllegalArgumentException e) {
       throw damaged("the layers", volume, records.unit(), e);

@@ -58,8 +58,8 @@ public final class VolumeSummary {
     return unitBytes;
   }
 
-  int pieces() {
-    return unitBytes / BlockMasks.PIECE_BYTES;
+  int grains() {
+    return unitBytes / BlockMasks.GRAIN_BYTES;
   }
 
   /** A unit is set from its first record until it is erased. */

@@ -14,7 +14,7 @@ import java.util.function.Predicate;
  */
 public final class Layer {
 
-  /** For each piece, the bits of its two masks that a generation has set. */
+  /** For each grain, the bits of its two masks that a generation has set. */
   static final class Pending {
     final long generation;
     final int[] masks;
@@ -35,13 +35,13 @@ public final class Layer {
     this.pending = List.copyOf(pending);
   }
 
-  public static Layer empty(LayerKey key, int pieces) {
-    return new Layer(key, new long[pieces], List.of());
+  public static Layer empty(LayerKey key, int grains) {
+    return new Layer(key, new long[grains], List.of());
   }
 
   /** The one layer of a plain unit. */
-  public static Layer plain(int pieces) {
-    long[] patches = new long[pieces];
+  public static Layer plain(int grains) {
+    long[] patches = new long[grains];
     Arrays.fill(patches, Patch.WHOLE.packed());
     return new Layer(LayerKey.BASE, patches, List.of());
   }
@@ -50,16 +50,16 @@ public final class Layer {
     return key;
   }
 
-  public int pieces() {
+  public int grains() {
     return patches.length;
   }
 
-  public Patch patch(int piece) {
-    return Patch.unpack(patches[piece]);
+  public Patch patch(int grain) {
+    return Patch.unpack(patches[grain]);
   }
 
-  public boolean has(int piece) {
-    return patches[piece] != 0;
+  public boolean has(int grain) {
+    return patches[grain] != 0;
   }
 
   public boolean hasAny(Predicate<Patch> test) {
@@ -72,8 +72,8 @@ public final class Layer {
   }
 
   /**
-   * Whether the layer needs an index record: it is neither empty nor implied by the unit's home
-   * slot.
+   * Whether the layer needs an index record: it is neither empty nor implied by the unit's main
+   * extent slot.
    */
   public boolean needsRecord(long synced) {
     if (key.isBase() && generation() <= synced && !hasAny(patch -> !patch.equals(Patch.WHOLE))) {
@@ -96,27 +96,27 @@ public final class Layer {
     return newest;
   }
 
-  public boolean isPending(int piece, long synced) {
-    return pendingMasks(piece, synced) != 0;
+  public boolean isPending(int grain, long synced) {
+    return pendingMasks(grain, synced) != 0;
   }
 
   /** The layer as it is after a power cut. */
   public Layer withoutPending(long synced) {
     long[] kept = new long[patches.length];
-    for (int piece = 0; piece < kept.length; piece++) {
-      int lost = pendingMasks(piece, synced);
-      Patch patch = patch(piece);
-      kept[piece] = patch.with(patch.held() & ~lost, patch.zeroed() & ~(lost >>> 16)).packed();
+    for (int grain = 0; grain < kept.length; grain++) {
+      int lost = pendingMasks(grain, synced);
+      Patch patch = patch(grain);
+      kept[grain] = patch.with(patch.held() & ~lost, patch.zeroed() & ~(lost >>> 16)).packed();
     }
     return new Layer(key, kept, List.of());
   }
 
-  private int pendingMasks(int piece, long synced) {
+  private int pendingMasks(int grain, long synced) {
     int masks = 0;
     for (Pending blocks : pending) {
-      masks |= blocks.generation > synced ? blocks.masks[piece] : 0;
+      masks |= blocks.generation > synced ? blocks.masks[grain] : 0;
     }
-    return masks & (int) patches[piece];
+    return masks & (int) patches[grain];
   }
 
   List<Pending> pending() {
@@ -143,16 +143,16 @@ public final class Layer {
       this.added = new int[patches.length];
     }
 
-    public Patch patch(int piece) {
-      return Patch.unpack(patches[piece]);
+    public Patch patch(int grain) {
+      return Patch.unpack(patches[grain]);
     }
 
-    public void set(int piece, Patch patch) {
-      patches[piece] = patch.packed();
+    public void set(int grain, Patch patch) {
+      patches[grain] = patch.packed();
     }
 
-    public void markPending(int piece, int held, int zeroed) {
-      added[piece] |= Patch.masks(held, zeroed);
+    public void markPending(int grain, int held, int zeroed) {
+      added[grain] |= Patch.masks(held, zeroed);
     }
 
     /**
@@ -165,7 +165,7 @@ public final class Layer {
       List<Pending> pending = new ArrayList<>(2);
       for (Pending blocks : old.pending) {
         if (blocks.generation == generation) {
-          Arrays.setAll(added, piece -> added[piece] | blocks.masks[piece]);
+          Arrays.setAll(added, grain -> added[grain] | blocks.masks[grain]);
         } else if (blocks.generation > synced) {
           pending.add(blocks);
         }

@@ -10,9 +10,9 @@ import java.util.List;
  * A layer as the value of its record.
  *
  * <pre>
- *   count (2), and for each patch: piece (1) slot + 1 (4) zeroed (2) held (2)
+ *   count (2), and for each patch: grain (1) slot + 1 (4) zeroed (2) held (2)
  *   then, for each generation with pending blocks:
- *   generation (8) count (2), and for each piece: piece (1) zeroed (2) held (2)
+ *   generation (8) count (2), and for each grain: grain (1) zeroed (2) held (2)
  * </pre>
  */
 public final class LayerCodec {
@@ -20,21 +20,21 @@ public final class LayerCodec {
   private LayerCodec() {}
 
   public static byte[] encode(Layer layer) {
-    int pieces = layer.pieces();
+    int grains = layer.grains();
     ByteBuffer out =
-        ByteBuffer.allocate(2 + 9 * pieces + layer.pending().size() * (10 + 5 * pieces));
+        ByteBuffer.allocate(2 + 9 * grains + layer.pending().size() * (10 + 5 * grains));
     out.position(2);
-    for (int piece = 0; piece < pieces; piece++) {
-      if (layer.has(piece)) {
-        out.put((byte) piece).putLong(layer.patch(piece).packed());
+    for (int grain = 0; grain < grains; grain++) {
+      if (layer.has(grain)) {
+        out.put((byte) grain).putLong(layer.patch(grain).packed());
       }
     }
     out.putShort(0, (short) ((out.position() - 2) / 9));
     for (Layer.Pending pending : layer.pending()) {
       int start = out.putLong(pending.generation).putShort((short) 0).position();
-      for (int piece = 0; piece < pieces; piece++) {
-        if (pending.masks[piece] != 0) {
-          out.put((byte) piece).putInt(pending.masks[piece]);
+      for (int grain = 0; grain < grains; grain++) {
+        if (pending.masks[grain] != 0) {
+          out.put((byte) grain).putInt(pending.masks[grain]);
         }
       }
       out.putShort(start - 2, (short) ((out.position() - start) / 5));
@@ -43,21 +43,21 @@ public final class LayerCodec {
   }
 
   /**
-   * @throws IllegalArgumentException if that is no layer of a unit with so many pieces
+   * @throws IllegalArgumentException if that is no layer of a unit with so many grains
    */
-  public static Layer decode(LayerKey key, byte[] value, int pieces) {
+  public static Layer decode(LayerKey key, byte[] value, int grains) {
     try {
       ByteBuffer in = ByteBuffer.wrap(value);
-      long[] patches = new long[pieces];
+      long[] patches = new long[grains];
       for (int left = in.getChar(); left > 0; left--) {
-        patches[piece(in, pieces)] = Patch.unpack(in.getLong()).packed();
+        patches[grain(in, grains)] = Patch.unpack(in.getLong()).packed();
       }
       List<Layer.Pending> pending = new ArrayList<>(1);
       while (in.hasRemaining()) {
         long generation = in.getLong();
-        int[] masks = new int[pieces];
+        int[] masks = new int[grains];
         for (int left = in.getChar(); left > 0; left--) {
-          masks[piece(in, pieces)] = in.getInt();
+          masks[grain(in, grains)] = in.getInt();
         }
         pending.add(new Layer.Pending(generation, masks));
       }
@@ -67,11 +67,11 @@ public final class LayerCodec {
     }
   }
 
-  private static int piece(ByteBuffer in, int pieces) {
-    int piece = Byte.toUnsignedInt(in.get());
-    if (piece >= pieces) {
-      throw new IllegalArgumentException("a layer names piece " + piece + " of " + pieces);
+  private static int grain(ByteBuffer in, int grains) {
+    int grain = Byte.toUnsignedInt(in.get());
+    if (grain >= grains) {
+      throw new IllegalArgumentException("a layer names grain " + grain + " of " + grains);
     }
-    return piece;
+    return grain;
   }
 }

@@ -34,8 +34,8 @@ final class LayerTree {
     }
   }
 
-  /** Masks of one piece's blocks, each by the index of a node. */
-  final class Piece {
+  /** Masks of one grain's blocks, each by the index of a node. */
+  final class Grain {
     final int[] held = new int[nodes.size()];
     final int[] covered = new int[nodes.size()];
 
@@ -45,11 +45,11 @@ final class LayerTree {
     /** The same for two views or more. */
     final int[] shared = new int[nodes.size()];
 
-    private Piece(int piece) {
+    private Grain(int grain) {
       for (int i = nodes.size() - 1; i >= 0; i--) {
         Node node = nodes.get(i);
         for (Layer layer : node.layers) {
-          Patch patch = layer.patch(piece);
+          Patch patch = layer.patch(grain);
           held[i] = (held[i] & ~patch.covered()) | patch.held();
           covered[i] |= patch.covered();
         }
@@ -101,7 +101,7 @@ final class LayerTree {
     return node;
   }
 
-  Piece piece(int piece) {
-    return new Piece(piece);
+  Grain grain(int grain) {
+    return new Grain(grain);
   }
 }

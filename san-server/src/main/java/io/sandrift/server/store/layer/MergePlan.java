@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Three steps that drop from a piece the blocks that no view needs. No step changes the data of a
+ * Three steps that drop from a grain the blocks that no view needs. No step changes the data of a
  * live view, and each must be durable before the next.
  *
  * @param trimmed step one: the patches without the unread blocks
@@ -12,7 +12,7 @@ import java.util.Map;
  * @param merged step three: the final patches
  */
 public record MergePlan(
-    int piece, Map<LayerKey, Patch> trimmed, List<Copy> copies, Map<LayerKey, Patch> merged) {
+    int grain, Map<LayerKey, Patch> trimmed, List<Copy> copies, Map<LayerKey, Patch> merged) {
 
   /**
    * @param from a slot, or {@link Patch#NO_SLOT} for zeros

@@ -8,43 +8,43 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * Plans how a piece is merged after views are deleted. Blocks that no view reads are dropped.
- * Layers with the same readers are merged. An empty place in the home slot goes to the oldest layer
- * with data. A unit that all views see alike ends up wholly in its home. None of this takes a new
- * slot.
+ * Plans how a grain is merged after views are deleted. Blocks that no view reads are dropped.
+ * Layers with the same readers are merged. An empty place in the main slot goes to the oldest layer
+ * with data. A unit that all views see alike ends up wholly in its main extent. None of this takes
+ * a new slot.
  */
 public final class MergePlanner {
 
   private final LayerTree tree;
   private final LiveViews views;
   private final boolean isWhole;
-  private final int piece;
-  private final LayerTree.Piece masks;
+  private final int grain;
+  private final LayerTree.Grain masks;
   private final Map<LayerKey, Patch> present;
   private final Map<LayerKey, Patch> trimmed = new HashMap<>();
   private final List<MergePlan.Copy> copies = new ArrayList<>();
   private final Map<LayerKey, Patch> merged = new HashMap<>();
 
   private MergePlanner(
-      UnitLayers unit, LayerTree tree, LiveViews views, boolean isWhole, int piece) {
+      UnitLayers unit, LayerTree tree, LiveViews views, boolean isWhole, int grain) {
     this.tree = tree;
     this.views = views;
     this.isWhole = isWhole;
-    this.piece = piece;
-    this.masks = tree.piece(piece);
-    this.present = unit.patches(piece);
+    this.grain = grain;
+    this.masks = tree.grain(grain);
+    this.present = unit.patches(grain);
   }
 
-  /** A plan for each piece that needs one. The unit must have data. */
+  /** A plan for each grain that needs one. The unit must have data. */
   public static List<MergePlan> plan(UnitLayers unit, LiveViews views) {
     LayerTree tree = new LayerTree(unit, views);
     boolean isWhole =
         tree.nodes.size() == 1
             && tree.nodes.get(0).readers.cardinality() == views.count()
-            && IntStream.range(0, unit.pieces()).anyMatch(piece -> tree.piece(piece).held[0] != 0);
+            && IntStream.range(0, unit.grains()).anyMatch(grain -> tree.grain(grain).held[0] != 0);
     List<MergePlan> plans = new ArrayList<>();
-    for (int piece = 0; piece < unit.pieces(); piece++) {
-      new MergePlanner(unit, tree, views, isWhole, piece).addTo(plans);
+    for (int grain = 0; grain < unit.grains(); grain++) {
+      new MergePlanner(unit, tree, views, isWhole, grain).addTo(plans);
     }
     return plans;
   }
@@ -54,13 +54,13 @@ public final class MergePlanner {
     if (tree.nodes.isEmpty()) {
       merged.putAll(trimmed);
     } else {
-      LayerTree.Node atHome = nodeForHome();
-      tree.nodes.forEach(node -> merge(node, node.index == atHome.index));
+      LayerTree.Node inMainExtent = nodeForMainExtent();
+      tree.nodes.forEach(node -> merge(node, node.index == inMainExtent.index));
     }
     merged.values().removeIf(Patch.NONE::equals);
     present.replaceAll((key, patch) -> patch.with(patch.held(), patch.zeroed() & ~patch.held()));
     if (!merged.equals(present)) {
-      plans.add(new MergePlan(piece, trimmed, copies, merged));
+      plans.add(new MergePlan(grain, trimmed, copies, merged));
     }
   }
 
@@ -72,8 +72,8 @@ public final class MergePlanner {
       int reached = masks.reached[node.index];
       for (int i = node.layers.size() - 1; i >= 0; i--) {
         Layer layer = node.layers.get(i);
-        if (layer.has(piece)) {
-          Patch patch = layer.patch(piece);
+        if (layer.has(grain)) {
+          Patch patch = layer.patch(grain);
           // Zeros are needed only where they hide data.
           int zeroed = patch.zeroed() & ~patch.held() & reached & beneath;
           trimmed.put(layer.key(), patch.with(patch.held() & reached, zeroed));
@@ -86,31 +86,31 @@ public final class MergePlanner {
     }
   }
 
-  private LayerTree.Node nodeForHome() {
+  private LayerTree.Node nodeForMainExtent() {
     // Ties go to the first candidate, which is the oldest.
     LayerTree.Node best = tree.nodes.get(0);
     for (LayerTree.Node node : tree.nodes) {
-      best = claimToHome(node) > claimToHome(best) ? node : best;
+      best = claimToMainExtent(node) > claimToMainExtent(best) ? node : best;
     }
     return best;
   }
 
-  /** Having data ranks above already being in the home slot. */
-  private int claimToHome(LayerTree.Node node) {
+  /** Having data ranks above already being in the main slot. */
+  private int claimToMainExtent(LayerTree.Node node) {
     int claim = masks.needed(node) != 0 ? 2 : 0;
     for (Layer layer : node.layers) {
-      claim += layer.patch(piece).isHome() ? 1 : 0;
+      claim += layer.patch(grain).isMainExtent() ? 1 : 0;
     }
     return claim;
   }
 
-  private void merge(LayerTree.Node node, boolean isAtHome) {
-    if (!isAtHome && masks.covered[node.index] == 0) {
+  private void merge(LayerTree.Node node, boolean isInMainExtent) {
+    if (!isInMainExtent && masks.covered[node.index] == 0) {
       return;
     }
     List<Patch> patches =
         node.layers.stream().map(layer -> trimmed.getOrDefault(layer.key(), Patch.NONE)).toList();
-    int slot = isAtHome ? Patch.HOME : fullest(patches);
+    int slot = isInMainExtent ? Patch.MAIN : fullest(patches);
     int held = 0;
     int zeroed = 0;
     for (Patch patch : patches) {

@@ -1,10 +1,10 @@
 package io.sandrift.server.store.layer;
 
 /**
- * What a layer says of one piece. A block lies at its own offset in the slot; the slot's other
+ * What a layer says of one grain. A block lies at its own offset in the slot; the slot's other
  * blocks may contain anything.
  *
- * @param slot one of 64 KiB, {@link #HOME} or {@link #NO_SLOT}
+ * @param slot one of 64 KiB, {@link #MAIN} or {@link #NO_SLOT}
  * @param held the blocks that are in the slot
  * @param zeroed the blocks that read as zeros unless they are held. A write leaves the bit set, so
  *     that the zeros are back if a power cut undoes the write
@@ -13,16 +13,16 @@ public record Patch(int slot, int held, int zeroed) {
 
   public static final int NO_SLOT = -1;
 
-  /** The piece's place in the unit's whole slot. */
-  public static final int HOME = -2;
+  /** The grain's place in the unit's whole slot. */
+  public static final int MAIN = -2;
 
   public static final Patch NONE = new Patch(NO_SLOT, 0, 0);
-  public static final Patch WHOLE = new Patch(HOME, BlockMasks.ALL, 0);
+  public static final Patch WHOLE = new Patch(MAIN, BlockMasks.ALL, 0);
 
   public Patch {
-    if (slot < HOME
+    if (slot < MAIN
         || ((held | zeroed) & ~BlockMasks.ALL) != 0
-        || (slot != HOME && (slot == NO_SLOT) != (held == 0))) {
+        || (slot != MAIN && (slot == NO_SLOT) != (held == 0))) {
       throw new IllegalArgumentException(
           "slot " + slot + " can't hold the blocks 0x" + Integer.toHexString(held));
     }
@@ -33,15 +33,18 @@ public record Patch(int slot, int held, int zeroed) {
     return held | zeroed;
   }
 
-  public boolean isHome() {
-    return slot == HOME;
+  public boolean isMainExtent() {
+    return slot == MAIN;
   }
 
   public boolean hasOwnSlot() {
     return slot >= 0;
   }
 
-  /** With other blocks. A slot of its own goes with the last block; a place at home stays. */
+  /**
+   * With other blocks. A slot of its own goes with the last block; a place in the main extent
+   * stays.
+   */
   public Patch with(int newHeld, int newZeroed) {
     return new Patch(newHeld == 0 && hasOwnSlot() ? NO_SLOT : slot, newHeld, newZeroed);
   }

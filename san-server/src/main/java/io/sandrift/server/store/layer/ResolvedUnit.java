@@ -17,7 +17,7 @@ public final class ResolvedUnit {
 
   private final View view;
 
-  /** Piece (16 bits), blocks (16) and slot (32), by piece; no block is in two of them. */
+  /** Grain (16 bits), blocks (16) and slot (32), by grain; no block is in two of them. */
   private final long[] frozen;
 
   /** The layers that the view may write, oldest first; more than one only after a deletion. */
@@ -62,22 +62,22 @@ public final class ResolvedUnit {
   }
 
   private static long[] flatten(long[] beneath, List<Layer> layers) {
-    int pieces = layers.get(0).pieces();
-    long[] flat = new long[beneath.length + pieces * Math.min(BlockMasks.PER_PIECE, layers.size())];
+    int grains = layers.get(0).grains();
+    long[] flat = new long[beneath.length + grains * Math.min(BlockMasks.PER_GRAIN, layers.size())];
     int count = 0;
     int old = 0;
-    for (int piece = 0; piece < pieces; piece++) {
+    for (int grain = 0; grain < grains; grain++) {
       int uncovered = BlockMasks.ALL;
       for (int i = layers.size() - 1; i >= 0 && uncovered != 0; i--) {
-        Patch patch = layers.get(i).patch(piece);
+        Patch patch = layers.get(i).patch(grain);
         if ((patch.held() & uncovered) != 0) {
-          flat[count++] = entry(piece, patch.held() & uncovered, patch.slot());
+          flat[count++] = entry(grain, patch.held() & uncovered, patch.slot());
         }
         uncovered &= ~patch.covered();
       }
-      for (; old < beneath.length && pieceOf(beneath[old]) == piece; old++) {
+      for (; old < beneath.length && grainOf(beneath[old]) == grain; old++) {
         if ((blocksOf(beneath[old]) & uncovered) != 0) {
-          flat[count++] = entry(piece, blocksOf(beneath[old]) & uncovered, (int) beneath[old]);
+          flat[count++] = entry(grain, blocksOf(beneath[old]) & uncovered, (int) beneath[old]);
         }
       }
     }
@@ -105,16 +105,16 @@ public final class ResolvedUnit {
 
   /** Where a byte is read from; {@link Patch#NO_SLOT} if it is zero. */
   public int slotAt(int offset) {
-    int piece = BlockMasks.pieceOf(offset);
+    int grain = BlockMasks.grainOf(offset);
     int block = BlockMasks.at(offset);
     Layer layer = openLayerAt(offset);
     if (layer != null) {
-      Patch patch = layer.patch(piece);
+      Patch patch = layer.patch(grain);
       return (patch.held() & block) != 0 ? patch.slot() : Patch.NO_SLOT;
     }
-    // No entry is without blocks, so the search ends before the piece's first one.
-    int first = -1 - Arrays.binarySearch(frozen, entry(piece, 0, 0));
-    for (int i = first; i < frozen.length && pieceOf(frozen[i]) == piece; i++) {
+    // No entry is without blocks, so the search ends before the grain's first one.
+    int first = -1 - Arrays.binarySearch(frozen, entry(grain, 0, 0));
+    for (int i = first; i < frozen.length && grainOf(frozen[i]) == grain; i++) {
       if ((blocksOf(frozen[i]) & block) != 0) {
         return (int) frozen[i];
       }
@@ -138,7 +138,7 @@ public final class ResolvedUnit {
 
   private @Nullable Layer openLayerAt(int offset) {
     for (int i = open.size() - 1; i >= 0; i--) {
-      if ((open.get(i).patch(BlockMasks.pieceOf(offset)).covered() & BlockMasks.at(offset)) != 0) {
+      if ((open.get(i).patch(BlockMasks.grainOf(offset)).covered() & BlockMasks.at(offset)) != 0) {
         return open.get(i);
       }
     }
@@ -159,11 +159,11 @@ public final class ResolvedUnit {
     return bytes;
   }
 
-  private static long entry(int piece, int blocks, int slot) {
-    return (long) piece << 48 | (long) blocks << 32 | Integer.toUnsignedLong(slot);
+  private static long entry(int grain, int blocks, int slot) {
+    return (long) grain << 48 | (long) blocks << 32 | Integer.toUnsignedLong(slot);
   }
 
-  private static int pieceOf(long entry) {
+  private static int grainOf(long entry) {
     return (int) (entry >>> 48);
   }
 

@@ -12,7 +12,7 @@ public final class UnitDiff {
    * @param data the blocks that differ and have data in the second view
    * @param zeros those that have data in the first view only
    */
-  public record OfPiece(int data, int zeros) {}
+  public record OfGrain(int data, int zeros) {}
 
   private final List<Layer> layers;
   private final BitSet inSince = new BitSet();
@@ -29,13 +29,13 @@ public final class UnitDiff {
     }
   }
 
-  public OfPiece of(int piece) {
+  public OfGrain of(int grain) {
     int openSince = BlockMasks.ALL;
     int openTo = BlockMasks.ALL;
     int gone = 0;
     int come = 0;
     for (int i = layers.size() - 1; i >= 0; i--) {
-      Patch patch = layers.get(i).patch(piece);
+      Patch patch = layers.get(i).patch(grain);
       int before = inSince.get(i) ? patch.covered() & openSince : 0;
       int after = inTo.get(i) ? patch.covered() & openTo : 0;
       gone |= patch.held() & before & ~after;
@@ -43,6 +43,6 @@ public final class UnitDiff {
       openSince &= ~before;
       openTo &= ~after;
     }
-    return new OfPiece(come, gone & ~come);
+    return new OfGrain(come, gone & ~come);
   }
 }

@@ -12,17 +12,17 @@ import java.util.stream.IntStream;
  *
  * @param layers in the order of their keys
  */
-public record UnitLayers(int pieces, List<Layer> layers) {
+public record UnitLayers(int grains, List<Layer> layers) {
 
-  /** From the unit's records. A home that none of them names is layer (0, 0). */
-  public static UnitLayers of(int pieces, boolean hasHome, List<Layer> recorded) {
-    if (!hasHome || hasAny(recorded, Patch::isHome)) {
-      return new UnitLayers(pieces, recorded);
+  /** From the unit's records. A main extent that none of them names is layer (0, 0). */
+  public static UnitLayers of(int grains, boolean hasMainExtent, List<Layer> recorded) {
+    if (!hasMainExtent || hasAny(recorded, Patch::isMainExtent)) {
+      return new UnitLayers(grains, recorded);
     }
     List<Layer> layers = new ArrayList<>(recorded.size() + 1);
-    layers.add(Layer.plain(pieces));
+    layers.add(Layer.plain(grains));
     layers.addAll(recorded);
-    return new UnitLayers(pieces, layers);
+    return new UnitLayers(grains, layers);
   }
 
   public boolean hasData() {
@@ -42,20 +42,20 @@ public record UnitLayers(int pieces, List<Layer> layers) {
     return layers.stream().noneMatch(layer -> layer.needsRecord(synced));
   }
 
-  public boolean isPending(int piece, long synced) {
-    return layers.stream().anyMatch(layer -> layer.isPending(piece, synced));
+  public boolean isPending(int grain, long synced) {
+    return layers.stream().anyMatch(layer -> layer.isPending(grain, synced));
   }
 
   public boolean hasNumberAbove(long number) {
     return layers.stream().anyMatch(layer -> layer.key().number() > number);
   }
 
-  /** The patches of one piece, in a map of the caller's own. */
-  public SortedMap<LayerKey, Patch> patches(int piece) {
+  /** The patches of one grain, in a map of the caller's own. */
+  public SortedMap<LayerKey, Patch> patches(int grain) {
     SortedMap<LayerKey, Patch> patches = new TreeMap<>();
     for (Layer layer : layers) {
-      if (layer.has(piece)) {
-        patches.put(layer.key(), layer.patch(piece));
+      if (layer.has(grain)) {
+        patches.put(layer.key(), layer.patch(grain));
       }
     }
     return patches;
@@ -65,9 +65,9 @@ public record UnitLayers(int pieces, List<Layer> layers) {
   public IntStream ownSlots() {
     IntStream.Builder slots = IntStream.builder();
     for (Layer layer : layers) {
-      for (int piece = 0; piece < pieces; piece++) {
-        if (layer.has(piece) && layer.patch(piece).hasOwnSlot()) {
-          slots.add(layer.patch(piece).slot());
+      for (int grain = 0; grain < grains; grain++) {
+        if (layer.has(grain) && layer.patch(grain).hasOwnSlot()) {
+          slots.add(layer.patch(grain).slot());
         }
       }
     }
@@ -75,21 +75,21 @@ public record UnitLayers(int pieces, List<Layer> layers) {
   }
 
   /**
-   * @throws IllegalArgumentException unless each piece of the home has one owner, and no data are
-   *     without a home
+   * @throws IllegalArgumentException unless each grain of the main extent has one owner, and no
+   *     data are without a main extent
    */
-  public void check(boolean hasHome) {
-    if (!hasHome && hasData()) {
+  public void check(boolean hasMainExtent) {
+    if (!hasMainExtent && hasData()) {
       throw new IllegalArgumentException("it has data and no extent");
     }
-    for (int piece = 0; piece < pieces; piece++) {
+    for (int grain = 0; grain < grains; grain++) {
       int owners = 0;
       for (Layer layer : layers) {
-        owners += layer.patch(piece).isHome() ? 1 : 0;
+        owners += layer.patch(grain).isMainExtent() ? 1 : 0;
       }
-      if (owners != (hasHome ? 1 : 0)) {
+      if (owners != (hasMainExtent ? 1 : 0)) {
         throw new IllegalArgumentException(
-            "piece " + piece + " of its extent belongs to " + owners + " layers");
+            "grain " + grain + " of its extent belongs to " + owners + " layers");
       }
     }
   }

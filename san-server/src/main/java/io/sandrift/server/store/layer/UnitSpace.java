@@ -32,18 +32,19 @@ public final class UnitSpace {
   }
 
   /**
-   * @param writtenAtHome gives the blocks of a piece that aren't holes in the unit's home
+   * @param writtenInMainExtent gives the blocks of a grain that aren't holes in the unit's main
+   *     extent
    */
-  public void add(UnitLayers unit, IntUnaryOperator writtenAtHome) {
+  public void add(UnitLayers unit, IntUnaryOperator writtenInMainExtent) {
     LayerTree tree = new LayerTree(unit, views);
     long[] readBlocks = new long[tree.nodes.size()];
     int[] written = new int[tree.nodes.size()];
     int[] shown = new int[tree.nodes.size()];
-    for (int piece = 0; piece < unit.pieces(); piece++) {
-      LayerTree.Piece masks = tree.piece(piece);
-      int atHome = writtenAtHome.applyAsInt(piece);
+    for (int grain = 0; grain < unit.grains(); grain++) {
+      LayerTree.Grain masks = tree.grain(grain);
+      int inMainExtent = writtenInMainExtent.applyAsInt(grain);
       for (LayerTree.Node node : tree.nodes) {
-        written[node.index] = written(node, piece, atHome);
+        written[node.index] = written(node, grain, inMainExtent);
         int beneath = node.parent == null ? 0 : shown[node.parent.index];
         shown[node.index] = (beneath & ~masks.covered[node.index]) | written[node.index];
         readBlocks[node.index] += Integer.bitCount(shown[node.index]);
@@ -59,18 +60,19 @@ public final class UnitSpace {
     }
   }
 
-  private static int written(LayerTree.Node node, int piece, int atHome) {
+  private static int written(LayerTree.Node node, int grain, int inMainExtent) {
     int blocks = 0;
     for (Layer layer : node.layers) {
-      Patch patch = layer.patch(piece);
+      Patch patch = layer.patch(grain);
       blocks =
-          (blocks & ~patch.covered()) | (patch.held() & (patch.isHome() ? atHome : BlockMasks.ALL));
+          (blocks & ~patch.covered())
+              | (patch.held() & (patch.isMainExtent() ? inMainExtent : BlockMasks.ALL));
     }
     return blocks;
   }
 
   /** How many blocks nobody reads but a node's only direct reader. */
-  private static long ownBlocks(LayerTree.Node newest, LayerTree.Piece masks, int[] written) {
+  private static long ownBlocks(LayerTree.Node newest, LayerTree.Grain masks, int[] written) {
     long own = 0;
     int alone = BlockMasks.ALL;
     for (LayerTree.Node node = newest; node != null && alone != 0; node = node.parent) {

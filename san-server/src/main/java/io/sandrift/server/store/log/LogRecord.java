@@ -10,19 +10,19 @@ import org.jspecify.annotations.Nullable;
  * Where a logged write goes. It names no slot, so slots may be freed and reused before a replay.
  *
  * <pre>
- *   lineage (16)  unit (8)  offset (4)  length (4)  partition (4)  first piece (4)  pieces (4)
+ *   lineage (16)  unit (8)  offset (4)  length (4)  partition (4)  first grain (4)  grains (4)
  *   views (1), and for each from the root on:  branch (8)  from (8)  to (8)
  * </pre>
  *
  * @param offset in bytes within the unit
  */
 public record LogRecord(
-    VolumeId lineage, View view, long unit, int offset, int length, Pieces pieces) {
+    VolumeId lineage, View view, long unit, int offset, int length, Grains grains) {
 
-  /** The pieces of a replica that a resync must compare because of this write. */
-  public record Pieces(int partition, int first, int count) {
+  /** The grains of a replica that a resync must compare because of this write. */
+  public record Grains(int partition, int first, int count) {
     /** For a partition with one copy. */
-    public static final Pieces NONE = new Pieces(0, 0, 0);
+    public static final Grains NONE = new Grains(0, 0, 0);
   }
 
   public boolean overlaps(long otherUnit, int otherOffset, int otherLength) {
@@ -37,7 +37,7 @@ public record LogRecord(
     out.putLong(lineage.value().getMostSignificantBits());
     out.putLong(lineage.value().getLeastSignificantBits());
     out.putLong(unit).putInt(offset).putInt(length);
-    out.putInt(pieces.partition).putInt(pieces.first).putInt(pieces.count);
+    out.putInt(grains.partition).putInt(grains.first).putInt(grains.count);
     encode(out.put((byte) view.depth()), view);
   }
 
@@ -53,9 +53,9 @@ public record LogRecord(
     long unit = in.getLong();
     int offset = in.getInt();
     int length = in.getInt();
-    Pieces pieces = new Pieces(in.getInt(), in.getInt(), in.getInt());
+    Grains grains = new Grains(in.getInt(), in.getInt(), in.getInt());
     View view = decodeView(in, Byte.toUnsignedInt(in.get()));
-    return new LogRecord(lineage, view, unit, offset, length, pieces);
+    return new LogRecord(lineage, view, unit, offset, length, grains);
   }
 
   private static View decodeView(ByteBuffer in, int depth) {

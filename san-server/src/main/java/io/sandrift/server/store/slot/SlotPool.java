@@ -43,7 +43,7 @@ public final class SlotPool implements Closeable {
   /** 64 TiB in all. */
   public static final int MAX_FILES = 4096;
 
-  /** A shorter hole costs more than it gives back, and cuts the file into pieces. */
+  /** A shorter hole costs more than it gives back, and cuts the file into grains. */
   private static final int SHORTEST_HOLE_BYTES = 32 * 1024;
 
   public static final int PREFETCH_BYTES = 1 << 20;
@@ -338,7 +338,7 @@ public final class SlotPool implements Closeable {
     return fileOf(slot).checksum(position(slot) + offset);
   }
 
-  /** Within one piece of 64 KiB. */
+  /** Within one grain of 64 KiB. */
   public int writeSalvaged(long slot, int offset, ByteBuffer source, long[] damaged)
       throws IOException {
     int length = source.remaining();

@@ -78,15 +78,15 @@ class DisksTest {
               2, PartitionEntry.first(List.of(new ServerId("b"), SELF)).without(Set.of(SELF))));
 
   @TempDir private Path directory;
-  private final Map<VolumeId, Homes> saved = new HashMap<>();
-  private final Map<VolumeId, Homes> inZooKeeper = new HashMap<>();
+  private final Map<VolumeId, Locations> saved = new HashMap<>();
+  private final Map<VolumeId, Locations> inZooKeeper = new HashMap<>();
   private boolean losesAnswers;
   private final List<Disk> opened = new ArrayList<>();
   private final Set<Integer> givenUp = new HashSet<>();
   private Disks disks;
 
-  private final HomeRecords records =
-      new HomeRecords() {
+  private final LocationRecords records =
+      new LocationRecords() {
         @Override
         public boolean hasAddedDisks() {
           return true;
@@ -108,7 +108,7 @@ class DisksTest {
         }
 
         @Override
-        public Optional<Homes> find(VolumeId lineage) {
+        public Optional<Locations> find(VolumeId lineage) {
           return Optional.ofNullable(saved.get(lineage));
         }
 
@@ -118,12 +118,12 @@ class DisksTest {
         }
 
         @Override
-        public void save(VolumeId lineage, Homes homes) {
-          inZooKeeper.put(lineage, homes);
+        public void save(VolumeId lineage, Locations locations) {
+          inZooKeeper.put(lineage, locations);
           if (losesAnswers) {
             throw new UnavailableException("the connection was lost");
           }
-          saved.put(lineage, homes);
+          saved.put(lineage, locations);
         }
 
         @Override
@@ -157,7 +157,7 @@ class DisksTest {
   }
 
   @Test
-  void aMissingHomeRefusesReadsAndFlushesWhileTheOtherServes() throws Exception {
+  void aMissingLocationRefusesReadsAndFlushesWhileTheOtherServes() throws Exception {
     SpreadLineage lineage = open(1, 2);
 
     assertThat(run(lineage, BlockRequest.Operation.READ, 0, new byte[512])).isEqualTo(IoStatus.OK);
@@ -168,7 +168,7 @@ class DisksTest {
   }
 
   @Test
-  void unitsOfAMissingHomeCountAsAllocated() throws Exception {
+  void unitsOfAMissingLocationCountAsAllocated() throws Exception {
     CompletableFuture<BitSet> found = new CompletableFuture<>();
 
     open(1, 2)
@@ -184,7 +184,7 @@ class DisksTest {
   }
 
   @Test
-  void aSurveyFailsWithoutOneOfItsHomes() throws Exception {
+  void aSurveyFailsWithoutOneOfItsLocations() throws Exception {
     SpreadLineage lineage = open(1, 2);
 
     assertThatThrownBy(() -> lineage.survey(List.of(0, 1), (store, units) -> true))
@@ -202,7 +202,7 @@ class DisksTest {
   void aLineageFromBeforeTheDisksStaysInTheDataDirectory() throws Exception {
     opened.get(0).store().replica(ID, UNIT);
 
-    assertThat(disks.open(SPEC, MAP).home(1).disk().isFirst()).isTrue();
+    assertThat(disks.open(SPEC, MAP).location(1).disk().isFirst()).isTrue();
     assertThat(saved).isEmpty();
   }
 
@@ -227,11 +227,11 @@ class DisksTest {
   }
 
   @Test
-  void aNewHomeLosesItsLeftovers() throws Exception {
+  void aNewLocationLosesItsLeftovers() throws Exception {
     run(opened.get(1).store().replica(ID, UNIT), BlockRequest.Operation.WRITE, 1, new byte[] {7});
     byte[] read = {1};
 
-    run(open(1, Homes.NONE), BlockRequest.Operation.READ, 1, read);
+    run(open(1, Locations.NONE), BlockRequest.Operation.READ, 1, read);
 
     assertThat(read).containsExactly(0);
   }
@@ -248,13 +248,13 @@ class DisksTest {
   }
 
   @Test
-  void aRecoveryWaitsUntilALateDiskHasBecomeTheHome() throws Exception {
+  void aRecoveryWaitsUntilALateDiskHasBecomeTheLocation() throws Exception {
     SpreadLineage lineage = open(1, 1);
     storeOldCopy(opened.get(2), 1);
     disks.add(opened.get(2));
     assertThat(disks.mayBeElsewhere(SPEC, 1, WAITING.entry(1))).isTrue();
 
-    disks.changeHomes(lineage, Map.of(1, Homes.NONE));
+    disks.changeLocations(lineage, Map.of(1, Locations.NONE));
     assertThat(disks.mayBeElsewhere(SPEC, 1, WAITING.entry(1))).isTrue();
 
     disks.place(SPEC, WAITING);
@@ -291,7 +291,7 @@ class DisksTest {
 
     SpreadLineage lineage = disks.open(SPEC, WAITING);
 
-    assertThat(lineage.homes().toList()).containsExactly(Disk.FIRST, 1);
+    assertThat(lineage.locations().toList()).containsExactly(Disk.FIRST, 1);
   }
 
   @Test
@@ -300,7 +300,7 @@ class DisksTest {
     SpreadLineage lineage = open(1, 1);
     storeOldCopy(opened.get(1), 1);
     disks.prepare(lineage, opened.get(2), List.of(1));
-    disks.changeHomes(lineage, Map.of(1, 2));
+    disks.changeLocations(lineage, Map.of(1, 2));
 
     assertThat(reopenWithTheFirstRecord().diskOf(1)).isEqualTo(2);
   }
@@ -315,7 +315,7 @@ class DisksTest {
   }
 
   @Test
-  void leftoversWithoutANumberOrARecordLoseAgainstASmallerRestoredHome() throws Exception {
+  void leftoversWithoutANumberOrARecordLoseAgainstASmallerRestoredLocation() throws Exception {
     disks.add(opened.get(2));
     storeOldCopy(opened.get(1), 1);
     for (int unit : List.of(1, 3)) {
@@ -335,7 +335,7 @@ class DisksTest {
     disks.prepare(open(1, 1), opened.get(2), List.of(1));
     storeOldCopy(opened.get(1), 1);
     disks.close(ID);
-    saved.put(ID, Homes.of(List.of(1, 2), 1));
+    saved.put(ID, Locations.of(List.of(1, 2), 1));
     disks.open(SPEC, MAP);
 
     assertThat(reopenWithTheFirstRecord().diskOf(1)).isEqualTo(2);
@@ -345,24 +345,24 @@ class DisksTest {
   void aCopyThatWasRebuiltWinsAgainstTheDiskThatWasAway() throws Exception {
     opened.get(2).store().replica(ID, UNIT);
     opened.get(2).ledger().volume(ID, 2).saveMove(1, 5).get(1, TimeUnit.MINUTES);
-    saved.put(ID, Homes.of(List.of(1, 2), 5));
-    disks.changeHomes(disks.open(SPEC, MAP), Map.of(1, Homes.NONE));
+    saved.put(ID, Locations.of(List.of(1, 2), 5));
+    disks.changeLocations(disks.open(SPEC, MAP), Map.of(1, Locations.NONE));
     disks.place(SPEC, MAP);
     disks.add(opened.get(2));
 
-    assertThat(disks.chooseHome(SPEC, 1, WAITING.entry(1))).isEqualTo(1);
+    assertThat(disks.chooseLocation(SPEC, 1, WAITING.entry(1))).isEqualTo(1);
   }
 
   @Test
-  void aHomeThatWasRebuiltAfterARecoveryPassesTheOneOfTheDroppedHistory() throws Exception {
+  void aLocationThatWasRebuiltAfterARecoveryPassesTheOneOfTheDroppedHistory() throws Exception {
     disks.add(opened.get(2));
     SpreadLineage lineage = open(1, 1);
     disks.prepare(lineage, opened.get(2), List.of(1));
-    disks.changeHomes(lineage, Map.of(1, 2));
+    disks.changeLocations(lineage, Map.of(1, 2));
     disks.close(ID);
     open(1, 1);
 
-    assertThat(disks.chooseHome(SPEC, 1, WAITING.entry(1))).isEqualTo(1);
+    assertThat(disks.chooseLocation(SPEC, 1, WAITING.entry(1))).isEqualTo(1);
   }
 
   @Test
@@ -376,7 +376,7 @@ class DisksTest {
   }
 
   @Test
-  void aHomeThatHasCaughtUpSinceIsNotLeftForAnOldCopy() throws Exception {
+  void aLocationThatHasCaughtUpSinceIsNotLeftForAnOldCopy() throws Exception {
     moveAndDoubt();
     saveRecord(opened.get(1), 1, new ReplicaRecord(9, 9, false));
 
@@ -394,7 +394,7 @@ class DisksTest {
   void aReplicaWhoseRecordedDiskWasRemovedKeepsItsOldCopy() throws Exception {
     moveAndDoubt();
     disks.close(ID);
-    saved.put(ID, Homes.of(List.of(1, Homes.NONE), 0));
+    saved.put(ID, Locations.of(List.of(1, Locations.NONE), 0));
     byte[] read = {0};
 
     run(disks.open(SPEC, BEHIND), BlockRequest.Operation.READ, 1, read);
@@ -403,7 +403,7 @@ class DisksTest {
   }
 
   @Test
-  void aFailedCorrectionIsTakenBackBeforeTheRecordedHomeIsUsed() throws Exception {
+  void aFailedCorrectionIsTakenBackBeforeTheRecordedLocationIsUsed() throws Exception {
     moveAndDoubt();
     losesAnswers = true;
     assertThatThrownBy(() -> reopenWithTheFirstRecord(BEHIND))
@@ -424,7 +424,7 @@ class DisksTest {
   }
 
   @Test
-  void anOldHomeGetsNoNumberThatWouldHideTheCopyOnADiskThatIsAway() throws Exception {
+  void anOldLocationGetsNoNumberThatWouldHideTheCopyOnADiskThatIsAway() throws Exception {
     moveAndDoubt();
     storeOldCopy(opened.get(1), 1);
     disks.setState(opened.get(2), Disk.State.HUNG);
@@ -432,9 +432,9 @@ class DisksTest {
     assertThat(disks.mayBeOnAbsentDisk(SPEC, 1, BEHIND.entry(1))).isTrue();
 
     disks.setState(opened.get(2), Disk.State.WORKING);
-    disks.reopenHomes();
+    disks.reopenLocations();
 
-    assertThat(disks.chooseHome(SPEC, 1, BEHIND.entry(1))).isEqualTo(2);
+    assertThat(disks.chooseLocation(SPEC, 1, BEHIND.entry(1))).isEqualTo(2);
   }
 
   @Test
@@ -444,7 +444,7 @@ class DisksTest {
 
     SpreadLineage lineage =
         reopenWithTheFirstRecord(new PartitionMap(ID, 2, List.of(recovered, recovered)));
-    disks.changeHomes(lineage, Map.of());
+    disks.changeLocations(lineage, Map.of());
 
     assertThatThrownBy(() -> disks.eraseStray(SPEC, 1, recovered, opened.get(2)))
         .hasMessageContaining("may be needed");
@@ -457,7 +457,7 @@ class DisksTest {
     disks.add(opened.get(2));
     SpreadLineage lineage = open(1, 1);
     disks.prepare(lineage, opened.get(2), List.of(1));
-    disks.changeHomes(lineage, Map.of(1, 2));
+    disks.changeLocations(lineage, Map.of(1, 2));
     storeOldCopy(opened.get(2), 1);
   }
 
@@ -467,7 +467,7 @@ class DisksTest {
 
   private SpreadLineage reopenWithTheFirstRecord(PartitionMap map) throws StoreException {
     disks.close(ID);
-    saved.put(ID, Homes.of(List.of(1, 1), 0));
+    saved.put(ID, Locations.of(List.of(1, 1), 0));
     return disks.open(SPEC, map);
   }
 
@@ -498,14 +498,14 @@ class DisksTest {
     run(opened.get(1).store().replica(ID, UNIT), BlockRequest.Operation.WRITE, 1, new byte[] {7});
 
     assertThat(disks.isUnused(1)).isFalse();
-    saved.put(ID, Homes.UNREADABLE);
+    saved.put(ID, Locations.UNREADABLE);
     assertThat(disks.isUnused(1)).isFalse();
-    saved.put(ID, Homes.of(List.of(2, 2), 0));
+    saved.put(ID, Locations.of(List.of(2, 2), 0));
     assertThat(disks.isUnused(1)).isTrue();
   }
 
   @Test
-  void aHomeIsNeverErasedAsALeftover() throws Exception {
+  void aLocationIsNeverErasedAsALeftover() throws Exception {
     run(open(1, 1), BlockRequest.Operation.WRITE, 0, new byte[] {7});
 
     assertThatThrownBy(() -> disks.eraseStray(SPEC, 0, MAP.entry(0), opened.get(1)))
@@ -513,8 +513,8 @@ class DisksTest {
     assertThat(disks.allocatedBytes(ID)).isPositive();
   }
 
-  private SpreadLineage open(Integer... homes) throws StoreException {
-    saved.put(ID, Homes.of(List.of(homes), 0));
+  private SpreadLineage open(Integer... locations) throws StoreException {
+    saved.put(ID, Locations.of(List.of(locations), 0));
     return disks.open(SPEC, MAP);
   }
 

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Where every write needs space, piece marks aren't mapped, and still none is lost. */
+/** Where every write needs space, grain marks aren't mapped, and still none is lost. */
 @Tag("S11")
 class CopyOnWriteLedgerTest {
   private static final VolumeId VOLUME = VolumeId.random();
@@ -20,7 +20,7 @@ class CopyOnWriteLedgerTest {
   private Ledger ledger;
 
   @BeforeEach
-  void markAPiece() throws IOException {
+  void markAGrain() throws IOException {
     files.isCopyOnWrite = true;
     open();
     Durably.mark(partition(), 300);
@@ -40,7 +40,7 @@ class CopyOnWriteLedgerTest {
   }
 
   @Test
-  void aStopLeavesOnlyThePiece() throws IOException {
+  void aStopLeavesOnlyTheGrain() throws IOException {
     ledger.closeAfterStore();
     open();
     assertThat(partition().marks().stream()).containsExactly(300);

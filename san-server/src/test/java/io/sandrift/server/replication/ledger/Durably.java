@@ -18,7 +18,7 @@ final class Durably {
   }
 
   static CompletableFuture<Boolean> marking(PartitionLedger partition, int first, int count) {
-    return marking(partition, first, count, (piece, length) -> false);
+    return marking(partition, first, count, (grain, length) -> false);
   }
 
   static CompletableFuture<Boolean> marking(
@@ -36,7 +36,7 @@ final class Durably {
     saving(partition, record).join();
   }
 
-  static void mark(PartitionLedger partition, int piece) {
-    assertThat(marking(partition, piece, 1).join()).isTrue();
+  static void mark(PartitionLedger partition, int grain) {
+    assertThat(marking(partition, grain, 1).join()).isTrue();
   }
 }

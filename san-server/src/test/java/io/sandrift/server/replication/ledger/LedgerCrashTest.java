@@ -88,7 +88,7 @@ class LedgerCrashTest {
     final BitSet young = new BitSet();
     final BitSet written = new BitSet();
 
-    /** Pieces for which the write log stands until its checkpoint. */
+    /** Grains for which the write log stands until its checkpoint. */
     final BitSet logged = new BitSet();
 
     long savedEpoch;
@@ -109,7 +109,7 @@ class LedgerCrashTest {
       partition.marks().forEachRun(marked::set);
       young.clear();
       young.or(marked);
-      assertThat(written.stream().filter(piece -> !marked.get(piece))).as("lost marks").isEmpty();
+      assertThat(written.stream().filter(grain -> !marked.get(grain))).as("lost marks").isEmpty();
     }
 
     void step(PartitionLedger partition, Random random, CompletableFuture<Boolean> death) {
@@ -138,12 +138,12 @@ class LedgerCrashTest {
     }
 
     private void mark(PartitionLedger partition, Random random) {
-      int first = (1 + random.nextInt(2)) * Span.PIECES - 400 + random.nextInt(800);
+      int first = (1 + random.nextInt(2)) * Span.GRAINS - 400 + random.nextInt(800);
       int count = 1 + random.nextInt(random.nextBoolean() ? 3 : 300);
       if (random.nextInt(8) == 0) {
-        count = 1 + random.nextInt(Span.PIECES); // which uses up the budget
+        count = 1 + random.nextInt(Span.GRAINS); // which uses up the budget
       } else if (random.nextBoolean()) {
-        first = random.nextInt(3 * Span.PIECES);
+        first = random.nextInt(3 * Span.GRAINS);
         count = 1;
       }
       marked.set(first, first + count);
@@ -152,11 +152,11 @@ class LedgerCrashTest {
         partition.mark(
             first,
             count,
-            (piece, length) -> false,
+            (grain, length) -> false,
             random.nextBoolean() ? PartitionLedger.Writer.LOGGED : PartitionLedger.Writer.CACHED);
         logged.set(first, first + count);
       } else if (Durably.marking(
-              partition, first, count, (piece, length) -> piece / length % 3 != 0)
+              partition, first, count, (grain, length) -> grain / length % 3 != 0)
           .join()) {
         written.set(first, first + count);
         isDirty = true;

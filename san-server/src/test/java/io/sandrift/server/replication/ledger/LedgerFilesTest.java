@@ -77,7 +77,7 @@ class LedgerFilesTest {
 
   @Test
   void aDamagedPageCostsItsPartitionAFullCopy() throws IOException {
-    flip("pieces", PiecePage.BYTES + 78);
+    flip("pieces", GrainPage.BYTES + 78);
 
     assertThat(records()).containsExactly(LedgerRecovery.MARKS_LOST, RECORD);
   }
@@ -130,19 +130,19 @@ class LedgerFilesTest {
 
   @Test
   void theFilesGrowForAllPartitionsAndTheLargestVolume() throws IOException {
-    int lastPiece = (int) ((1L << 46) / PartitionLedger.PIECE_BYTES / 1024 - 1);
+    int lastGrain = (int) ((1L << 46) / PartitionLedger.GRAIN_BYTES / 1024 - 1);
     try (Ledger ledger = open()) {
       List<CompletableFuture<Boolean>> all = new ArrayList<>();
       for (int number = 2; number < 1024; number++) {
         all.add(Durably.saving(partition(ledger, number), RECORD));
-        all.add(Durably.marking(partition(ledger, number), lastPiece - number, 1));
+        all.add(Durably.marking(partition(ledger, number), lastGrain - number, 1));
       }
       assertThat(all).allMatch(CompletableFuture::join);
     }
     try (Ledger ledger = open()) {
       for (int number = 2; number < 1024; number += 17) {
         assertThat(partition(ledger, number).record()).isEqualTo(RECORD);
-        assertThat(partition(ledger, number).marks().stream()).containsExactly(lastPiece - number);
+        assertThat(partition(ledger, number).marks().stream()).containsExactly(lastGrain - number);
       }
     }
   }

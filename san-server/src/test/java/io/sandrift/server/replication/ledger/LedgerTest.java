@@ -61,7 +61,7 @@ class LedgerTest {
 
   @Test
   void aWriteThatTheLogHasRefusedCountsAsOneWait() {
-    partition(0).mark(300, 1, (piece, count) -> false, PartitionLedger.Writer.LOGGED);
+    partition(0).mark(300, 1, (grain, count) -> false, PartitionLedger.Writer.LOGGED);
     assertThat(ledger.markWaits()).isZero();
 
     partition(0).whenDurable(isDurable -> {});
@@ -117,7 +117,7 @@ class LedgerTest {
   }
 
   @Test
-  void aPowerCutAfterTheStoresCloseCostsOnlyThePieceMarks() throws IOException {
+  void aPowerCutAfterTheStoresCloseCostsOnlyTheGrainMarks() throws IOException {
     saveAndMark();
 
     rebootAfterStore();
@@ -210,7 +210,7 @@ class LedgerTest {
   }
 
   @Test
-  void aPackedVolumeKeepsItsRecordsAndMarkedPieces() throws IOException {
+  void aPackedVolumeKeepsItsRecordsAndMarkedGrains() throws IOException {
     saveAndMark();
     Durably.save(partition(1), RECORD);
 
@@ -221,7 +221,7 @@ class LedgerTest {
   }
 
   @Test
-  void packingUnmarksRegionsWithoutMarkedPieces() throws IOException {
+  void packingUnmarksRegionsWithoutMarkedGrains() throws IOException {
     saveAndMark();
     clear(1);
 
@@ -332,7 +332,7 @@ class LedgerTest {
   void aFullDiskHoldsUpNobodyWhoHasARow() {
     saveAndMark();
     files.isFull = true;
-    assertThat(Durably.marking(partition(1), 0, 300 * Span.PIECES).join()).isFalse();
+    assertThat(Durably.marking(partition(1), 0, 300 * Span.GRAINS).join()).isFalse();
 
     assertThat(Durably.marking(partition(0), 9000, 1).join()).isTrue();
     assertThat(Durably.saving(partition(0), RECORD.unsure()).join()).isTrue();

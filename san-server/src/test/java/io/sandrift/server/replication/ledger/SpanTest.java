@@ -12,10 +12,10 @@ class SpanTest {
 
   @Test
   void aCommitRestoresMarksThatThePageLostAfterAFailedSync() {
-    MarkBudget usedUp = new MarkBudget();
+    ResyncMarkBudget usedUp = new ResyncMarkBudget();
     usedUp.change(0, -1);
-    ByteBuffer mapping = ByteBuffer.allocate(PiecePage.BYTES);
-    PiecePage page = new PiecePage(mapping, 1);
+    ByteBuffer mapping = ByteBuffer.allocate(GrainPage.BYTES);
+    GrainPage page = new GrainPage(mapping, 1);
     Span span = new Span(1);
     span.place(1, page);
     byte[] onDisk = mapping.array().clone();

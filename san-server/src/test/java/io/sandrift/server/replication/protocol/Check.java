@@ -19,7 +19,7 @@ final class Check {
   }
 
   private final World world;
-  private final int pieces;
+  private final int grains;
   private final boolean hasLeases;
   private final List<PartitionId> partitions;
   private final List<List<Register>> registers = new ArrayList<>();
@@ -30,27 +30,27 @@ final class Check {
 
   private final Map<Register, Owed> owed = new HashMap<>();
 
-  Check(World world, List<PartitionId> partitions, int pieces, boolean hasLeases) {
+  Check(World world, List<PartitionId> partitions, int grains, boolean hasLeases) {
     this.world = world;
-    this.pieces = pieces;
+    this.grains = grains;
     this.hasLeases = hasLeases;
     this.partitions = partitions;
     this.sharedWrites = new int[partitions.size()];
     while (registers.size() < partitions.size()) {
       List<Register> all = new ArrayList<>();
-      for (int i = 0; i < pieces; i++) {
+      for (int i = 0; i < grains; i++) {
         all.add(new Register());
       }
       registers.add(all);
     }
   }
 
-  int pieces() {
-    return pieces;
+  int grains() {
+    return grains;
   }
 
-  Register register(PartitionId partition, int piece) {
-    return registers.get(partition.number()).get(piece);
+  Register register(PartitionId partition, int grain) {
+    return registers.get(partition.number()).get(grain);
   }
 
   void fail(String format, Object... values) {
@@ -58,12 +58,12 @@ final class Check {
   }
 
   /** A primary has answered, but the host hears of it only after a flush. */
-  void written(PartitionId partition, int piece) {
-    register(partition, piece).acknowledged(hasLeases);
+  void written(PartitionId partition, int grain) {
+    register(partition, grain).acknowledged(hasLeases);
   }
 
-  void acknowledged(PartitionId partition, int piece) {
-    Register register = register(partition, piece);
+  void acknowledged(PartitionId partition, int grain) {
+    Register register = register(partition, grain);
     register.acknowledged(hasLeases);
     owed.put(register, new Owed(register.acknowledged(), world.entry(partition).losses()));
   }
@@ -73,7 +73,7 @@ final class Check {
    */
   void leads(SimulatedServer server, PartitionId partition) {
     PartitionEntry entry = world.entry(partition);
-    for (int i = 0; i < pieces && entry.primary().equals(server.id); i++) {
+    for (int i = 0; i < grains && entry.primary().equals(server.id); i++) {
       Owed last = owed.get(register(partition, i));
       if (last != null
           && server.copy(partition).value(i) < last.value()
@@ -90,7 +90,7 @@ final class Check {
   }
 
   void flushed(PartitionId partition, int[] acknowledged) {
-    for (int i = 0; i < pieces; i++) {
+    for (int i = 0; i < grains; i++) {
       register(partition, i).flushed(acknowledged[i]);
     }
   }
@@ -149,7 +149,7 @@ final class Check {
         continue;
       }
       SimulatedCopy copy = member.copy(partition);
-      for (int i = 0; i < pieces - 1; i++) {
+      for (int i = 0; i < grains - 1; i++) {
         if (!all.get(i).may(copy.value(i))) {
           fail(
               "%s is in the set of %d and has %d at %d, it may be %s",
@@ -163,10 +163,10 @@ final class Check {
       }
       if (first != null
           && sharedWrites[partition.number()] == 0
-          && first.copy(partition).value(pieces - 1) != copy.value(pieces - 1)) {
+          && first.copy(partition).value(grains - 1) != copy.value(grains - 1)) {
         fail(
             "%s and %s are in the set of %d and differ at %d",
-            first.id, id, partition.number(), pieces - 1);
+            first.id, id, partition.number(), grains - 1);
       }
       first = member;
     }
@@ -201,11 +201,11 @@ final class Check {
         SimulatedCopy one = servers.get(a).copy(partition);
         SimulatedCopy other = servers.get(b).copy(partition);
         if (one.isComparable(other)) {
-          int piece = one.differsUnmarked(other);
-          if (piece >= 0) {
+          int grain = one.differsUnmarked(other);
+          if (grain >= 0) {
             fail(
                 "%s and %s differ at %d of %d, and none has marked it",
-                servers.get(a).id, servers.get(b).id, piece, partition.number());
+                servers.get(a).id, servers.get(b).id, grain, partition.number());
           }
         }
       }

@@ -12,10 +12,10 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /**
- * One partition of many pieces in the simulation's world, led by {@link #a}, without any checks.
+ * One partition of many grains in the simulation's world, led by {@link #a}, without any checks.
  */
 final class Copies {
-  static final int PIECES = 64;
+  static final int GRAINS = 64;
   private static final PartitionId PARTITION = new PartitionId(new VolumeId(new UUID(1, 2)), 0);
 
   final World world = new World(0, true);
@@ -42,7 +42,7 @@ final class Copies {
     world.create(
         PARTITION,
         PartitionEntry.first(world.servers().stream().map(server -> server.id).toList()));
-    world.servers().forEach(server -> server.create(PARTITION, PIECES));
+    world.servers().forEach(server -> server.create(PARTITION, GRAINS));
     world.swallows = this::swallows;
     a.start();
     await(() -> a.leading(PARTITION) != null);
@@ -57,7 +57,7 @@ final class Copies {
     if (sentToB >= mostToB) {
       return true;
     }
-    sentToB += (int) (write.range().length() / SimulatedCopy.PIECE_BYTES);
+    sentToB += (int) (write.range().length() / SimulatedCopy.GRAIN_BYTES);
     return false;
   }
 
@@ -74,7 +74,7 @@ final class Copies {
   }
 
   List<Integer> values(SimulatedServer server) {
-    return IntStream.range(0, PIECES).mapToObj(disk(server)::value).toList();
+    return IntStream.range(0, GRAINS).mapToObj(disk(server)::value).toList();
   }
 
   void pass(long seconds) {
@@ -103,19 +103,19 @@ final class Copies {
     pass(1);
   }
 
-  /** Gives pieces a value, from one up to another. 0 trims them. */
+  /** Gives grains a value, from one up to another. 0 trims them. */
   void fill(int from, int to, int value) {
-    for (int piece = from; piece < to; piece++) {
-      assertThat(write(piece, value, 1)).isEqualTo(RequestOutcome.DONE);
+    for (int grain = from; grain < to; grain++) {
+      assertThat(write(grain, value, 1)).isEqualTo(RequestOutcome.DONE);
     }
   }
 
-  RequestOutcome write(int piece, int value, int minInSync) {
+  RequestOutcome write(int grain, int value, int minInSync) {
     CompletableFuture<RequestOutcome> outcome = new CompletableFuture<>();
     primary()
         .write(
             entry().epoch(),
-            SimulatedCopy.range(piece, 1),
+            SimulatedCopy.range(grain, 1),
             new SimulatedCopy.Values(new int[] {value}),
             minInSync,
             outcome::complete);
@@ -132,7 +132,7 @@ final class Copies {
     asker
         .replicas()
         .replica(PARTITION)
-        .compare(SimulatedCopy.range(0, PIECES), keepsPrimary, answer::complete);
+        .compare(SimulatedCopy.range(0, GRAINS), keepsPrimary, answer::complete);
     await(answer::isDone);
     return answer.join();
   }

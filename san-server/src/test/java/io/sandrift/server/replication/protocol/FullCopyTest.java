@@ -38,12 +38,12 @@ class FullCopyTest {
     copies.awaitAllInSync();
     assertThat(copies.values(b)).isEqualTo(copies.values(a));
     assertThat(copies.sentToB)
-        .as("pieces sent, refused ones included")
-        .isLessThanOrEqualTo(16 + ReplicaJoin.AT_ONCE);
+        .as("grains sent, refused ones included")
+        .isLessThanOrEqualTo(16 + ReplicaResync.AT_ONCE);
   }
 
   @Test
-  void aFullCopyFreesPiecesOfUnitsThatWereTrimmedInPart() {
+  void aFullCopyFreesGrainsOfUnitsThatWereTrimmedInPart() {
     copies.disk(b).capacity = 16;
     copies.fill(48, 64, 1);
     copies.killB();
@@ -55,7 +55,7 @@ class FullCopyTest {
   }
 
   @Test
-  void aJoinWithoutSpaceStandsAndSaysWhy() {
+  void aResyncWithoutSpaceStandsAndSaysWhy() {
     overfillB();
     copies.sentToB = 0;
     copies.fill(8, 24, 3);
@@ -93,7 +93,7 @@ class FullCopyTest {
   }
 
   /** The simulated disk stores no zeros, so the data that are expected stand in for them. */
-  private RequestOutcome compareAndWrite(int piece, int number) {
+  private RequestOutcome compareAndWrite(int grain, int number) {
     PrimaryRole.Change change =
         new PrimaryRole.Change() {
           @Override
@@ -118,7 +118,7 @@ class FullCopyTest {
         .change(
             epoch,
             epoch,
-            SimulatedCopy.range(piece, 1),
+            SimulatedCopy.range(grain, 1),
             change,
             new RequestId("client", 1, number),
             outcome::complete);
@@ -151,13 +151,13 @@ class FullCopyTest {
   }
 
   /** For {@link SafetyRuleTest}. */
-  static Optional<String> aWriteComesWhileAJoinStands(SafetyRule.Book rules) {
+  static Optional<String> aWriteComesWhileAResyncStands(SafetyRule.Book rules) {
     Copies copies = new Copies(2, rules);
     copies.disk(copies.b).capacity = 0;
     copies.fill(0, 1, 1);
     copies.pass(10);
     copies.fill(9, 10, 2);
-    copies.disk(copies.b).capacity = Copies.PIECES;
+    copies.disk(copies.b).capacity = Copies.GRAINS;
     copies.awaitAllInSync();
     return copies.difference();
   }

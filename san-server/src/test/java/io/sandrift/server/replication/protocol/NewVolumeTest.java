@@ -57,7 +57,7 @@ class NewVolumeTest {
   }
 
   @Test
-  void aHungMemberIsLeftOutAndJoinsLater() {
+  void aHungMemberIsLeftOutAndResyncsLater() {
     startBoth(scene);
     scene.b.pause();
 

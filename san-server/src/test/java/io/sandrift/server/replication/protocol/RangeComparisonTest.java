@@ -96,7 +96,7 @@ class RangeComparisonTest {
   }
 
   @Test
-  void aRepairThatFindsNoSpaceIsLeftToTheNextJoin() {
+  void aRepairThatFindsNoSpaceIsLeftToTheNextResync() {
     Copies copies = filled(2);
     copies.disk(copies.b).falsify(3, 9);
     copies.disk(copies.b).isFull = true;

@@ -5,7 +5,7 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * A model of one piece, to which clients write 1, 2, 3 … in order. It says which values a read that
+ * A model of one grain, to which clients write 1, 2, 3 … in order. It says which values a read that
  * ends now may return. A value that was read stays until the next write.
  */
 final class Register {

@@ -92,7 +92,7 @@ final class ReplicaSimulation {
       int replicas = Math.max(2, servers - partition.number());
       PartitionEntry first = PartitionEntry.first(ids.subList(0, replicas));
       world.create(partition, isNew ? first.blank() : first);
-      world.servers().forEach(server -> server.create(partition, check.pieces()));
+      world.servers().forEach(server -> server.create(partition, check.grains()));
     }
     for (int i = 0; i <= SimulatedClient.WRITERS; i++) {
       clients.add(new SimulatedClient(world, check, i, partitions));
@@ -371,7 +371,7 @@ final class ReplicaSimulation {
         world.random(World.MILLI, 300 * World.MILLI),
         () -> {
           SimulatedServer server = any();
-          server.copy(partitions.get(world.random(2))).writeBack(world.random(check.pieces()));
+          server.copy(partitions.get(world.random(2))).writeBack(world.random(check.grains()));
           nextWriteBack();
         });
   }

@@ -147,7 +147,7 @@ class ReplicaTest {
   }
 
   @Test
-  void aCopyWhoseSyncFoundNoSpaceTakesOverOnceItHasJoinedAgain() {
+  void aCopyWhoseSyncFoundNoSpaceTakesOverOnceItHasResyncedAgain() {
     scene.disk(b).failsNextSync = true;
     scene.flush(b, scene.entry().epoch());
     scene.disk(b).syncAgain();
@@ -185,8 +185,8 @@ class ReplicaTest {
   }
 
   @Test
-  void aFlushIsNotRepeatedForAJoinThatCompletesAfterItCame() {
-    joinUpToTheLongFlush();
+  void aFlushIsNotRepeatedForAResyncThatCompletesAfterItCame() {
+    resyncUpToTheLongFlush();
     scene.disk(a).isStuck = true;
     CompletableFuture<RequestOutcome> flush = scene.flush(a, scene.entry().epoch());
     scene.await(() -> scene.entry().inSync().contains(b.id));
@@ -197,14 +197,14 @@ class ReplicaTest {
   }
 
   @Test
-  void dataCopiedByAJoinAreDurableAtThePrimaryToo() {
-    joinUpToTheLongFlush();
+  void dataCopiedByAResyncAreDurableAtThePrimaryToo() {
+    resyncUpToTheLongFlush();
     assertThat(scene.disk(a).valueOnDisk(0)).isEqualTo(1);
   }
 
   @Test
-  void aFailedReadDoesNotBreakOffAJoin() {
-    joinUpToTheLongFlush();
+  void aFailedReadDoesNotBreakOffAResync() {
+    resyncUpToTheLongFlush();
     scene.leading(a).readFailed(outcome -> {});
     scene.pass(200);
     assertThat(scene.entry().inSync()).containsExactly(a.id, b.id);
@@ -269,7 +269,7 @@ class ReplicaTest {
     assertThat(three.compareAndWrite(c, first)).isCompletedWithValue(RequestOutcome.UNKNOWN);
   }
 
-  private void joinUpToTheLongFlush() {
+  private void resyncUpToTheLongFlush() {
     b.kill();
     scene.await(() -> scene.entry().inSync().size() == 1);
     scene.write(a);

@@ -36,15 +36,15 @@ class RequestIdsTest {
   }
 
   @Test
-  void aReplicaThatJoinsKnowsWhatThePrimaryKnowsAndHowFarThatReaches() {
+  void aReplicaThatResyncsKnowsWhatThePrimaryKnowsAndHowFarThatReaches() {
     ids.beginAt(5);
     ids.add(id("one", 1));
-    RequestIds joined = new RequestIds();
-    joined.add(id("one", 2));
-    joined.add(ids.known());
-    assertThat(joined.contains(id("one", 1))).isTrue();
-    assertThat(joined.contains(id("one", 2))).isTrue();
-    assertThat(joined.reachesBackTo(4)).isFalse();
-    assertThat(joined.reachesBackTo(5)).isTrue();
+    RequestIds resynced = new RequestIds();
+    resynced.add(id("one", 2));
+    resynced.add(ids.known());
+    assertThat(resynced.contains(id("one", 1))).isTrue();
+    assertThat(resynced.contains(id("one", 2))).isTrue();
+    assertThat(resynced.reachesBackTo(4)).isFalse();
+    assertThat(resynced.reachesBackTo(5)).isTrue();
   }
 }

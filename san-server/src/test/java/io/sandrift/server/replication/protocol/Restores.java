@@ -257,7 +257,7 @@ final class Restores {
       switch (world.random(9)) {
         case 0 -> atRest(delay, p -> isKeptWithout(server, p), () -> its.lose(disk));
         case 1, 2 -> atRest(delay, p -> isKeptWithout(server, p), its.backUp(disk));
-        case 3, 4 -> atRest(delay, p -> true, its.rememberHomes());
+        case 3, 4 -> atRest(delay, p -> true, its.rememberLocations());
         case 5 -> atRest(delay, p -> true, its.backUpRecords());
         default -> atRest(delay, p -> true, () -> its.move(partitions.get(world.random(2))));
       }
@@ -291,7 +291,7 @@ final class Restores {
     return () -> {
       boolean isSeen = counters.getOrDefault(server.id, 0L) > disk.sent;
       boolean isMember = partitions.stream().anyMatch(partition -> isMember(server, partition));
-      // A member that goes back by moments can't be told from a current one; a joiner must catch
+      // A member that goes back by moments can't be told from a current one; a newcomer must catch
       // up.
       if (isAtRest()
           && (isSeen || !isMember)

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("S12")
 class RotAfterPowerCutTest {
-  private static final int PIECE = 5;
+  private static final int GRAIN = 5;
   private static final int ROT = 99;
 
   @ParameterizedTest(name = "{0} copies")
@@ -28,7 +28,7 @@ class RotAfterPowerCutTest {
       copies.pass(10);
       copies.awaitAllInSync();
 
-      assertThat(copies.world.servers()).allMatch(server -> copies.disk(server).value(PIECE) == 1);
+      assertThat(copies.world.servers()).allMatch(server -> copies.disk(server).value(GRAIN) == 1);
     }
   }
 
@@ -36,7 +36,7 @@ class RotAfterPowerCutTest {
   void aStaleCopyDoesNotBeatAWriteThatItHasMissed() {
     Copies copies = flushed(2);
     copies.killB();
-    copies.fill(PIECE, PIECE + 1, 2);
+    copies.fill(GRAIN, GRAIN + 1, 2);
     copies.a.cutPower();
     doubt(copies, copies.a, 2);
 
@@ -44,7 +44,7 @@ class RotAfterPowerCutTest {
     copies.pass(10);
     copies.awaitAllInSync();
 
-    assertThat(copies.world.servers()).allMatch(server -> copies.disk(server).value(PIECE) == 2);
+    assertThat(copies.world.servers()).allMatch(server -> copies.disk(server).value(GRAIN) == 2);
   }
 
   @Test
@@ -53,26 +53,26 @@ class RotAfterPowerCutTest {
     copies.killB();
     doubt(copies, copies.a, 2);
     CompletableFuture<RequestOutcome> read = new CompletableFuture<>();
-    copies.primary().repair(SimulatedCopy.range(PIECE, 1), 0, read::complete);
+    copies.primary().repair(SimulatedCopy.range(GRAIN, 1), 0, read::complete);
     copies.await(read::isDone);
 
     copies.b.start();
     copies.awaitAllInSync();
 
     assertThat(read).isCompletedWithValue(RequestOutcome.DONE);
-    assertThat(copies.world.servers()).allMatch(server -> copies.disk(server).value(PIECE) == 2);
+    assertThat(copies.world.servers()).allMatch(server -> copies.disk(server).value(GRAIN) == 2);
   }
 
-  /** The piece is durable, and still marked. */
+  /** The grain is durable, and still marked. */
   private static Copies flushed(int servers) {
     Copies copies = new Copies(servers);
-    copies.fill(PIECE, PIECE + 1, 1);
-    copies.world.servers().forEach(server -> copies.disk(server).writeBack(PIECE));
+    copies.fill(GRAIN, GRAIN + 1, 1);
+    copies.world.servers().forEach(server -> copies.disk(server).writeBack(GRAIN));
     return copies;
   }
 
   private static void doubt(Copies copies, SimulatedServer server, int value) {
-    copies.disk(server).falsify(PIECE, value);
-    copies.disk(server).doubted.set(PIECE);
+    copies.disk(server).falsify(GRAIN, value);
+    copies.disk(server).doubted.set(GRAIN);
   }
 }

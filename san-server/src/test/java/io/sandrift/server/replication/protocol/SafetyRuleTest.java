@@ -69,13 +69,13 @@ class SafetyRuleTest {
       case LOST_MEMBERS_ARE_TAKEN_OUT_FIRST -> seed(rule, 4);
       case A_SERVER_WITH_LATE_PEERS_DROPS_NOBODY ->
           scene(3, SlowLinkTest::aPrimaryBehindASlowLinkDies);
-      case JOINS_SKIP_ONLY_EQUAL_PIECES ->
-          InterruptedJoinTest::aCopiedPieceChangesBeforeTheJoinGoesOn;
-      case JOINS_FREE_WHAT_THE_PRIMARY_LACKS -> ThinJoinTest::aUnitIsFreedWhileACopyIsAway;
-      case JOINS_MARK_WHAT_THEY_SKIP -> ThinJoinTest::aNewCopyLeadsWhenAThirdReturns;
-      case WRITES_THAT_A_JOIN_MISSES_ARE_COPIED -> FullCopyTest::aWriteComesWhileAJoinStands;
+      case RESYNCS_SKIP_ONLY_EQUAL_GRAINS ->
+          InterruptedResyncTest::aCopiedGrainChangesBeforeTheResyncGoesOn;
+      case RESYNCS_FREE_WHAT_THE_PRIMARY_LACKS -> ThinResyncTest::aUnitIsFreedWhileACopyIsAway;
+      case RESYNCS_MARK_WHAT_THEY_SKIP -> ThinResyncTest::aNewCopyLeadsWhenAThirdReturns;
+      case WRITES_THAT_A_RESYNC_MISSES_ARE_COPIED -> FullCopyTest::aWriteComesWhileAResyncStands;
       case REFUSED_WRITES_ARE_TAKEN_BACK -> FullCopyTest::aWriteIsRefusedByAFullPrimary;
-      case JOINS_END_WITH_A_FLUSH -> seed(rule, 0);
+      case RESYNCS_END_WITH_A_FLUSH -> seed(rule, 0);
       case FLUSHES_WAIT_FOR_ADDITIONS -> seed(rule, 34);
       case MEMBERS_ARE_WHOLE -> seed(rule, 0);
       case AN_ADDITION_COUNTS_ONCE_SENT -> seed(rule, 190);
@@ -85,8 +85,8 @@ class SafetyRuleTest {
       case ZOOKEEPER_KNOWS_OLD_DISKS -> seedWithDisks(rule, 48);
       case DATA_DIRECTORIES_KNOW_OLD_DISKS -> seedWithDisks(rule, 53);
       case UNCOUNTED_DISKS_ARE_OLD -> seedWithDisks(rule, 79);
-      case DISKS_REFUSE_OLD_HOMES -> seedWithDisks(rule, 207);
-      case HOMES_FOLLOW_MOVE_NUMBERS -> seedWithDisks(rule, 366);
+      case DISKS_REFUSE_OLD_LOCATIONS -> seedWithDisks(rule, 207);
+      case LOCATIONS_FOLLOW_MOVE_NUMBERS -> seedWithDisks(rule, 366);
       case RECOVERIES_WAIT_FOR_ALL_DISKS -> seedWithDisks(rule, 62);
       case CLEARINGS_RAISE_THE_COUNTER -> seedWithRestores(rule, 465);
       case OLD_CATALOGS_ARE_REFUSED -> seedWithRestores(rule, 0);

@@ -19,7 +19,7 @@ import java.util.function.UnaryOperator;
 final class Scene {
 
   private static final PartitionId PARTITION = new PartitionId(new VolumeId(new UUID(1, 2)), 0);
-  private static final Range PIECE = SimulatedCopy.range(0, 1);
+  private static final Range GRAIN = SimulatedCopy.range(0, 1);
 
   final World world = new World(0, true);
   final SimulatedServer a;
@@ -80,7 +80,7 @@ final class Scene {
         PARTITION,
         first.apply(
             PartitionEntry.first(world.servers().stream().map(server -> server.id).toList())));
-    world.servers().forEach(server -> server.create(PARTITION, check.pieces()));
+    world.servers().forEach(server -> server.create(PARTITION, check.grains()));
   }
 
   void replaceEntry(PartitionEntry entry) {
@@ -183,7 +183,7 @@ final class Scene {
 
   /** One attempt of a write arrives. */
   void send(SimulatedServer at, long epoch, int value, Reply reply) {
-    leading(at).write(epoch, PIECE, new SimulatedCopy.Values(new int[] {value}), reply);
+    leading(at).write(epoch, GRAIN, new SimulatedCopy.Values(new int[] {value}), reply);
     pass(20);
   }
 
@@ -202,7 +202,7 @@ final class Scene {
         .change(
             entry().epoch(),
             firstEpoch,
-            PIECE,
+            GRAIN,
             change,
             new RequestId("client", 1, 1),
             outcome::complete);
@@ -217,14 +217,14 @@ final class Scene {
 
   /** Sends a read by the map that this server leads by, and lets a moment pass. */
   void read(SimulatedServer at) {
-    at.read(PARTITION, leading(at).since(), PIECE, checkedRead(at, new CompletableFuture<>()));
+    at.read(PARTITION, leading(at).since(), GRAIN, checkedRead(at, new CompletableFuture<>()));
     pass(20);
   }
 
   /** Sends a read by the map that this secondary has, and lets a moment pass. */
   CompletableFuture<RequestOutcome> readAsSecondary(SimulatedServer at) {
     CompletableFuture<RequestOutcome> outcome = new CompletableFuture<>();
-    at.readAsSecondary(PARTITION, replica(at).entry().epoch(), PIECE, checkedRead(at, outcome));
+    at.readAsSecondary(PARTITION, replica(at).entry().epoch(), GRAIN, checkedRead(at, outcome));
     pass(20);
     return outcome;
   }

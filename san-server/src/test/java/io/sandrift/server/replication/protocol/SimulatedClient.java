@@ -14,12 +14,12 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * A session: one request at a time, sent again until it is answered with DONE. It writes to pieces
+ * A session: one request at a time, sent again until it is answered with DONE. It writes to grains
  * of its own, which all read, and to one that all write to.
  */
 final class SimulatedClient {
 
-  /** Each client writes to so many pieces of a partition, which are side by side. */
+  /** Each client writes to so many grains of a partition, which are side by side. */
   static final int OWN = 2;
 
   /** Further clients only read and flush, so they stay with a replaced primary while it answers. */
@@ -102,7 +102,7 @@ final class SimulatedClient {
     }
     int kind = world.random(100);
     if (number >= WRITERS && kind < 88) {
-      read(partition, world.random(check.pieces() - 1));
+      read(partition, world.random(check.grains() - 1));
     } else if (kind < 35) {
       int first = number * OWN + world.random(OWN);
       int count = 1 + world.random(number * OWN + OWN - first);
@@ -110,7 +110,7 @@ final class SimulatedClient {
     } else if (kind < 55) {
       writeShared(partition);
     } else if (kind < 80) {
-      read(partition, world.random(check.pieces() - 1));
+      read(partition, world.random(check.grains() - 1));
     } else if (kind < 88) {
       change(partition, number * OWN + world.random(OWN));
     } else {
@@ -143,7 +143,7 @@ final class SimulatedClient {
         .send();
   }
 
-  /** A change of this client's own pieces, which is cached or else made durable. */
+  /** A change of this client's own grains, which is cached or else made durable. */
   private final class Command {
     private final PartitionId partition;
     private final int first;
@@ -161,11 +161,11 @@ final class SimulatedClient {
      */
     void written(RequestOutcome outcome, Runnable onGap) {
       boolean isCached = mark != 0 && mark == cacheMark.getAsLong();
-      for (int piece = first; piece < first + values.length; piece++) {
+      for (int grain = first; grain < first + values.length; grain++) {
         if (isCached) {
-          check.acknowledged(partition, piece);
+          check.acknowledged(partition, grain);
         } else {
-          check.written(partition, piece);
+          check.written(partition, grain);
         }
       }
       long epoch = answeredAt;
@@ -209,7 +209,7 @@ final class SimulatedClient {
           Replica replica = server.replicas().replica(partition);
           if (replica != null && replica.rules() == SafetyRule.Book.ALL) {
             replica.compare(
-                range(0, check.pieces()),
+                range(0, check.grains()),
                 false,
                 answer -> {
                   if (answer instanceof Answer.Compared found && !found.differences().isEmpty()) {
@@ -220,22 +220,22 @@ final class SimulatedClient {
         });
   }
 
-  /** To the piece that all write to, with values that nobody else writes, or zeros. */
+  /** To the grain that all write to, with values that nobody else writes, or zeros. */
   private void writeShared(PartitionId partition) {
-    int piece = check.pieces() - 1;
+    int grain = check.grains() - 1;
     shared += 10;
     Content content =
         new SimulatedCopy.Values(new int[] {world.happens(0.3) ? 0 : shared + number});
     check.writesShared(partition, 1);
     new Attempts(
             partition,
-            "writes " + content + " at " + piece,
+            "writes " + content + " at " + grain,
             (server, epoch, then) ->
                 server
                     .leading(partition)
                     .write(
                         epoch,
-                        range(piece, 1),
+                        range(grain, 1),
                         content,
                         minInSync(),
                         outcome -> then.accept(outcome, null)),
@@ -247,35 +247,35 @@ final class SimulatedClient {
   }
 
   /** Each client is logged in at one server, and first tries a secondary replica there. */
-  private void read(PartitionId partition, int piece) {
-    Register.Read read = check.register(partition, piece).read();
+  private void read(PartitionId partition, int grain) {
+    Register.Read read = check.register(partition, grain).read();
     Attempts attempts =
         new Attempts(
             partition,
-            "reads " + piece,
-            (server, epoch, then) -> server.read(partition, epoch, range(piece, 1), then),
+            "reads " + grain,
+            (server, epoch, then) -> server.read(partition, epoch, range(grain, 1), then),
             (outcome, content) -> {
               int value = ((SimulatedCopy.Values) content).values()[0];
               if (!read.end(value)) {
                 check.fail(
                     "client %d has read %d at %d of %d, it may be %s",
-                    number, value, piece, partition.number(), read);
+                    number, value, grain, partition.number(), read);
               }
               next();
             });
-    SimulatedServer home = world.servers().get((number + 2) % world.servers().size());
+    SimulatedServer location = world.servers().get((number + 2) % world.servers().size());
     if (world.readsSecondaries
-        && map.get(partition).inSync().indexOf(home.id) > 0
+        && map.get(partition).inSync().indexOf(location.id) > 0
         && requests % 8 != 0) {
-      attempts.sendToSecondary(home, range(piece, 1));
+      attempts.sendToSecondary(location, range(grain, 1));
     } else {
       attempts.send();
     }
   }
 
   /** COMPARE AND WRITE: only this client writes there, so it knows what there is. */
-  private void change(PartitionId partition, int piece) {
-    Register register = check.register(partition, piece);
+  private void change(PartitionId partition, int grain) {
+    Register register = check.register(partition, grain);
     int there = register.value();
     if (there < 0) {
       next();
@@ -283,18 +283,18 @@ final class SimulatedClient {
     }
     int value = register.write();
     long first = map.get(partition).epoch();
-    Command command = new Command(partition, piece, value);
+    Command command = new Command(partition, grain, value);
     RequestId id = new RequestId("client " + number, 1, requests);
     new Attempts(
             partition,
-            "changes " + there + " to " + value + " at " + piece,
+            "changes " + there + " to " + value + " at " + grain,
             (server, epoch, then) ->
                 server
                     .leading(partition)
                     .change(
                         epoch,
                         first,
-                        range(piece, 1),
+                        range(grain, 1),
                         found ->
                             ((SimulatedCopy.Values) found).values()[0] == there
                                 ? new SimulatedCopy.Values(new int[] {value})
@@ -310,7 +310,7 @@ final class SimulatedClient {
               if (outcome == RequestOutcome.MISCOMPARE && !register.hasLostWhileWriting()) {
                 check.fail(
                     "client %d can't change %d to %d at %d of %d",
-                    number, there, value, piece, partition.number());
+                    number, there, value, grain, partition.number());
               }
               register.ended();
               next();

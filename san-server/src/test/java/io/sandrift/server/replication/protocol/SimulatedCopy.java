@@ -12,16 +12,16 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /**
- * A partition in a server's store: the page cache, the disk below it, and the marks. Each piece has
+ * A partition in a server's store: the page cache, the disk below it, and the marks. Each grain has
  * one value; a unit of zeros has no extent.
  */
 final class SimulatedCopy implements LocalCopy {
 
-  static final int PIECE_BYTES = 65_536;
-  private static final int PIECES_IN_REGION = 2;
-  private static final int PIECES_IN_UNIT = 2;
+  static final int GRAIN_BYTES = 65_536;
+  private static final int GRAINS_IN_REGION = 2;
+  private static final int GRAINS_IN_UNIT = 2;
 
-  /** One value for each piece of a range. */
+  /** One value for each grain of a range. */
   record Values(int[] values) implements Content {
     @Override
     public boolean isEmpty() {
@@ -34,8 +34,8 @@ final class SimulatedCopy implements LocalCopy {
     }
   }
 
-  /** The copy of pieces of which some have rotted. They keep the checksum: here, the value. */
-  record Rot(Values checksum, BitSet pieces) implements Content {
+  /** The copy of grains of which some have rotted. They keep the checksum: here, the value. */
+  record Rot(Values checksum, BitSet grains) implements Content {
     @Override
     public boolean isDamaged() {
       return true;
@@ -43,7 +43,7 @@ final class SimulatedCopy implements LocalCopy {
   }
 
   /**
-   * The value of one piece. All values have the same checksum, as some blocks of ext4 do.
+   * The value of one grain. All values have the same checksum, as some blocks of ext4 do.
    *
    * @param value null if it has rotted
    * @param remainder the value, if the damage is so small that it still tells the version
@@ -78,7 +78,7 @@ final class SimulatedCopy implements LocalCopy {
     }
   }
 
-  /** The copy of pieces of which some are doubted. */
+  /** The copy of grains of which some are doubted. */
   private record Doubted(Values values) implements Content {
     @Override
     public boolean isDamaged() {
@@ -91,14 +91,14 @@ final class SimulatedCopy implements LocalCopy {
    * StoreLogTest} shows that the store keeps that promise. Until then, a replay may make the write.
    */
   private final class LoggedValue implements Logged {
-    private final int piece;
+    private final int grain;
     private final Values content;
     private final List<Runnable> whenWritten = new ArrayList<>();
     private boolean isWritten;
     private boolean isApplied;
 
-    LoggedValue(int piece, Values content) {
-      this.piece = piece;
+    LoggedValue(int grain, Values content) {
+      this.grain = grain;
       this.content = content;
       unapplied.add(this);
       later(
@@ -111,16 +111,16 @@ final class SimulatedCopy implements LocalCopy {
     void apply(Consumer<Written> then) {
       if (!isWritten) {
         whenWritten.add(() -> apply(then));
-      } else if (!hasSpaceFor(piece, content.values())) {
+      } else if (!hasSpaceFor(grain, content.values())) {
         abandon(() -> then.accept(Written.FULL));
       } else {
         store(
-            piece,
+            grain,
             content,
             content.values(),
             written -> {
               unapplied.remove(this);
-              writeBack(piece);
+              writeBack(grain);
               isApplied = true;
               then.accept(written);
             });
@@ -144,10 +144,10 @@ final class SimulatedCopy implements LocalCopy {
 
   private final List<LoggedValue> unapplied = new ArrayList<>();
 
-  /** Pieces that don't match a checksum from before a power cut. */
+  /** Grains that don't match a checksum from before a power cut. */
   final BitSet doubted = new BitSet();
 
-  /** Pieces that can't be read until they are written or mended. */
+  /** Grains that can't be read until they are written or mended. */
   final BitSet rotten = new BitSet();
 
   private final World world;
@@ -181,7 +181,7 @@ final class SimulatedCopy implements LocalCopy {
   /** Whether it takes only zeros, and what it has already. */
   boolean isFull;
 
-  /** How many pieces may hold anything but zeros. */
+  /** How many grains may hold anything but zeros. */
   int capacity = Integer.MAX_VALUE;
 
   boolean isStuck;
@@ -204,13 +204,13 @@ final class SimulatedCopy implements LocalCopy {
   /** Whether a failed sync takes the ledger with it, so that no save ends. */
   boolean failsWhole;
 
-  SimulatedCopy(World world, SimulatedServer server, PartitionId partition, int pieces) {
+  SimulatedCopy(World world, SimulatedServer server, PartitionId partition, int grains) {
     this.world = world;
     this.server = server;
     this.partition = partition;
-    this.cache = new int[pieces];
-    this.disk = new int[pieces];
-    this.isForgotten = new boolean[pieces];
+    this.cache = new int[grains];
+    this.disk = new int[grains];
+    this.isForgotten = new boolean[grains];
     this.record =
         world.entry(partition).inSync().contains(server.id) && !world.entry(partition).isBlank()
             ? new ReplicaRecord(1, 1, false)
@@ -218,12 +218,12 @@ final class SimulatedCopy implements LocalCopy {
     this.isKnownToStore = !world.entry(partition).isBlank();
   }
 
-  int pieces() {
+  int grains() {
     return cache.length;
   }
 
-  int value(int piece) {
-    return cache[piece];
+  int value(int grain) {
+    return cache[grain];
   }
 
   /** Whether nothing that it was given is missing, as far as its disk tells. */
@@ -231,8 +231,8 @@ final class SimulatedCopy implements LocalCopy {
     return !isRestored && !record.isNone() && !record.isUnsure();
   }
 
-  int valueOnDisk(int piece) {
-    return disk[piece];
+  int valueOnDisk(int grain) {
+    return disk[grain];
   }
 
   boolean isSyncable() {
@@ -249,7 +249,7 @@ final class SimulatedCopy implements LocalCopy {
         && other.record.cleared() <= record.member();
   }
 
-  /** A piece that differs though neither copy has marked it, or -1. */
+  /** A grain that differs though neither copy has marked it, or -1. */
   int differsUnmarked(SimulatedCopy other) {
     for (int i = 0; i < cache.length; i++) {
       if (cache[i] != other.cache[i] && !isMarked(i) && !other.isMarked(i)) {
@@ -260,8 +260,8 @@ final class SimulatedCopy implements LocalCopy {
   }
 
   @Override
-  public boolean isMarked(int piece) {
-    return older.get(piece) || newer.get(piece);
+  public boolean isMarked(int grain) {
+    return older.get(grain) || newer.get(grain);
   }
 
   /** The failed sync had only lacked space. */
@@ -308,44 +308,44 @@ final class SimulatedCopy implements LocalCopy {
     later(
         () ->
             then.accept(
-                failsReads || rotten.get(pieceAt(range.offset()))
+                failsReads || rotten.get(grainAt(range.offset()))
                     ? null
                     : new Values(
                         Arrays.copyOfRange(
                             cache,
-                            (int) (range.offset() / PIECE_BYTES),
-                            (int) (range.end() / PIECE_BYTES)))));
+                            (int) (range.offset() / GRAIN_BYTES),
+                            (int) (range.end() / GRAIN_BYTES)))));
   }
 
   @Override
   public void salvage(Range range, long view, Consumer<SalvagedRange> then) {
-    int piece = pieceAt(range.offset());
+    int grain = grainAt(range.offset());
     later(
         () ->
             then.accept(
                 failsReads
                     ? null
                     : new Remains(
-                        rotten.get(piece) ? null : cache[piece],
-                        doubted.get(piece),
-                        isRotSmall ? cache[piece] : null)));
+                        rotten.get(grain) ? null : cache[grain],
+                        doubted.get(grain),
+                        isRotSmall ? cache[grain] : null)));
   }
 
-  private void repair(int piece, Remains good, Consumer<Written> then) {
-    if (doubted.get(piece) && good.isWhole()) {
-      falsify(piece, good.value());
-      doubted.clear(piece);
+  private void repair(int grain, Remains good, Consumer<Written> then) {
+    if (doubted.get(grain) && good.isWhole()) {
+      falsify(grain, good.value());
+      doubted.clear(grain);
     }
-    if (rotten.get(piece) && good.isWhole()) {
-      cache[piece] = good.value();
-      rotten.clear(piece);
+    if (rotten.get(grain) && good.isWhole()) {
+      cache[grain] = good.value();
+      rotten.clear(grain);
     }
     then.accept(Written.DONE);
   }
 
   @Override
   public boolean prepareSync(Range range) {
-    return range.length() > PIECE_BYTES;
+    return range.length() > GRAIN_BYTES;
   }
 
   /** The log takes most small durable writes, and some cached ones. */
@@ -358,7 +358,7 @@ final class SimulatedCopy implements LocalCopy {
     boolean isLogged =
         world.logsAllWrites || (world.writesDurably && world.happens(wantsDurability ? 0.8 : 0.2));
     return isLogged && !prepareSync(range) && isKnownToStore && !syncsFail && !values.isEmpty()
-        ? new LoggedValue(pieceAt(range.offset()), values)
+        ? new LoggedValue(grainAt(range.offset()), values)
         : content;
   }
 
@@ -369,10 +369,10 @@ final class SimulatedCopy implements LocalCopy {
       return;
     }
     if (content instanceof Remains good) {
-      later(() -> repair(pieceAt(range.offset()), good, then));
+      later(() -> repair(grainAt(range.offset()), good, then));
       return;
     }
-    int first = (int) (range.offset() / PIECE_BYTES);
+    int first = (int) (range.offset() / GRAIN_BYTES);
     int[] values =
         (content instanceof Rot rot
                 ? rot.checksum()
@@ -385,7 +385,7 @@ final class SimulatedCopy implements LocalCopy {
     isClean = false;
     newer.set(first, first + values.length);
     for (int i = 0; i < values.length; i++) {
-      regions.set((first + i) / PIECES_IN_REGION);
+      regions.set((first + i) / GRAINS_IN_REGION);
     }
     store(first, content, values, then);
   }
@@ -395,7 +395,7 @@ final class SimulatedCopy implements LocalCopy {
         () -> {
           for (int i = 0; i < values.length; i++) {
             cache[first + i] = values[i];
-            rotten.set(first + i, content instanceof Rot some && some.pieces().get(i));
+            rotten.set(first + i, content instanceof Rot some && some.grains().get(i));
             isForgotten[first + i] = false;
             doubted.clear(first + i);
           }
@@ -407,7 +407,7 @@ final class SimulatedCopy implements LocalCopy {
   }
 
   private boolean hasSpaceFor(int first, int[] values) {
-    long used = usedPieces();
+    long used = usedGrains();
     for (int i = 0; i < values.length; i++) {
       boolean isNew = values[i] != 0 && values[i] != cache[first + i];
       if (isNew && (isFull || (cache[first + i] == 0 && ++used > capacity))) {
@@ -417,34 +417,34 @@ final class SimulatedCopy implements LocalCopy {
     return true;
   }
 
-  private long usedPieces() {
+  private long usedGrains() {
     return Arrays.stream(cache).filter(value -> value != 0).count();
   }
 
   @Override
   public boolean isFull() {
-    return isFull || usedPieces() >= capacity;
+    return isFull || usedGrains() >= capacity;
   }
 
   @Override
   public boolean mark(Range range) {
-    for (int piece = pieceAt(range.offset()); piece < pieceAt(range.end()); piece++) {
-      newer.set(piece);
-      regions.set(piece / PIECES_IN_REGION);
+    for (int grain = grainAt(range.offset()); grain < grainAt(range.end()); grain++) {
+      newer.set(grain);
+      regions.set(grain / GRAINS_IN_REGION);
     }
     return true;
   }
 
   @Override
-  public void digestHistory(Range piece, Consumer<Digest> then) {
+  public void digestHistory(Range grain, Consumer<Digest> then) {
     read(
-        piece,
+        grain,
         View.PLAIN,
         found ->
             then.accept(
-                found == null || digest(piece).words().contains(Digest.DAMAGED)
+                found == null || digest(grain).words().contains(Digest.DAMAGED)
                     ? null
-                    : digest(piece)));
+                    : digest(grain)));
   }
 
   @Override
@@ -461,8 +461,8 @@ final class SimulatedCopy implements LocalCopy {
 
   private Digest digest(Range range) {
     return new Digest(
-        IntStream.range(pieceAt(range.offset()), pieceAt(range.end()))
-            .mapToObj(piece -> rotten.get(piece) ? Digest.DAMAGED : cache[piece] + 1L)
+        IntStream.range(grainAt(range.offset()), grainAt(range.end()))
+            .mapToObj(grain -> rotten.get(grain) ? Digest.DAMAGED : cache[grain] + 1L)
             .toList());
   }
 
@@ -476,10 +476,10 @@ final class SimulatedCopy implements LocalCopy {
     return !syncsFail;
   }
 
-  /** Gives a piece another value behind the replica's back, with a matching checksum. */
-  void falsify(int piece, int value) {
-    cache[piece] = value;
-    disk[piece] = value;
+  /** Gives a grain another value behind the replica's back, with a matching checksum. */
+  void falsify(int grain, int value) {
+    cache[grain] = value;
+    disk[grain] = value;
   }
 
   @Override
@@ -516,9 +516,9 @@ final class SimulatedCopy implements LocalCopy {
   }
 
   /** The kernel writes a page back of its own accord. */
-  void writeBack(int piece) {
-    if (!isForgotten[piece]) {
-      disk[piece] = cache[piece];
+  void writeBack(int grain) {
+    if (!isForgotten[grain]) {
+      disk[grain] = cache[grain];
     }
   }
 
@@ -530,8 +530,8 @@ final class SimulatedCopy implements LocalCopy {
     world.touch(partition);
     for (LoggedValue logged : unapplied) {
       if (logged.isWritten || world.happens(0.5)) {
-        disk[logged.piece] = logged.content.values()[0];
-        mark(range(logged.piece, 1));
+        disk[logged.grain] = logged.content.values()[0];
+        mark(range(logged.grain, 1));
       }
     }
     unapplied.clear();
@@ -541,13 +541,13 @@ final class SimulatedCopy implements LocalCopy {
     newer = new BitSet();
     older = new BitSet();
     for (int i = 0; i < disk.length; i++) {
-      older.set(i, isExact(i) ? marked.get(i) : regions.get(i / PIECES_IN_REGION));
+      older.set(i, isExact(i) ? marked.get(i) : regions.get(i / GRAINS_IN_REGION));
     }
   }
 
-  /** Every other region keeps its marks piece by piece, and each server has other such regions. */
-  private boolean isExact(int piece) {
-    return (piece / PIECES_IN_REGION + world.servers().indexOf(server)) % 2 == 1;
+  /** Every other region keeps its marks grain by grain, and each server has other such regions. */
+  private boolean isExact(int grain) {
+    return (grain / GRAINS_IN_REGION + world.servers().indexOf(server)) % 2 == 1;
   }
 
   /**
@@ -624,54 +624,54 @@ final class SimulatedCopy implements LocalCopy {
   }
 
   @Override
-  public PieceSet allocatedAmong(PieceSet pieces) {
+  public GrainSet allocatedAmong(GrainSet grains) {
     // A store frees a unit in its index. Here zeros do that, and a failed sync may have lost them.
-    return syncsFail ? pieces.copy() : pieces.within(allocated());
+    return syncsFail ? grains.copy() : grains.within(allocated());
   }
 
   @Override
-  public void markAll(PieceSet pieces, Consumer<Boolean> then) {
-    pieces.forEachRun((from, to) -> mark(range(from, to - from)));
+  public void markAll(GrainSet grains, Consumer<Boolean> then) {
+    grains.forEachRun((from, to) -> mark(range(from, to - from)));
     later(() -> then.accept(true));
   }
 
   @Override
-  public PieceSet allocated() {
-    PieceSet pieces = new PieceSet();
+  public GrainSet allocated() {
+    GrainSet grains = new GrainSet();
     for (int i = 0; i < cache.length; i++) {
       if (cache[i] != 0) {
         Range unit = unitOf(i);
-        pieces.add(pieceAt(unit.offset()), pieceAt(unit.end()));
+        grains.add(grainAt(unit.offset()), grainAt(unit.end()));
       }
     }
-    return pieces;
+    return grains;
   }
 
-  private Range unitOf(int piece) {
-    int first = piece - piece % PIECES_IN_UNIT;
-    return range(first, Math.min(PIECES_IN_UNIT, cache.length - first));
+  private Range unitOf(int grain) {
+    int first = grain - grain % GRAINS_IN_UNIT;
+    return range(first, Math.min(GRAINS_IN_UNIT, cache.length - first));
   }
 
   static Range range(int first, int count) {
-    return new Range((long) first * PIECE_BYTES, (long) count * PIECE_BYTES);
+    return new Range((long) first * GRAIN_BYTES, (long) count * GRAIN_BYTES);
   }
 
   @Override
-  public int pieceAt(long offset) {
-    return (int) (offset / PIECE_BYTES);
+  public int grainAt(long offset) {
+    return (int) (offset / GRAIN_BYTES);
   }
 
   @Override
   public Range run(int first, int most) {
     Range unit = unitOf(first);
     return allocated().contains(first)
-        ? range(first, Math.min(most, pieceAt(unit.end()) - first))
+        ? range(first, Math.min(most, grainAt(unit.end()) - first))
         : unit;
   }
 
   @Override
-  public PieceSet marks() {
-    PieceSet marks = new PieceSet();
+  public GrainSet marks() {
+    GrainSet marks = new GrainSet();
     marks.addBits(0, marked());
     return marks;
   }
@@ -683,7 +683,7 @@ final class SimulatedCopy implements LocalCopy {
   }
 
   @Override
-  public long piecesMarkedOnDisk() {
+  public long grainsMarkedOnDisk() {
     return markedOnDisk;
   }
 
@@ -698,7 +698,7 @@ final class SimulatedCopy implements LocalCopy {
     world.touch(partition);
     older = new BitSet();
     regions = new BitSet();
-    newer.stream().forEach(piece -> regions.set(piece / PIECES_IN_REGION));
+    newer.stream().forEach(grain -> regions.set(grain / GRAINS_IN_REGION));
   }
 
   @Override
@@ -737,9 +737,9 @@ final class SimulatedCopy implements LocalCopy {
   }
 
   @Override
-  public void readToCopy(Range piece, boolean joinsPieces, Content after, Consumer<Content> then) {
-    int first = pieceAt(piece.offset());
-    int end = pieceAt(piece.end());
+  public void readToCopy(Range grain, boolean mergesGrains, Content after, Consumer<Content> then) {
+    int first = grainAt(grain.offset());
+    int end = grainAt(grain.end());
     later(
         () -> {
           Values values = new Values(Arrays.copyOfRange(cache, first, end));

@@ -9,8 +9,8 @@ import java.util.function.Predicate;
 
 /**
  * The two added disks of a server: partitions move between them, and they are lost, restored, late,
- * or newer than their records. {@link HomeChoice} and {@link Freshness} decide what a start makes
- * of that. Each event stops the server, as the end of a move stops a replica.
+ * or newer than their records. {@link LocationChoice} and {@link Freshness} decide what a start
+ * makes of that. Each event stops the server, as the end of a move stops a replica.
  *
  * <p>A partition's {@link SimulatedCopy} holds what the disk in use has of it. What the other disk
  * has is kept as an image.
@@ -38,20 +38,20 @@ final class SimulatedDisks {
     }
 
     long move(PartitionId partition) {
-      return moves.getOrDefault(partition, HomeChoice.UNNUMBERED);
+      return moves.getOrDefault(partition, LocationChoice.UNNUMBERED);
     }
   }
 
   /** What ZooKeeper and the data directory know of the disks. */
   private static final class Records {
-    final Map<PartitionId, Integer> homes = new HashMap<>();
+    final Map<PartitionId, Integer> locations = new HashMap<>();
     final Map<Integer, Long> inZooKeeper = new HashMap<>();
     final Map<Integer, Long> inDirectory = new HashMap<>();
     long lastMove;
 
     Records copy() {
       Records copy = new Records();
-      copy.homes.putAll(homes);
+      copy.locations.putAll(locations);
       copy.inZooKeeper.putAll(inZooKeeper);
       copy.inDirectory.putAll(inDirectory);
       copy.lastMove = lastMove;
@@ -63,7 +63,7 @@ final class SimulatedDisks {
   private final SimulatedServer server;
   private final List<PartitionId> partitions;
   private final Freshness freshness;
-  private final HomeChoice choice;
+  private final LocationChoice choice;
   private final Disk[] disks = {new Disk(), new Disk()};
   private final Map<PartitionId, Integer> inUse = new HashMap<>();
   private Records records = new Records();
@@ -83,9 +83,9 @@ final class SimulatedDisks {
     this.server = server;
     this.partitions = partitions;
     this.freshness = new Freshness(rules);
-    this.choice = new HomeChoice(rules);
+    this.choice = new LocationChoice(rules);
     partitions.forEach(partition -> inUse.put(partition, world.random(DISKS.size())));
-    records.homes.putAll(inUse);
+    records.locations.putAll(inUse);
   }
 
   // ---- What happens.
@@ -98,7 +98,7 @@ final class SimulatedDisks {
     Disk target = disks[1 - from];
     SimulatedCopy copy = server.copy(partition);
     Image whole = imageOf(copy);
-    target.moves.put(partition, HomeChoice.NO_COPY);
+    target.moves.put(partition, LocationChoice.NO_COPY);
     if (steps == 0) {
       Runnable part =
           () -> {
@@ -115,7 +115,7 @@ final class SimulatedDisks {
       target.moves.put(partition, records.lastMove);
     }
     if (steps > 2) {
-      disks[from].moves.put(partition, HomeChoice.NO_COPY);
+      disks[from].moves.put(partition, LocationChoice.NO_COPY);
       disks[from].images.remove(partition);
     }
   }
@@ -163,11 +163,13 @@ final class SimulatedDisks {
     };
   }
 
-  /** What is returned recovers the catalog without this server, with the homes of this moment. */
-  Runnable rememberHomes() {
+  /**
+   * What is returned recovers the catalog without this server, with the locations of this moment.
+   */
+  Runnable rememberLocations() {
     Records old = records.copy();
     return () -> {
-      stop("is given up by a recovery with older homes");
+      stop("is given up by a recovery with older locations");
       records = old;
       records.inZooKeeper.clear();
       records.inDirectory.clear();
@@ -214,7 +216,7 @@ final class SimulatedDisks {
           .forEach(disk -> records.inZooKeeper.put(disk, Freshness.UNREACHABLE));
     }
     Predicate<PartitionId> isOld =
-        partition -> age(records.homes.get(partition)) == Freshness.Age.OLD_DISK;
+        partition -> age(records.locations.get(partition)) == Freshness.Age.OLD_DISK;
     Map<PartitionId, PartitionEntry> entries = new HashMap<>();
     Map<PartitionId, Integer> chosen = new HashMap<>();
     for (PartitionId partition : partitions) {
@@ -223,7 +225,7 @@ final class SimulatedDisks {
           partition, isOld.test(partition) ? freshness.withoutOldCopy(entry, server.id) : entry);
       chosen.put(partition, choose(partition, entries.get(partition)));
     }
-    if (chosen.containsValue(HomeChoice.WAIT)
+    if (chosen.containsValue(LocationChoice.WAIT)
         || (away >= 0 && entries.values().stream().noneMatch(this::awaitsRecovery))) {
       return false;
     }
@@ -244,23 +246,23 @@ final class SimulatedDisks {
 
   private int choose(PartitionId partition, PartitionEntry entry) {
     disks[inUse.get(partition)].images.put(partition, imageOf(server.copy(partition)));
-    return choice.home(catalog(partition, entry), facts(partition));
+    return choice.location(catalog(partition, entry), facts(partition));
   }
 
-  private HomeChoice.Catalog catalog(PartitionId partition, PartitionEntry entry) {
-    return new HomeChoice.Catalog(
-        entry, server.id, records.homes.get(partition), true, records.lastMove);
+  private LocationChoice.Catalog catalog(PartitionId partition, PartitionEntry entry) {
+    return new LocationChoice.Catalog(
+        entry, server.id, records.locations.get(partition), true, records.lastMove);
   }
 
-  private HomeChoice.DiskFacts facts(PartitionId partition) {
-    return new HomeChoice.DiskFacts() {
+  private LocationChoice.DiskFacts facts(PartitionId partition) {
+    return new LocationChoice.DiskFacts() {
       @Override
-      public List<HomeChoice.Copy> copies() {
+      public List<LocationChoice.Copy> copies() {
         return DISKS.stream()
             .filter(disk -> disk != away)
             .map(
                 disk ->
-                    new HomeChoice.Copy(
+                    new LocationChoice.Copy(
                         disk,
                         false,
                         disks[disk].move(partition),
@@ -287,21 +289,23 @@ final class SimulatedDisks {
   private void sweep(PartitionId partition) {
     int other = 1 - inUse.get(partition);
     if (choice.judge(catalog(partition, world.entry(partition)), facts(partition), other, false)
-            == HomeChoice.Verdict.ERASE
+            == LocationChoice.Verdict.ERASE
         && world.happens(0.5)) {
-      disks[other].moves.put(partition, HomeChoice.NO_COPY);
+      disks[other].moves.put(partition, LocationChoice.NO_COPY);
       disks[other].images.remove(partition);
     }
   }
 
-  private void open(PartitionId partition, int home) {
-    use(partition, home);
-    if (records.homes.get(partition) != home) {
-      recordMove(partition, home);
+  private void open(PartitionId partition, int location) {
+    use(partition, location);
+    if (records.locations.get(partition) != location) {
+      recordMove(partition, location);
     }
-    long own = disks[home].move(partition);
-    disks[home].moves.put(
-        partition, HomeChoice.numberOfHome(own, disks[1 - home].move(partition), records.lastMove));
+    long own = disks[location].move(partition);
+    disks[location].moves.put(
+        partition,
+        LocationChoice.numberOfLocation(
+            own, disks[1 - location].move(partition), records.lastMove));
     server.copy(partition).isRestored = false;
     world.touch(partition);
   }
@@ -320,7 +324,7 @@ final class SimulatedDisks {
   }
 
   /**
-   * A joiner can lose its disk just before it enters the set, and then be all that is left of it.
+   * A newcomer can lose its disk just before it enters the set, and then be all that is left of it.
    */
   private boolean hasOnlyEmptyMembers(PartitionId partition, PartitionEntry entry) {
     return !entry.isBlank()
@@ -331,7 +335,7 @@ final class SimulatedDisks {
   }
 
   private boolean awaitsRecovery(PartitionEntry entry) {
-    return HomeChoice.awaitsRecovery(entry, server.id);
+    return LocationChoice.awaitsRecovery(entry, server.id);
   }
 
   void raiseCounters() {
@@ -359,12 +363,12 @@ final class SimulatedDisks {
     return records.inDirectory.getOrDefault(disk, 0L);
   }
 
-  private void recordMove(PartitionId partition, int home) {
+  private void recordMove(PartitionId partition, int location) {
     for (Disk disk : disks) {
       disk.moves.values().forEach(move -> records.lastMove = Math.max(records.lastMove, move));
     }
     records.lastMove++;
-    records.homes.put(partition, home);
+    records.locations.put(partition, location);
   }
 
   private List<PartitionId> on(int disk) {

@@ -22,8 +22,8 @@ final class SimulatedIdleSync implements IdleSync.Disk {
       then.accept(false);
       return;
     }
-    for (int piece = 0; piece < copy.pieces(); piece++) {
-      copy.writeBack(piece);
+    for (int grain = 0; grain < copy.grains(); grain++) {
+      copy.writeBack(grain);
     }
     server.idleSyncs++;
     long run = server.run();

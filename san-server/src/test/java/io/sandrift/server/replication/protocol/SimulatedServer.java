@@ -73,8 +73,8 @@ final class SimulatedServer implements ReplicaEnvironment {
     this.rules = rules;
   }
 
-  void create(PartitionId partition, int pieces) {
-    copies.add(new SimulatedCopy(world, this, partition, pieces));
+  void create(PartitionId partition, int grains) {
+    copies.add(new SimulatedCopy(world, this, partition, grains));
   }
 
   SimulatedCopy copy(PartitionId partition) {
@@ -366,7 +366,7 @@ final class SimulatedServer implements ReplicaEnvironment {
       PartitionId partition,
       ServerId to,
       int inSync,
-      int pieces,
+      int grains,
       Consumer<Consumer<Content>> copy) {
     soon(() -> copy.accept(sent -> {}));
   }

@@ -7,9 +7,9 @@ import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.MemoryLineage;
 import io.sandrift.server.net.peer.PeerCalls;
-import io.sandrift.server.replication.JoinPace;
 import io.sandrift.server.replication.ReplicaControl;
 import io.sandrift.server.replication.ReplicaStatus;
+import io.sandrift.server.replication.ResyncPace;
 import io.sandrift.volume.balance.Standings;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
@@ -39,7 +39,7 @@ import java.util.stream.IntStream;
 
 /**
  * Server a with one volume, in virtual time. Its entries change as the reconciler asks, and nobody
- * joins unless the test says so. Servers are letters.
+ * resyncs unless the test says so. Servers are letters.
  */
 final class ModelPrimary implements ReplicaControl, ClusterView, PeerCalls {
 
@@ -64,7 +64,7 @@ final class ModelPrimary implements ReplicaControl, ClusterView, PeerCalls {
   int disksOfOthers = 1;
   int questions;
 
-  private final Map<ServerId, JoinAdmission> admissions = new HashMap<>();
+  private final Map<ServerId, NewReplicaAdmission> admissions = new HashMap<>();
   private final MemoryLineage hosted;
   private final Reconciliation reconciliation;
   private PartitionMap map;
@@ -165,7 +165,7 @@ final class ModelPrimary implements ReplicaControl, ClusterView, PeerCalls {
   }
 
   @Override
-  public void paceBy(JoinPace pace) {}
+  public void paceBy(ResyncPace pace) {}
 
   @Override
   public void onChange(Runnable listener) {}
@@ -237,7 +237,7 @@ final class ModelPrimary implements ReplicaControl, ClusterView, PeerCalls {
     long room = full.contains(to) ? 0 : roomBytes;
     return CompletableFuture.completedFuture(
         admissions
-            .computeIfAbsent(to, id -> new JoinAdmission())
+            .computeIfAbsent(to, id -> new NewReplicaAdmission())
             .admit(
                 id('a'),
                 AdmissionMessages.Request.decode(request),

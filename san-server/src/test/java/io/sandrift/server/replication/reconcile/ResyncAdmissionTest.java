@@ -3,8 +3,8 @@ package io.sandrift.server.replication.reconcile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.server.replication.protocol.PartitionId;
-import io.sandrift.server.replication.reconcile.ResyncAdmission.Join;
 import io.sandrift.server.replication.reconcile.ResyncAdmission.Need;
+import io.sandrift.server.replication.reconcile.ResyncAdmission.Resync;
 import io.sandrift.volume.catalog.VolumeId;
 import java.util.List;
 import java.util.Set;
@@ -27,12 +27,12 @@ class ResyncAdmissionTest {
 
   @Test
   void overwritesNeedNoRoomAndTrimsGiveSome() {
-    assertThat(new Join(0, 100, 80).growth(100)).isZero();
-    assertThat(new Join(0, 40, 80).growth(100)).isEqualTo(-60);
+    assertThat(new Resync(0, 100, 80).growth(100)).isZero();
+    assertThat(new Resync(0, 40, 80).growth(100)).isEqualTo(-60);
   }
 
   @Test
   void aReplicaGrowsByNoMoreThanIsCopied() {
-    assertThat(new Join(0, 100, 5).growth(20)).isEqualTo(5);
+    assertThat(new Resync(0, 100, 5).growth(20)).isEqualTo(5);
   }
 }

@@ -14,12 +14,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class CopyRateControlTest {
 
-  private static final int PIECE = 64 * 1024;
+  private static final int GRAIN = 64 * 1024;
 
   private long now;
   private long copiedAt = Long.MIN_VALUE / 2;
 
-  /** The piece before the last, since client latency is reported with a delay. */
+  /** The grain before the last, since client latency is reported with a delay. */
   private long copiedBefore = Long.MIN_VALUE / 2;
 
   /** What copying does to clients, and what all else does. */
@@ -103,13 +103,13 @@ class CopyRateControlTest {
   }
 
   @Test
-  void serverThatJoinsARestLatePausesForTheRemainder() {
+  void serverThatResyncsARestLatePausesForTheRemainder() {
     slowdown = 3;
     copied(54);
     now = TimeUnit.SECONDS.toNanos(60);
-    assertThat(pace.due(PIECE)).isEqualTo(TimeUnit.SECONDS.toNanos(4));
+    assertThat(pace.due(GRAIN)).isEqualTo(TimeUnit.SECONDS.toNanos(4));
     now = TimeUnit.SECONDS.toNanos(64);
-    assertThat(pace.due(PIECE)).isLessThan(TimeUnit.SECONDS.toNanos(1));
+    assertThat(pace.due(GRAIN)).isLessThan(TimeUnit.SECONDS.toNanos(1));
   }
 
   @Test
@@ -122,11 +122,11 @@ class CopyRateControlTest {
   }
 
   @Test
-  void theRateThatIsToldIsThatOfASecondHoweverSeldomPiecesCome() {
-    pace.due(PIECE);
+  void theRateThatIsToldIsThatOfASecondHoweverSeldomGrainsCome() {
+    pace.due(GRAIN);
     now += TimeUnit.SECONDS.toNanos(4);
-    pace.due(PIECE);
-    assertThat(pace.measured()).isEqualTo(PIECE / 4.0);
+    pace.due(GRAIN);
+    assertThat(pace.measured()).isEqualTo(GRAIN / 4.0);
   }
 
   @ParameterizedTest
@@ -142,12 +142,12 @@ class CopyRateControlTest {
     CopyRateControl repairs =
         CopyRateControl.ofRepairs(() -> slowdown, () -> now, () -> Instant.EPOCH);
     repairs.readsFrom(disks);
-    repairs.due(PIECE);
+    repairs.due(GRAIN);
 
     slowdown = 10;
     for (int second = 0; second < 20; second++) {
       now += TimeUnit.SECONDS.toNanos(1);
-      repairs.due(PIECE);
+      repairs.due(GRAIN);
     }
 
     assertThat(repairs.rate()).isEqualTo(least);
@@ -162,7 +162,7 @@ class CopyRateControlTest {
           // The latency is reported two seconds later, as the mean of three samples.
           copiedLately.removeIf(at -> at < now - 5_000_000_000L);
           long heard = copiedLately.stream().filter(at -> at < now - 2_000_000_000L).count();
-          return 1 + heard * (PIECE / 3.0) / 200e6;
+          return 1 + heard * (GRAIN / 3.0) / 200e6;
         };
     PriorityQueue<Source> queue = new PriorityQueue<>(Comparator.comparing(Source::next));
     for (int i = 0; i < sources; i++) {
@@ -179,9 +179,9 @@ class CopyRateControlTest {
     while (queue.element().next() < end) {
       Source source = queue.remove();
       now = source.next();
-      long pause = source.pace().due(PIECE);
+      long pause = source.pace().due(GRAIN);
       copiedLately.add(now + pause);
-      bytes += now < measuredFrom ? 0 : PIECE;
+      bytes += now < measuredFrom ? 0 : GRAIN;
       queue.add(new Source(source.pace(), now + pause + TimeUnit.MICROSECONDS.toNanos(100)));
     }
     return bytes / TimeUnit.NANOSECONDS.toSeconds(end - measuredFrom);
@@ -194,10 +194,10 @@ class CopyRateControlTest {
     long end = now + TimeUnit.SECONDS.toNanos(seconds);
     double bytes = 0;
     while (now < end) {
-      now += pace.due(PIECE) + TimeUnit.MICROSECONDS.toNanos(100);
+      now += pace.due(GRAIN) + TimeUnit.MICROSECONDS.toNanos(100);
       copiedBefore = copiedAt;
       copiedAt = now;
-      bytes += PIECE;
+      bytes += GRAIN;
     }
     return bytes;
   }

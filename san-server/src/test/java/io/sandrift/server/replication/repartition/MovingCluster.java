@@ -181,7 +181,7 @@ final class MovingCluster implements ClusterView, AutoCloseable {
                   server -> 1),
               mirror,
               InstantSource.system());
-      storage.replication.paceBy(repartitioner.joinPace());
+      storage.replication.paceBy(repartitioner.resyncPace());
       reconciler =
           new Reconciler(
               new Reconciler.Local(

@@ -19,7 +19,7 @@ class ReplicaPaceTest {
   private static final ServerId OTHER = new ServerId("b");
   private static final Move MOVE =
       new Move(new VolumeName("v"), VolumeId.random(), 0, SELF, OTHER, 0);
-  private static final int PIECE = 1 << 16;
+  private static final int GRAIN = 1 << 16;
 
   private long now;
   private int layers = 1;
@@ -53,7 +53,7 @@ class ReplicaPaceTest {
   }
 
   @Test
-  void aLimitOfLessThanAPieceEachSecondIsKept() {
+  void aLimitOfLessThanAGrainEachSecondIsKept() {
     pace.limit(Map.of(MOVE, 1000.0));
     assertThat(rate(0, 600)).isBetween(990.0, 1010.0);
   }
@@ -68,7 +68,7 @@ class ReplicaPaceTest {
   }
 
   @Test
-  void allLayersOfAPieceCount() {
+  void allLayersOfAGrainCount() {
     layers = 5;
     pace.limit(Map.of(MOVE, 10e6));
     assertThat(rate(0, 20)).isBetween(9.9e6, 10.1e6);
@@ -102,8 +102,8 @@ class ReplicaPaceTest {
       for (long wait = untilTurn(partition); wait > 0; wait = untilTurn(partition)) {
         now += wait;
       }
-      now += pace.due(MOVE.volumeId(), partition, OTHER, layers * PIECE);
-      bytes += (long) layers * PIECE;
+      now += pace.due(MOVE.volumeId(), partition, OTHER, layers * GRAIN);
+      bytes += (long) layers * GRAIN;
     }
     return bytes * 1e9 / (now - began);
   }

@@ -96,8 +96,8 @@ public final class GarbageCollection {
     }
     List<BackupName> kept =
         contents.backups().stream().filter(name -> !removed.contains(name)).toList();
-    for (int first = 0; first < Marks.END; ) {
-      Marks marks = mark(new Marks(first, mostMarks), kept, atStart);
+    for (int first = 0; first < LiveObjects.END; ) {
+      LiveObjects marks = mark(new LiveObjects(first, mostMarks), kept, atStart);
       requireUndisturbed(atStart);
       sweep(marks, atStart);
       first = marks.end();
@@ -140,7 +140,7 @@ public final class GarbageCollection {
     return true;
   }
 
-  private void sweep(Marks marks, TargetLedger atStart) {
+  private void sweep(LiveObjects marks, TargetLedger atStart) {
     try (Window window = new Window(threads, repository.roundTrip())) {
       Consumer<String> each =
           name -> {
@@ -172,7 +172,7 @@ public final class GarbageCollection {
     }
   }
 
-  private Marks mark(Marks marks, List<BackupName> kept, TargetLedger atStart) {
+  private LiveObjects mark(LiveObjects marks, List<BackupName> kept, TargetLedger atStart) {
     for (List<BackupName> ofVolume :
         kept.stream()
             .collect(Collectors.groupingBy(BackupName::volume, TreeMap::new, Collectors.toList()))
@@ -184,7 +184,7 @@ public final class GarbageCollection {
     return marks;
   }
 
-  private void markTrees(Marks marks, List<BackupName> backups, TargetLedger atStart) {
+  private void markTrees(LiveObjects marks, List<BackupName> backups, TargetLedger atStart) {
     try (Window window = new Window(threads, repository.roundTrip())) {
       List<ObjectId> tops = new ArrayList<>();
       for (BackupName backup : backups) {

@@ -1,0 +1,55 @@
+package io.sandrift.server.replication.ledger;
+
+import java.nio.ByteBuffer;
+import java.util.stream.IntStream;
+
+/**
+ * The grain marks of one span, in words of 32. Each word shares eight aligned bytes with its check,
+ * and one store changes both. So a page is whole wherever a kill comes, and damage still shows.
+ */
+final class GrainPage {
+
+  static final int BYTES = 4096;
+  static final int WORDS = BYTES / Long.BYTES;
+
+  private final ByteBuffer bytes;
+  private final int number;
+
+  GrainPage(ByteBuffer bytes, int number) {
+    this.bytes = bytes;
+    this.number = number;
+  }
+
+  int get(int word) {
+    return (int) bytes.getLong(word * Long.BYTES);
+  }
+
+  /** Leaves the page clean if nothing changes. */
+  void set(int word, int marks) {
+    if (bytes.getLong(word * Long.BYTES) != checked(marks)) {
+      rewrite(word, marks);
+    }
+  }
+
+  /** Also dirties the page if nothing changes: after a failed sync it passes for written. */
+  void rewrite(int word, int marks) {
+    bytes.putLong(word * Long.BYTES, checked(marks));
+  }
+
+  boolean isWhole() {
+    return IntStream.range(0, WORDS).allMatch(this::isWhole);
+  }
+
+  boolean isWhole(int word) {
+    return bytes.getLong(word * Long.BYTES) == checked(get(word));
+  }
+
+  /**
+   * Adds a check to a word of marks. The factor is odd, so different words have different checks.
+   * Zeroed bytes, and words from another page, fail the check.
+   */
+  private long checked(int marks) {
+    int check = marks * 0x9e3779b1 + number;
+    return ((long) check << Integer.SIZE) | Integer.toUnsignedLong(marks);
+  }
+}

@@ -1,0 +1,54 @@
+package io.sandrift.server.replication.reconcile;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.replication.reconcile.AdmissionMessages.Answer;
+import io.sandrift.server.replication.reconcile.AdmissionMessages.Request;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Decides which new replicas this server accepts now: a few for each disk, and only those that it
+ * has room for. Primaries repeat their running transfers, so a dead primary's admissions expire.
+ * Used by one thread.
+ */
+final class NewReplicaAdmission {
+
+  static final long LAPSE_NANOS = Duration.ofSeconds(5).toNanos();
+
+  private record Held(List<Transfer> transfers, long since) {}
+
+  private final Map<ServerId, Held> held = new HashMap<>();
+
+  /**
+   * Answers a primary. If a partition fits on no disk, the answer gives only one disk's room, so
+   * that the primary turns to another server.
+   */
+  Answer admit(ServerId primary, Request request, Room room, long now) {
+    long roomBytes = Math.min(room.unreservedBytes(), room.oneDiskBytes());
+    held.values().removeIf(old -> now - old.since() >= LAPSE_NANOS);
+    List<Transfer> own = new ArrayList<>(request.underWay());
+    held.put(primary, new Held(own, now));
+    BitSet admitted = new BitSet();
+    for (int i = 0; i < request.wished().size(); i++) {
+      Transfer wish = request.wished().get(i);
+      List<Transfer> all =
+          held.values().stream().flatMap(each -> each.transfers().stream()).toList();
+      long promised = all.stream().mapToLong(Transfer::bytes).sum();
+      if (fits(wish.bytes(), roomBytes - promised) && wish.mayArriveBeside(all, room.disks())) {
+        own.add(wish);
+        admitted.set(i);
+      }
+    }
+    boolean isTooLarge = request.wished().stream().anyMatch(wish -> wish.bytes() > roomBytes);
+    return new Answer(isTooLarge ? roomBytes : room.unreservedBytes(), admitted);
+  }
+
+  /** Without any room not even an empty partition is taken. */
+  static boolean fits(long bytes, long roomBytes) {
+    return roomBytes > 0 && bytes <= roomBytes;
+  }
+}

@@ -1,0 +1,151 @@
+package io.sandrift.server.store;
+
+import io.sandrift.server.store.checksum.CheckedFile;
+import io.sandrift.server.store.checksum.StaleChecksumMap;
+import io.sandrift.server.store.file.Threads;
+import io.sandrift.server.store.slot.SlotPool;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The thread that limits the loss from a power cut. It clears the {@link StaleChecksumMap} for
+ * regions not written for a minute, and makes records of damage durable. It also flushes pending
+ * layers, for hosts that never flush. It sleeps when there is no such work.
+ */
+final class ChecksumMarkClearer implements AutoCloseable {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ChecksumMarkClearer.class);
+
+  /** Minimum time between rounds, so that one sync serves much damage. */
+  private static final long REST_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** The kernel has written most pages back by then, so that the syncs cost little. */
+  private static final long CLEARING_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  private final Supplier<List<SlotPool>> families;
+  private final Syncer syncer;
+  private final BooleanSupplier tendVolumes;
+  private final Thread thread = new Thread(this::run, "store-marks");
+  private final Map<CheckedFile, Long> savedFinds = new HashMap<>();
+  private volatile boolean isClosed;
+
+  /** Whether a clearing is planned. */
+  private volatile boolean hasWork = true;
+
+  /** Whether a round is wanted before that. */
+  private volatile boolean isUrgent;
+
+  /**
+   * @param tendVolumes returns whether it is to be called again
+   */
+  ChecksumMarkClearer(
+      Supplier<List<SlotPool>> families, Syncer syncer, BooleanSupplier tendVolumes) {
+    this.tendVolumes = tendVolumes;
+    this.families = families;
+    this.syncer = syncer;
+    thread.setDaemon(true);
+  }
+
+  void start() {
+    thread.start();
+  }
+
+  /** Plans a clearing. Cheap enough for every write. */
+  void wake() {
+    if (!hasWork) {
+      hasWork = true;
+      LockSupport.unpark(thread);
+    }
+  }
+
+  /** Also has new damage saved within a second. */
+  void wakeNow() {
+    hasWork = true;
+    isUrgent = true;
+    LockSupport.unpark(thread);
+  }
+
+  boolean isIdle() {
+    return !hasWork;
+  }
+
+  private void run() {
+    long lastClearing = System.nanoTime();
+    long lastRound = lastClearing;
+    while (!isClosed && !syncer.isFailed()) {
+      long now = System.nanoTime();
+      long due = isUrgent ? lastRound + REST_NANOS : lastClearing + CLEARING_NANOS;
+      if (!hasWork && !isUrgent) {
+        LockSupport.park();
+        lastClearing = System.nanoTime();
+      } else if (due - now > 0) {
+        LockSupport.parkNanos(due - now);
+      } else {
+        boolean clears = now - lastClearing >= CLEARING_NANOS;
+        isUrgent = false;
+        round(clears);
+        lastRound = System.nanoTime();
+        lastClearing = clears ? lastRound : lastClearing;
+      }
+    }
+  }
+
+  synchronized void round(boolean clears) {
+    if (clears) {
+      hasWork = false;
+      if (tendVolumes.getAsBoolean()) {
+        wake();
+      }
+      try {
+        syncer.syncInherited(); // which opens them, so that their marks are cleared too
+      } catch (IOException e) {
+        return; // the syncer has logged it
+      }
+    }
+    for (SlotPool family : families.get()) {
+      family
+          .openFiles()
+          .forEach(
+              (index, file) -> {
+                try {
+                  long finds = file.foundBlocks();
+                  if (finds != savedFinds.getOrDefault(file, 0L)) {
+                    savedFinds.put(file, finds);
+                    file.upkeep().saveDamage();
+                  }
+                  if (clears && !isClosed) {
+                    file.upkeep()
+                        .clearIdleMarks(() -> syncer.syncFiles(Map.of(family, Set.of(index))));
+                  }
+                } catch (IOException | RuntimeException e) {
+                  LOG.error(
+                      "the checksums of {} can't be made durable; check the disk",
+                      family.path(index),
+                      e);
+                  if (file.upkeep().hasSyncFailed()) {
+                    syncer.failed(e);
+                  }
+                }
+                if (clears && file.upkeep().hasMarks()) {
+                  wake();
+                }
+              });
+    }
+  }
+
+  @Override
+  public void close() {
+    isClosed = true;
+    LockSupport.unpark(thread);
+    Threads.join(thread);
+  }
+}
