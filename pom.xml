@@ -31,27 +31,27 @@
     <project.build.outputTimestamp>2026-12-29T00:00:00Z</project.build.outputTimestamp>
 
     <protobuf.version>4.36.2</protobuf.version>
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <curator.version>5.9.0</curator.version>
     <zookeeper.version>3.9.6</zookeeper.version>
-    <snappy.version>1.1.10.12</snappy.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
+    <snappy.version>1.1.10.13</snappy.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
     <jna.version>5.19.1</jna.version>
     <dropwizard-metrics.version>4.2.40</dropwizard-metrics.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <prometheus-metrics.version>1.4.3</prometheus-metrics.version>
+    <prometheus-metrics.version>1.10.0</prometheus-metrics.version>
     <aws-lightweight-client.version>0.1.24</aws-lightweight-client.version>
     <aircompressor.version>2.0.3</aircompressor.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <picocli.version>4.7.7</picocli.version>
-    <jackson.version>2.22.4</jackson.version>
-    <javalin.version>7.2.3</javalin.version>
+    <jackson.version>2.23.1</jackson.version>
+    <javalin.version>7.3.0</javalin.version>
     <angus-mail.version>2.0.5</angus-mail.version>
     <jakarta-mail.version>2.1.5</jakarta-mail.version>
-    <greenmail.version>2.1.5</greenmail.version>
+    <greenmail.version>2.1.19</greenmail.version>
     <uplot.version>1.6.30</uplot.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.6.6</logback.version>
+    <logback.version>1.6.10</logback.version>
     <jspecify.version>1.0.1</jspecify.version>
     <jscsi-commons.version>2.6.0</jscsi-commons.version>
     <jscsi-initiator.version>2.2</jscsi-initiator.version>
@@ -59,8 +59,8 @@
     <junit.version>5.14.4</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <jqwik.version>1.10.1</jqwik.version>
-    <archunit.version>1.5.0</archunit.version>
-    <awaitility.version>4.3.0</awaitility.version>
+    <archunit.version>1.5.1</archunit.version>
+    <awaitility.version>4.4.1</awaitility.version>
 
     <error-prone.version>2.42.0</error-prone.version>
     <nullaway.version>0.12.12</nullaway.version>
@@ -127,7 +127,7 @@
       <dependency>
         <groupId>io.grpc</groupId>
         <artifactId>grpc-bom</artifactId>
-        <version>1.85.1</version>
+        <version>1.86.0</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -140,12 +140,12 @@
       <dependency>
         <groupId>com.google.guava</groupId>
         <artifactId>guava</artifactId>
-        <version>33.6.0-jre</version>
+        <version>33.8.0-jre</version>
       </dependency>
       <dependency>
         <groupId>com.google.errorprone</groupId>
         <artifactId>error_prone_annotations</artifactId>
-        <version>2.50.0</version>
+        <version>2.54.0</version>
       </dependency>
       <dependency>
         <groupId>com.fasterxml.jackson</groupId>
