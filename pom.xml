@@ -4,7 +4,7 @@
 
   <groupId>io.sandrift</groupId>
   <artifactId>sandrift</artifactId>
-  <version>0.4.0</version>
+  <version>0.5.0</version>
   <packaging>pom</packaging>
   <name>Sandrift</name>
   <description>A storage area network made of ordinary servers</description>
@@ -28,7 +28,7 @@
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- The date of the release, so that two builds of one commit are the same bytes. -->
-    <project.build.outputTimestamp>2026-12-29T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2026-12-31T00:00:00Z</project.build.outputTimestamp>
 
     <protobuf.version>4.36.2</protobuf.version>
     <netty.version>4.2.22.Final</netty.version>
