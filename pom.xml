@@ -244,6 +244,13 @@
         <groupId>io.javalin</groupId>
         <artifactId>javalin</artifactId>
         <version>${javalin.version}</version>
+        <exclusions>
+          <!-- Scans web applications for annotations, and brings ASM and JNDI. The admin API is no such application. -->
+          <exclusion>
+            <groupId>org.eclipse.jetty.ee10</groupId>
+            <artifactId>jetty-ee10-annotations</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>jakarta.mail</groupId>
@@ -282,12 +289,6 @@
         <groupId>org.webjars.npm</groupId>
         <artifactId>uplot</artifactId>
         <version>${uplot.version}</version>
-      </dependency>
-      <dependency>
-        <!-- Javalin's Jetty names two versions of it. -->
-        <groupId>jakarta.annotation</groupId>
-        <artifactId>jakarta.annotation-api</artifactId>
-        <version>2.1.1</version>
       </dependency>
       <dependency>
         <groupId>org.slf4j</groupId>

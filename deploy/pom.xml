@@ -135,7 +135,7 @@
               <skip>${assembly.skipAssembly}</skip>
               <classifier>sources</classifier>
               <includeScope>runtime</includeScope>
-              <includeGroupIds>org.ow2.asm,org.jscsi</includeGroupIds>
+              <includeGroupIds>org.jscsi</includeGroupIds>
             </configuration>
           </execution>
         </executions>

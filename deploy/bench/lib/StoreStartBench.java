@@ -46,7 +46,7 @@ final class StoreStartBench {
   private final int volumes;
   private final int units;
   private final int snapshots;
-  private int homeSlots;
+  private int mainSlots;
   private int grainSlots;
 
   private StoreStartBench(ExtentStore store, long gibibytes, int volumes, int snapshots) {
@@ -93,13 +93,13 @@ final class StoreStartBench {
         store.index().writer().write(batch -> enter(batch, volume, first));
       }
     }
-    makeFiles(store.family(UNIT), homeSlots);
+    makeFiles(store.family(UNIT), mainSlots);
     makeFiles(store.family(BlockMasks.GRAIN_BYTES), grainSlots);
   }
 
   private void enter(IndexBatch batch, VolumeSummary volume, int first) throws RocksDBException {
     for (int unit = first; unit < Math.min(units, first + UNITS_AT_ONCE); unit++) {
-      batch.putExtent(volume, unit, homeSlots++);
+      batch.putExtent(volume, unit, mainSlots++);
       for (int number = 1 + unit % CHANGED; number <= snapshots; number += CHANGED) {
         Layer.Draft draft = Layer.empty(new LayerKey(0, number), GRAINS).draft();
         for (int grain = 0; grain < GRAINS; grain++) {
