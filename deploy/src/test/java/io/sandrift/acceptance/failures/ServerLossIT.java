@@ -65,7 +65,7 @@ class ServerLossIT {
   private static final long SEED = Seeds.one();
   private static final int LOSSES = Integer.getInteger("sandrift.losses", kinds().size());
   private static final Path LOGS = Path.of("target", "server-loss");
-  private static final int PIECE_BYTES = 64 << 10;
+  private static final int GRAIN_BYTES = 64 << 10;
   private static final String COPIED = "sandrift_replica_copied_bytes_total";
 
   @TempDir static Path directory;
@@ -118,7 +118,7 @@ class ServerLossIT {
         Arrays.fill(written, (byte) round);
         for (long unit = 0; unit < 6; unit++) {
           writer.write(unit << 20, ByteBuffer.wrap(written));
-          writer.write((unit << 20) + PIECE_BYTES, ByteBuffer.wrap(written));
+          writer.write((unit << 20) + GRAIN_BYTES, ByteBuffer.wrap(written));
         }
         for (int i = 0; i < 120; i++) {
           ByteBuffer read = ByteBuffer.allocate(4096);
@@ -197,7 +197,7 @@ class ServerLossIT {
 
   @Test
   @Order(3)
-  void aServerThatReturnsCopiesOnlyThePiecesWrittenMeanwhile() throws Exception {
+  void aServerThatReturnsCopiesOnlyTheGrainsWrittenMeanwhile() throws Exception {
     for (Server server : pair.servers()) {
       Awaitility.await("marks are cleared")
           .atMost(Duration.ofMinutes(4))
@@ -206,10 +206,10 @@ class ServerLossIT {
     copiesOfPair.awaitWhole();
     List<Integer> offsets =
         new Random(SEED)
-            .ints(0, COLD.length / PIECE_BYTES)
+            .ints(0, COLD.length / GRAIN_BYTES)
             .distinct()
             .limit(16)
-            .mapToObj(piece -> piece * PIECE_BYTES)
+            .mapToObj(piece -> piece * GRAIN_BYTES)
             .toList();
     pair.server(2).kill();
     long before = Metrics.sum(pair.server(1).admin(), COPIED);
@@ -218,7 +218,7 @@ class ServerLossIT {
     pair.server(2).restart();
     copiesOfPair.awaitWhole();
 
-    long written = (long) offsets.size() * PIECE_BYTES;
+    long written = (long) offsets.size() * GRAIN_BYTES;
     long copied = Metrics.sum(pair.server(1).admin(), COPIED) - before;
     System.out.printf(
         "copied %d bytes for pieces of %d, in a volume of %d%n", copied, written, COLD.length);

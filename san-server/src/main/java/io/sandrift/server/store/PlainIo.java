@@ -59,7 +59,7 @@ final class PlainIo {
     } else if (records.hasMainExtent(unit)) {
       long mainExtent = records.mainExtent(unit);
       slots.zero(mainExtent, Patch.MAIN, offset, length);
-      // Hosts trim in grains of any size, and the last one frees the unit.
+      // Hosts trim ranges of any size, and the last one frees the unit.
       if (!records.merges().isPinned(unit)
           && slots.mainExtents().isBlank(mainExtent, offset + length)) {
         records.erase(unit);

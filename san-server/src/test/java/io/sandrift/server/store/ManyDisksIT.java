@@ -48,7 +48,7 @@ class ManyDisksIT {
         UnitRecords records = fill(stores.get(disk), disk);
         for (int slot = 0; slot < UNITS_ON_DISK; slot++) {
           long unit = slot * STEP + disk;
-          require(records.mainExtent(unit) == slot, "the unit has its home");
+          require(records.mainExtent(unit) == slot, "the unit has its extent");
           require(
               records.resolve(unit, lineage.view(0), true).slotAt(0) == slot,
               "the volume reads its new block");

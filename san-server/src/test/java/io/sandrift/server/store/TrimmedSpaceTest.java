@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What hosts trim counts as free, in whatever grains they do it. */
+/** What hosts trim counts as free, in whatever steps they do it. */
 @Tag("S11")
 class TrimmedSpaceTest {
   private static final int UNIT = 1 << 20;
@@ -47,7 +47,7 @@ class TrimmedSpaceTest {
 
   @ParameterizedTest
   @ValueSource(ints = {4096, GRAIN, UNIT / 2})
-  void aUnitThatIsTrimmedInGrainsIsFreed(int step) throws Exception {
+  void aUnitThatIsTrimmedInStepsIsFreed(int step) throws Exception {
     for (int at = 0; at < UNIT; at += step) {
       disk.zero(0, at, step);
     }

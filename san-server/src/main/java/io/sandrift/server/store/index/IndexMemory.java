@@ -34,6 +34,8 @@ final class IndexMemory {
         .setWriteBufferManager(WRITE_BUFFERS)
         .setTableFormatConfig(
             new BlockBasedTableConfig()
+                // A newer default would keep the former release from opening the index.
+                .setFormatVersion(7)
                 .setBlockCache(CACHE)
                 .setCacheIndexAndFilterBlocks(true)
                 .setCacheIndexAndFilterBlocksWithHighPriority(true)

@@ -43,7 +43,7 @@ public final class SlotPool implements Closeable {
   /** 64 TiB in all. */
   public static final int MAX_FILES = 4096;
 
-  /** A shorter hole costs more than it gives back, and cuts the file into grains. */
+  /** A shorter hole costs more than it gives back, and cuts the file into fragments. */
   private static final int SHORTEST_HOLE_BYTES = 32 * 1024;
 
   public static final int PREFETCH_BYTES = 1 << 20;
