@@ -12,6 +12,7 @@ configure_ceph() { # configure_ceph DIRECTORY CLUSTER_ID MONITOR
     bluestore_block_size 6G rbd_cache false
   printf 'auth_%s_required = none\n' cluster service client
   printf 'debug_%s = 0/0\n' ms osd bluestore rocksdb # even logging to memory slows it down
+  printf '[osd]\nadmin_socket = %s\n' "$1/osd-\$id.socket" # without one, 'ceph tell' is never answered
 }
 
 start_ceph() {
