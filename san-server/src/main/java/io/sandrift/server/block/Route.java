@@ -275,8 +275,8 @@ public final class Route implements Stage, AutoCloseable {
     local.submit(request);
   }
 
-  void countRead(boolean wasForwarded) {
-    reads.count(wasForwarded);
+  void countRead(boolean wasForwarded, int bytes) {
+    reads.count(wasForwarded, bytes);
   }
 
   void countSecondaryRead(ServerId primary) {

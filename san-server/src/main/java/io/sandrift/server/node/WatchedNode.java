@@ -62,7 +62,7 @@ record WatchedNode(StorageStage storage, ClusterStage cluster, VolumeStage volum
         .online()
         .hosted(lineage)
         .map(open -> open.reads().sum())
-        .orElse(new Reads(0, 0));
+        .orElse(new Reads(0, 0, 0, 0));
   }
 
   @Override

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param homeServer null if the volume is striped
  * @param forwardedShare from 0 to 1; null if no read was counted
- * @param networkShare the same for the reads that are forwarded, or go to a host on another machine
+ * @param networkShare the same for the bytes that are forwarded, or go to a host on another machine
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record Forwarding(
@@ -28,13 +28,15 @@ public record Forwarding(
     ServerId home = locality == Locality.LOCAL || locality == Locality.AUTO ? leader : null;
     long all = 0;
     long forwarded = 0;
-    double near = 0;
+    long bytes = 0;
+    double nearBytes = 0;
     for (Observation server : seen) {
       Reads reads = server.reads();
       if (reads != null && server.sessions() > 0) {
         all += reads.local() + reads.forwarded();
         forwarded += reads.forwarded();
-        near += reads.local() * server.nearShare();
+        bytes += reads.localBytes() + reads.forwardedBytes();
+        nearBytes += reads.localBytes() * server.nearShare();
       }
     }
     String reason =
@@ -43,7 +45,7 @@ public record Forwarding(
       return new Forwarding(home, null, null, reason);
     }
     long percent = Math.round(100.0 * forwarded / all);
-    long crossing = Math.round(100 * (1 - near / all));
+    long crossing = Math.round(100 * (1 - nearBytes / Math.max(1, bytes)));
     return new Forwarding(
         home,
         percent / 100.0,
@@ -51,7 +53,7 @@ public record Forwarding(
         percent
             + " % of the reads are forwarded to another server. "
             + crossing
-            + " % cross the network on their way to the host. "
+            + " % of the bytes read cross the network on their way to the host. "
             + reason);
   }
 
