@@ -71,6 +71,7 @@ final class Minimums {
     final int minIops;
     final Persistence shortage = new Persistence();
     int starvedRounds;
+    boolean hasStarvedSinceStep;
     double starvedIops;
     double askedAt;
     double givenUpUntil;
@@ -121,6 +122,7 @@ final class Minimums {
     if (round.now >= stepAt) {
       stepAt = round.now + SECONDS_BETWEEN_STEPS;
       step(volumes, round);
+      efforts.values().forEach(effort -> effort.hasStarvedSinceStep = false);
     }
     return List.copyOf(limits.values());
   }
@@ -139,6 +141,7 @@ final class Minimums {
     effort.shortage.note(volume != null && starves(volume), round.now);
     if (volume != null && starves(volume)) {
       effort.starvedRounds++;
+      effort.hasStarvedSinceStep |= !isGivenUp;
       effort.starvedIops = volume.iops();
       wantsCopies |= !isGivenUp;
     } else {
@@ -166,7 +169,7 @@ final class Minimums {
     efforts.forEach(
         (name, effort) -> {
           VolumeLoad victim = volumes.get(name);
-          // One bad round may be chance: it only stops the limits from rising.
+          // One bad round may be chance: it takes back only a careful rise.
           if (victim == null || effort.starvedRounds < 2 || round.now < effort.givenUpUntil) {
             return;
           }
@@ -293,21 +296,23 @@ final class Minimums {
           "end the limit on " + volume.name(),
           "it uses less than half of it",
           volume.name());
+    } else if (effort != null && effort.hasStarvedSinceStep && isNearHarm(limit)) {
+      int lower = Math.max(least(volume), (int) (limit.maxIops() / RAISE));
+      limits.put(volume.name(), new NeighbourLimit(volume.name(), lower, limit.protects()));
     } else if (effort == null || effort.starvedRounds != 1) {
+      double raise = isNearHarm(limit) ? CAREFUL_RAISE : RAISE;
       limits.put(
           volume.name(),
           new NeighbourLimit(
-              volume.name(), (int) Math.ceil(raiseFor(limit) * limit.maxIops()), limit.protects()));
+              volume.name(), (int) Math.ceil(raise * limit.maxIops()), limit.protects()));
     }
   }
 
   /** Queues build up over many steps, so a quick rise would overshoot again and again. */
-  private double raiseFor(NeighbourLimit limit) {
+  private boolean isNearHarm(NeighbourLimit limit) {
     Cuts harmful = cuts.get(limit.volume());
     return harmful != null
-            && limit.maxIops() > NEAR * harmful.last
-            && limit.maxIops() < harmful.first
-        ? CAREFUL_RAISE
-        : RAISE;
+        && limit.maxIops() > NEAR * harmful.last
+        && limit.maxIops() < harmful.first;
   }
 }

@@ -85,6 +85,22 @@ class MinimumsTest {
     assertThat(starvedRounds).isBetween(1, 15);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {20, 22})
+  void oneBadRoundTakesBackACarefulRise(int second) {
+    gold.minIops = 1500;
+    gold.demand = 1500;
+    run(second);
+    int before = limits.get(0).maxIops();
+
+    gold.most = 1300;
+    run(2);
+    gold.most = GREEDY;
+    run(2);
+
+    assertThat(limits.get(0).maxIops()).isBetween((int) (0.9 * before), before - 1);
+  }
+
   @Test
   void aMinimumFarBeyondTheDiskIsToldAndCostsTheNeighboursLittle() {
     gold.minIops = 50_000;
