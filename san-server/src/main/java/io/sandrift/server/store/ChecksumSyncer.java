@@ -24,7 +24,7 @@ public final class ChecksumSyncer {
 
   private static final Logger LOG = LoggerFactory.getLogger(ChecksumSyncer.class);
 
-  /** No write for so long is a pause. */
+  /** No write for so long is a pause, on a fast disk. */
   private static final Duration PAUSE = Duration.ofMillis(50);
 
   /** The least time between two syncs, so that a trickle of writes doesn't pay for one each. */
@@ -35,8 +35,9 @@ public final class ChecksumSyncer {
 
   private final ExtentStore store;
   private final Worker thread = new Worker("store-sums");
-  private final Rounds looks = thread.whileNeeded(PAUSE, this::look);
+  private final Rounds looks = thread.whileNeeded(() -> this.pause, this::look);
   private final Set<LineageStore> toSeal = ConcurrentHashMap.newKeySet();
+  private volatile Duration pause = PAUSE;
   private volatile boolean isStarted;
   private volatile boolean isWritten;
 
@@ -97,11 +98,19 @@ public final class ChecksumSyncer {
       isWritten = false;
       return true;
     }
+    long began = System.nanoTime();
     if (store.hadRoom()) {
       sync();
     }
     syncedNanos = System.nanoTime();
+    pause = pauseAfter(Duration.ofNanos(syncedNanos - began));
     return false;
+  }
+
+  /** On a slow disk, writes also stop while their hosts wait for it. That is no pause. */
+  private static Duration pauseAfter(Duration sync) {
+    return Duration.ofNanos(
+        Math.max(PAUSE.toNanos(), Math.min(2 * sync.toNanos(), REST_NANOS / 2)));
   }
 
   private boolean sync() {
