@@ -113,16 +113,17 @@ final class StoredCopy implements LocalCopy {
   @Override
   public boolean prepareSync(Range range) {
     return !isSmall(range)
-        || (!store.extents().prepareLog() && !store.watch().syncs.isBusy())
-        || (store.location().disk().store().log().isShortOfAccesses() && markOverwrite(range));
+        || ((!store.extents().prepareLog() || markOverwrite(range))
+            && !store.watch().syncs.isBusy());
   }
 
   /**
-   * Marks what is likely an overwrite. Returns whether it would wait only for its own sync, so that
-   * the log would just add an access.
+   * On a disk that is short of accesses, marks what is likely an overwrite. Returns whether it
+   * would wait only for its own sync, so that the log would just add an access.
    */
   private boolean markOverwrite(Range range) {
-    return !isClosed
+    return store.location().disk().store().log().isShortOfAccesses()
+        && !isClosed
         && isPossible(range)
         && (store.extents().isPlain(unitAt(range.offset())) || isMarked(grainAt(range.offset())))
         && mark(range, Writer.CACHED);
@@ -142,7 +143,8 @@ final class StoredCopy implements LocalCopy {
     }
     if (isSmall(range) && !payload.isZeros()) {
       // The marks come first, so that a checkpoint that finds the record saves them.
-      if (mark(range, wantsDurability ? Writer.LOGGED : Writer.CACHED)) {
+      if ((wantsDurability && store.watch().syncs.isBusy() && markOverwrite(range))
+          || mark(range, wantsDurability ? Writer.LOGGED : Writer.CACHED)) {
         return content;
       }
       LoggedWrite write = append(range, payload);

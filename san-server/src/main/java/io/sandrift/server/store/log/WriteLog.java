@@ -31,6 +31,11 @@ public final class WriteLog<E extends LogEntry> {
 
   private static final int LONG_BATCH_BYTES = 128 << 10;
 
+  /** They then stay out for the time of so many batches: a mix of both ways pays for both. */
+  private static final int CROWDED_BATCHES = 200;
+
+  private static final long LONGEST_CROWDED_NANOS = Duration.ofSeconds(10).toNanos();
+
   /** After a batch has lacked space, writes do without the log for so long. */
   private static final Duration REST = Duration.ofMinutes(1);
 
@@ -64,6 +69,8 @@ public final class WriteLog<E extends LogEntry> {
   private boolean isRefusing;
   private long restsUntilNanos = System.nanoTime();
 
+  private long crowdedUntilNanos = System.nanoTime();
+  private volatile long batchNanos;
   private volatile boolean hasFailed;
 
   /** Begins an empty log in a file that was {@linkplain #fill filled}. */
@@ -93,7 +100,7 @@ public final class WriteLog<E extends LogEntry> {
     if (isRefusing
         || System.nanoTime() - restsUntilNanos < 0
         || usedBytes() + needed + LogBatch.MOST_BYTES > header.ringBytes()
-        || (record.length() > SHORT_WRITE_BYTES && filling.length() > LONG_BATCH_BYTES)
+        || (record.length() > SHORT_WRITE_BYTES && isCrowded())
         || !filling.addWrite(lastNumber + 1, record, data)) {
       return false;
     }
@@ -101,6 +108,15 @@ public final class WriteLog<E extends LogEntry> {
     reservedBytes += needed;
     appended.add(entry);
     return true;
+  }
+
+  private boolean isCrowded() {
+    long now = System.nanoTime();
+    boolean isLong = filling.length() > LONG_BATCH_BYTES;
+    if (isLong) {
+      crowdedUntilNanos = now + Math.min(CROWDED_BATCHES * batchNanos, LONGEST_CROWDED_NANOS);
+    }
+    return isLong || now - crowdedUntilNanos < 0;
   }
 
   /** What records and their reservations take of the ring. */
@@ -201,7 +217,8 @@ public final class WriteLog<E extends LogEntry> {
       fail(e);
       return false;
     } finally {
-      listener.wrote(System.nanoTime() - began);
+      batchNanos = System.nanoTime() - began;
+      listener.wrote(batchNanos);
     }
   }
 
