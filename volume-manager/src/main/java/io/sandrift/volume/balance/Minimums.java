@@ -169,7 +169,7 @@ final class Minimums {
     efforts.forEach(
         (name, effort) -> {
           VolumeLoad victim = volumes.get(name);
-          // One bad round may be chance: it takes back only a careful rise.
+          // One bad round may be chance: it lowers the limits by a twentieth at most.
           if (victim == null || effort.starvedRounds < 2 || round.now < effort.givenUpUntil) {
             return;
           }

@@ -35,11 +35,15 @@ class WriteLogTest {
 
   /** Writes one batch, and returns how many of the writes it took. */
   private static int write(WriteLog<Entry> log, int count, int bytes) throws Exception {
-    List<Entry> taken =
-        Stream.generate(() -> new Entry(bytes))
-            .limit(count)
-            .filter(entry -> log.append(entry, ByteBuffer.allocate(bytes)))
-            .toList();
+    List<Entry> taken;
+    // The log's thread, which may still be awake, must not take a part of them.
+    synchronized (log) {
+      taken =
+          Stream.generate(() -> new Entry(bytes))
+              .limit(count)
+              .filter(entry -> log.append(entry, ByteBuffer.allocate(bytes)))
+              .toList();
+    }
     log.commit();
     for (Entry entry : taken) {
       assertThat(entry.written().get(30, TimeUnit.SECONDS)).isTrue();
