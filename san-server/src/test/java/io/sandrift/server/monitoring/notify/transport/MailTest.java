@@ -39,6 +39,7 @@ class MailTest {
   private static ServerSetup loopback() {
     ServerSetup setup = new ServerSetup(0, "127.0.0.1", "smtp").dynamicPort();
     setup.setServerStartupTimeout(60_000);
+    setup.setStartTlsEnabled(false);
     return setup;
   }
 
