@@ -8,6 +8,7 @@
  *   failed   reads, writes and syncs fail with EIO
  *   hung     reads, writes and syncs wait until the file is gone
  *   slow     reads take 10 ms each, one after the other
+ *   lagging  syncs take a second each
  *   undo/    has a log for each inode, of what pwrite has replaced since the last sync
  *
  * Mapped memory, and functions that are looked up in libc itself, pass it by.
@@ -104,6 +105,9 @@ static bool may_sync(int fd) {
     wait_while_hung();
     if (fails_if("failed", EIO)) {
       return false;
+    }
+    if (is_set("lagging")) {
+      sleep(1);
     }
     int log = open_undo_log(fd, O_TRUNC);
     if (log >= 0) {

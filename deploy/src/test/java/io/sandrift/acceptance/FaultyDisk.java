@@ -69,7 +69,12 @@ public final class FaultyDisk {
     Files.createFile(control.resolve("slow"));
   }
 
+  public void delaySyncs() throws IOException {
+    Files.createFile(control.resolve("lagging"));
+  }
+
   public void mend() throws IOException {
+    Files.deleteIfExists(control.resolve("lagging"));
     Files.deleteIfExists(control.resolve("hung"));
     Files.deleteIfExists(control.resolve("slow"));
     Files.deleteIfExists(control.resolve("full"));

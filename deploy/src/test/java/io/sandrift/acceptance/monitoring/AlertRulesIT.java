@@ -60,7 +60,7 @@ class AlertRulesIT {
   private static final List<String> BACKUPS_LOST = List.of("CriticalAlert", "WarningAlert");
   private static final List<String> SLOW = List.of("LatencyHigh", "Imbalanced");
   private static final List<String> HUNG = List.of("StoreStalled");
-  private static final List<String> AFTER_A_HANG = List.of("FlushSlow");
+  private static final List<String> LAGGING = List.of("FlushSlow");
   private static final List<String> GROWING = List.of("StoreFullSoon");
   private static final List<String> FULL = List.of("Overcommitted", "StoreFilling", "StoreFull");
   private static final List<String> SERVER_LOST =
@@ -136,7 +136,7 @@ class AlertRulesIT {
                     SLOW,
                     SIMULATED,
                     HUNG,
-                    AFTER_A_HANG,
+                    LAGGING,
                     GROWING,
                     FULL,
                     SERVER_LOST,
@@ -238,10 +238,25 @@ class AlertRulesIT {
   }
 
   @Test
+  @Order(3)
+  void aDiskIsSlowToSync() throws Exception {
+    awaitSilence(LAGGING);
+    try (BlockDevice volume = single("lagging", MIB)) {
+      FaultyDisk disk = disks.get(holderOf("lagging").id());
+      disk.delaySyncs();
+      try {
+        awaitFiring(LAGGING, SOON, () -> volume.write(0, ByteBuffer.wrap(DATA)));
+      } finally {
+        disk.mend();
+      }
+    }
+  }
+
+  @Test
   @Order(4)
   void aDiskHangsDuringAFlush() throws Exception {
     awaitSilence(HUNG);
-    awaitSilence(AFTER_A_HANG);
+
     cluster.createVolume("hung", 1, 1, "cacheMode", "write-back");
     try (BlockDevice volume = open("hung")) {
       // Writes are durable until the server has marked its cache as used.
@@ -257,7 +272,6 @@ class AlertRulesIT {
       } finally {
         disk.mend();
       }
-      awaitFiring(AFTER_A_HANG);
       flushed.exceptionally(failure -> null).join();
     }
   }
