@@ -93,6 +93,10 @@ record AdminRequests(HostPort admin) {
     return lines;
   }
 
+  boolean isDrainingADisk() throws IOException {
+    return get("/v1/disks").findValuesAsText("state").contains("draining");
+  }
+
   boolean isMovingData() throws IOException {
     return !get("/v1/balance").path("moves").isEmpty();
   }

@@ -30,6 +30,7 @@ final class ClusterDemo implements VolumeListener {
 
   private static final int REPLICAS = 2;
   private static final Duration REPLICAS_LIMIT = Duration.ofSeconds(30);
+  private static final Duration DRAIN_LIMIT = Duration.ofMinutes(2);
   private static final Duration ANNOUNCEMENT_LIMIT = Duration.ofSeconds(5);
 
   /**
@@ -92,6 +93,7 @@ final class ClusterDemo implements VolumeListener {
       forwarder.start(cluster::admins);
       HostPort admin = wishes.admin().withPort(forwarder.port());
       demo.addDisks(directory);
+      demo.awaitDrains(new AdminRequests(admin));
       demo.prepare(new AdminRequests(admin));
       demo.greet(version, directory, admin);
       demo.tellOfGain();
@@ -121,6 +123,14 @@ final class ClusterDemo implements VolumeListener {
                     Files.createDirectories(root.resolve("d1")),
                     Files.createDirectories(root.resolve("d2"))));
       }
+    }
+  }
+
+  /** An older demo's data move to the new disks, and the user is about to kill servers. */
+  private void awaitDrains(AdminRequests admin) throws IOException, InterruptedException {
+    if (!cluster.catalog().list().isEmpty() && admin.isDrainingADisk()) {
+      tell("Waiting up to two minutes for data to move between disks.");
+      Patience.within(DRAIN_LIMIT, () -> !admin.isDrainingADisk() && cluster.isSettled());
     }
   }
 

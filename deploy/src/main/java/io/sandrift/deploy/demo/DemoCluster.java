@@ -179,6 +179,18 @@ final class DemoCluster implements AutoCloseable {
         .isPresent();
   }
 
+  /** Whether all copies are in sync, and each partition has its preferred primary. */
+  boolean isSettled() {
+    PartitionMaps maps = new PartitionMaps(client);
+    return catalog.list().stream()
+        .flatMap(volume -> maps.find(volume.name()).stream())
+        .flatMap(map -> map.entries().stream())
+        .allMatch(
+            entry ->
+                entry.inSync().containsAll(entry.replicas())
+                    && entry.primary().equals(entry.replicas().get(0)));
+  }
+
   /** Stops the servers first, because a clean stop needs ZooKeeper. */
   @Override
   public synchronized void close() {
