@@ -112,9 +112,11 @@ final class StoredCopy implements LocalCopy {
   /** Without a log, small writes beside others share more syncs if they are flushed. */
   @Override
   public boolean prepareSync(Range range) {
-    return !isSmall(range)
-        || ((!store.extents().prepareLog() || markOverwrite(range))
-            && !store.watch().syncs.isBusy());
+    if (!isSmall(range)) {
+      return true;
+    }
+    boolean hasLog = store.extents().prepareLog();
+    return !store.watch().syncs.isBusy() && (!hasLog || markOverwrite(range));
   }
 
   /**

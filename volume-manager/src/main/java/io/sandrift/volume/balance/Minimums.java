@@ -187,7 +187,7 @@ final class Minimums {
       if (victim != null) {
         cut(volume, victim, round);
       } else {
-        raise(volume, round);
+        adjust(volume, round);
       }
     }
   }
@@ -283,7 +283,7 @@ final class Minimums {
     }
   }
 
-  private void raise(VolumeLoad volume, Round round) {
+  private void adjust(VolumeLoad volume, Round round) {
     NeighbourLimit limit = limits.get(volume.name());
     if (limit == null) {
       return;
@@ -297,15 +297,15 @@ final class Minimums {
           "it uses less than half of it",
           volume.name());
     } else if (effort != null && effort.hasStarvedSinceStep && isNearHarm(limit)) {
-      int lower = Math.max(least(volume), (int) (limit.maxIops() / RAISE));
-      limits.put(volume.name(), new NeighbourLimit(volume.name(), lower, limit.protects()));
+      change(limit, Math.max(least(volume), (int) (limit.maxIops() / RAISE)));
     } else if (effort == null || effort.starvedRounds != 1) {
       double raise = isNearHarm(limit) ? CAREFUL_RAISE : RAISE;
-      limits.put(
-          volume.name(),
-          new NeighbourLimit(
-              volume.name(), (int) Math.ceil(raise * limit.maxIops()), limit.protects()));
+      change(limit, (int) Math.ceil(raise * limit.maxIops()));
     }
+  }
+
+  private void change(NeighbourLimit limit, int maxIops) {
+    limits.put(limit.volume(), new NeighbourLimit(limit.volume(), maxIops, limit.protects()));
   }
 
   /** Queues build up over many steps, so a quick rise would overshoot again and again. */

@@ -100,7 +100,7 @@ public final class WriteLog<E extends LogEntry> {
     if (isRefusing
         || System.nanoTime() - restsUntilNanos < 0
         || usedBytes() + needed + LogBatch.MOST_BYTES > header.ringBytes()
-        || (record.length() > SHORT_WRITE_BYTES && isCrowded())
+        || (record.length() > SHORT_WRITE_BYTES && !admitLongWrite())
         || !filling.addWrite(lastNumber + 1, record, data)) {
       return false;
     }
@@ -110,13 +110,14 @@ public final class WriteLog<E extends LogEntry> {
     return true;
   }
 
-  private boolean isCrowded() {
+  /** A long batch keeps long writes out, and does so for the time of some more batches. */
+  private boolean admitLongWrite() {
     long now = System.nanoTime();
-    boolean isLong = filling.length() > LONG_BATCH_BYTES;
-    if (isLong) {
+    if (filling.length() > LONG_BATCH_BYTES) {
       crowdedUntilNanos = now + Math.min(CROWDED_BATCHES * batchNanos, LONGEST_CROWDED_NANOS);
+      return false;
     }
-    return isLong || now - crowdedUntilNanos < 0;
+    return now - crowdedUntilNanos >= 0;
   }
 
   /** What records and their reservations take of the ring. */
