@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.sandrift.acceptance.CacheModes;
 import io.sandrift.acceptance.Copies;
 import io.sandrift.acceptance.FragileCluster;
 import io.sandrift.acceptance.GrainMarks;
@@ -53,6 +54,7 @@ import org.junit.jupiter.api.io.TempDir;
  * -Dsandrift.proofs=true          all nine kinds, instead of five
  * -Dsandrift.seed=N                the losses of an earlier run
  * -Dsandrift.kinds=KILL,SIGSTOP    only these of {@link Loss}
+ * -Dsandrift.write-through=true    no volume has a write cache during the losses
  * -Dsandrift.patience=20           seconds that a step may take; 90 by default
  * </pre>
  */
@@ -178,6 +180,9 @@ class ServerLossIT {
   @Order(2)
   @Timeout(value = 1, unit = TimeUnit.DAYS)
   void lossesCostNoErrorAndNoByte() throws Exception {
+    if (Boolean.getBoolean("sandrift.write-through")) {
+      CacheModes.set(cluster.running().liveAdmin(), "thrice", CacheModes.WRITE_THROUGH);
+    }
     try (MixedLoad load = new MixedLoad(cluster, SEED)) {
       load.start();
       load.hold();
