@@ -93,8 +93,13 @@ record AdminRequests(HostPort admin) {
     return lines;
   }
 
-  boolean isDrainingADisk() throws IOException {
-    return get("/v1/disks").findValuesAsText("state").contains("draining");
+  /** False also if the server doesn't answer. */
+  boolean hasEndedDrains() {
+    try {
+      return !get("/v1/disks").findValuesAsText("state").contains("draining");
+    } catch (IOException e) {
+      return false;
+    }
   }
 
   boolean isMovingData() throws IOException {

@@ -92,8 +92,9 @@ final class ClusterDemo implements VolumeListener {
       cluster.start(wishes.servers(), group, wishes.portal(), wishes.admin(), demo::tell);
       forwarder.start(cluster::admins);
       HostPort admin = wishes.admin().withPort(forwarder.port());
-      demo.addDisks(directory);
-      demo.awaitDrains(new AdminRequests(admin));
+      if (demo.addDisks(directory) && !cluster.catalog().list().isEmpty()) {
+        demo.awaitDrains(new AdminRequests(admin));
+      }
       demo.prepare(new AdminRequests(admin));
       demo.greet(version, directory, admin);
       demo.tellOfGain();
@@ -110,8 +111,12 @@ final class ClusterDemo implements VolumeListener {
     }
   }
 
-  /** Only at a server's first start, so that a disk which the user has taken away stays away. */
-  private void addDisks(DemoDirectory directory) throws IOException {
+  /**
+   * Only at a server's first start, so that a disk which the user has taken away stays away.
+   * Returns whether it added any.
+   */
+  private boolean addDisks(DemoDirectory directory) throws IOException {
+    boolean hasAdded = false;
     List<HostPort> admins = cluster.admins();
     for (int number = 1; number <= admins.size(); number++) {
       Path root = DemoDirectory.disksOf(directory.path(), number);
@@ -122,15 +127,18 @@ final class ClusterDemo implements VolumeListener {
                 List.of(
                     Files.createDirectories(root.resolve("d1")),
                     Files.createDirectories(root.resolve("d2"))));
+        hasAdded = true;
       }
     }
+    return hasAdded;
   }
 
   /** An older demo's data move to the new disks, and the user is about to kill servers. */
   private void awaitDrains(AdminRequests admin) throws IOException, InterruptedException {
-    if (!cluster.catalog().list().isEmpty() && admin.isDrainingADisk()) {
-      tell("Waiting up to two minutes for data to move between disks.");
-      Patience.within(DRAIN_LIMIT, () -> !admin.isDrainingADisk() && cluster.isSettled());
+    tell("Waiting for the data to move to new disks.");
+    if (!Patience.within(DRAIN_LIMIT, admin::hasEndedDrains)
+        || !Patience.within(REPLICAS_LIMIT, cluster::isSettled)) {
+      tell("That hasn't ended. Look at 'sandrift cluster status' before you kill a server.");
     }
   }
 
