@@ -85,16 +85,24 @@ public final class Copies implements AutoCloseable {
     setWriteBack("thrice");
   }
 
-  /** Returns when all servers know of the change. */
   public void setWriteBack(String volume) {
-    CacheModes.set(cluster.liveAdmin(), volume, CacheModes.WRITE_BACK);
+    setCacheMode(volume, CacheModes.WRITE_BACK);
+    writeBack.add(volume);
+  }
+
+  public void setWriteThrough(String volume) {
+    setCacheMode(volume, CacheModes.WRITE_THROUGH);
+    writeBack.remove(volume);
+  }
+
+  /** Returns when all servers know of the change. */
+  private void setCacheMode(String volume, String mode) {
+    CacheModes.set(cluster.liveAdmin(), volume, mode);
     for (Server server : cluster.servers()) {
       Awaitility.await()
           .atMost(Duration.ofMinutes(1))
-          .until(
-              () -> cluster.get(server, "/v1/volumes/" + volume).contains(CacheModes.WRITE_BACK));
+          .until(() -> cluster.get(server, "/v1/volumes/" + volume).contains(mode));
     }
-    writeBack.add(volume);
   }
 
   public boolean isWriteBack(String volume) {

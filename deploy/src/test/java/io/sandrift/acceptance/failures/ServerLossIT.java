@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.sandrift.acceptance.CacheModes;
 import io.sandrift.acceptance.Copies;
 import io.sandrift.acceptance.FragileCluster;
 import io.sandrift.acceptance.GrainMarks;
@@ -181,7 +180,7 @@ class ServerLossIT {
   @Timeout(value = 1, unit = TimeUnit.DAYS)
   void lossesCostNoErrorAndNoByte() throws Exception {
     if (Boolean.getBoolean("sandrift.write-through")) {
-      CacheModes.set(cluster.running().liveAdmin(), "thrice", CacheModes.WRITE_THROUGH);
+      cluster.copies().setWriteThrough("thrice");
     }
     try (MixedLoad load = new MixedLoad(cluster, SEED)) {
       load.start();
