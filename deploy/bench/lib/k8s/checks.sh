@@ -49,7 +49,7 @@ leftovers() {
   ask /v1/snapshots | jq -r '.snapshots[].name'
   ask /v1/sessions | jq -r '.sessions[].client'
   for node in "${workers[@]}"; do
-    on "$node" sh -c 'grep kubernetes.io.csi /proc/self/mountinfo; find /run/iscsi/class/*/* /run/iscsi/*s/sandrift-* 2>/dev/null' || true
+    on "$node" sh -c 'grep kubernetes.io.csi /proc/self/mountinfo; find /run/iscsi/class/*/* /var/lib/iscsi/ifaces/* /var/lib/iscsi/nodes/*/* 2>/dev/null' || true
   done
 }
 require_nothing_left() {
