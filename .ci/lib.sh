@@ -165,7 +165,7 @@ explain_failure() { # CLASS OPTION...
   local class=$1 seeds seed option others=()
   shift
   echo "The end of what $class printed:"
-  reports_of "$class" -output.txt | tail -n 40
+  reports_of "$class" -output.txt | tail -n 100
   echo
   reports_of "$class" .txt | sed -E '/^\s+at (java|jdk|org|net)\./d' | sed -n 4,40p
   seeds=$(seeds_in "$class" .txt)

@@ -10,6 +10,7 @@
   <logger name="org.apache.zookeeper" level="OFF"/>
   <logger name="org.apache.curator" level="OFF"/>
   <logger name="io.javalin" level="OFF"/>
+  <logger name="org.jscsi" level="ERROR"/>
   <root level="WARN">
     <appender-ref ref="console"/>
   </root>

@@ -207,6 +207,7 @@ public final class RunningCluster implements AutoCloseable {
           new BufferedReader(
               new InputStreamReader(started.getInputStream(), StandardCharsets.UTF_8))) {
         for (String line = in.readLine(); line != null; line = in.readLine()) {
+          ServerLogTail.add(id + "[" + started.pid() + "]", line);
           synchronized (output) {
             output.add(line);
             match(line);

@@ -188,7 +188,7 @@ final class ServingHandler extends ChannelInboundHandlerAdapter {
           "Closing the connection from {} ({}): {}",
           ctx.channel().remoteAddress(),
           peer == null ? "not proven" : peer,
-          cause.getMessage());
+          cause.getMessage() == null ? "it has ended" : cause.getMessage());
     } else {
       LOG.error("Closing the connection of {} after an internal error", peer, cause);
     }
