@@ -10,7 +10,10 @@ use LWP::UserAgent;
 use Time::HiRes qw(sleep time);
 use URI;
 
+# The last address gets more time, since its server may only be busy.
 my $PROBE_SECONDS = 3;
+my $LAST_PROBE_SECONDS = 10;
+
 my $ANSWER_SECONDS = 25;
 my $BUSY_SECONDS = 15;
 
@@ -79,7 +82,8 @@ sub _ask_any ($self, $method, $path, $options) {
     my $first = $last_good{ $self->{addresses} } // q{};
     my @failures;
     for my $url (sort { ($b eq $first) <=> ($a eq $first) } $self->{urls}->@*) {
-        my $reply = $self->{quotas}{$url} //= $self->_probe($url);
+        my $seconds = @failures + 1 == $self->{urls}->@* ? $LAST_PROBE_SECONDS : $PROBE_SECONDS;
+        my $reply = $self->{quotas}{$url} //= $self->_probe($url, $seconds);
         if (!$reply->{problem} && $path ne '/v1/quota') {
             $reply = $self->_ask($method, $url . $path, $options);
             return $reply if $options->{once};
@@ -96,8 +100,8 @@ sub _ask_any ($self, $method, $path, $options) {
 }
 
 # Another cluster would answer a fence or a deletion with "not found", which counts as done.
-sub _probe ($self, $url) {
-    my $reply = $self->_ask(GET => "$url/v1/quota", { timeout => $PROBE_SECONDS });
+sub _probe ($self, $url, $seconds) {
+    my $reply = $self->_ask(GET => "$url/v1/quota", { timeout => $seconds });
     return _no_answer('it is too old for this plugin') if $reply->{problem} eq 'not-found';
     return $reply if $reply->{problem};
     my $theirs = $reply->{answer}{clusterId} // return _no_answer('it names no cluster');

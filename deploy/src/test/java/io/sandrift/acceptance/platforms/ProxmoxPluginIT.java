@@ -38,7 +38,7 @@ class ProxmoxPluginIT {
     Tool.require("qemu-img", "qemu-utils qemu-block-extra");
     Tool.require("iscsi-inq", "libiscsi-bin");
     try (RunningCluster cluster = RunningCluster.start(1, directory, settings)) {
-      // The plugin waits 3 s for this answer, and a busy machine may need longer for the first.
+      // The plugin waits 10 s for this answer, and a busy machine may need longer for the first.
       cluster.get(cluster.server(1), "/v1/quota");
 
       Tool.run(
