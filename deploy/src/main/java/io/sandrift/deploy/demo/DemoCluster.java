@@ -188,7 +188,7 @@ final class DemoCluster implements AutoCloseable {
         .allMatch(
             entry ->
                 entry.inSync().containsAll(entry.replicas())
-                    && entry.primary().equals(entry.replicas().get(0)));
+                    && entry.primary().equals(entry.preferredPrimary()));
   }
 
   /** Stops the servers first, because a clean stop needs ZooKeeper. */

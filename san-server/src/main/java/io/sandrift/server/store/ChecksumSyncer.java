@@ -108,7 +108,7 @@ public final class ChecksumSyncer {
   }
 
   /** On a slow disk, writes also stop while their hosts wait for it. That is no pause. */
-  private static Duration pauseAfter(Duration sync) {
+  static Duration pauseAfter(Duration sync) {
     return Duration.ofNanos(
         Math.max(PAUSE.toNanos(), Math.min(2 * sync.toNanos(), REST_NANOS / 2)));
   }

@@ -80,6 +80,11 @@ public record PartitionEntry(
     return inSync.get(0);
   }
 
+  /** The server that becomes the primary once it is in sync. */
+  public ServerId preferredPrimary() {
+    return replicas.get(0);
+  }
+
   /** Whether more than one server is to hold it. */
   public boolean isReplicated() {
     return replicas.size() > 1;

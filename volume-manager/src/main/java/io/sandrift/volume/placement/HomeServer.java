@@ -67,7 +67,7 @@ public final class HomeServer {
   /** Of how many partitions each server is the preferred primary. */
   public static Map<ServerId, Integer> leads(List<PartitionEntry> partitions) {
     Map<ServerId, Integer> counts = new HashMap<>();
-    partitions.forEach(entry -> counts.merge(entry.replicas().get(0), 1, Integer::sum));
+    partitions.forEach(entry -> counts.merge(entry.preferredPrimary(), 1, Integer::sum));
     return counts;
   }
 }
