@@ -347,6 +347,7 @@ public final class ExtentStore implements AutoCloseable {
       }
       isClosed = true;
     }
+    boolean isQuiet = inline.close(30);
     log.stop();
     probe.close();
     scrubber.close();
@@ -357,7 +358,6 @@ public final class ExtentStore implements AutoCloseable {
     Threads.join(writebackThread);
     ioThreads.shutdown();
     try {
-      boolean isQuiet = inline.close(30);
       if (!ioThreads.awaitEnd(30) || !isQuiet) {
         LOG.warn("some I/O was still under way after 30 s; the disk may be failing");
       }

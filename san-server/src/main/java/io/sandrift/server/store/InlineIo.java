@@ -1,7 +1,11 @@
 package io.sandrift.server.store;
 
+import io.netty.util.concurrent.FastThreadLocal;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.LoopCalls;
+import io.sandrift.server.store.log.LogEntry;
+import io.sandrift.server.store.log.LoneWriterDetector;
+import io.sandrift.server.store.log.WriteLog;
 import io.sandrift.volume.catalog.VolumeId;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -24,6 +28,15 @@ final class InlineIo {
 
   private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
+  /** One for each loop, across all disks. */
+  private static final FastThreadLocal<LoneWriterDetector> LONE_WRITER =
+      new FastThreadLocal<>() {
+        @Override
+        protected LoneWriterDetector initialValue() {
+          return new LoneWriterDetector();
+        }
+      };
+
   private final boolean isIsolated;
   private final AtomicInteger underWay = new AtomicInteger();
   private final AtomicInteger leftBehind = new AtomicInteger();
@@ -42,15 +55,40 @@ final class InlineIo {
   void attempt(
       VolumeId volume, Supplier<@Nullable IoStatus> work, Consumer<@Nullable IoStatus> then) {
     if (isIsolated) {
-      onLoop(new Call(volume, work, then));
+      attemptOnLoop(volume, work, then);
     } else {
+      LONE_WRITER.get().noteIo();
       then.accept(guarded(volume, work));
     }
   }
 
+  /** The same as on an isolated store: only a loop tries it, between its turns. */
+  void attemptOnLoop(
+      VolumeId volume, Supplier<@Nullable IoStatus> work, Consumer<@Nullable IoStatus> then) {
+    LONE_WRITER.get().noteIo();
+    onLoop(new Call(volume, work, then));
+  }
+
   /** Runs a task when the calling loop has handled what it has received; elsewhere at once. */
   void afterTurn(VolumeId volume, Runnable task) {
-    onLoop(new Call(volume, () -> null, none -> task.run()));
+    attemptOnLoop(volume, () -> null, none -> task.run());
+  }
+
+  /** Has the calling loop commit a record itself, if it has a lone writer. Else returns false. */
+  boolean queueLoneCommit(LogEntry entry, WriteLog<?> log) {
+    if (LoopCalls.ofThisThread() == null || !LONE_WRITER.get().noteWrite(entry.waitedNanos())) {
+      return false;
+    }
+    Runnable[] rest = {log::commit}; // if the call is skipped
+    onLoop(
+        new Call(
+            entry.record().lineage(),
+            () -> {
+              rest[0] = log.commitHere();
+              return null;
+            },
+            none -> rest[0].run()));
+    return true;
   }
 
   /** Turns a bug into a failed request, since each request must end. */

@@ -4,7 +4,6 @@ import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.ExtentUsage;
 import io.sandrift.server.block.IoCompletion;
 import io.sandrift.server.block.IoStatus;
-import io.sandrift.server.block.LoopCalls;
 import io.sandrift.server.block.Stage;
 import io.sandrift.server.store.checksum.ReadableSectors;
 import io.sandrift.server.store.index.UnitMap;
@@ -227,7 +226,7 @@ public final class LineageStore implements Stage, ExtentUsage {
             request.view(), request.unit(), request.offset(), data(request), LogRecord.Grains.NONE);
     if (write != null) {
       write.written().thenRun(() -> write.apply(request));
-      store.inline().afterTurn(id, write::commit);
+      write.commitAfterTurn();
     }
     return write != null;
   }
@@ -257,13 +256,15 @@ public final class LineageStore implements Stage, ExtentUsage {
     } else if (!store.gate().isInline()) {
       time(request);
       writePooled(request, isLogged);
-    } else if (isLogged && LoopCalls.ofThisThread() == null) {
-      writePooled(request, true); // the log's thread must not wait
+    } else if (isLogged) { // the log's thread must not wait, and a closed store must not write
+      store
+          .inline()
+          .attemptOnLoop(
+              id, () -> writeAtOnce(request, true), status -> wrote(request, true, status));
     } else {
       store
           .inline()
-          .attempt(
-              id, () -> writeAtOnce(request, isLogged), status -> wrote(request, isLogged, status));
+          .attempt(id, () -> writeAtOnce(request, false), status -> wrote(request, false, status));
     }
   }
 

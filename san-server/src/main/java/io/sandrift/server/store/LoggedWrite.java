@@ -17,12 +17,14 @@ import io.sandrift.server.store.log.WriteLog;
  */
 public final class LoggedWrite extends LogEntry {
   private final LineageStore lineage;
+  private final InlineIo inline;
   private final WriteLog<LoggedWrite> log;
   private volatile boolean isSettled;
 
-  LoggedWrite(LineageStore lineage, WriteLog<LoggedWrite> log, LogRecord record) {
+  LoggedWrite(LineageStore lineage, InlineIo inline, WriteLog<LoggedWrite> log, LogRecord record) {
     super(record);
     this.lineage = lineage;
+    this.inline = inline;
     this.log = log;
   }
 
@@ -32,7 +34,16 @@ public final class LoggedWrite extends LogEntry {
 
   /** Has the record {@link #written}, with all others that wait. */
   public void commit() {
-    log.commit();
+    if (!inline.queueLoneCommit(this, log)) {
+      log.commit();
+    }
+  }
+
+  /** The same, once the calling loop has appended all that it has received. */
+  void commitAfterTurn() {
+    if (!inline.queueLoneCommit(this, log)) {
+      inline.afterTurn(record().lineage(), log::commit);
+    }
   }
 
   /**
@@ -44,7 +55,7 @@ public final class LoggedWrite extends LogEntry {
   public void apply(BlockRequest write) {
     if (written().getNow(false)) {
       write.onEnd(this::applied);
-      lineage.writeLogged(write, waitedNanos());
+      lineage.writeLogged(write, waitedNanos().join());
     } else {
       write.end(lineage.log().unwritten(this));
     }

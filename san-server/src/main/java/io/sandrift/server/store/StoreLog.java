@@ -184,7 +184,7 @@ public final class StoreLog {
     if (open == null || !store.isHealthy() || store.space().wasFull(lineage.slots())) {
       return null;
     }
-    LoggedWrite write = new LoggedWrite(lineage, open, record);
+    LoggedWrite write = new LoggedWrite(lineage, store.inline(), open, record);
     if (!open.append(write, data)) {
       return null;
     }

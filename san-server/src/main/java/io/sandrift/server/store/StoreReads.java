@@ -35,7 +35,6 @@ final class StoreReads {
   }
 
   void read(BlockRequest request) {
-
     if (store.directReads().wantsNext() && suitsDirectRead(request)) {
       if (store.directReads().add(new Waiting(request, false))) {
         store.inline().afterTurn(id, store.directReads()::handOver);

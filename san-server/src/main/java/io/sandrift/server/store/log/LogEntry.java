@@ -10,7 +10,7 @@ public abstract class LogEntry {
   private final CompletableFuture<Boolean> written = new CompletableFuture<>();
 
   private final long beganNanos = System.nanoTime();
-  private volatile long waitedNanos;
+  private final CompletableFuture<Long> waitedNanos = new CompletableFuture<>();
 
   // Guarded by the log.
   @Nullable CompletableFuture<Boolean> revoked;
@@ -25,22 +25,22 @@ public abstract class LogEntry {
     return record;
   }
 
-  /** Completes on the log's thread, with whether the record is durable. */
+  /** Completes on the log's thread or an event loop, with whether the record is durable. */
   public final CompletableFuture<Boolean> written() {
     return written;
   }
 
   final void noteWritten(boolean isDurable) {
-    waitedNanos = System.nanoTime() - beganNanos;
+    waitedNanos.complete(System.nanoTime() - beganNanos);
     written.complete(isDurable);
   }
 
-  /** How long it took until it was written. */
-  protected final long waitedNanos() {
+  /** Completes before {@link #written}, with how long that took. */
+  public final CompletableFuture<Long> waitedNanos() {
     return waitedNanos;
   }
 
-  /** Runs on the log's thread just before the record is written. Doesn't wait for the disk. */
+  /** Runs just before the record is written. Doesn't wait for the disk. */
   protected abstract void prefetch();
 
   /** Whether the write was applied, or never will be. Until then no checkpoint passes it. */

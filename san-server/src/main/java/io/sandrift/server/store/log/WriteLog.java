@@ -39,7 +39,7 @@ public final class WriteLog<E extends LogEntry> {
   /** After a batch has lacked space, writes do without the log for so long. */
   private static final Duration REST = Duration.ofMinutes(1);
 
-  /** Is told of each access, on the log's thread. */
+  /** Is told of each access, on the thread that has made it. */
   public interface Listener {
     void wrote(long nanos);
 
@@ -49,6 +49,10 @@ public final class WriteLog<E extends LogEntry> {
 
   /** The oldest records, which are all settled, and the position behind them. */
   public record Settled<E>(List<E> entries, long end) {}
+
+  /** A batch on its way to the disk. */
+  private record Access<E>(
+      List<E> entries, int revocations, LogBatch batch, LogHeader layout, long position) {}
 
   private final ExtentFile file;
   private final Listener listener;
@@ -160,6 +164,33 @@ public final class WriteLog<E extends LogEntry> {
       }
       isWriting = true;
     }
+    handOver();
+  }
+
+  /**
+   * Commits on this thread, if one record is all the log's work. Blocks, and must have returned
+   * before the log is closed.
+   *
+   * @return the rest of the commit, which the caller must run; it answers the writer, and doesn't
+   *     block
+   */
+  public Runnable commitHere() {
+    Access<E> access;
+    synchronized (this) {
+      if (isWriting || appended.size() != 1 || !toRevoke.isEmpty()) {
+        return this::commit;
+      }
+      isWriting = true;
+      access = take();
+    }
+    Runnable answer = perform(access);
+    if (goesOn()) {
+      handOver();
+    }
+    return answer;
+  }
+
+  private void handOver() {
     if (!thread.offer(this::writeAll)) {
       hasFailed = true; // the log is closed, so this only answers those who wait
       writeAll();
@@ -172,7 +203,7 @@ public final class WriteLog<E extends LogEntry> {
 
   private void writeAll() {
     do {
-      writeBatch();
+      perform(take()).run();
     } while (goesOn());
   }
 
@@ -181,39 +212,34 @@ public final class WriteLog<E extends LogEntry> {
     return isWriting;
   }
 
-  private void writeBatch() {
-    List<E> entries;
-    LogBatch batch;
-    LogHeader layout;
-    long position;
+  private synchronized Access<E> take() {
     int revocations = 0;
-    synchronized (this) {
-      for (E entry : toRevoke) {
-        revocations += filling.addRevocation(entry.number) ? 1 : 0;
-      }
-      entries = List.copyOf(appended);
-      appended.clear();
-      batch = filling;
-      filling = spare;
-      spare = batch;
-      filling.clear();
-      layout = header;
-      position = head;
+    for (E entry : toRevoke) {
+      revocations += filling.addRevocation(entry.number) ? 1 : 0;
     }
-    boolean isDurable = !hasFailed && write(entries, batch, layout, position);
-    List<CompletableFuture<Boolean>> revoked =
-        isDurable
-            ? advance(entries, revocations, layout.after(position, batch.length()))
-            : drop(entries);
-    entries.forEach(entry -> entry.noteWritten(isDurable));
-    revoked.forEach(each -> each.complete(isDurable));
+    Access<E> access = new Access<>(List.copyOf(appended), revocations, filling, header, head);
+    appended.clear();
+    filling = spare;
+    spare = access.batch;
+    filling.clear();
+    return access;
   }
 
-  private boolean write(List<E> entries, LogBatch batch, LogHeader layout, long position) {
+  /** Writes a batch, and returns the task that answers those who wait for it. */
+  private Runnable perform(Access<E> access) {
+    boolean isDurable = !hasFailed && write(access);
+    List<CompletableFuture<Boolean>> revoked = isDurable ? advance(access) : drop(access.entries);
+    return () -> {
+      access.entries.forEach(entry -> entry.noteWritten(isDurable));
+      revoked.forEach(each -> each.complete(isDurable));
+    };
+  }
+
+  private boolean write(Access<E> access) {
     long began = System.nanoTime();
     try {
-      entries.forEach(LogEntry::prefetch);
-      return batch.write(file, layout, position);
+      access.entries.forEach(LogEntry::prefetch);
+      return access.batch.write(file, access.layout, access.position);
     } catch (IOException | RuntimeException | Error e) {
       fail(e);
       return false;
@@ -224,16 +250,15 @@ public final class WriteLog<E extends LogEntry> {
   }
 
   /** Returns the revocations that have ended, like the next method. */
-  private synchronized List<CompletableFuture<Boolean>> advance(
-      List<E> written, int revocations, long newHead) {
-    for (E entry : written) {
+  private synchronized List<CompletableFuture<Boolean>> advance(Access<E> written) {
+    for (E entry : written.entries) {
       entry.position = head;
       reservedBytes -= LogBatch.mostBytesOf(entry.record());
       inRing.add(entry);
     }
-    head = newHead;
+    head = written.layout.after(head, written.batch.length());
     List<CompletableFuture<Boolean>> ended = new ArrayList<>();
-    while (ended.size() < revocations) {
+    while (ended.size() < written.revocations) {
       ended.add(revocationOf(toRevoke.remove()));
     }
     return ended;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sandrift.server.store.file.FileLayer.ExtentFile;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.View;
+import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -12,29 +13,96 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 
 @Tag("S11")
 class WriteLogTest {
   private static final int LONG = 64 << 10;
+  private static final Duration LIMIT = Duration.ofSeconds(30);
+
+  private WriteLog<Entry> log;
+  private volatile Executable inNextAccess = () -> {};
+
+  @BeforeEach
+  void open() throws Exception {
+    log = new WriteLog<>(slowFile(), 8 << 20, new Deaf());
+  }
+
+  @AfterEach
+  void close() throws Exception {
+    log.close(LIMIT);
+  }
 
   @Test
   void longWritesStayOutOfASlowLogThatTheyHaveCrowded() throws Exception {
-    WriteLog<Entry> log = new WriteLog<>(slowFile(), 8 << 20, new Deaf());
-    try {
-      assertThat(write(log, 1, LONG)).isEqualTo(1);
-      assertThat(write(log, 3, LONG)).isEqualTo(2);
+    assertThat(write(1, LONG)).isEqualTo(1);
+    assertThat(write(3, LONG)).isEqualTo(2);
 
-      assertThat(write(log, 1, LONG)).as("long").isZero();
-      assertThat(write(log, 1, 4096)).as("short").isEqualTo(1);
-    } finally {
-      log.close(Duration.ofSeconds(30));
-    }
+    assertThat(write(1, LONG)).as("long").isZero();
+    assertThat(write(1, 4096)).as("short").isEqualTo(1);
+  }
+
+  @Test
+  void aLoneCommitLeavesTheAnswerToItsCaller() {
+    Entry entry = append();
+
+    Runnable rest = log.commitHere();
+    assertThat(entry.written()).isNotDone();
+    rest.run();
+    assertThat(entry.written()).isCompletedWithValue(true);
+  }
+
+  @Test
+  void twoRecordsGoToTheLogsThread() {
+    append();
+    var writer = append().written().thenApply(any -> Thread.currentThread().getName());
+
+    log.commitHere().run();
+
+    assertThat(writer).succeedsWithin(LIMIT).asString().startsWith("store-log");
+  }
+
+  @Test
+  void aRecordThatArrivesDuringALoneCommitNeedNotWaitForItsAnswer() {
+    Entry first = append();
+    Entry second = new Entry(4096);
+    inNextAccess =
+        () -> {
+          log.append(second, ByteBuffer.allocate(4096));
+          log.commitHere().run();
+        };
+
+    log.commitHere();
+
+    assertThat(second.written()).succeedsWithin(LIMIT).isEqualTo(true);
+    assertThat(second.position).isGreaterThan(first.position);
+  }
+
+  @Test
+  void aLoneCommitThatFailsIsNotDurable() {
+    Entry entry = append();
+    inNextAccess =
+        () -> {
+          throw new IOException("Input/output error");
+        };
+
+    log.commitHere().run();
+
+    assertThat(entry.written()).isCompletedWithValue(false);
+  }
+
+  private Entry append() {
+    Entry entry = new Entry(4096);
+    assertThat(log.append(entry, ByteBuffer.allocate(4096))).isTrue();
+    return entry;
   }
 
   /** Writes one batch, and returns how many of the writes it took. */
-  private static int write(WriteLog<Entry> log, int count, int bytes) throws Exception {
+  private int write(int count, int bytes) throws Exception {
     List<Entry> taken;
     // The log's thread, which may still be awake, must not take a part of them.
     synchronized (log) {
@@ -52,13 +120,16 @@ class WriteLogTest {
   }
 
   /** Takes as long for each access as a busy hard disk, and keeps nothing. */
-  private static ExtentFile slowFile() {
+  private ExtentFile slowFile() {
     return (ExtentFile)
         Proxy.newProxyInstance(
             ExtentFile.class.getClassLoader(),
             new Class<?>[] {ExtentFile.class},
             (file, method, arguments) -> {
               TimeUnit.MILLISECONDS.sleep(30);
+              Executable action = inNextAccess;
+              inNextAccess = () -> {};
+              action.execute();
               return null;
             });
   }
