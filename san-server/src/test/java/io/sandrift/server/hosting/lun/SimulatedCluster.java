@@ -280,11 +280,15 @@ final class SimulatedCluster {
 
     /** Runs an action on this process, unless it has ended by then. */
     void later(long nanos, Runnable action) {
-      int current = process;
+      later(process, nanos, action);
+    }
+
+    /** The same for an answer: it must not wake an earlier process that has asked for it. */
+    void later(int receiver, long nanos, Runnable action) {
       after(
           nanos,
           () -> {
-            if (isAlive && process == current) {
+            if (isAlive && process == receiver) {
               if (isPaused) {
                 deferred.add(action);
               } else {
@@ -383,6 +387,7 @@ final class SimulatedCluster {
             }
             long back = latency();
             client.later(
+                process,
                 back,
                 () -> {
                   if (arrives && !client.isCutFromZooKeeper) {
@@ -410,6 +415,7 @@ final class SimulatedCluster {
     public CompletableFuture<byte[]> call(
         ServerId to, String topic, byte[] request, Duration deadline) {
       CompletableFuture<byte[]> answer = new CompletableFuture<>();
+      int process = self.process;
       self.later(
           deadline.toNanos(),
           () ->
@@ -439,6 +445,7 @@ final class SimulatedCluster {
                   .thenAccept(
                       bytes ->
                           self.later(
+                              process,
                               latency(),
                               () -> {
                                 if (!isCut(peer)) {
