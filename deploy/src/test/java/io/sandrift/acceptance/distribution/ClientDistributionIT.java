@@ -587,7 +587,8 @@ class ClientDistributionIT {
   @Tag("I7")
   void anIntakeStaysWhenAnotherServerRestartsAndHandsOverFirstWhenItIsStoppedItself()
       throws Exception {
-    policy("steady", "intake", "redirect", "{\"silence\":\"120\"}");
+    // No load of the test machine may cause a hand-over.
+    policy("steady", "intake", "redirect", "{\"silence\":\"120\",\"threshold\":\"9\"}");
     JsonNode intake = confirmedIntake("steady", cluster.servers(), 0);
     Server holder = server(intake.path("server").asText());
     Server other =
