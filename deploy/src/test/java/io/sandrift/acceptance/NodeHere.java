@@ -50,17 +50,8 @@ public final class NodeHere implements AutoCloseable {
         .untilAsserted(() -> assertThat(run(command)).containsPattern(pattern));
   }
 
-  /** Whether a command of qemu-io succeeds. */
-  public boolean qemu(String volume, String command) throws Exception {
-    String url =
-        "iscsi://"
-            + running.self().portals().get(0)
-            + "/"
-            + VolumeName.TARGET_PREFIX
-            + volume
-            + "/0";
-    return Tool.run(Duration.ofMinutes(1), "qemu-io", "-f", "raw", "-c", command, url).exitCode()
-        == 0;
+  public TestVolume volume(String name) {
+    return new TestVolume("iscsi://" + portal() + "/" + VolumeName.TARGET_PREFIX + name + "/0");
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.sandrift.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.awaitility.Awaitility.await;
 
 import io.sandrift.load.Ports;
@@ -200,35 +201,17 @@ public final class RestartableNode implements AutoCloseable {
     }
   }
 
-  /** Whether a command of qemu-io succeeds. */
-  public boolean qemu(String volume, String command) throws Exception {
-    return runQemu(LIMIT, volume, command).exitCode() == 0;
-  }
-
-  public String qemuOutput(String volume, String command) throws Exception {
-    return runQemu(LIMIT, volume, command).output();
-  }
-
-  /** Fails the test at the limit. */
-  private Tool.Result runQemu(Duration limit, String volume, String command) throws Exception {
-    return Tool.run(limit, "qemu-io", "-f", "raw", "-c", command, url(volume));
+  public TestVolume volume(String name) {
+    return new TestVolume(url(name));
   }
 
   /** Waits until a volume's first 4 MiB can be read, and hold that byte. */
   public void awaitData(String volume, int pattern) {
-    // After a few answers of BUSY, QEMU pauses for a random time, which can exceed a minute.
-    Duration attempt = LIMIT.dividedBy(4);
     waitFor(
         () ->
-            assertThat(runQemu(attempt, volume, "read -P " + pattern + " 0 4M").exitCode())
-                .as(
-                    () ->
-                        volume
-                            + " holds "
-                            + pattern
-                            + "\n"
-                            + run("volume map " + volume + " --partitions"))
-                .isZero());
+            assertThatCode(() -> volume(volume).assertHolds(pattern, 0, 4 * TestVolume.MIB))
+                .as(() -> run("volume map " + volume + " --partitions"))
+                .doesNotThrowAnyException());
   }
 
   @Override

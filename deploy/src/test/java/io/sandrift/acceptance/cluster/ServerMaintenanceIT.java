@@ -1,5 +1,6 @@
 package io.sandrift.acceptance.cluster;
 
+import static io.sandrift.acceptance.TestVolume.MIB;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.acceptance.Browser;
@@ -71,7 +72,7 @@ class ServerMaintenanceIT {
       Dashboard.Done begun = dashboard.act("maintenance", "length=90m");
       assertThat(begun.command()).contains("sandrift server maintenance b --for 90m");
       b.stop();
-      assertThat(a.qemu("db", "write -P 1 0 4M")).isTrue();
+      a.volume("db").write(1, 0, 4 * MIB);
       dashboard.open("/servers");
       dashboard.awaitText("[data-key=b]", "It is in maintenance until");
 

@@ -1,5 +1,6 @@
 package io.sandrift.acceptance.disks;
 
+import static io.sandrift.acceptance.TestVolume.MIB;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -29,7 +30,7 @@ class DiskClassesIT {
       a.run("disk set a:fast --class nvme");
       a.run("disk add --directory --class HDD " + Files.createDirectory(a.disks().resolve("big")));
       a.run("volume create db --size 4MiB --partitions 2");
-      assertThat(a.qemu("db", "write -P 7 0 4M")).isTrue();
+      a.volume("db").write(7, 0, 4 * MIB);
       await()
           .atMost(Duration.ofMinutes(1))
           .until(() -> TestDisks.usedBytes(a, "a", "fast") >= 4 << 20);
@@ -40,7 +41,7 @@ class DiskClassesIT {
       a.run("volume set db --disk-class hdd");
 
       TestDisks.awaitEmpty(a.admin, "a", "fast");
-      assertThat(a.qemu("db", "read -P 7 0 4M")).isTrue();
+      a.volume("db").assertHolds(7, 0, 4 * MIB);
       assertThat(a.run("balance status")).contains("another class of disk");
     }
   }
@@ -58,7 +59,7 @@ class DiskClassesIT {
       a.run("disk set a:fast --class nvme");
       a.run("disk add --directory --class hdd " + Files.createDirectory(a.disks().resolve("big")));
       a.run("volume create db --size 40MiB --partitions 8 --disk-class nvme");
-      assertThat(a.qemu("db", "write -P 7 0 29M")).isTrue();
+      a.volume("db").write(7, 0, 29 * MIB);
 
       a.eventually("cluster capacity", "the class nvme of server a is 91 % full");
       assertThat(a.run("cluster capacity")).contains("pinned to it may grow to 40MiB");
@@ -66,10 +67,10 @@ class DiskClassesIT {
           .contains("8 of 8 partition copies, 29MiB, at a:fast")
           .doesNotContain("Outside its class");
 
-      assertThat(a.qemu("db", "write -P 7 29M 11M")).isTrue();
+      a.volume("db").write(7, 29 * MIB, 11 * MIB);
 
       assertThat(a.run("volume show db")).contains("On hdd", "at a:big", "Outside its class");
-      assertThat(a.qemu("db", "read -P 7 0 40M")).isTrue();
+      a.volume("db").assertHolds(7, 0, 40 * MIB);
     }
   }
 
@@ -88,7 +89,7 @@ class DiskClassesIT {
       a.run("balance set off");
       a.run("disk set a:data-dir --class nvme");
       a.run("volume create db --size 16MiB --partitions 16 --replicas 1");
-      assertThat(a.qemu("db", "write -P 7 0 16M")).isTrue();
+      a.volume("db").write(7, 0, 16 * MIB);
       b.launch();
       c.start();
       b.awaitStarted();

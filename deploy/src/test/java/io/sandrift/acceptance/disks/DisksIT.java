@@ -1,5 +1,7 @@
 package io.sandrift.acceptance.disks;
 
+import static io.sandrift.acceptance.TestVolume.KIB;
+import static io.sandrift.acceptance.TestVolume.MIB;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -45,7 +47,7 @@ class DisksIT {
   @Test
   void dataAndSnapshotsMoveBetweenDisksUnderLoad() throws Exception {
     a.run("snapshot create db:first");
-    assertThat(a.qemu("db", "write -P 2 1020k 8k")).isTrue();
+    a.volume("db").write(2, 1020 * KIB, 8 * KIB);
     a.run("snapshot create db:second");
     String changes = a.run("snapshot changes db:first db:second");
     a.run("volume create busy --size 8MiB --partitions 4");
@@ -61,7 +63,7 @@ class DisksIT {
     assertThat(TestDisks.usedBytes(a, "a", "data-dir")).isZero();
     a.run("volume create clone --from db:first --open");
     a.awaitData("clone", 1);
-    assertThat(a.qemu("db", "read -P 2 1020k 8k")).isTrue();
+    a.volume("db").assertHolds(2, 1020 * KIB, 8 * KIB);
   }
 
   @Test
@@ -108,8 +110,8 @@ class DisksIT {
     assertThat(a.run("volume recover db --from a --accept-loss --yes")).contains("stale");
     int older = 0;
     for (int unit = 0; unit < 4; unit++) {
-      boolean isOld = a.qemu("db", "read -P 1 " + unit + "M 1M");
-      assertThat(isOld || a.qemu("db", "read -P 2 " + unit + "M 1M")).isTrue();
+      boolean isOld = a.volume("db").holds(1, unit * MIB, MIB);
+      assertThat(isOld || a.volume("db").holds(2, unit * MIB, MIB)).isTrue();
       older += isOld ? 1 : 0;
     }
     assertThat(older).isBetween(1, 3);
@@ -234,6 +236,6 @@ class DisksIT {
   }
 
   private void write(String volume, int pattern) throws Exception {
-    assertThat(a.qemu(volume, "write -P " + pattern + " 0 4M")).isTrue();
+    a.volume(volume).write(pattern, 0, 4 * MIB);
   }
 }

@@ -1,6 +1,6 @@
 package io.sandrift.acceptance.disks;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static io.sandrift.acceptance.TestVolume.MIB;
 
 import io.sandrift.acceptance.RestartableNode;
 import io.sandrift.acceptance.TestDisks;
@@ -25,12 +25,12 @@ class FullDiskOfManyIT {
           .start();
       TestDisks.add(a, "a", "d1");
       a.run("volume create db --size 28MiB --partitions 4");
-      assertThat(a.qemu("db", "write -P 1 0 4M")).isTrue();
+      a.volume("db").write(1, 0, 4 * MIB);
       a.run("disk add --directory " + Files.createDirectories(a.disks().resolve("d2")));
 
-      assertThat(a.qemuOutput("db", "write -P 2 0 28M")).startsWith("wrote");
+      a.volume("db").write(2, 0, 28 * MIB);
 
-      assertThat(a.qemu("db", "read -P 2 0 28M")).isTrue();
+      a.volume("db").assertHolds(2, 0, 28 * MIB);
     }
   }
 }

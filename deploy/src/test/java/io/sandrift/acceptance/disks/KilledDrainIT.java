@@ -1,5 +1,6 @@
 package io.sandrift.acceptance.disks;
 
+import static io.sandrift.acceptance.TestVolume.MIB;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -8,7 +9,7 @@ import io.sandrift.acceptance.CheckedLoad;
 import io.sandrift.acceptance.RunningCluster;
 import io.sandrift.acceptance.Sandrift;
 import io.sandrift.acceptance.TestDisks;
-import io.sandrift.acceptance.Tool;
+import io.sandrift.acceptance.TestVolume;
 import io.sandrift.client.DeviceUrl;
 import io.sandrift.client.Initiator;
 import io.sandrift.client.InitiatorOptions;
@@ -77,7 +78,7 @@ class KilledDrainIT {
       run("disk drain server-2:d2");
       for (int replicas = 1; replicas <= 2; replicas++) {
         run("volume create v" + replicas + " --size 8MiB --partitions 4 --replicas " + replicas);
-        qemu("v" + replicas, "write -P 7 0 8M");
+        volume("v" + replicas).write(7, 0, 8 * MIB);
         run("snapshot create v" + replicas + ":before");
       }
       try (CheckedLoad single = load("v1");
@@ -95,7 +96,7 @@ class KilledDrainIT {
       }
       for (String volume : List.of("v1", "v2")) {
         run("volume create " + volume + "-clone --open --from " + volume + ":before");
-        qemu(volume + "-clone", "read -P 7 0 8M");
+        volume(volume + "-clone").assertHolds(7, 0, 8 * MIB);
       }
       run("store scrub");
       assertThat(
@@ -146,9 +147,8 @@ class KilledDrainIT {
         initiator, initiator.open(DeviceUrl.parse(cluster.server(1).url(volume))), BYTES);
   }
 
-  private void qemu(String volume, String command) throws Exception {
-    Tool.run(LIMIT, "qemu-io", "-f", "raw", "-c", command, cluster.server(1).url(volume))
-        .expectSuccess();
+  private TestVolume volume(String name) {
+    return new TestVolume(cluster.server(1).url(name));
   }
 
   private String run(String command) {

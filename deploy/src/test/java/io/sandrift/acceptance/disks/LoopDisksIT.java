@@ -1,5 +1,6 @@
 package io.sandrift.acceptance.disks;
 
+import static io.sandrift.acceptance.TestVolume.MIB;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -119,7 +120,7 @@ class LoopDisksIT {
     RestartableNode a = start("a", 64);
     Path mount = a.disks().resolve("d1");
     a.run("volume create db --size 4MiB --partitions 4");
-    assertThat(a.qemu("db", "write -P 5 0 4M")).isTrue();
+    a.volume("db").write(5, 0, 4 * MIB);
     a.run("snapshot create db:before");
 
     run("mount", "-o", "remount,abort", mount);
@@ -137,7 +138,7 @@ class LoopDisksIT {
     run("mount", "-o", "loop", directory.resolve("a0.img"), mount);
 
     a.awaitData("db", 5);
-    assertThat(a.qemu("db", "write -P 6 0 4M")).isTrue();
+    a.volume("db").write(6, 0, 4 * MIB);
     a.run("volume create clone --from db:before --open");
     a.awaitData("clone", 5);
   }

@@ -1,5 +1,6 @@
 package io.sandrift.acceptance.disks;
 
+import static io.sandrift.acceptance.TestVolume.MIB;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -89,7 +90,7 @@ class ReplicatedDisksIT {
       TestDisks.unmount(b, "d2");
       a.eventually("disk list", "b +d2 .*missing: is .* mounted");
       load.awaitRounds(20);
-      assertThat(a.qemu("unused", "write -P 3 0 8M")).isTrue();
+      a.volume("unused").write(3, 0, 8 * MIB);
       TestDisks.mount(b, "d2");
       a.eventually("disk list", "b +d2 .* ok");
       a.awaitWhole("db");
@@ -120,7 +121,7 @@ class ReplicatedDisksIT {
   @Test
   void theDisksOutliveTheSystemDisk() throws Exception {
     a.run("volume create single --size 4MiB --partitions 4 --replicas 1");
-    assertThat(a.qemu("single", "write -P 7 0 4M")).isTrue();
+    a.volume("single").write(7, 0, 4 * MIB);
     b.stopSpare();
     Files.move(b.data, directory.resolve("lost"));
     b.start();
@@ -276,7 +277,7 @@ class ReplicatedDisksIT {
     a.run("volume delete db --yes --now");
     a.run("disk drain a:d2");
     a.run("volume create single --size 4MiB --partitions 4 --replicas 1");
-    assertThat(a.qemu("single", "write -P 7 0 4M")).isTrue();
+    a.volume("single").write(7, 0, 4 * MIB);
     a.run("disk undrain a:d2");
     b.stop();
     a.run("disk " + command + " a:" + from);
@@ -301,7 +302,7 @@ class ReplicatedDisksIT {
     b.run("disk drain b:d1");
     b.run("disk drain b:d2");
     a.run("volume create single --size 4MiB --partitions 4 --replicas 1");
-    assertThat(a.qemu("single", "write -P 7 0 4M")).isTrue();
+    a.volume("single").write(7, 0, 4 * MIB);
     String first = DiskLabel.read(b.disks().resolve("d1")).orElseThrow().dataId().toString();
     b.stopSpare();
     Files.move(b.data, directory.resolve("lost"));
@@ -353,6 +354,6 @@ class ReplicatedDisksIT {
   }
 
   private void write(int pattern) throws Exception {
-    assertThat(a.qemu("db", "write -P " + pattern + " 0 4M")).isTrue();
+    a.volume("db").write(pattern, 0, 4 * MIB);
   }
 }

@@ -1,5 +1,6 @@
 package io.sandrift.acceptance.distribution;
 
+import static io.sandrift.acceptance.TestVolume.MIB;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.acceptance.RestartableNode;
@@ -40,7 +41,7 @@ class MovedPartitionsIT {
     a.start();
     TestDisks.add(a, "a", "d1");
     a.run("volume create db --size 4MiB --partitions 2 --replicas 1");
-    assertThat(a.qemu("db", "write -P 7 0 4M")).isTrue();
+    a.volume("db").write(7, 0, 4 * MIB);
     b.start();
     b.stop();
   }
@@ -57,8 +58,8 @@ class MovedPartitionsIT {
     TestDisks.copy(a.disks().resolve("d1"), directory.resolve("backup"));
     a.start();
     moveToANewDisk();
-    assertThat(a.qemu("db", "write -P 8 0 2M")).isTrue();
-    assertThat(a.qemu("db", "discard 2M 2M")).isTrue();
+    a.volume("db").write(8, 0, 2 * MIB);
+    a.volume("db").discard(2 * MIB, 2 * MIB);
     recoverWithoutA();
     // The first disk has its larger copy again, as if that had never been freed.
     Files.move(a.disks().resolve("d1"), directory.resolve("emptied"));
@@ -67,8 +68,8 @@ class MovedPartitionsIT {
     a.start();
 
     a.eventually(RECOVER, "stale");
-    assertThat(a.qemuOutput("db", "read -P 8 0 2M")).doesNotContain("failed").contains("read ");
-    assertThat(a.qemu("db", "read -P 0 2M 2M")).isTrue();
+    a.volume("db").assertHolds(8, 0, 2 * MIB);
+    a.volume("db").assertHolds(0, 2 * MIB, 2 * MIB);
     assertThat(a.run("disk list")).containsPattern("a +d2 .* ok");
   }
 
@@ -99,11 +100,11 @@ class MovedPartitionsIT {
 
   @Test
   void aDiskFromBeforeAPartitionWasWrittenIsNotCalledStale() throws Exception {
-    assertThat(a.qemu("db", "discard 0 4M")).isTrue();
+    a.volume("db").discard(0, 4 * MIB);
     a.close();
     TestDisks.copy(a.disks().resolve("d1"), directory.resolve("backup"));
     a.start();
-    assertThat(a.qemu("db", "write -P 8 0 4M")).isTrue();
+    a.volume("db").write(8, 0, 4 * MIB);
     a.close();
     Files.move(a.disks().resolve("d1"), directory.resolve("lost"));
     Files.move(directory.resolve("backup"), a.disks().resolve("d1"));

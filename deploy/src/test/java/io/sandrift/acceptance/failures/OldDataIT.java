@@ -1,6 +1,9 @@
 package io.sandrift.acceptance.failures;
 
+import static io.sandrift.acceptance.TestVolume.KIB;
+import static io.sandrift.acceptance.TestVolume.MIB;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
@@ -164,7 +167,7 @@ class OldDataIT {
   @Test
   void aStaleServerWaitsWithAnOldZooKeeperAndTheRecoveryKeepsTheNewestData() throws Exception {
     a.stopSpare();
-    assertThat(b.qemu("db", "write -P 1 0 64k")).isTrue();
+    b.volume("db").write(1, 0, 64 * KIB);
     b.close();
     backUpZooKeeper();
     a.start();
@@ -177,7 +180,9 @@ class OldDataIT {
     restoreZooKeeper();
 
     b.start();
-    assertThat(b.qemuOutput("db", "read 0 64k")).contains("Service unavailable");
+    assertThatIOException()
+        .isThrownBy(() -> b.volume("db").read(0, 64 * KIB))
+        .withMessageContaining("service unavailable");
     b.run(1, "cluster status --check");
     a.launch();
 
@@ -309,12 +314,15 @@ class OldDataIT {
 
   private void stopAfterBWentOnAlone() throws Exception {
     a.stopSpare();
-    await().atMost(Duration.ofMinutes(1)).until(() -> b.qemu("db", "write -P 2 0 4M"));
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .ignoreExceptionsInstanceOf(IOException.class)
+        .untilAsserted(() -> b.volume("db").write(2, 0, 4 * MIB));
     b.close();
   }
 
   private void write(String volume, int pattern) throws Exception {
-    assertThat(a.qemu(volume, "write -P " + pattern + " 0 4M")).isTrue();
+    a.volume(volume).write(pattern, 0, 4 * MIB);
   }
 
   private void startZooKeeper(int port) throws Exception {

@@ -1,6 +1,8 @@
 package io.sandrift.acceptance.failures;
 
+import static io.sandrift.acceptance.TestVolume.KIB;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.sandrift.acceptance.NodeHere;
 import io.sandrift.acceptance.RestartableNode;
@@ -86,26 +88,26 @@ class RestoredZooKeeperIT {
 
   @Test
   void writesAfterARollbackAreKept() throws Exception {
-    assertThat(server.qemu("db", "read -P 4 0 64k")).isTrue();
+    server.volume("db").assertHolds(4, 0, 64 * KIB);
   }
 
   @Test
   void aLaterCloneComesBackWithItsData() throws Exception {
-    assertThat(server.qemu("test", "read -P 3 0 64k")).isTrue();
+    server.volume("test").assertHolds(3, 0, 64 * KIB);
   }
 
   @Test
   void aLaterCloneKeepsItsAccessList() throws Exception {
-    assertThat(server.qemu("private", "read 0 64k")).isFalse();
+    assertThatIOException().isThrownBy(() -> server.volume("private").read(0, 64 * KIB));
 
     server.run("access open private");
 
-    assertThat(server.qemu("private", "read -P 2 0 64k")).isTrue();
+    server.volume("private").assertHolds(2, 0, 64 * KIB);
   }
 
   @Test
   void aDeletedVolumeIsNotServedAsZeros() throws Exception {
-    assertThat(server.qemu("gone", "read 0 64k")).isFalse();
+    assertThatIOException().isThrownBy(() -> server.volume("gone").read(0, 64 * KIB));
   }
 
   @Test
@@ -125,6 +127,6 @@ class RestoredZooKeeperIT {
   }
 
   private static void write(String volume, int pattern) throws Exception {
-    assertThat(server.qemu(volume, "write -P " + pattern + " 0 64k")).isTrue();
+    server.volume(volume).write(pattern, 0, 64 * KIB);
   }
 }

@@ -1,5 +1,6 @@
 package io.sandrift.acceptance.failures;
 
+import static io.sandrift.acceptance.TestVolume.MIB;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -35,10 +36,10 @@ class ReturningCopyIT {
       a.eventually("server list", "(?sm)^a .*^b ");
       for (String volume : List.of("big", "small")) {
         a.run("volume create " + volume + " --size 32MiB --partitions 2 --replicas 2");
-        assertThat(a.qemu(volume, "write -P 1 0 6M")).isTrue();
+        a.volume(volume).write(1, 0, 6 * MIB);
       }
       b.stopSpare();
-      assertThat(a.qemu("big", "write -P 2 0 32M")).isTrue();
+      a.volume("big").write(2, 0, 32 * MIB);
       b.start();
       a.eventually("volume show big", "b has no room for them");
       a.awaitWhole("small");
@@ -46,12 +47,12 @@ class ReturningCopyIT {
       // A resync runs until it is first checked, so it may still take the first room that is freed.
       boolean isKeptFree = false;
       for (int unit = 0; unit < 6 && !isKeptFree; unit += 2) {
-        assertThat(a.qemu("small", "discard " + unit + "M 2M")).isTrue();
+        a.volume("small").discard(unit * MIB, 2 * MIB);
         isKeptFree = staysFree(a);
       }
       assertThat(isKeptFree).isTrue();
 
-      assertThat(a.qemu("big", "discard 8M 24M")).isTrue();
+      a.volume("big").discard(8 * MIB, 24 * MIB);
       a.awaitWhole("big");
     }
   }

@@ -102,7 +102,7 @@ class WithoutZooKeeperIT {
           .atMost(LIMIT)
           .ignoreException(AssertionError.class)
           .until(() -> TestDisks.usedBytes(a, "a", "d1") < 30 * MIB);
-      assertThat(a.qemu("db", "read -P 5 0 36M")).isTrue();
+      a.volume("db").assertHolds(5, 0, 36 * MIB);
     }
   }
 

@@ -1,6 +1,8 @@
 package io.sandrift.acceptance.monitoring;
 
+import static io.sandrift.acceptance.TestVolume.KIB;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.sandrift.acceptance.NodeHere;
 import io.sandrift.server.monitoring.trend.Trends;
@@ -66,7 +68,7 @@ class HistoryIT {
   @Test
   @Order(3)
   void aRefusedLoginIsLogged() throws Exception {
-    assertThat(server.qemu("db", "read 0 4k")).isFalse();
+    assertThatIOException().isThrownBy(() -> server.volume("db").read(0, 4 * KIB));
     assertThat(server.run("audit --kind logins"))
         .containsPattern("127.0.0.1 .* of iqn.* to db refused");
   }

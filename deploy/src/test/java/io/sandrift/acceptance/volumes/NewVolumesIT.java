@@ -1,5 +1,6 @@
 package io.sandrift.acceptance.volumes;
 
+import static io.sandrift.acceptance.TestVolume.MIB;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -155,7 +156,7 @@ class NewVolumesIT {
   }
 
   private void write(String volume) throws Exception {
-    assertThat(a.qemu(volume, "write -P 1 0 4M")).isTrue();
+    a.volume(volume).write(1, 0, 4 * MIB);
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.sandrift.acceptance.volumes;
 
+import static io.sandrift.acceptance.TestVolume.MIB;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -7,7 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sandrift.acceptance.OpenApiCheck;
 import io.sandrift.acceptance.RunningCluster;
 import io.sandrift.acceptance.Sandrift;
-import io.sandrift.acceptance.Tool;
+import io.sandrift.acceptance.TestVolume;
 import io.sandrift.volume.catalog.DeletionMarks;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -51,7 +52,7 @@ class RedundancyCommandsIT {
   void aNewVolumeHasTwoCopies() throws Exception {
     assertThat(run(0, "volume create db --size 6MiB --partitions 6"))
         .containsPattern("Copies +2/2");
-    qemu(1, "db", "write -P 1 0 6M");
+    volume(1, "db").write(1, 0, 6 * MIB);
   }
 
   @Test
@@ -95,7 +96,7 @@ class RedundancyCommandsIT {
     assertThat(run(4, "server remove server-3")).contains("all the data of lone;");
     assertThat(run(0, "volume recover lone --from server-2 --is-off server-3 --accept-loss --yes"))
         .contains("reads as zeros");
-    qemu(1, "lone", "read -P 0 0 3M");
+    volume(1, "lone").assertHolds(0, 0, 3 * MIB);
     run(0, "server remove server-3");
     eventually("cluster status", "Health: ok");
   }
@@ -104,7 +105,7 @@ class RedundancyCommandsIT {
   @Order(6)
   void aStaleCopyIsServedOnlyOnceTheLossIsAccepted() throws Exception {
     cluster.server(2).stop();
-    qemu(1, "db", "write -P 2 0 6M");
+    volume(1, "db").write(2, 0, 6 * MIB);
     eventually("volume map moved --partitions", "( server-1 +server-2 away\n.*){3}");
     cluster.server(1).stop();
     cluster.server(2).restart();
@@ -118,7 +119,7 @@ class RedundancyCommandsIT {
     assertThat(run(4, recover + " --accept-loss")).contains("--is-off server-1");
     assertThat(run(2, recover + " --is-off server-1")).containsPattern("6 +stale");
     run(0, recover + " --is-off server-1 --accept-loss");
-    qemu(2, "db", "read -P 1 0 6M");
+    volume(2, "db").assertHolds(1, 0, 6 * MIB);
     assertThat(run(0, "volume list")).containsPattern("db .*,damaged");
     assertThat(cluster.get(cluster.server(2), "/v1/audit")).contains("/recovery");
   }
@@ -159,10 +160,8 @@ class RedundancyCommandsIT {
     }
   }
 
-  private static void qemu(int server, String volume, String command) throws Exception {
-    Tool.Result result =
-        Tool.run(SOON, "qemu-io", "-f", "raw", "-c", command, cluster.server(server).url(volume));
-    assertThat(result.exitCode()).as(result.output()).isZero();
+  private static TestVolume volume(int server, String name) {
+    return new TestVolume(cluster.server(server).url(name));
   }
 
   private static void eventually(String command, String expected) {
