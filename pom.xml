@@ -74,6 +74,11 @@
     <!-- The console gets failures and totals. Stack traces, and what a test prints, go to target/*-reports. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <test.quiet>true</test.quiet>
+    <!-- The tests' whole PATH: a folder for each process, which the class TestPath fills. -->
+    <test.path>${project.build.directory}/path-${surefire.forkNumber}</test.path>
+    <!-- What this run has skipped in all modules: see the class SkippedTests. -->
+    <test.skipped>${maven.multiModuleProjectDirectory}/target/skipped/${maven.build.timestamp}.txt</test.skipped>
+    <maven.build.timestamp.format>yyyyMMdd-HHmmss</maven.build.timestamp.format>
     <!-- A test that is chosen by name is in one module only, so the others must not fail for its lack. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
@@ -484,6 +489,14 @@
             </statelessTestsetInfoReporter>
             <argLine>@{argLine} ${test.jvm.flags} ${test.fewerSeeds}</argLine>
             <trimStackTrace>false</trimStackTrace>
+            <environmentVariables>
+              <PATH>${test.path}</PATH>
+            </environmentVariables>
+            <systemPropertyVariables>
+              <test.path>${test.path}</test.path>
+              <test.machinePath>${env.PATH}</test.machinePath>
+              <test.skipped>${test.skipped}</test.skipped>
+            </systemPropertyVariables>
           </configuration>
         </plugin>
         <plugin>
@@ -500,7 +513,13 @@
             </statelessTestsetInfoReporter>
             <argLine>@{argLine} ${test.jvm.flags}</argLine>
             <trimStackTrace>false</trimStackTrace>
+            <environmentVariables>
+              <PATH>${test.path}</PATH>
+            </environmentVariables>
             <systemPropertyVariables>
+              <test.path>${test.path}</test.path>
+              <test.machinePath>${env.PATH}</test.machinePath>
+              <test.skipped>${test.skipped}</test.skipped>
               <sandrift.version>${project.version}</sandrift.version>
               <!-- For the classes with @SideBySide. -->
               <junit.jupiter.execution.parallel.enabled>true</junit.jupiter.execution.parallel.enabled>

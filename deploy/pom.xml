@@ -229,6 +229,20 @@
               </target>
             </configuration>
           </execution>
+          <execution>
+            <!-- The last words of mvn verify. -->
+            <id>skipped-tests</id>
+            <phase>verify</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target xmlns:if="ant:if">
+                <loadfile property="summary" srcFile="${test.skipped}.summary" quiet="true"/>
+                <echo if:set="summary" level="warning" message="${summary}"/>
+              </target>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>

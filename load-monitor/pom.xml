@@ -52,6 +52,9 @@
                 <include>**/FreshZooKeeper*</include>
                 <include>**/TestZooKeeper*</include>
                 <include>io/sandrift/load/Ports.class</include>
+                <include>io/sandrift/load/Program.class</include>
+                <include>io/sandrift/load/TestPath.class</include>
+                <include>io/sandrift/load/SkippedTests.class</include>
                 <include>**/QuickPolling*</include>
                 <include>io/sandrift/load/Seeds.class</include>
                 <include>io/sandrift/load/Seeds$*</include>

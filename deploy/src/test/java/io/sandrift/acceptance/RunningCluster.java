@@ -175,7 +175,7 @@ public final class RunningCluster implements AutoCloseable {
     }
 
     private void signal(String name) throws Exception {
-      Process kill = new ProcessBuilder("kill", "-" + name, Long.toString(pid())).start();
+      Process kill = new ProcessBuilder("sh", "-c", "kill -" + name + " " + pid()).start();
       if (!kill.waitFor(20, TimeUnit.SECONDS) || kill.exitValue() != 0) {
         throw new AssertionError("kill -" + name + " " + pid() + " failed");
       }

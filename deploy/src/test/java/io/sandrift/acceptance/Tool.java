@@ -1,17 +1,16 @@
 package io.sandrift.acceptance;
 
 import static org.junit.jupiter.api.Assertions.fail;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.sandrift.load.Program;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Runs programs that are not ours: initiators and their test suites. */
+/** Runs programs. One that a base system lacks is only found after {@link Program#require}. */
 public final class Tool {
 
   /** A program's output (both streams) and its exit code. */
@@ -30,7 +29,7 @@ public final class Tool {
 
   /** Builds a library for LD_PRELOAD from its source in {@code src/test/c}. */
   public static Path compileLibrary(String name, Path directory) throws Exception {
-    require("gcc", "gcc libc6-dev");
+    Program.GCC.require();
     Path library = directory.resolve(name + ".so");
     run(
             Duration.ofMinutes(2),
@@ -43,25 +42,6 @@ public final class Tool {
             "-ldl")
         .expectSuccess();
     return library;
-  }
-
-  /**
-   * Skips the test when a program is missing, and says which Debian package has it; fails instead
-   * where the environment variable SANDRIFT_REQUIRE_TOOLS is set, as it is in continuous
-   * integration.
-   */
-  public static void require(String program, String debianPackage) {
-    boolean isThere =
-        List.of(System.getenv("PATH").split(":")).stream()
-            .anyMatch(directory -> Files.isExecutable(Path.of(directory, program)));
-    String advice = program + " is not installed: apt-get install " + debianPackage;
-    if (System.getenv("SANDRIFT_REQUIRE_TOOLS") != null && !isThere) {
-      fail(advice);
-    }
-    if (!isThere) {
-      System.err.println("SKIPPED: " + advice);
-    }
-    assumeTrue(isThere, advice);
   }
 
   /** Runs a program to its end, or kills it and fails the test at the deadline. */

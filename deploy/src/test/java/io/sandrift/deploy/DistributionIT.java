@@ -2,6 +2,7 @@ package io.sandrift.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.load.Program;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -53,6 +54,8 @@ class DistributionIT {
     Files.createDirectory(directory.resolve("data"));
     if (isRoot()) {
       succeed("chmod", "755", directory.toString());
+      // The tests' PATH is in the source tree, which others may not be able to enter.
+      succeed("cp", "-a", System.getProperty("test.path", "/bin"), directory + "/path");
       succeed("chown", NOBODY + ":" + NOBODY, directory.resolve("data").toString());
     }
   }
@@ -246,7 +249,7 @@ class DistributionIT {
   void theDebianPackageHasItsFilesItsUnitAndItsUser() throws Exception {
     Path deb = TARGET.resolve("sandrift_" + VERSION + "_all.deb");
     Assumptions.assumeTrue(Files.exists(deb), "made by mvn verify -Pdist");
-    Assumptions.assumeTrue(isInstalled("dpkg-deb"), "dpkg-deb is Debian's");
+    Program.DPKG.require();
     assertThat(succeed("dpkg-deb", "--field", deb.toString()))
         .contains("Package: sandrift\n", "Version: " + VERSION + "\n", "Architecture: all\n");
     Path unpacked = directory.resolve("deb");
@@ -299,6 +302,7 @@ class DistributionIT {
   private static List<String> unprivileged(String... command) {
     List<String> whole = new ArrayList<>();
     if (isRoot()) {
+      whole.addAll(List.of("env", "PATH=" + directory + "/path"));
       whole.addAll(List.of("setpriv", "--reuid=" + NOBODY, "--regid=" + NOBODY));
       whole.addAll(List.of("--clear-groups", "--no-new-privs", "--bounding-set=-all"));
     }
@@ -307,12 +311,7 @@ class DistributionIT {
   }
 
   private static boolean isRoot() {
-    return System.getProperty("user.name").equals("root") && isInstalled("setpriv");
-  }
-
-  private static boolean isInstalled(String program) {
-    return List.of(System.getenv("PATH").split(":")).stream()
-        .anyMatch(place -> Files.isExecutable(Path.of(place, program)));
+    return System.getProperty("user.name").equals("root");
   }
 
   private static String succeed(String... command) throws Exception {

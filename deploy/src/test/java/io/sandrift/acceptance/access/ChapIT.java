@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sandrift.acceptance.RunningServer;
 import io.sandrift.acceptance.Sandrift;
 import io.sandrift.acceptance.Tool;
+import io.sandrift.load.Program;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -53,7 +54,7 @@ class ChapIT {
 
   @Test
   void libiscsiMountsWithTheSecretAndNotWithoutIt() throws Exception {
-    Tool.require("iscsi-inq", "libiscsi-bin");
+    Program.LIBISCSI.require();
     String withSecret = server.url().replace("iscsi://", "iscsi://alice%" + SECRET + "@");
     Tool.run(DEADLINE, "iscsi-inq", withSecret).expectSuccess();
     assertThat(Tool.run(DEADLINE, "iscsi-inq", server.url()).exitCode()).isNotZero();

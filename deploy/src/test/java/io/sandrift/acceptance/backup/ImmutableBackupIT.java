@@ -8,8 +8,8 @@ import com.github.davidmoten.aws.lw.client.Client;
 import com.github.davidmoten.aws.lw.client.HttpMethod;
 import io.sandrift.acceptance.Browser;
 import io.sandrift.acceptance.Dashboard;
-import io.sandrift.acceptance.Tool;
 import io.sandrift.load.Ports;
+import io.sandrift.load.Program;
 import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.volume.backup.target.TargetLocation;
 import io.sandrift.volume.backup.target.VersionedStore;
@@ -46,7 +46,7 @@ class ImmutableBackupIT {
 
   @BeforeAll
   static void start() throws Exception {
-    Tool.require("minio", "(none; conda-forge has minio-server)");
+    Program.MINIO.require();
     String address = Ports.nextAddress();
     endpoint = "http://" + address;
     ProcessBuilder builder =
@@ -287,7 +287,7 @@ class ImmutableBackupIT {
 
   @Test
   void theDashboardAddsALockedBucketAndRestoresFromIt() throws Exception {
-    Tool.require("chromedriver", "chromium-driver");
+    Program.CHROMIUM.require();
     site.run("volume create shown --size 1MiB");
     try (Browser browser = Browser.start(Files.createDirectory(files.resolve("browser")))) {
       Dashboard dashboard = new Dashboard(browser, site.admin());

@@ -11,6 +11,7 @@ import io.sandrift.client.DeviceUrl;
 import io.sandrift.client.Initiator;
 import io.sandrift.client.InitiatorOptions;
 import io.sandrift.iscsi.text.IscsiName;
+import io.sandrift.load.Program;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.RandomAccessFile;
@@ -245,7 +246,7 @@ class ImportIT {
   }
 
   private static Path virtualDisk(String format, String... options) throws Exception {
-    Tool.require("qemu-img", "qemu-utils");
+    Program.QEMU_IMG.require();
     Path disk = files.resolve(format);
     Stream<String> command =
         Stream.of("qemu-img", "convert", "-O", format, files + "/guest", disk.toString());

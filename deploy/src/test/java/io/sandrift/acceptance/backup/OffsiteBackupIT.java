@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.acceptance.Tool;
 import io.sandrift.client.BlockDevice;
+import io.sandrift.load.Program;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.DamageMarks;
 import java.io.IOException;
@@ -93,7 +94,7 @@ class OffsiteBackupIT {
   @Test
   @Tag("long")
   void theManualsScriptRestoresWithoutSandrift() throws Exception {
-    Tool.require("python3", "python3-cryptography python3-zstandard");
+    Program.PYTHON_FOR_BACKUPS.require();
     site.run("volume create odd --size 1030KiB");
     site.write("odd", MIB, 4096, 3);
     String id = backUp("db odd");
@@ -101,7 +102,7 @@ class OffsiteBackupIT {
       Path image = files.resolve(volume + ".img");
       Tool.run(
               Duration.ofMinutes(1),
-              "/usr/bin/python3",
+              "python3",
               "../docs/restore-backup.py",
               nas.toString(),
               files.resolve("nas.key").toString(),

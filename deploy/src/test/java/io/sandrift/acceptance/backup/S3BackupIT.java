@@ -7,11 +7,11 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.acceptance.RunningCluster;
 import io.sandrift.acceptance.Sandrift;
-import io.sandrift.acceptance.Tool;
 import io.sandrift.client.BlockDevice;
 import io.sandrift.client.DeviceUrl;
 import io.sandrift.client.Initiator;
 import io.sandrift.client.InitiatorOptions;
+import io.sandrift.load.Program;
 import io.sandrift.load.json.Json;
 import io.sandrift.volume.backup.format.Repository;
 import io.sandrift.volume.backup.target.ObjectStore;
@@ -47,7 +47,7 @@ class S3BackupIT {
 
   @BeforeAll
   static void start() throws Exception {
-    Tool.require("weed", "(none; conda-forge has seaweedfs)");
+    Program.SEAWEEDFS.require();
     cluster = RunningCluster.start(2, files.resolve("data"));
     s3 = new RunningS3(files.resolve("s3"));
   }

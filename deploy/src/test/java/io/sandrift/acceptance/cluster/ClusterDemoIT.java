@@ -10,6 +10,7 @@ import io.sandrift.client.BlockDevice;
 import io.sandrift.client.DeviceUrl;
 import io.sandrift.client.Initiator;
 import io.sandrift.client.InitiatorOptions;
+import io.sandrift.load.Program;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,7 +61,7 @@ class ClusterDemoIT {
   @Order(1)
   @Tag("main-path")
   void discoveryNamesTheGroupPortal() throws Exception {
-    Tool.require("iscsi-ls", "libiscsi-bin");
+    Program.LIBISCSI.require();
     assertThat(Tool.run(DEADLINE, "iscsi-ls", "iscsi://" + demo.portal()).expectSuccess().output())
         .contains("Portal:" + demo.portal() + ",1");
   }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.acceptance.Tool;
 import io.sandrift.load.Ports;
+import io.sandrift.load.Program;
 import io.sandrift.load.ensemble.Ensemble;
 import io.sandrift.load.ensemble.Identity;
 import io.sandrift.load.ensemble.Tls;
@@ -43,12 +44,12 @@ class DebianZooKeeperIT {
 
   @BeforeEach
   void followThePlainSteps() throws Exception {
-    Tool.require("zooinspector", "zookeeper");
+    Program.ZOOKEEPER.require();
     shell(
         """
         mkdir -p etc/zookeeper etc/default var/lib/zookeeper var/log/zookeeper
         cp -rL /etc/zookeeper/conf etc/zookeeper
-        cp -r %s .
+        cp -r '%s' .
         """
             .formatted(Path.of("src/dist/ensemble").toAbsolutePath()));
     append("etc/zookeeper/conf/zoo.cfg", block("ensemble.md", PLAIN, 1));
@@ -76,7 +77,7 @@ class DebianZooKeeperIT {
 
   @Test
   void securedNodeAcceptsAServersCertificateAndPassword() throws Exception {
-    Tool.require("openssl", "openssl");
+    Program.OPENSSL.require();
     shell(block("ensemble.md", "### 1.", 0).replace("192.0.2.21", "localhost,127.0.0.1"));
     // Only root may give a file to another group.
     shell(block("ensemble.md", SECURE, 0).replace("-g zookeeper", ""));

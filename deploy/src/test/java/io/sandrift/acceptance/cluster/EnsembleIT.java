@@ -15,6 +15,7 @@ import io.sandrift.client.BlockDevice;
 import io.sandrift.client.DeviceUrl;
 import io.sandrift.client.Initiator;
 import io.sandrift.client.InitiatorOptions;
+import io.sandrift.load.Program;
 import io.sandrift.load.ensemble.Ensemble;
 import io.sandrift.load.ensemble.Identity;
 import io.sandrift.load.ensemble.Identity.Scheme;
@@ -62,7 +63,7 @@ class EnsembleIT {
 
   @BeforeAll
   static void start() throws Exception {
-    Tool.require("openssl", "openssl");
+    Program.OPENSSL.require();
     ensemble = RunningEnsemble.start(directory.resolve("ensemble"));
     monitor =
         MonitorProcess.start(

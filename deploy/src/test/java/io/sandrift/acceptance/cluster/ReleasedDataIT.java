@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sandrift.acceptance.RunningServer;
 import io.sandrift.acceptance.Sandrift;
 import io.sandrift.acceptance.Tool;
+import io.sandrift.load.Program;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
@@ -46,7 +47,7 @@ class ReleasedDataIT {
 
   @Test
   void aGuardedVolumeStaysGuarded() throws Exception {
-    Tool.require("iscsi-inq", "libiscsi-bin");
+    Program.LIBISCSI.require();
     String proven =
         server
             .url("guarded")

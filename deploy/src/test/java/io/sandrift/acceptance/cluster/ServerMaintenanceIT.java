@@ -7,7 +7,7 @@ import io.sandrift.acceptance.Browser;
 import io.sandrift.acceptance.Dashboard;
 import io.sandrift.acceptance.RestartableNode;
 import io.sandrift.acceptance.SideBySide;
-import io.sandrift.acceptance.Tool;
+import io.sandrift.load.Program;
 import io.sandrift.load.ensemble.TestZooKeeper;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.volume.cli.ExitCode;
@@ -59,7 +59,7 @@ class ServerMaintenanceIT {
 
   @Test
   void theDashboardBeginsAMaintenanceAndEndsItAfterTheServerHasCaughtUp() throws Exception {
-    Tool.require("chromedriver", "chromium-driver");
+    Program.CHROMIUM.require();
     try (TestingServer zookeeper = TestZooKeeper.start();
         RestartableNode a = node("a", zookeeper);
         RestartableNode b = node("b", zookeeper);

@@ -7,8 +7,8 @@ import io.sandrift.acceptance.Browser;
 import io.sandrift.acceptance.Dashboard;
 import io.sandrift.acceptance.RunningCluster;
 import io.sandrift.acceptance.Sandrift;
-import io.sandrift.acceptance.Tool;
 import io.sandrift.acceptance.WebhookReceiver;
+import io.sandrift.load.Program;
 import io.sandrift.load.json.Json;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +32,7 @@ class DashboardAdminIT {
 
   @BeforeAll
   static void start() throws Exception {
-    Tool.require("chromedriver", "chromium-driver");
+    Program.CHROMIUM.require();
     cluster = RunningCluster.start(1, directory);
     cluster.createVolume("db", 1 << 20, 1);
     browser = Browser.start(directory);

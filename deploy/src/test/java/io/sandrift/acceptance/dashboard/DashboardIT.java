@@ -8,12 +8,12 @@ import io.sandrift.acceptance.Browser;
 import io.sandrift.acceptance.Dashboard;
 import io.sandrift.acceptance.RunningCluster;
 import io.sandrift.acceptance.Sandrift;
-import io.sandrift.acceptance.Tool;
 import io.sandrift.client.BlockDevice;
 import io.sandrift.client.DeviceUrl;
 import io.sandrift.client.Initiator;
 import io.sandrift.client.InitiatorOptions;
 import io.sandrift.iscsi.text.IscsiName;
+import io.sandrift.load.Program;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -69,7 +69,7 @@ class DashboardIT {
 
   @BeforeAll
   static void start() throws Exception {
-    Tool.require("chromedriver", "chromium-driver");
+    Program.CHROMIUM.require();
     cluster = RunningCluster.start(2, directory);
     // A policy that moves no session by itself.
     Sandrift.runHere(cluster.server(1).admin(), 0, "policy set default least-loaded");

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sandrift.acceptance.Browser;
 import io.sandrift.acceptance.Dashboard;
 import io.sandrift.acceptance.RunningCluster;
-import io.sandrift.acceptance.Tool;
+import io.sandrift.load.Program;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -34,7 +34,7 @@ class DashboardTroubleIT {
 
   @BeforeAll
   static void start() throws Exception {
-    Tool.require("chromedriver", "chromium-driver");
+    Program.CHROMIUM.require();
     cluster = RunningCluster.start(2, directory);
     for (int i = 0; i < 4; i++) {
       cluster.createVolume("db-" + i, Map.of("sizeBytes", 1 << 20, "replicas", 2, "partitions", 1));

@@ -13,6 +13,7 @@ import io.sandrift.client.BlockDevice;
 import io.sandrift.client.DeviceUrl;
 import io.sandrift.client.Initiator;
 import io.sandrift.client.InitiatorOptions;
+import io.sandrift.load.Program;
 import io.sandrift.load.ensemble.TestZooKeeper;
 import io.sandrift.load.json.Json;
 import io.sandrift.server.settings.ServerSettings;
@@ -51,6 +52,7 @@ class LoopDisksIT {
   void startZooKeeper() throws Exception {
     Assumptions.assumeTrue(
         Files.isWritable(Path.of("/dev/loop-control")), "needs root and loop devices");
+    Program.E2FSPROGS.require();
     zookeeper = TestZooKeeper.start();
   }
 

@@ -874,7 +874,7 @@ class ClientDistributionIT {
   }
 
   private static void signal(Process process, String name) throws Exception {
-    Tool.run(PATIENCE, "kill", "-" + name, Long.toString(process.pid()));
+    Tool.run(PATIENCE, "sh", "-c", "kill -" + name + " " + process.pid());
   }
 
   /** Waits for the given number of sessions of the volume, and returns them. */

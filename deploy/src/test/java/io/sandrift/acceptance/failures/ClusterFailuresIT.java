@@ -14,6 +14,7 @@ import io.sandrift.client.DeviceUrl;
 import io.sandrift.client.Initiator;
 import io.sandrift.client.InitiatorOptions;
 import io.sandrift.client.ScsiException;
+import io.sandrift.load.Program;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionMaps;
@@ -100,7 +101,7 @@ class ClusterFailuresIT {
   @Tag("S12")
   @Tag("S13")
   void qemuSeesTheSameBytesThroughEveryServer() throws Exception {
-    Tool.require("qemu-img", "qemu-utils qemu-block-extra");
+    Program.QEMU.require();
     try (Initiator initiator = new Initiator(InitiatorOptions.DEFAULT);
         BlockDevice device = open(initiator, 2)) {
       for (long offset : OFFSETS.values()) {

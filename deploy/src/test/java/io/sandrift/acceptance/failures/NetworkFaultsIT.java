@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.sandrift.acceptance.Proofs;
 import io.sandrift.acceptance.Tool;
+import io.sandrift.load.Program;
 import io.sandrift.load.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,9 +36,9 @@ class NetworkFaultsIT {
                 .exitCode()
             == 0,
         "needs root");
-    Tool.require("python3", "python3");
-    Tool.require("ip", "iproute2");
-    Tool.require("nft", "nftables");
+    Program.PYTHON.require();
+    Program.IP.require();
+    Program.NFT.require();
   }
 
   private static final List<String> COURSES =

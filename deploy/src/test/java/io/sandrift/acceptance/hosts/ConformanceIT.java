@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.acceptance.RunningServer;
 import io.sandrift.acceptance.Tool;
+import io.sandrift.load.Program;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,7 +49,7 @@ class ConformanceIT {
 
   @BeforeAll
   static void startServer() throws Exception {
-    Tool.require("iscsi-test-cu", "libiscsi-bin");
+    Program.LIBISCSI.require();
     skips = KnownSkips.read();
     server = RunningServer.start(data);
   }

@@ -9,10 +9,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.acceptance.LoopDisks;
 import io.sandrift.acceptance.RunningCluster;
 import io.sandrift.acceptance.Sandrift;
-import io.sandrift.acceptance.Tool;
 import io.sandrift.deploy.host.HostCommand;
 import io.sandrift.deploy.linux.Host;
 import io.sandrift.deploy.linux.LocalHost;
+import io.sandrift.load.Program;
 import io.sandrift.load.json.Json;
 import io.sandrift.server.node.member.HostToken;
 import io.sandrift.server.recovery.CatalogCheck.Result;
@@ -62,7 +62,10 @@ class HostAttachIT {
             && Files.exists(Path.of("/dev/fuse"))
             && Files.exists(Path.of("/dev/loop-control")),
         "needs root, FUSE and loop devices");
-    Tool.require("qemu-storage-daemon", "qemu-system-common");
+    Program.QEMU.require();
+    Program.QEMU_DAEMON.require();
+    Program.E2FSPROGS.require();
+    Program.XFSPROGS.require();
     cluster = RunningCluster.start(1, Files.createDirectory(directory.resolve("servers")));
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.acceptance.RunningServer;
 import io.sandrift.acceptance.Tool;
+import io.sandrift.load.Program;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
@@ -23,7 +24,7 @@ class LibiscsiToolsIT {
 
   @BeforeAll
   static void startServer() throws Exception {
-    Tool.require("iscsi-ls", "libiscsi-bin");
+    Program.LIBISCSI.require();
     server = RunningServer.start(data);
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.acceptance.RunningServer;
 import io.sandrift.acceptance.Tool;
+import io.sandrift.load.Program;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,8 +30,7 @@ class QemuIT {
 
   @BeforeAll
   static void startServer() throws Exception {
-    Tool.require("qemu-img", "qemu-utils qemu-block-extra");
-    Tool.require("qemu-io", "qemu-utils qemu-block-extra");
+    Program.QEMU.require();
     server = RunningServer.start(data, "--volume-size", "64MiB");
   }
 

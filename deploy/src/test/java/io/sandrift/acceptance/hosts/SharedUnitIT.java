@@ -9,6 +9,7 @@ import io.sandrift.client.BlockDevice;
 import io.sandrift.client.DeviceUrl;
 import io.sandrift.client.Initiator;
 import io.sandrift.client.InitiatorOptions;
+import io.sandrift.load.Program;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -73,7 +74,7 @@ class SharedUnitIT {
         "iSCSI.iSCSITMF"
       })
   void theConformanceSuitePassesWithItsTwoInitiatorsAtTwoServers(String suite) throws Exception {
-    Tool.require("iscsi-test-cu", "libiscsi-bin");
+    Program.LIBISCSI.require();
     Tool.Result result =
         Tool.run(
             DEADLINE,

@@ -2,8 +2,8 @@ package io.sandrift.acceptance.monitoring;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.sandrift.acceptance.Tool;
 import io.sandrift.load.Ports;
+import io.sandrift.load.Program;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -29,7 +29,7 @@ final class RunningPrometheus implements AutoCloseable {
    * @param targets HOST:PORT of the servers' admin APIs
    */
   RunningPrometheus(Path directory, List<String> targets) throws IOException {
-    Tool.require("prometheus", "prometheus");
+    Program.PROMETHEUS.require();
     Files.createDirectories(directory);
     Files.writeString(
         directory.resolve("alerts.yaml"),

@@ -13,7 +13,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.grpc.Status.Code;
 import io.sandrift.acceptance.LoopDisks;
-import io.sandrift.acceptance.Tool;
 import io.sandrift.deploy.csi.node.NodeService;
 import io.sandrift.deploy.csi.proto.Csi;
 import io.sandrift.deploy.csi.wire.Calls;
@@ -22,6 +21,7 @@ import io.sandrift.deploy.csi.wire.Endpoint;
 import io.sandrift.deploy.linux.Host;
 import io.sandrift.deploy.linux.HostDisks;
 import io.sandrift.deploy.linux.LocalHost;
+import io.sandrift.load.Program;
 import io.sandrift.server.recovery.CatalogCheck.Result;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -67,7 +67,10 @@ class CsiNodeIT {
             && Files.exists(Path.of("/dev/fuse"))
             && Files.exists(Path.of("/dev/loop-control")),
         "needs root, FUSE and loop devices");
-    Tool.require("qemu-storage-daemon", "qemu-system-common");
+    Program.QEMU.require();
+    Program.QEMU_DAEMON.require();
+    Program.E2FSPROGS.require();
+    Program.XFSPROGS.require();
     cluster = new CsiCluster(directory);
     controller = cluster.controller;
     disks = new LoopDisks(directory);

@@ -3,6 +3,7 @@ package io.sandrift.acceptance.platforms;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.acceptance.Tool;
+import io.sandrift.load.Program;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -25,14 +26,14 @@ class LintIT {
 
   @Test
   void promtoolAcceptsTheAlertRulesAndTheirTestsHold() throws Exception {
-    Tool.require("promtool", "prometheus");
+    Program.PROMETHEUS.require();
     promtool("check", "rules", "alerts.yaml");
     promtool("test", "rules", "alerts-test.yaml");
   }
 
   @Test
   void promtoolAcceptsHowPrometheusIsConfigured() throws Exception {
-    Tool.require("promtool", "prometheus");
+    Program.PROMETHEUS.require();
     promtool("check", "config", "--syntax-only", "prometheus.yaml");
   }
 
@@ -46,7 +47,7 @@ class LintIT {
 
   @Test
   void shellcheckFindsNothingInTheScripts() throws Exception {
-    Tool.require("shellcheck", "shellcheck");
+    Program.SHELLCHECK.require();
     List<String> shipped = new ArrayList<>(List.of("shellcheck"));
     // The parts in bench/lib are checked within the scripts that source them.
     List<String> bench = new ArrayList<>(List.of("shellcheck", "-xa", "-P..", "-Swarning"));
@@ -75,13 +76,13 @@ class LintIT {
 
   @Test
   void kubectlPutsTheManifestsTogether() throws Exception {
-    Tool.require("kubectl", "kubernetes-client");
+    Program.KUBECTL.require();
     Tool.run(LIMIT, "kubectl", "kustomize", "kubernetes").expectSuccess();
   }
 
   @Test
   void composeReadsItsFile() throws Exception {
-    Tool.require("docker-compose", "docker-compose");
+    Program.COMPOSE.require();
     Tool.run(LIMIT, "docker-compose", "-f", "compose/compose.yaml", "config", "-q").expectSuccess();
   }
 }

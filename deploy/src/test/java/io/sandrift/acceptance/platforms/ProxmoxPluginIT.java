@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.acceptance.RunningCluster;
 import io.sandrift.acceptance.Tool;
+import io.sandrift.load.Program;
 import io.sandrift.load.json.Json;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,10 +34,9 @@ class ProxmoxPluginIT {
   }
 
   private void prove(String tests, String... settings) throws Exception {
-    Tool.require("prove", "perl");
-    Tool.require("lwp-request", "libwww-perl libjson-perl");
-    Tool.require("qemu-img", "qemu-utils qemu-block-extra");
-    Tool.require("iscsi-inq", "libiscsi-bin");
+    Program.PERL.require();
+    Program.QEMU.require();
+    Program.LIBISCSI.require();
     try (RunningCluster cluster = RunningCluster.start(1, directory, settings)) {
       // The plugin waits 10 s for this answer, and a busy machine may need longer for the first.
       cluster.get(cluster.server(1), "/v1/quota");
@@ -64,13 +64,13 @@ class ProxmoxPluginIT {
 
   @Test
   void perlcriticFindsNothing() throws Exception {
-    Tool.require("perlcritic", "libperl-critic-perl");
+    Program.PERLCRITIC.require();
     Tool.run(LIMIT, "perlcritic", "--profile", "proxmox/.perlcriticrc", "proxmox").expectSuccess();
   }
 
   @Test
   void thePackageHoldsEveryModuleAndNeedsNoJava() throws Exception {
-    Tool.require("dpkg-deb", "dpkg");
+    Program.DPKG.require();
     Tool.run(LIMIT, "proxmox/build-package", directory.toString()).expectSuccess();
     Path sources = Path.of("proxmox");
     try (Stream<Path> built = Files.list(directory);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.sandrift.acceptance.ClassArchive;
 import io.sandrift.acceptance.Proofs;
 import io.sandrift.acceptance.Tool;
+import io.sandrift.load.Program;
 import io.sandrift.load.Seeds;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,11 +43,11 @@ class VolatileDrivesIT {
             && Tool.run(Duration.ofMinutes(1), "unshare", "--mount", "--net", "true").exitCode()
                 == 0,
         "needs root, FUSE and loop devices");
-    Tool.require("python3", "python3");
-    Tool.require("gcc", "gcc libc6-dev");
-    Tool.require("ip", "iproute2");
-    Tool.require("mkfs.xfs", "xfsprogs");
-    Tool.require("mkfs.ext4", "e2fsprogs");
+    Program.PYTHON.require();
+    Program.GCC.require();
+    Program.IP.require();
+    Program.XFSPROGS.require();
+    Program.E2FSPROGS.require();
   }
 
   @Test

@@ -17,6 +17,7 @@ import io.sandrift.client.InitiatorOptions;
 import io.sandrift.iscsi.pdu.LoginStatus;
 import io.sandrift.iscsi.text.ChapCredentials;
 import io.sandrift.iscsi.text.ChapSecret;
+import io.sandrift.load.Program;
 import io.sandrift.volume.catalog.VolumeName;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -64,8 +65,8 @@ class SnapshotTargetsIT {
   /** {@code db:monday} is full of ones; the volume has grown since, and has twos. */
   @BeforeAll
   static void start() throws Exception {
-    Tool.require("qemu-io", "qemu-utils qemu-block-extra");
-    Tool.require("iscsi-test-cu", "libiscsi-bin");
+    Program.QEMU.require();
+    Program.LIBISCSI.require();
     group = new GroupAddress(directory);
     cluster = RunningCluster.startCuttable(List.of(), group::environment, 2, directory);
     send("PUT", "/policies/default", Map.of("policy", "round-robin", "link", "redirect"));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sandrift.acceptance.RunningServer;
 import io.sandrift.acceptance.Sandrift;
 import io.sandrift.acceptance.Tool;
+import io.sandrift.load.Program;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -32,7 +33,7 @@ class VolumeCopyIT {
   @Test
   @Timeout(value = 10, unit = TimeUnit.MINUTES)
   void aDiskOfAnotherTargetIsImportedAfterAKillAndExportedUnchanged() throws Exception {
-    Tool.require("tgtd", "tgt");
+    Program.TGT.require();
     Path original = disk("original", true);
     Path empty = disk("empty", false);
     try (Tgt tgt = Tgt.start(files, List.of(original, empty));

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.sandrift.deploy.devices.DiskLook.Sight;
-import io.sandrift.deploy.linux.LocalHost;
+import io.sandrift.load.Program;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.disks.DiskLabel;
@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Formats loop devices. Needs root, xfsprogs and cryptsetup. */
+/** Formats loop devices. */
 class DevicesIT {
   private static final String KEY = "ab".repeat(32);
 
@@ -42,11 +42,10 @@ class DevicesIT {
 
   @BeforeEach
   void attach() throws IOException {
-    Tools real = new Tools(new LocalHost());
-    assumeTrue(
-        Files.isWritable(Path.of("/dev/loop-control"))
-            && real.succeeds("mkfs.xfs", "-V")
-            && real.succeeds("cryptsetup", "--version"));
+    assumeTrue(Files.isWritable(Path.of("/dev/loop-control")), "needs root and loop devices");
+    Program.XFSPROGS.require();
+    Program.E2FSPROGS.require();
+    Program.CRYPTSETUP.require();
     machine = new LoopMachine(directory);
     device = machine.newDevice();
   }

@@ -2,8 +2,8 @@ package io.sandrift.deploy.copy.format;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
-import static org.junit.jupiter.api.Assumptions.abort;
 
+import io.sandrift.load.Program;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -201,19 +201,17 @@ class ImageFormatsTest {
   }
 
   private void run(String command) throws Exception {
-    Process process;
-    try {
-      process =
-          new ProcessBuilder(command.split(" "))
-              .directory(files.toFile())
-              .redirectErrorStream(true)
-              .start();
-    } catch (IOException missing) {
-      if (System.getenv("SANDRIFT_REQUIRE_TOOLS") != null) {
-        throw missing;
-      }
-      process = abort("apt-get install qemu-utils xz-utils zstd");
+    switch (command.split(" ")[0]) {
+      case "qemu-img" -> Program.QEMU_IMG.require();
+      case "xz" -> Program.XZ.require();
+      case "zstd" -> Program.ZSTD.require();
+      default -> {}
     }
+    Process process =
+        new ProcessBuilder(command.split(" "))
+            .directory(files.toFile())
+            .redirectErrorStream(true)
+            .start();
     String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertThat(process.waitFor()).as(said).isZero();
   }

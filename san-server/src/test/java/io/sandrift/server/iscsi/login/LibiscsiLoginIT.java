@@ -1,7 +1,6 @@
 package io.sandrift.server.iscsi.login;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
@@ -27,6 +26,7 @@ import io.sandrift.iscsi.text.ChapSecret;
 import io.sandrift.iscsi.text.IscsiName;
 import io.sandrift.iscsi.text.TargetAddress;
 import io.sandrift.iscsi.text.TextLimits;
+import io.sandrift.load.Program;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -45,7 +45,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class LibiscsiLoginIT {
 
-  private static final Path ISCSI_LS = Path.of("/usr/bin/iscsi-ls");
   private static final String TARGET = "iqn.2026-11.io.sandrift:volume";
 
   private static final ChapCredentials ALICE =
@@ -59,8 +58,7 @@ class LibiscsiLoginIT {
 
   @BeforeEach
   void needsLibiscsi() {
-    assumeTrue(
-        Files.isExecutable(ISCSI_LS), "skipped: iscsi-ls is missing; apt-get install libiscsi-bin");
+    Program.LIBISCSI.require();
     group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
   }
 
@@ -167,7 +165,7 @@ class LibiscsiLoginIT {
   private String iscsiLs(String url) throws IOException, InterruptedException {
     Path output = folder.resolve("output");
     Process process =
-        new ProcessBuilder(ISCSI_LS.toString(), url)
+        new ProcessBuilder("iscsi-ls", url)
             .redirectErrorStream(true)
             .redirectOutput(output.toFile())
             .start();

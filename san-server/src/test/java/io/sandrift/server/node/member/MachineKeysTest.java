@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.sandrift.load.Program;
 import io.sandrift.load.ensemble.roster.EnsembleState;
 import io.sandrift.load.ensemble.roster.Machine;
 import io.sandrift.load.ensemble.roster.Roster;
@@ -111,6 +112,7 @@ class MachineKeysTest {
                 LIFETIME)));
     String chain = directory.certificate().toString();
 
+    Program.OPENSSL.require();
     Process openssl =
         new ProcessBuilder(
                 "openssl",
