@@ -47,7 +47,7 @@ class ServerMaintenanceIT {
       b.stop();
 
       a.eventually("server list", "(?m)^b +gone +yes .*until");
-      c.eventually("cluster status", "(?s)b isn't registered.*in maintenance.*not rebuilt");
+      c.eventually("cluster status", "(?s)b is down.*in maintenance.*not rebuilt");
       assertThat(a.run("volume map db")).containsPattern("\\bb\\b");
 
       a.run("server maintenance b --for 1s");

@@ -384,7 +384,7 @@ class DashboardIT {
     try {
       dashboard.awaitText("#live", "reconnecting");
       browser.click("#troubles a[href*='" + cluster.server(1).admin() + "']");
-      dashboard.awaitText("[data-key=server-2] .badge", "gone");
+      dashboard.awaitText("[data-key=server-2] .badge", "down");
 
       assertThat(dashboard.count("[data-key=server-2] :is(.pressure, [data-action=drain])"))
           .isZero();

@@ -75,7 +75,7 @@ class NewVolumesIT {
     assertThat(a.run("volume show before")).contains("every partition has 2 copies in sync");
 
     c.close();
-    a.eventually("cluster status", "gone");
+    a.eventually("cluster status", "c +down");
     create("after");
     write("before");
     write("after");
@@ -92,7 +92,7 @@ class NewVolumesIT {
     }
     create("unused");
     c.close();
-    a.eventually("cluster status", "gone");
+    a.eventually("cluster status", "c +down");
 
     a.run("server remove c");
 

@@ -142,7 +142,7 @@ public record Recovery(ServerId from, List<Step> steps) {
       return Optional.of(
           "still registered, and so not known to be off: "
               + Words.listed(alive)
-              + "; repeat when 'sandrift cluster status' says \"gone\"");
+              + "; repeat when 'sandrift cluster status' says \"down\"");
     }
     if (!saidOff.containsAll(mustBeOff())) {
       return Optional.of(

@@ -273,11 +273,11 @@ public final class ClusterResource implements AdminResource {
                   .addObject()
                   .put("id", server.value())
                   .put("health", "gone")
-                  .put("missing", "it isn't registered")
+                  .put("missing", "it is down")
                   .put("removed", redundancies.isRemoved(server)));
-          causes.add("server %s isn't registered; %s".formatted(server, aboutAbsence(server)));
+          causes.add("server %s is down; %s".formatted(server, aboutAbsence(server)));
           problems.add(
-              "server %s isn't registered, and holds %s of %s; %s"
+              "server %s is down, and holds %s of %s; %s"
                   .formatted(
                       server,
                       Words.counted(redundancies.replicasAt(server), "partition"),

@@ -69,7 +69,7 @@ public final class ServerRemoval implements OperationSource {
       throw new Problem(
           409,
           "plan-refused",
-          "server %s doesn't answer, but is still registered; repeat this once it answers, or 'sandrift cluster status' shows it as gone"
+          "server %s doesn't answer, but is still registered; repeat this once it answers, or 'sandrift cluster status' shows it as down"
               .formatted(server));
     }
     if (gone.isGone(server)) {
@@ -217,7 +217,7 @@ public final class ServerRemoval implements OperationSource {
     Optional<String> obstacle = removal.flatMap(ServerRemoval::obstacle);
     String progress =
         server
-            + " is gone; copies still to be made elsewhere: "
+            + " is down; copies still to be made elsewhere: "
             + left
             + removal.flatMap(this::noDestination).map(words -> "; " + words).orElse("")
             + (removal.filter(RemovalWords::concernsNoVolume).isPresent()

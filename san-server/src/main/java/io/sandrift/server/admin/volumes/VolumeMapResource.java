@@ -139,7 +139,7 @@ public final class VolumeMapResource implements AdminResource {
           "missing",
           MissingDisk.isOne(server)
               ? MissingDisk.inWords(server + " had the newest copy")
-              : "server " + server + " isn't registered");
+              : "server " + server + " is down");
     }
     if (!share.missing().isEmpty()) {
       return view.put("missing", share.missing());

@@ -194,9 +194,7 @@ record AlertState(Map<String, Presence> servers, List<Alert> alerts, List<JsonNo
                         "server %s %s; start it, or run 'sandrift server remove %s' if it won't come back"
                             .formatted(
                                 each.getKey(),
-                                each.getValue().state() == State.LOST
-                                    ? "has died or is cut off"
-                                    : "was stopped",
+                                each.getValue().state() == State.LOST ? "is down" : "was stopped",
                                 each.getKey())));
   }
 

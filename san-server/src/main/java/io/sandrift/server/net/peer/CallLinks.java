@@ -119,7 +119,7 @@ public final class CallLinks implements PeerCalls {
         hasLargeFrames ? links.forProbes(loop).find(to) : links.find(loop, to);
     if (connection == null) {
       request.release();
-      answer.completeExceptionally(unreachable(to, "it isn't registered, or was lost just now"));
+      answer.completeExceptionally(unreachable(to, "it is down, or was lost just now"));
       return;
     }
     connection.whenOpen(

@@ -79,7 +79,7 @@ public final class ClusterStatusCommand implements Runnable {
     for (JsonNode server : cluster.path("servers")) {
       table.row(
           server.path("id").asText(),
-          server.path("health").asText(),
+          ServerState.inWords(server.path("health")),
           joined(server.path("roles")),
           server.path("sessions").asText("-"),
           size(server.path("allocatedBytes")),

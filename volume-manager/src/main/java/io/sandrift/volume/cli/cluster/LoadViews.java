@@ -102,7 +102,7 @@ final class LoadViews {
   }
 
   private static String state(JsonNode server) {
-    String liveness = server.path("liveness").asText();
+    String liveness = ServerState.inWords(server.path("liveness"));
     if (server.path("aside").asBoolean()) {
       return liveness + ", aside";
     }

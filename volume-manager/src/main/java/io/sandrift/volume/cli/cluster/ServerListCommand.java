@@ -41,7 +41,7 @@ public final class ServerListCommand implements Runnable {
           new ArrayList<>(
               List.of(
                   server.path("id").asText(),
-                  server.path("state").asText(),
+                  ServerState.inWords(server.path("state")),
                   server.path("draining").asBoolean() ? "yes" : "no",
                   server.path("sessions").asText(),
                   "%.2f".formatted(server.path("pressure").asDouble()),

@@ -105,7 +105,7 @@ public record StopCheck(
           "%s is drained, and may be about to stop ('sandrift server undrain %s' ends that)"
               .formatted(id, id));
     }
-    return Optional.of(other.path("state").asText())
+    return Optional.of(ServerState.inWords(other.path("state")))
         .filter(state -> !state.equals("alive"))
         .map(state -> id + " is " + state);
   }

@@ -71,7 +71,7 @@ function activity({ id, state, load, missing, removed, maintenanceUntil }) {
   if (state === "gone")
     return notice(
       "bad",
-      "It is stopped, or cut off from the cluster. Start it again, or remove it if it won't come back.",
+      "It is down. Start it again, or remove it if it won't come back.",
     );
   if (!load) return soft(missing ?? "Waiting for its first sample.");
   return [

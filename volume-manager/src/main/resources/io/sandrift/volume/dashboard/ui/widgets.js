@@ -46,7 +46,7 @@ export const disclosure = (summary, ...children) => make("details", {}, make("su
 
 export function stateBadge(state, prefix = "") {
   const tone = Object.keys(STATES_BY_TONE).find((each) => STATES_BY_TONE[each].includes(state));
-  return badge(prefix + state.replaceAll("-", " "), tone);
+  return badge(prefix + (state === "gone" ? "down" : state.replaceAll("-", " ")), tone);
 }
 
 export const serverLink = (id) => make("a", { class: "server", href: `#/servers/${id}` }, swatch(colourOf(id)), id);
