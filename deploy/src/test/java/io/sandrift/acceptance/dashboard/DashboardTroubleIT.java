@@ -6,6 +6,7 @@ import io.sandrift.acceptance.Browser;
 import io.sandrift.acceptance.Dashboard;
 import io.sandrift.acceptance.RunningCluster;
 import io.sandrift.load.Program;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -35,7 +36,7 @@ class DashboardTroubleIT {
   @BeforeAll
   static void start() throws Exception {
     Program.CHROMIUM.require();
-    cluster = RunningCluster.start(2, directory);
+    cluster = RunningCluster.start(2, directory, "--store-disks", directory + "/disks");
     for (int i = 0; i < 4; i++) {
       cluster.createVolume("db-" + i, Map.of("sizeBytes", 1 << 20, "replicas", 2, "partitions", 1));
     }
@@ -51,6 +52,20 @@ class DashboardTroubleIT {
     if (cluster != null) {
       cluster.close();
     }
+  }
+
+  @Test
+  @Order(0)
+  void aMissingDiskShowsAtItsServerAndInTheCountOfAlerts() throws Exception {
+    Path disk = Files.createDirectories(directory.resolve("disks/d2"));
+    cluster.sandrift("disk", "add", "--directory", disk.toString());
+    Files.move(disk, directory.resolve("unplugged"));
+
+    dashboard.open("/");
+
+    dashboard.awaitText("#page", "d2 missing");
+    dashboard.awaitText("nav a[href='#/alerts'] small", "1");
+    cluster.sandrift("disk", "remove", "server-1:d2");
   }
 
   @Test

@@ -588,6 +588,14 @@ public final class DiskService implements AutoCloseable {
         .toList();
   }
 
+  /** The names of the disks that are missing, hung or failed. Doesn't wait for added disks. */
+  public List<String> deadDisks() {
+    return settledStatuses().stream()
+        .filter(DiskStatus::lacksCopies)
+        .map(DiskStatus::name)
+        .toList();
+  }
+
   /** The disks here that have copies of a lineage. Doesn't block. */
   public List<DiskShare> sharesOf(VolumeId id) {
     PartitionMap map = volumes.mapOf(id).orElse(null);

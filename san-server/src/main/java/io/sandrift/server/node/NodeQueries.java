@@ -42,7 +42,8 @@ record NodeQueries(
             volumes.data().online()::trashBytes,
             cluster.portals()::sessions,
             balancing.isolation()::obstacle,
-            scrub::problem);
+            scrub::problem,
+            volumes.data().disks().service()::deadDisks);
     ZooKeeperLink link =
         parts.add(new ZooKeeperLink(storage.zookeeper(), storage.ensemble(), clock));
     PeerQuestions questions = parts.add(new PeerQuestions(cluster.peers().calls()));

@@ -27,6 +27,7 @@ final class NodeStatus implements ServerStatus {
   private final IntSupplier sessions;
   private final Supplier<Optional<String>> isolation;
   private final Supplier<Optional<String>> damage;
+  private final Supplier<List<String>> deadDisks;
   private volatile @Nullable Registered registered;
 
   /**
@@ -38,13 +39,15 @@ final class NodeStatus implements ServerStatus {
       LongSupplier trashBytes,
       IntSupplier sessions,
       Supplier<Optional<String>> isolation,
-      Supplier<Optional<String>> damage) {
+      Supplier<Optional<String>> damage,
+      Supplier<List<String>> deadDisks) {
     this.disks = disks;
     this.store = disks.first().store();
     this.trashBytes = trashBytes;
     this.sessions = sessions;
     this.isolation = isolation;
     this.damage = damage;
+    this.deadDisks = deadDisks;
   }
 
   /**
@@ -84,6 +87,11 @@ final class NodeStatus implements ServerStatus {
   @Override
   public Optional<String> damage() {
     return damage.get();
+  }
+
+  @Override
+  public List<String> deadDisks() {
+    return deadDisks.get();
   }
 
   @Override

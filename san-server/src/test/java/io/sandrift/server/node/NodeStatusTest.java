@@ -8,6 +8,7 @@ import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.StoreOptions;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,7 +26,7 @@ class NodeStatusTest {
   void aFullDiskIsAWarningAndNoObstacle() throws Exception {
     try (ExtentStore store = ExtentStore.open(directory, new StoreOptions(0, 1L << 60, 2))) {
       NodeStatus status =
-          new NodeStatus(only(store), () -> 0, () -> 0, Optional::empty, Optional::empty);
+          new NodeStatus(only(store), () -> 0, () -> 0, Optional::empty, Optional::empty, List::of);
       assertThat(status.warnings()).singleElement().asString().startsWith("the disk is full");
       assertThat(status.obstacles()).containsExactly("the server is still starting");
     }
@@ -36,7 +37,8 @@ class NodeStatusTest {
     try (ExtentStore store = ExtentStore.open(directory, new StoreOptions(0, 0, 2))) {
       Files.delete(directory.resolve("store.json"));
       assertThat(
-              new NodeStatus(only(store), () -> 0, () -> 0, Optional::empty, Optional::empty)
+              new NodeStatus(
+                      only(store), () -> 0, () -> 0, Optional::empty, Optional::empty, List::of)
                   .obstacles())
           .anySatisfy(obstacle -> assertThat(obstacle).contains("file system has failed"));
     }
@@ -46,7 +48,8 @@ class NodeStatusTest {
   void aDiskWithRoomIsNoObstacle() throws Exception {
     try (ExtentStore store = ExtentStore.open(directory, new StoreOptions(0, 0, 2))) {
       assertThat(
-              new NodeStatus(only(store), () -> 0, () -> 0, Optional::empty, Optional::empty)
+              new NodeStatus(
+                      only(store), () -> 0, () -> 0, Optional::empty, Optional::empty, List::of)
                   .obstacles())
           .containsExactly("the server is still starting");
     }

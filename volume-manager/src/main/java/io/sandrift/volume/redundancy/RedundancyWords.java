@@ -18,6 +18,10 @@ import org.jspecify.annotations.Nullable;
 /** A volume's redundancy in the sentences that commands and the dashboard show. */
 public final class RedundancyWords {
 
+  /** The advice for a dead disk, whose name a volume doesn't know. */
+  public static final String FOR_AN_UNNAMED_DISK =
+      "'sandrift disk list' names the disk; bring it back, or remove it";
+
   private RedundancyWords() {}
 
   /** Describes the volume's replicas, and the work in progress. */
@@ -69,7 +73,7 @@ public final class RedundancyWords {
       Redundancy volume, Duration rebuildAfter, Predicate<ServerId> isRemoved) {
     VolumeName name = volume.volume().name();
     if (!volume.isComplete() && volume.lacksADisk()) {
-      return Optional.of("'sandrift disk list' names the disk; bring it back, or remove it");
+      return Optional.of(FOR_AN_UNNAMED_DISK);
     }
     if (!volume.isComplete() && !volume.failed().isEmpty()) {
       return Optional.of(

@@ -113,9 +113,11 @@ public final class ClusterResource implements AdminResource {
     gone(members, volumes, servers, problems, causes);
     unreadable(problems);
     unreadable(causes);
+    DeadDisks disks = DeadDisks.in(stores);
     // No remedy for a volume works without ZooKeeper, and most aren't needed once it is back.
     Function<Redundancy, Optional<String>> advice =
-        doubt.isPresent() ? volume -> Optional.empty() : redundancies::advice;
+        volume ->
+            doubt.isPresent() ? Optional.empty() : redundancies.advice(volume).map(disks::namedIn);
     causes.addAll(VolumeProblems.byCause(volumes, advice));
     problems.addAll(VolumeProblems.byVolume(volumes, advice));
     List<String> notes = notes(volumes);
@@ -136,7 +138,8 @@ public final class ClusterResource implements AdminResource {
             .flatMap(each -> each.away().stream())
             .map(ServerId::value)
             .collect(Collectors.toSet());
-    new Findings(causes, gone, warnings.get(), alerts.get()).addTo(answer, problems, isFailing);
+    new Findings(causes, gone, disks, warnings.get(), alerts.get())
+        .addTo(answer, problems, isFailing);
     exchange.answer(answer);
   }
 

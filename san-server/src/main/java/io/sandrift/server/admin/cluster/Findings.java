@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Findings {
 
+  private static final String OVER = "over, and its alert clears soon: ";
+
   /** A look sees these itself, sooner than the alerts and in more detail. */
   private static final List<AlertType> SEEN_BY_A_LOOK =
       List.of(
@@ -39,15 +41,22 @@ final class Findings {
    * @param causes the problems that the look has found
    * @param gone the absent servers that these name
    */
-  Findings(List<String> causes, Set<String> gone, List<String> warnings, List<Alert> alerts) {
+  Findings(
+      List<String> causes,
+      Set<String> gone,
+      DeadDisks disks,
+      List<String> warnings,
+      List<Alert> alerts) {
     this.causes = causes;
     causes.forEach(cause -> add(new Entry(true, cause, null)));
     for (Alert alert : alerts) {
       boolean isCritical = alert.severity().equals("critical");
       if (SEEN_BY_A_LOOK.stream().anyMatch(alert::is)) {
         if (causes.isEmpty()) {
-          add(new Entry(isCritical, "over, and its alert clears soon: " + alert.summary(), alert));
+          add(new Entry(isCritical, OVER + alert.summary(), alert));
         }
+      } else if (disks.isOver(alert)) {
+        add(new Entry(isCritical, OVER + alert.summary(), alert));
       } else if (!isToldAlready(alert, gone)) {
         add(new Entry(isCritical, alert.summary(), alert));
       }

@@ -25,6 +25,11 @@ public interface ServerStatus {
     return Optional.empty();
   }
 
+  /** The names of the disks here that are missing, hung or failed. */
+  default List<String> deadDisks() {
+    return List.of();
+  }
+
   /** The reasons why this server doesn't serve now, a sentence each; empty when it serves. */
   default List<String> obstacles() {
     return List.of();

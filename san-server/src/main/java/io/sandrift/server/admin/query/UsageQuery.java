@@ -57,7 +57,7 @@ public final class UsageQuery {
     this.served = Objects.requireNonNull(served);
     this.peers = Objects.requireNonNull(peers);
     peers.serve(VOLUMES, (from, question) -> volumes(question));
-    peers.serve(STORE, (from, question) -> store());
+    peers.serve(STORE, (from, question) -> store(question));
     serveUse(all);
   }
 
@@ -120,9 +120,10 @@ public final class UsageQuery {
     return totals;
   }
 
-  /** Every member's store and sessions, by server. */
+  /** Every member's store, sessions and dead disks, by server. */
   public Map<ServerId, PeerQuestions.Reply> stores() {
-    return peers.askAll(members(), STORE, JsonNodeFactory.instance.objectNode(), PATIENCE);
+    return peers.askAll(
+        members(), STORE, JsonNodeFactory.instance.objectNode().put("disks", true), PATIENCE);
   }
 
   /** The space of those of these servers that answer. */
@@ -181,10 +182,13 @@ public final class UsageQuery {
     return answer;
   }
 
-  private JsonNode store() {
+  private JsonNode store(JsonNode question) {
     ServerStatus.StoreSpace space = status.store();
-    return JsonNodeFactory.instance
-        .objectNode()
+    ObjectNode answer = JsonNodeFactory.instance.objectNode();
+    if (question.has("disks")) {
+      status.deadDisks().forEach(answer.putArray("deadDisks")::add);
+    }
+    return answer
         .put("capacityBytes", space.capacityBytes())
         .put("allocatedBytes", space.allocatedBytes())
         .put("sessions", status.sessions())

@@ -9,6 +9,7 @@ import io.sandrift.server.monitoring.alert.Alert;
 import io.sandrift.server.monitoring.alert.AlertType;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -51,6 +52,18 @@ class FindingsTest {
   }
 
   @ParameterizedTest
+  @EnumSource(names = {"DISK_MISSING", "DISK_HUNG", "DISK_FAILED"})
+  void theAlertOfADiskIsOverOnceItsOwnServerHasNoDeadDisk(AlertType type) {
+    DeadDisks atA = new DeadDisks(Map.of("a", List.of("d1"), "b", List.of()));
+    DeadDisks atB = new DeadDisks(Map.of("a", List.of(), "b", List.of("d1")));
+
+    assertThat(status(List.of(), Set.of(), atA, type).at("/problems/0").asText())
+        .startsWith("over");
+    assertThat(status(List.of(), Set.of(), atB, type).at("/problems/0").asText())
+        .isEqualTo("trouble");
+  }
+
+  @ParameterizedTest
   @EnumSource(names = {"SERVER_DOWN", "COPIES_MISSING"})
   void anAbsentServerIsToldOnce(AlertType type) {
     assertThat(status(List.of("b is gone"), Set.of("b"), type).findValuesAsText("summary"))
@@ -58,8 +71,18 @@ class FindingsTest {
   }
 
   private static JsonNode status(List<String> causes, Set<String> gone, AlertType open) {
+    return status(causes, gone, new DeadDisks(Map.of()), open);
+  }
+
+  private static JsonNode status(
+      List<String> causes, Set<String> gone, DeadDisks disks, AlertType open) {
     ObjectNode answer = Json.MAPPER.createObjectNode();
-    new Findings(causes, gone, List.of(), List.of(Alert.since(Instant.EPOCH, open, "b", "trouble")))
+    new Findings(
+            causes,
+            gone,
+            disks,
+            List.of(),
+            List.of(Alert.since(Instant.EPOCH, open, "b", "trouble")))
         .addTo(answer, causes, false);
     return answer;
   }

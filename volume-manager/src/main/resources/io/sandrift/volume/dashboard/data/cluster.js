@@ -4,6 +4,7 @@ import { read } from "./queries.js";
 
 export const readCluster = () => read("/v1/cluster?names=10", ["volumes", "maps", "servers", "alerts"]);
 export const awaitsRecovery = () => readCluster()?.awaitsRecovery === true;
+export const readAlerts = () => read("/v1/alerts", ["alerts", "servers"])?.alerts;
 export const readCapacity = () => read("/v1/capacity", ["volumes", "servers"]);
 export const readPolicies = () => read("/v1/policies", ["policies", "servers", "volumes"]);
 export const readAssignments = (limit) => read(`/v1/assignments?limit=${limit}`, ["sessions", "policies"])?.assignments;

@@ -2,6 +2,7 @@
 import { actionButton } from "../actions/dialog.js";
 import { addChannel, CHANNELS, endSilence, removeChannel, silence, SILENCES, testChannel } from "../actions/notify.js";
 import { supportBundle } from "../actions/support.js";
+import { readAlerts } from "../data/cluster.js";
 import { hasRole } from "../data/connection.js";
 import { read } from "../data/queries.js";
 import { box, make } from "../ui/dom.js";
@@ -20,7 +21,7 @@ function alertLine(alert) {
 }
 
 function alertsPanel() {
-  const alerts = read("/v1/alerts", ["alerts", "servers"])?.alerts;
+  const alerts = readAlerts();
   return panel(
     "Open",
     hasRole("admin") && link("#/history?kind=alert", "Earlier alerts"),

@@ -7,6 +7,7 @@ import { hasRole } from "../data/connection.js";
 import { iopsOf, loadPoints, throughputOf } from "../data/load.js";
 import { read } from "../data/queries.js";
 import { capacityFigures, usedCell } from "../parts/capacity.js";
+import { serverBadges } from "../parts/disks.js";
 import { findingsOf, healthNotice } from "../parts/health.js";
 import { ioChart, pressureChart } from "../parts/live-charts.js";
 import { volumeBadges } from "../parts/volumes.js";
@@ -35,7 +36,7 @@ const TOP_VOLUMES = 5;
 
 const SERVER_COLUMNS = [
   column("Server", (server) => serverLink(server.id)),
-  column("State", (server) => stateBadge(server.state)),
+  column("State", (server) => row(serverBadges(server))),
   column("Pressure", ({ load }) =>
     load ? box("with-meter", ratio(load.pressure), gauge(load.pressure, "Pressure")) : "–",
   ),

@@ -12,7 +12,7 @@ import { readCapacity, readCluster, readServers, serverIds } from "../data/clust
 import { IDLE_PRESSURE, loadPoints, throughputOf } from "../data/load.js";
 import { errorOf, read } from "../data/queries.js";
 import { capacityFigures, usedCell } from "../parts/capacity.js";
-import { deadDiskBadges, disksPanel } from "../parts/disks.js";
+import { disksPanel, serverBadges } from "../parts/disks.js";
 import { partsChart, PRESSURE_PARTS } from "../parts/live-charts.js";
 import { membersPanel } from "../parts/members.js";
 import { scrubPanel } from "../parts/scrub.js";
@@ -33,13 +33,12 @@ import {
   row,
   serverLink,
   soft,
-  stateBadge,
 } from "../ui/widgets.js";
 
 const CHART_SECONDS = 300;
 
 const badges = ({ id, state, maintenanceUntil, roles = [] }) => [
-  deadDiskBadges(id).length > 0 ? [badge(state, "warn"), deadDiskBadges(id)] : stateBadge(state),
+  serverBadges({ id, state }),
   maintenanceUntil && badge("maintenance", "info"),
   state !== "gone" && roles.filter((role) => role !== "draining").map((role) => badge(role, "info")),
 ];

@@ -5,7 +5,7 @@ import { read } from "../data/queries.js";
 import { box } from "../ui/dom.js";
 import { duration, percent, size } from "../ui/format.js";
 import { buttonColumn, column, table } from "../ui/table.js";
-import { badge, meter, notice, onPhone, panel, row, serverLink, small } from "../ui/widgets.js";
+import { badge, meter, notice, onPhone, panel, row, serverLink, small, stateBadge } from "../ui/widgets.js";
 
 const tone = (disk) => (isDead(disk) ? "bad" : ({ ok: "good", unknown: "warn" }[disk.state] ?? "info"));
 
@@ -41,8 +41,14 @@ function buttons(disk, all) {
 const readDisks = () => read("/v1/disks", ["servers", "alerts", "maps"]);
 
 /** A badge for each disk of a server that doesn't work. */
-export const deadDiskBadges = (server) =>
+const deadDiskBadges = (server) =>
   (readDisks()?.disks ?? []).filter((disk) => disk.server === server && isDead(disk)).map(({ name, state }) => badge(`${name} ${state}`, "bad"));
+
+/** A server with a dead disk isn't green. */
+export function serverBadges({ id, state }) {
+  const disks = deadDiskBadges(id);
+  return disks.length > 0 ? [badge(state, "warn"), disks] : stateBadge(state);
+}
 
 export function disksPanel(server) {
   const all = readDisks();

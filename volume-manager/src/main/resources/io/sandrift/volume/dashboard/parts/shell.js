@@ -1,6 +1,6 @@
 // What surrounds every page: the navigation, and notices that what is shown may be old.
 import { hasToken, setToken } from "../data/api.js";
-import { awaitsRecovery, readCluster } from "../data/cluster.js";
+import { awaitsRecovery, readAlerts, readCluster } from "../data/cluster.js";
 import { connect, connection, hasRole } from "../data/connection.js";
 import { redraw, troubles } from "../data/queries.js";
 import { route } from "../data/route.js";
@@ -37,7 +37,8 @@ export function sidebar(sections) {
   const { me } = connection;
   const cluster = me && !me.prefix && readCluster();
   const health = cluster && healthOf(cluster);
-  const counts = cluster && { volumes: cluster.volumeTotal, servers: cluster.servers.length };
+  const alerts = (cluster && !awaitsRecovery() && readAlerts()?.length) || null;
+  const counts = cluster && { volumes: cluster.volumeTotal, servers: cluster.servers.length, alerts };
   const entry = ([name, { title }]) =>
     make(
       "a",

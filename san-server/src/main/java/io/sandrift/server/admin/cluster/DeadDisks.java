@@ -1,0 +1,55 @@
+package io.sandrift.server.admin.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.admin.query.PeerQuestions;
+import io.sandrift.server.monitoring.alert.Alert;
+import io.sandrift.server.monitoring.alert.AlertType;
+import io.sandrift.volume.redundancy.RedundancyWords;
+import io.sandrift.volume.text.Words;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * The disks that are missing, hung or failed, as the servers have just told. Pure.
+ *
+ * @param byServer their names; lacks the servers that are silent, or too old to tell
+ */
+record DeadDisks(Map<String, List<String>> byServer) {
+
+  static DeadDisks in(Map<ServerId, PeerQuestions.Reply> stores) {
+    Map<String, List<String>> byServer = new TreeMap<>();
+    stores.forEach(
+        (server, reply) -> {
+          JsonNode store = reply.view();
+          if (store != null && store.has("deadDisks")) {
+            byServer.put(
+                server.value(),
+                store.path("deadDisks").valueStream().map(JsonNode::asText).toList());
+          }
+        });
+    return new DeadDisks(byServer);
+  }
+
+  /** Whether the alert is about a dead disk, at a server that has none any more. */
+  boolean isOver(Alert alert) {
+    return Stream.of(AlertType.DISK_MISSING, AlertType.DISK_HUNG, AlertType.DISK_FAILED)
+            .anyMatch(alert::is)
+        && List.of().equals(byServer.get(alert.server()));
+  }
+
+  /** Puts the names into a volume's advice, if that would send the reader to look them up. */
+  String namedIn(String advice) {
+    List<String> names =
+        byServer.entrySet().stream()
+            .flatMap(each -> each.getValue().stream().map(disk -> each.getKey() + ":" + disk))
+            .toList();
+    return names.isEmpty() || !advice.equals(RedundancyWords.FOR_AN_UNNAMED_DISK)
+        ? advice
+        : "bring back or remove the "
+            + (names.size() == 1 ? "disk " : "disks ")
+            + Words.listed(names);
+  }
+}
