@@ -129,19 +129,13 @@ class ServerLossIT {
         running.sandrift("snapshot", "create", "local:round-" + round);
       }
 
-      assertThat(largestLocalShare("local")).as("a third are its primaries").isGreaterThan(0.6);
+      for (Server server : cluster.servers()) { // at least one has neither session
+        JsonNode shown = new ObjectMapper().readTree(running.get(server, "/v1/volumes/local"));
+        assertThat(shown.required("localShare").asDouble())
+            .as("a third are a server's primaries")
+            .isStrictlyBetween(0.6, 1.0);
+      }
     }
-  }
-
-  private static double largestLocalShare(String volume) throws Exception {
-    double largest = 0;
-    for (Server server : cluster.servers()) {
-      JsonNode shown =
-          new ObjectMapper().readTree(cluster.running().get(server, "/v1/volumes/" + volume));
-      double share = shown.required("localShare").asDouble();
-      largest = share < 1 ? Math.max(largest, share) : largest; // a server without sessions says 1
-    }
-    return largest;
   }
 
   @Test

@@ -211,7 +211,7 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
         .find(id)
         .filter(disk -> disk.disk().hasTarget())
         .map(this::served)
-        .orElseGet(() -> new Served(false, List.of(), disks.allocatedBytes(id), 0, 1));
+        .orElseGet(() -> new Served(false, List.of(), disks.allocatedBytes(id), 0, Requests.NONE));
   }
 
   @Override
@@ -241,7 +241,7 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
         presentation.urls(disk.disk()),
         disks.allocatedBytes(disk.volume().lineage()),
         open.map(OpenLun::sessions).orElse(0),
-        open.map(OpenLun::localShare).orElse(1.0));
+        open.map(OpenLun::requests).orElse(Requests.NONE));
   }
 
   @Override

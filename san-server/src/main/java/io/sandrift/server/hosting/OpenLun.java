@@ -6,6 +6,7 @@ import io.sandrift.server.block.Route;
 import io.sandrift.server.block.SpaceWait;
 import io.sandrift.server.block.StripedDevice;
 import io.sandrift.server.block.WriteLease;
+import io.sandrift.server.hosting.ServedVolumes.Requests;
 import io.sandrift.server.net.Trace;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.CatalogRefusedException;
@@ -244,11 +245,8 @@ final class OpenLun implements AutoCloseable {
     return Optional.ofNullable(logins.get(nexus)).map(login -> login.way().route());
   }
 
-  /**
-   * The share of its sessions' requests that this server served locally, from 0 to 1; 1 if there
-   * were none.
-   */
-  double localShare() {
+  /** Counts the requests of its present sessions. */
+  Requests requests() {
     long local = 0;
     long all = 0;
     for (Login login : logins.values()) {
@@ -256,7 +254,7 @@ final class OpenLun implements AutoCloseable {
       local += route.localOperations() + route.secondaryReads();
       all += route.localOperations() + remoteOperations(route);
     }
-    return all == 0 ? 1 : Math.min(1, (double) local / all);
+    return new Requests(Math.min(local, all), all);
   }
 
   @Override

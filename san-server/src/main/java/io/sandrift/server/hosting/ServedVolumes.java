@@ -57,16 +57,32 @@ public interface ServedVolumes {
    * @param allocatedBytes what the extents of its whole lineage take here; told for a lineage's id
    *     also when its first volume is gone
    * @param sessions the normal sessions that are logged in to it here
-   * @param localShare of those sessions' requests, the share that found their bytes here, 0 to 1
+   * @param requests of those sessions
    */
   record Served(
-      boolean online, List<String> urls, long allocatedBytes, int sessions, double localShare) {
+      boolean online, List<String> urls, long allocatedBytes, int sessions, Requests requests) {
 
     /** The answer for a volume that isn't served here. */
-    public static final Served NOT = new Served(false, List.of(), 0, 0, 1);
+    public static final Served NOT = new Served(false, List.of(), 0, 0, Requests.NONE);
 
     public Served {
       urls = List.copyOf(urls);
+    }
+  }
+
+  /**
+   * @param local those that found their bytes at their session's server
+   */
+  record Requests(long local, long all) {
+    public static final Requests NONE = new Requests(0, 0);
+
+    public Requests plus(Requests more) {
+      return new Requests(local + more.local, all + more.all);
+    }
+
+    /** From 0 to 1; 1 if there were none. */
+    public double localShare() {
+      return all == 0 ? 1 : (double) local / all;
     }
   }
 }

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.hosting.ServedVolumes;
+import io.sandrift.server.hosting.ServedVolumes.Requests;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import java.time.Duration;
@@ -43,7 +44,12 @@ public final class UsageQuery {
    * @param missing why it isn't known; empty if it is
    */
   public record Share(
-      long allocatedBytes, long extentBytes, int sessions, boolean isOnline, String missing) {}
+      long allocatedBytes,
+      long extentBytes,
+      int sessions,
+      Requests requests,
+      boolean isOnline,
+      String missing) {}
 
   public enum Figure {
     ALLOCATED_BYTES,
@@ -150,18 +156,20 @@ public final class UsageQuery {
     long bytes = 0;
     long extentBytes = 0;
     int sessions = 0;
+    Requests requests = Requests.NONE;
     boolean isOnline = false;
     List<String> missing = new ArrayList<>();
     for (Share share : shares) {
       bytes += share.allocatedBytes();
       extentBytes += share.extentBytes();
       sessions += share.sessions();
+      requests = requests.plus(share.requests());
       isOnline |= share.isOnline();
       if (!share.missing().isEmpty()) {
         missing.add(share.missing());
       }
     }
-    return new Share(bytes, extentBytes, sessions, isOnline, String.join("; ", missing));
+    return new Share(bytes, extentBytes, sessions, requests, isOnline, String.join("; ", missing));
   }
 
   private List<ServerId> members() {
@@ -177,6 +185,8 @@ public final class UsageQuery {
           .put("allocatedBytes", here.allocatedBytes())
           .put("extentBytes", served.extentBytes(VolumeId.parse(id.asText())))
           .put("sessions", here.sessions())
+          .put("localRequests", here.requests().local())
+          .put("requests", here.requests().all())
           .put("online", here.online());
     }
     return answer;
@@ -198,7 +208,7 @@ public final class UsageQuery {
   private static Share share(PeerQuestions.Reply reply, VolumeId volume) {
     JsonNode view = reply.view();
     if (view == null) {
-      return new Share(0, 0, 0, false, reply.missing());
+      return new Share(0, 0, 0, Requests.NONE, false, reply.missing());
     }
     JsonNode share = view.path(volume.toString());
     return new Share(
@@ -206,6 +216,7 @@ public final class UsageQuery {
         // Earlier versions count whole extents as allocated.
         share.path("extentBytes").asLong(share.path("allocatedBytes").asLong()),
         share.path("sessions").asInt(),
+        new Requests(share.path("localRequests").asLong(), share.path("requests").asLong()),
         share.path("online").asBoolean(),
         "");
   }

@@ -44,7 +44,7 @@ public final class Views {
         .put("lun", 0)
         .put("online", served.online())
         .put("sessions", total.sessions())
-        .put("localShare", served.localShare());
+        .put("localShare", total.requests().localShare());
     if (volume.isDeleted()) {
       view.put("deleted", volume.deletion().at().toString());
     }

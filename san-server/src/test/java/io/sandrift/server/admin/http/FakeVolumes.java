@@ -89,7 +89,8 @@ public final class FakeVolumes implements TransactionalCatalog, ServedVolumes, A
 
   @Override
   public Served served(VolumeId id) {
-    return new Served(true, List.of("iscsi://127.0.0.1:3260/target/0"), 4096, sessions, 1);
+    return new Served(
+        true, List.of("iscsi://127.0.0.1:3260/target/0"), 4096, sessions, Requests.NONE);
   }
 
   @Override

@@ -90,7 +90,7 @@ final class VolumeViews {
         .row("Sessions", volume.path("sessions").asText())
         .row(
             "Local I/O",
-            Math.round(100 * volume.path("localShare").asDouble(1)) + " % at this server")
+            Math.round(100 * volume.path("localShare").asDouble(1)) + " % without a hop")
         .row("Target", volume.path("target").asText());
     volume.path("urls").forEach(url -> table.row("URL", url.asText()));
     return table;
