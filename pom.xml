@@ -74,8 +74,6 @@
     <!-- The console gets failures and totals. Stack traces, and what a test prints, go to target/*-reports. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <test.quiet>true</test.quiet>
-    <!-- The tests' whole PATH: a folder for each process, which the class TestPath fills. -->
-    <test.path>${project.build.directory}/path-${surefire.forkNumber}</test.path>
     <!-- What this run has skipped in all modules: see the class SkippedTests. -->
     <test.skipped>${maven.multiModuleProjectDirectory}/target/skipped/${maven.build.timestamp}.txt</test.skipped>
     <maven.build.timestamp.format>yyyyMMdd-HHmmss</maven.build.timestamp.format>
@@ -89,7 +87,7 @@
     <it.forks>2</it.forks>
     <!-- Without the optimizing compiler, as Maven itself: on few cores it takes more than it gives. No test cuts the power of a ZooKeeper in its own process. -->
     <!-- Every buffer is watched for leaks. A report says where the buffer was made; targetRecords would add its last uses, at a stack trace each. -->
-    <test.jvm.flags>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseParallelGC -XX:+EnableDynamicAgentLoading -Dio.netty.jfr.enabled=false -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0 -Djava.net.preferIPv4Stack=true -Dzookeeper.forceSync=no</test.jvm.flags>
+    <test.jvm.flags>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseParallelGC -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED -Dio.netty.jfr.enabled=false -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0 -Djava.net.preferIPv4Stack=true -Dzookeeper.forceSync=no</test.jvm.flags>
   </properties>
 
   <dependencyManagement>
@@ -490,10 +488,10 @@
             <argLine>@{argLine} ${test.jvm.flags} ${test.fewerSeeds}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <environmentVariables>
-              <PATH>${test.path}</PATH>
+              <!-- A folder for each process, which the class TestPath fills. -->
+              <PATH>${project.build.directory}/test-path-${surefire.forkNumber}</PATH>
             </environmentVariables>
             <systemPropertyVariables>
-              <test.path>${test.path}</test.path>
               <test.machinePath>${env.PATH}</test.machinePath>
               <test.skipped>${test.skipped}</test.skipped>
             </systemPropertyVariables>
@@ -514,10 +512,10 @@
             <argLine>@{argLine} ${test.jvm.flags}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <environmentVariables>
-              <PATH>${test.path}</PATH>
+              <!-- A folder for each process, which the class TestPath fills. -->
+              <PATH>${project.build.directory}/test-path-${surefire.forkNumber}</PATH>
             </environmentVariables>
             <systemPropertyVariables>
-              <test.path>${test.path}</test.path>
               <test.machinePath>${env.PATH}</test.machinePath>
               <test.skipped>${test.skipped}</test.skipped>
               <sandrift.version>${project.version}</sandrift.version>
@@ -757,6 +755,8 @@
             <artifactId>maven-surefire-plugin</artifactId>
             <configuration>
               <skip>true</skip>
+              <!-- PIT would take over the PATH, and leave it empty. -->
+              <environmentVariables combine.self="override"/>
             </configuration>
           </plugin>
           <plugin>

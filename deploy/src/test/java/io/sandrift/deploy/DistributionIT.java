@@ -55,7 +55,7 @@ class DistributionIT {
     if (isRoot()) {
       succeed("chmod", "755", directory.toString());
       // The tests' PATH is in the source tree, which others may not be able to enter.
-      succeed("cp", "-a", System.getProperty("test.path", "/bin"), directory + "/path");
+      succeed("cp", "-a", System.getenv("PATH"), directory + "/path");
       succeed("chown", NOBODY + ":" + NOBODY, directory.resolve("data").toString());
     }
   }

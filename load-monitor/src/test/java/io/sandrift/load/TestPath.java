@@ -29,7 +29,8 @@ public final class TestPath implements TestExecutionListener {
   static final String OF_MACHINE = System.getProperty("test.machinePath", System.getenv("PATH"));
 
   /** Null outside Maven, where tests have the machine's PATH. */
-  private static final @Nullable String FOLDER = System.getProperty("test.path");
+  private static final @Nullable String FOLDER =
+      System.getenv("PATH").matches("[^:]*/test-path-\\d+") ? System.getenv("PATH") : null;
 
   /** Add only what the smallest Debian has. It has neither kill nor ps. */
   private static final String BASE =
