@@ -64,8 +64,9 @@ final class Machine {
         bytes += pool.getMemoryUsed();
       }
     }
-    // Where it can, Netty allocates outside Java's buffer pool, and keeps its own count.
-    return PlatformDependent.useDirectBufferNoCleaner()
+    // Where it can, Netty allocates outside Java's buffer pool, and keeps its own count. Without
+    // Unsafe, as on Java 25, it calls malloc.
+    return PlatformDependent.useDirectBufferNoCleaner() || !PlatformDependent.hasUnsafe()
         ? bytes + Math.max(0, PlatformDependent.usedDirectMemory())
         : bytes;
   }
