@@ -417,7 +417,20 @@ class DashboardIT {
     dashboard.open("/load");
     dashboard.awaitCount(".lane[data-key=" + to + "] .chip", 1);
     dashboard.awaitText(".feed li:has(.pin)", "asked for on the dashboard");
-    dashboard.awaitCount(".page-head + .panel .marks:has(.pin[title*='to " + to + "'])", 1);
+    dashboard.awaitCount(".marks:has(.pin[title*='to " + to + "'])", 1);
+    dashboard.open("/");
+    dashboard.awaitCount(".lane[data-key=" + to + "] .chip.moved", 1);
+    dashboard.awaitText("#gain", "1 session moved");
+    dashboard.awaitCount(".marks:has(.pin[title*='to " + to + "'])", 1);
+  }
+
+  @Test
+  @Tag("S10")
+  void aRealClusterOffersNoScenes() throws Exception {
+    dashboard.open("/");
+
+    assertThat(get("/v1").has("demo")).isFalse();
+    assertThat(dashboard.count("[data-key=Demo]")).isZero();
   }
 
   @Test

@@ -414,7 +414,7 @@ final class AdaptivePolicy implements BalancingPolicy {
           destination,
           String.format(
               Locale.ROOT,
-              "%s's pressure is %.2f%s, %s's %.2f, the mean %.2f; the session takes %.3f along",
+              "%s's pressure is %.2f%s, %s's %.2f, the mean %.2f; this session causes %.0f %% of %1$s's load",
               source,
               from.belief(),
               from.hasWaits()
@@ -423,7 +423,7 @@ final class AdaptivePolicy implements BalancingPolicy {
               destination,
               to.belief(),
               mean,
-              leaving),
+              Math.min(100, 100 * leaving / from.belief())),
           numbers);
     }
   }

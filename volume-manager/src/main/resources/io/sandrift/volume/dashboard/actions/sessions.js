@@ -1,6 +1,7 @@
 // Move and disconnect sessions.
 import { get, send } from "../data/api.js";
-import { ratio, shortName } from "../ui/format.js";
+import { shortName } from "../ui/format.js";
+import { pressureWords } from "../ui/pressure.js";
 import { rulePlan } from "./access.js";
 import { checkField, choiceField, textField } from "./fields.js";
 
@@ -24,7 +25,7 @@ export const moveSession = {
         choiceField(
           "to",
           "To",
-          Object.fromEntries(others.map((each) => [each.id, `${each.id}, pressure ${ratio(each.pressure)}`])),
+          Object.fromEntries(others.map((each) => [each.id, `${each.id}, ${pressureWords(each)}`])),
         ),
         textField("reason", "Reason", { isOptional: true, hint: "Optional; kept with the decision." }),
       ],

@@ -1,4 +1,4 @@
-// Is all well, how busy is it, and how much space is left?
+// Is all well, who is served where, how busy is it, and how much space is left?
 import { actionButton } from "../actions/dialog.js";
 import { operationLine } from "../actions/progress.js";
 import { createVolume } from "../actions/volumes.js";
@@ -7,12 +7,16 @@ import { hasRole } from "../data/connection.js";
 import { iopsOf, loadPoints, throughputOf } from "../data/load.js";
 import { read } from "../data/queries.js";
 import { capacityFigures, usedCell } from "../parts/capacity.js";
+import { demoPanel } from "../parts/demo.js";
 import { serverBadges } from "../parts/disks.js";
 import { findingsOf, healthNotice } from "../parts/health.js";
+import { lanesPanel } from "../parts/lanes.js";
 import { ioChart, pressureChart } from "../parts/live-charts.js";
+import { readMoves } from "../parts/moves.js";
 import { volumeBadges } from "../parts/volumes.js";
 import { box, make } from "../ui/dom.js";
 import { count, many, micros, rate, ratio, size, sum } from "../ui/format.js";
+import { isSaturated, pressureWords } from "../ui/pressure.js";
 import { column, numberColumn, table } from "../ui/table.js";
 import {
   badge,
@@ -34,12 +38,13 @@ import {
 const CHART_SECONDS = 300;
 const TOP_VOLUMES = 5;
 
+const pressureCell = (load) =>
+  box("with-meter", isSaturated(load) ? pressureWords(load) : ratio(load.pressure), gauge(load.pressure, "Pressure"));
+
 const SERVER_COLUMNS = [
   column("Server", (server) => serverLink(server.id)),
   column("State", (server) => row(serverBadges(server))),
-  column("Pressure", ({ load }) =>
-    load ? box("with-meter", ratio(load.pressure), gauge(load.pressure, "Pressure")) : "–",
-  ),
+  column("Pressure", ({ load }) => (load ? pressureCell(load) : "–"), { kind: "text" }),
   column("Used", ({ load }) => usedCell(load), { kind: "wide" }),
   numberColumn("Sessions", ({ load }) => (load ? count(load.sessions) : "–"), { kind: "wide" }),
 ];
@@ -103,11 +108,14 @@ export function overviewPage() {
   const head = pageHead("Overview", { actions: actionButton(createVolume, null, "primary") });
   if (!servers) return [head, loading()];
   const loads = servers.map((server) => server.load).filter(Boolean);
+  const isConnected = cluster.zookeeper.connected;
   const slowest = Math.max(0, ...loads.map((load) => load.latencyP99Micros ?? 0));
   return [
     head,
+    demoPanel(),
     healthNotice(cluster, servers),
     alertsPanel(cluster),
+    isConnected && lanesPanel(servers),
     figures(
       [
         "IOPS",
@@ -125,10 +133,10 @@ export function overviewPage() {
       ["Latency, p99", slowest ? micros(slowest) : "–", "at the slowest server"],
       ...capacityFigures(capacity),
     ),
-    cluster.zookeeper.connected && operationsPanel(),
+    isConnected && operationsPanel(),
     box(
       "columns",
-      ioChart(points),
+      ioChart(points, isConnected ? readMoves(points).filter((move) => move.number) : []),
       pressureChart(points),
       panel("Servers", link("#/servers", "Details"), table(SERVER_COLUMNS, servers, { key: (server) => server.id })),
       volumesPanel(cluster),

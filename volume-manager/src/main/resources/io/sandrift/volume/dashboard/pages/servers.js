@@ -13,11 +13,12 @@ import { IDLE_PRESSURE, loadPoints, throughputOf } from "../data/load.js";
 import { errorOf, read } from "../data/queries.js";
 import { capacityFigures, usedCell } from "../parts/capacity.js";
 import { disksPanel, serverBadges } from "../parts/disks.js";
-import { partsChart, PRESSURE_PARTS } from "../parts/live-charts.js";
+import { partsChart } from "../parts/live-charts.js";
 import { membersPanel } from "../parts/members.js";
 import { scrubPanel } from "../parts/scrub.js";
 import { box, make } from "../ui/dom.js";
 import { ago, count, many, micros, rate, ratio, time } from "../ui/format.js";
+import { isSaturated, PRESSURE_PARTS } from "../ui/pressure.js";
 import {
   badge,
   button,
@@ -58,7 +59,10 @@ function buttons({ id, state, load, removed, maintenanceUntil }) {
 function pressure(load) {
   const cause = load.pressure >= IDLE_PRESSURE && `, from ${PRESSURE_PARTS[load.limitedBy]}`;
   const arriving = load.predicted > load.pressure + 0.005 && `; ${ratio(load.predicted)} with arriving sessions`;
-  return box("pressure", soft(make("b", {}, ratio(load.pressure)), " pressure", cause, arriving), gauge(load.pressure, "Pressure"));
+  const words = isSaturated(load)
+    ? [make("b", {}, "saturated"), cause]
+    : [make("b", {}, ratio(load.pressure)), " pressure", cause, arriving];
+  return box("pressure", soft(words), gauge(load.pressure, "Pressure"));
 }
 
 function activity({ id, state, load, missing, removed, maintenanceUntil }) {

@@ -12,9 +12,9 @@ function gained({ before, after, hurt }) {
     `latency ${change("latencyMillis", (millis) => micros(1000 * millis))}`,
     before.failedShare + after.failedShare > 0 && `errors ${change("failedShare", percent)}`,
   ];
+  const times = (after.bytesPerSecond / before.bytesPerSecond).toFixed(1);
   return row(
-    before.bytesPerSecond > 0 &&
-      badge(`${(after.bytesPerSecond / before.bytesPerSecond).toFixed(1)} × throughput`, hurt ? "warn" : "good"),
+    before.bytesPerSecond > 0 && badge(`${times} × throughput`, hurt ? "warn" : times > 1 ? "good" : ""),
     small(changes.filter(Boolean).join(", ")),
   );
 }

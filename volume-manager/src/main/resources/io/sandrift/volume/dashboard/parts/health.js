@@ -1,8 +1,8 @@
 // The cluster's health in words.
 import { make } from "../ui/dom.js";
 import { many } from "../ui/format.js";
+import { isSaturated, pressureWords } from "../ui/pressure.js";
 import { disclosure, notice, prose, soft } from "../ui/widgets.js";
-import { PRESSURE_PARTS } from "./live-charts.js";
 
 export function healthOf({ health, warnings }) {
   if (health === "failing") return { tone: "bad", title: "Some data can't be reached or written" };
@@ -14,7 +14,7 @@ export function healthOf({ health, warnings }) {
 function serverWarning({ id, state, load }) {
   if (state === "suspect") return [`${id} has not been heard from lately`];
   if (load?.impairment) return [load.impairment.summary];
-  return load?.pressure > 1 ? [`${id} is saturated (${PRESSURE_PARTS[load.limitedBy]})`] : [];
+  return isSaturated(load) ? [`${id} is ${pressureWords(load)}`] : [];
 }
 
 /** A server that waits for a recovery has only problems. */

@@ -5,21 +5,9 @@ import { chosen } from "../data/route.js";
 import { AXES, chart } from "../ui/chart.js";
 import { colourOf, COLOURS, dashOf, GREY } from "../ui/colours.js";
 import { sum } from "../ui/format.js";
+import { PRESSURE_PARTS } from "../ui/pressure.js";
 import { filter } from "../ui/table.js";
 import { panel, small } from "../ui/widgets.js";
-
-export const PRESSURE_PARTS = {
-  depth: "commands under way",
-  latency: "slow answers",
-  network: "network traffic",
-  storage: "flushing",
-  cpu: "busy processors",
-  link: "waits for the hosts' network",
-  peers: "waits for other servers",
-  disk: "waits for disks",
-  processor: "waits for a processor",
-  errors: "failing commands",
-};
 
 const UNITS = { "": "Throughput", iops: "IOPS" };
 
@@ -38,11 +26,11 @@ function serverLines(points, field) {
 }
 
 export function pressureChart(points) {
-  return panel(
-    "Pressure",
-    small("0 is idle, 1 is saturated"),
-    chart(timesOf(points), serverLines(points, "pressure"), AXES.ratio),
-  );
+  const lines = serverLines(points, "pressure").map((each) => ({
+    ...each,
+    values: each.values.map((value) => value && Math.min(1, value)),
+  }));
+  return panel("Pressure", small("0 is idle, 1 is saturated"), chart(timesOf(points), lines, AXES.ratio));
 }
 
 /** With marks, the servers' lines are off at first. */

@@ -10,6 +10,9 @@ const MOST_ASSIGNMENTS = 500;
 const MOST_OPEN = 5;
 const MOST_LISTED = 100;
 
+/** Moves with no longer break between them belong together. */
+const BREAK_MILLIS = 20000;
+
 function service(got) {
   if (got.iops > 0) return `${count(got.iops)} IOPS at ${delay(got)}`;
   return got.waitMillis > 0 ? "stalled" : "no requests";
@@ -39,6 +42,18 @@ const ofPlan = ({ id, created, purpose, state, moves, bytes, by }) => ({
   isMade: true,
   draw: () => [row(stateBadge(state), link("#/repartition", `Plan ${id}`), purpose), small(`${many(moves, "partition")}, ${size(bytes)}; by ${by}`)],
 });
+
+/** One for each session of the latest run of moves, the newest first, with its bytes a second before and after. */
+export function readLastMoves() {
+  const all = (readAssignments(MOST_ASSIGNMENTS) ?? []).filter(({ kind }) => kind === "move");
+  const bySession = new Map();
+  for (const [i, { at, session, from, to, gain }] of all.entries()) {
+    if (i > 0 && Date.parse(all[i - 1].at) - Date.parse(at) > BREAK_MILLIS) break;
+    const last = bySession.get(session) ?? { at, session, from, to, after: gain?.after.bytesPerSecond };
+    bySession.set(session, { ...last, before: gain?.before.bytesPerSecond });
+  }
+  return [...bySession.values()];
+}
 
 /** The oldest first. Those that were made since the first of the points have a number. */
 export function readMoves(points) {
