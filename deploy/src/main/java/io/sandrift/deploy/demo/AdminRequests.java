@@ -6,10 +6,11 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.json.Json;
 import io.sandrift.server.settings.HostPort;
-import io.sandrift.volume.catalog.VolumeSpec;
+import io.sandrift.volume.catalog.VolumeName;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -18,7 +19,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 
 /** A demo's requests to one server's admin API. All methods block. */
 record AdminRequests(HostPort admin) {
@@ -46,16 +49,15 @@ record AdminRequests(HostPort admin) {
   /**
    * Creates the volume unless another server has done so, and waits until this server presents it.
    */
-  void create(VolumeSpec volume, int replicas) throws IOException {
-    send(
-        "POST",
-        "/v1/volumes",
+  void create(VolumeName name, long sizeBytes, Map<String, Object> properties) throws IOException {
+    ObjectNode request =
         JsonNodeFactory.instance
             .objectNode()
-            .put("name", volume.name().value())
-            .put("sizeBytes", volume.live().sizeBytes())
-            .put("replicas", replicas)
-            .toString());
+            .put("name", name.value())
+            .put("sizeBytes", sizeBytes)
+            .put("replicas", DemoCluster.REPLICAS);
+    properties.forEach((field, value) -> request.set(field, Json.MAPPER.valueToTree(value)));
+    send("POST", "/v1/volumes", request.toString());
   }
 
   /** Gives a server these directories as disks, in place of its data directory. */
@@ -106,17 +108,47 @@ record AdminRequests(HostPort admin) {
     return !get("/v1/balance").path("moves").isEmpty();
   }
 
+  /** The servers that are saturated or impaired, in words. */
+  List<String> strains() throws IOException {
+    List<String> strains = new ArrayList<>();
+    for (JsonNode server : get("/v1/load").path("servers")) {
+      if (server.hasNonNull("impairment")) {
+        strains.add(server.at("/impairment/summary").asText());
+      } else if (server.path("pressure").asDouble() > 1) {
+        strains.add(server.path("server").asText() + " is saturated");
+      }
+    }
+    return strains;
+  }
+
+  /** All that keeps the dashboard from saying that all is well. */
+  List<String> troubles() throws IOException {
+    List<String> troubles = strains();
+    JsonNode cluster = get("/v1/cluster");
+    cluster.path("problems").forEach(problem -> troubles.add(problem.asText()));
+    cluster.path("warnings").forEach(warning -> troubles.add(warning.asText()));
+    return troubles;
+  }
+
   private JsonNode get(String path) throws IOException {
     HttpURLConnection request = open(path, ANSWER_LIMIT);
     try (InputStream answer = request.getInputStream()) {
       return Json.MAPPER.readTree(answer);
+    } catch (SocketTimeoutException e) {
+      throw silence("GET", path, e);
     } finally {
       request.disconnect();
     }
   }
 
-  void setPolicy(String json) throws IOException {
-    send("PUT", "/v1/policies/default", json);
+  /** The server that takes the new hosts of this class, if its policy has chosen one. */
+  Optional<String> intake(String serviceClass) throws IOException {
+    return Optional.ofNullable(
+        get("/v1/policies/" + serviceClass).at("/intake/server").textValue());
+  }
+
+  void setPolicy(String serviceClass, String json) throws IOException {
+    send("PUT", "/v1/policies/" + serviceClass, json);
   }
 
   private void send(String method, String path, String json) throws IOException {
@@ -138,9 +170,18 @@ record AdminRequests(HostPort admin) {
                 + ": "
                 + new String(why.readAllBytes(), StandardCharsets.UTF_8));
       }
+    } catch (SocketTimeoutException e) {
+      throw silence(method, path, e);
     } finally {
       request.disconnect();
     }
+  }
+
+  private IOException silence(String method, String path, IOException cause) {
+    return new IOException(
+        "%s didn't answer %s %s within %d s"
+            .formatted(admin, method, path, ANSWER_LIMIT.toSeconds()),
+        cause);
   }
 
   private HttpURLConnection open(String path, Duration limit) throws IOException {

@@ -1,9 +1,9 @@
 package io.sandrift.deploy.demo;
 
+import io.sandrift.server.node.DemoFiles;
 import io.sandrift.server.node.setup.LocalZooKeeper;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.settings.HostPort;
-import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.server.store.file.SimulatedSlowDisk;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.catalog.Volume;
@@ -14,28 +14,33 @@ import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.cli.ExitCode;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A demo of several servers: creates the volume and prints the instructions. */
+/** A demo of several servers: starts them, prints the banner, and plays scenes. */
 final class ClusterDemo implements VolumeListener {
 
-  private static final int REPLICAS = 2;
-  private static final Duration REPLICAS_LIMIT = Duration.ofSeconds(30);
   private static final Duration DRAIN_LIMIT = Duration.ofMinutes(2);
   private static final Duration ANNOUNCEMENT_LIMIT = Duration.ofSeconds(5);
+
+  /** The load of a processor from which a failure may be the machine's. */
+  private static final int OVERLOAD = 4;
 
   /**
    * The options of the command.
    *
+   * @param exits whether the demo ends after its scene
    * @param restartAfter the delay before a server that has exited is restarted
    */
   record Wishes(
@@ -43,30 +48,56 @@ final class ClusterDemo implements VolumeListener {
       HostPort portal,
       HostPort admin,
       VolumeSpec volume,
-      boolean isSkewed,
-      boolean hasSlowDisk,
+      Optional<Scene> scene,
+      boolean exits,
       Duration restartAfter) {}
 
   private final Wishes wishes;
+  private final DemoDirectory directory;
   private final HostPort group;
-  private final DemoCluster cluster;
+  private final HostPort admin;
+  private final DemoFiles files;
+  private final Path marker;
   private final PrintWriter out;
+  private final Narrator narrator;
+  private final DemoCluster cluster;
 
   /** The volumes that have been printed. */
   private final Set<VolumeId> told = ConcurrentHashMap.newKeySet();
 
-  private volatile @Nullable SkewedLoad clients;
+  private String startStep = "";
   private volatile @Nullable SlowDiskShow show;
-  private volatile boolean isReady;
+  private volatile boolean isStopping;
 
-  private ClusterDemo(Wishes wishes, HostPort group, DemoCluster cluster, PrintWriter out) {
+  /** Whether a signal is no failure: the demo is ready, and owes no result. */
+  private volatile boolean mayStop;
+
+  private ClusterDemo(
+      Wishes wishes, DemoDirectory directory, HostPort group, HostPort admin, PrintWriter out)
+      throws IOException, InterruptedException, SetupException {
     this.wishes = wishes;
+    this.directory = directory;
     this.group = group;
-    this.cluster = cluster;
+    this.admin = admin;
     this.out = out;
+    this.files = new DemoFiles(Files.createDirectories(directory.path().resolve("scene")));
+    this.marker = SlowDiskShow.marker(directory);
+    for (Path leftOver : List.of(marker, files.link(), files.wish())) {
+      Files.deleteIfExists(leftOver);
+    }
+    this.narrator = new Narrator(files.state(), this::tell);
+    List<String> javaOptions =
+        new ArrayList<>(
+            List.of(files.javaOption(), "-D" + SimulatedSlowDisk.PROPERTY + "=" + marker));
+    if (wishes.scene().equals(Optional.of(Scene.STORY))) {
+      javaOptions.add(Story.QUICK_START);
+    }
+    begin("Starting ZooKeeper");
+    this.cluster =
+        new DemoCluster(directory, LocalZooKeeper.start(directory.withZooKeeper()), javaOptions);
   }
 
-  /** Runs until the process ends. */
+  /** Runs until the process ends, or until the scene does if that is wished. */
   static void run(String version, DemoDirectory directory, Wishes wishes, PrintWriter out)
       throws IOException, InterruptedException, SetupException {
     if (!wishes.admin().resolve().getAddress().isLoopbackAddress()) {
@@ -76,46 +107,44 @@ final class ClusterDemo implements VolumeListener {
               + " can be reached from other machines, and a demo asks for no token; use 127.0.0.1");
     }
     HostPort group = Ports.group(wishes.portal());
-    Path marker = SlowDiskShow.marker(directory);
-    Files.deleteIfExists(marker);
     try (AdminForwarder forwarder = new AdminForwarder(Ports.listen(wishes.admin(), "--admin"))) {
-      DemoCluster cluster =
-          new DemoCluster(
-              directory,
-              LocalZooKeeper.start(directory.withZooKeeper()),
-              wishes.isSkewed() ? SkewedLoad.SERVER_FLAGS : List.of(),
-              wishes.hasSlowDisk()
-                  ? List.of("-D" + SimulatedSlowDisk.PROPERTY + "=" + marker)
-                  : List.of());
-      ClusterDemo demo = new ClusterDemo(wishes, group, cluster, out);
+      ClusterDemo demo =
+          new ClusterDemo(wishes, directory, group, wishes.admin().withPort(forwarder.port()), out);
       Runtime.getRuntime().addShutdownHook(new Thread(demo::stop, "stop"));
-      cluster.start(wishes.servers(), group, wishes.portal(), wishes.admin(), demo::tell);
-      forwarder.start(cluster::admins);
-      HostPort admin = wishes.admin().withPort(forwarder.port());
-      if (demo.addDisks(directory) && !cluster.catalog().list().isEmpty()) {
-        demo.awaitDrains(new AdminRequests(admin));
-      }
-      demo.prepare(new AdminRequests(admin));
-      demo.greet(version, directory, admin);
-      demo.tellOfGain();
-      cluster.revive(wishes.restartAfter(), demo::tell);
-      if (wishes.hasSlowDisk()) {
-        try {
-          demo.showSlowDisk(marker, new AdminRequests(admin));
-        } catch (IOException e) {
-          Optional.ofNullable(demo.show).ifPresent(SlowDiskShow::close);
-          demo.tell("The servers go on, but without hosts and a slow disk: " + e.getMessage());
-        }
-      }
-      new CountDownLatch(1).await();
+      demo.start(forwarder);
+      demo.greet(version);
+      demo.playScenes();
     }
+  }
+
+  private void start(AdminForwarder forwarder) throws IOException, InterruptedException {
+    try {
+      begin("Starting " + wishes.servers() + " servers");
+      cluster.start(wishes.servers(), group, wishes.portal(), wishes.admin(), this::tell);
+      forwarder.start(cluster::admins);
+      begin("Preparing their disks");
+      if (addDisks() && !cluster.catalog().list().isEmpty()) {
+        awaitDrains();
+      }
+      begin("Preparing volume " + wishes.volume().name());
+      prepareVolume();
+    } catch (IOException e) {
+      throw new IOException(
+          "the step '%s' has failed: %s\n%s".formatted(startStep, e.getMessage(), advice()), e);
+    }
+    cluster.revive(wishes.restartAfter(), narrator::detail);
+  }
+
+  private void begin(String step) {
+    startStep = step;
+    tell(step + " ...");
   }
 
   /**
    * Only at a server's first start, so that a disk which the user has taken away stays away.
    * Returns whether it added any.
    */
-  private boolean addDisks(DemoDirectory directory) throws IOException {
+  private boolean addDisks() throws IOException {
     boolean hasAdded = false;
     List<HostPort> admins = cluster.admins();
     for (int number = 1; number <= admins.size(); number++) {
@@ -134,15 +163,15 @@ final class ClusterDemo implements VolumeListener {
   }
 
   /** An older demo's data move to the new disks, and the user is about to kill servers. */
-  private void awaitDrains(AdminRequests admin) throws IOException, InterruptedException {
+  private void awaitDrains() throws IOException, InterruptedException {
     tell("Waiting for the data to move to new disks.");
-    if (!Patience.within(DRAIN_LIMIT, admin::hasEndedDrains)
-        || !Patience.within(REPLICAS_LIMIT, cluster::isSettled)) {
+    if (!Patience.within(DRAIN_LIMIT, new AdminRequests(admin)::hasEndedDrains)
+        || !Patience.within(DemoCluster.REPLICAS_LIMIT, cluster::isSettled)) {
       tell("That hasn't ended. Look at 'sandrift cluster status' before you kill a server.");
     }
   }
 
-  private void prepare(AdminRequests admin) throws IOException, InterruptedException {
+  private void prepareVolume() throws IOException, InterruptedException {
     VolumeName name = wishes.volume().name();
     if (cluster.catalog().find(name).isEmpty()) {
       // Placement goes by announced space, and would slight the server whose disks came last.
@@ -151,52 +180,13 @@ final class ClusterDemo implements VolumeListener {
             ANNOUNCEMENT_LIMIT,
             () -> new AdminRequests(server).knowsEqualCapacities(cluster.admins().size()));
       }
-      for (HostPort server : cluster.admins()) {
-        new AdminRequests(server).create(wishes.volume(), REPLICAS);
-      }
-    }
-    if (isReplicated()) {
-      Patience.within(REPLICAS_LIMIT, () -> cluster.isRedundant(name));
-    }
-    if (wishes.isSkewed()) {
-      // Send all clients to the first server, and then let the adaptive policy spread them.
-      admin.setPolicy(
-          "{\"policy\":\"intake\",\"parameters\":{\"choice\":\"identifier\",\"threshold\":\"10\"}}");
-      SkewedLoad load = SkewedLoad.open(Banner.url(group.toString(), name));
-      clients = load;
-      load.start();
-      admin.setPolicy("{\"policy\":\"adaptive\"}");
+      cluster.create(name, wishes.volume().live().sizeBytes(), Map.of());
+    } else if (cluster.isReplicated(name)) {
+      Patience.within(DemoCluster.REPLICAS_LIMIT, () -> cluster.isRedundant(name));
     }
   }
 
-  private void showSlowDisk(Path marker, AdminRequests admin)
-      throws IOException, InterruptedException {
-    VolumeName name = SlowDiskShow.VOLUME.name();
-    for (HostPort server : cluster.admins()) {
-      new AdminRequests(server).create(SlowDiskShow.VOLUME, REPLICAS);
-    }
-    Patience.within(REPLICAS_LIMIT, () -> cluster.isRedundant(name));
-    SlowDiskShow started = new SlowDiskShow(marker, admin, this::tell);
-    show = started;
-    started.start(Banner.url(group.toString(), name));
-  }
-
-  private void tellOfGain() {
-    SkewedLoad load = clients;
-    if (load != null) {
-      load.report(this::tell);
-    }
-  }
-
-  private boolean isReplicated() {
-    return cluster
-        .catalog()
-        .find(wishes.volume().name())
-        .filter(volume -> volume.live().replicas() > 1)
-        .isPresent();
-  }
-
-  private void greet(String version, DemoDirectory directory, HostPort admin) throws IOException {
+  private void greet(String version) throws IOException {
     List<String> lines = new ArrayList<>(List.of(Banner.headline(version, wishes.servers())));
     for (DemoServer server : cluster.servers()) {
       lines.add(cluster.line(server));
@@ -212,49 +202,78 @@ final class ClusterDemo implements VolumeListener {
       told.add(volume.id());
       lines.add(line(volume));
     }
-    lines.addAll(invitation(directory, admin));
+    if (wishes.scene().isEmpty()) {
+      lines.addAll(invitation());
+    }
     cluster.catalog().watch(this);
-    isReady = true;
+    mayStop = !wishes.exits();
     tell(String.join("\n", lines));
   }
 
-  private List<String> invitation(DemoDirectory directory, HostPort admin) {
-    VolumeName name = wishes.volume().name();
-    String at =
-        admin.equals(ServerSettings.ADMIN_ADDRESS.defaultValue()) ? "" : " --admin " + admin;
-    List<String> lines = new ArrayList<>(List.of(""));
-    if (!isReplicated()) {
-      lines.add("Volume " + name + " has one copy. Give it a second before you kill a server:");
-      lines.add("  sandrift volume replicas " + name + " " + REPLICAS + at);
-    } else if (!cluster.isRedundant(name)) {
-      lines.add("Volume " + name + " is still being copied. Wait before you kill a server:");
-      lines.add("  sandrift volume show " + name + at);
-    }
-    lines.add(
-        "Try it: use the volume, kill any server, and watch. It is started again after "
-            + wishes.restartAfter().toSeconds()
-            + " s.");
-    lines.add("  kill -9 " + cluster.servers().get(0).process().pid());
-    lines.add("  sandrift cluster status" + at);
-    String disk = DemoDirectory.disksOf(directory.path(), 1).resolve("d2").toString();
-    String away = directory.path().resolve("unplugged").toString();
-    lines.add("Or take a disk away, look, and bring it back:");
-    lines.add("  mv " + ShellCommand.of(List.of(disk, away)));
-    lines.add("  sandrift disk list" + at);
-    lines.add("  mv " + ShellCommand.of(List.of(away, disk)));
-    lines.addAll(howToAddAServer(at));
-    return lines;
+  private List<String> invitation() throws IOException {
+    return new Invitation(wishes, cluster, directory.path(), group, admin).lines();
   }
 
-  private List<String> howToAddAServer(String adminOption) {
-    int number = wishes.servers() + 1;
-    List<String> flags =
-        cluster.flags(number, group, wishes.portal().withPort(0), wishes.admin().withPort(0));
-    return List.of(
-        "",
-        "To add a server and give it data, run each of these in another terminal:",
-        "  sandrift server " + ShellCommand.of(flags),
-        "  sandrift repartition run --add " + DemoDirectory.idOf(number) + adminOption);
+  private void playScenes() throws IOException, InterruptedException {
+    Scene scene = wishes.scene().isPresent() ? wishes.scene().get() : awaitWish();
+    while (true) {
+      boolean hasPassed = play(scene);
+      if (wishes.exits()) {
+        mayStop = hasPassed;
+        if (hasPassed) {
+          return;
+        }
+        throw new IOException("the scene '" + scene.word + "' has failed; its last step says why");
+      }
+      if (scene == Scene.SLOW_DISK) {
+        // The disk stays slow for the user to look at, which would spoil another scene.
+        new CountDownLatch(1).await();
+      }
+      tell(String.join("\n", invitation()));
+      scene = awaitWish();
+    }
+  }
+
+  /** Offers the scenes on the dashboard, and waits for a button. */
+  private Scene awaitWish() throws IOException, InterruptedException {
+    Files.deleteIfExists(files.wish());
+    narrator.offer(List.of(Scene.values()));
+    Patience.within(Duration.ofNanos(Long.MAX_VALUE), () -> Files.exists(files.wish()));
+    String word = Files.readString(files.wish());
+    return Stream.of(Scene.values()).filter(each -> each.word.equals(word)).findAny().orElseThrow();
+  }
+
+  /** Returns whether all its steps have succeeded. */
+  private boolean play(Scene scene) throws IOException, InterruptedException {
+    try {
+      switch (scene) {
+        case STORY ->
+            new Story(cluster, new AdminRequests(admin), narrator, files.link()).play(group);
+        case SLOW_DISK -> {
+          SlowDiskShow started = new SlowDiskShow(marker, new AdminRequests(admin), narrator);
+          show = started;
+          started.play(cluster, group);
+        }
+      }
+      narrator.end(true);
+      return true;
+    } catch (IOException e) {
+      Optional.ofNullable(show).ifPresent(SlowDiskShow::close);
+      narrator.say("This step has FAILED: %s.\n%s.", e.getMessage(), advice());
+      narrator.end(false);
+      return false;
+    }
+  }
+
+  /** Ends a message about a failure. */
+  private String advice() {
+    double load = ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage();
+    int processors = Runtime.getRuntime().availableProcessors();
+    String logs = "The servers' logs are " + directory.logs();
+    return load < OVERLOAD * processors
+        ? logs
+        : "This machine has a load of %.0f on %d processors; try again when it is quieter. %s"
+            .formatted(load, processors, logs);
   }
 
   private String line(Volume volume) {
@@ -269,7 +288,8 @@ final class ClusterDemo implements VolumeListener {
 
   @Override
   public void added(Volume volume) {
-    if (told.add(volume.id())) {
+    boolean isOfScene = Set.of(Story.VOLUME, SlowDiskShow.VOLUME).contains(volume.name());
+    if (told.add(volume.id()) && !isOfScene) {
       tell(line(volume));
     }
   }
@@ -283,19 +303,18 @@ final class ClusterDemo implements VolumeListener {
   }
 
   private void tell(String lines) {
-    out.println(lines);
-    out.flush();
+    if (!isStopping) {
+      out.println(lines);
+      out.flush();
+    }
   }
 
-  /** Runs as the JVM's shutdown hook. A demo that was ready exits with 0, even after a signal. */
+  /** Runs as the JVM's shutdown hook. */
   private void stop() {
-    SkewedLoad load = clients;
-    if (load != null) {
-      load.close();
-    }
+    isStopping = true;
     Optional.ofNullable(show).ifPresent(SlowDiskShow::close);
     cluster.close();
-    if (isReady) {
+    if (mayStop) {
       Runtime.getRuntime().halt(ExitCode.OK);
     }
   }

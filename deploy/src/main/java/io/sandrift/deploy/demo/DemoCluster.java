@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadFactory;
@@ -29,6 +30,9 @@ import org.apache.curator.framework.CuratorFramework;
  */
 final class DemoCluster implements AutoCloseable {
 
+  static final int REPLICAS = 2;
+  static final Duration REPLICAS_LIMIT = Duration.ofSeconds(30);
+
   private static final Duration READY_LIMIT = Duration.ofSeconds(90);
   private static final Duration STOP_LIMIT = Duration.ofSeconds(12);
   private static final Duration SESSION_TIMEOUT = Duration.ofSeconds(30);
@@ -39,21 +43,15 @@ final class DemoCluster implements AutoCloseable {
   private final Membership membership;
   private final ZooKeeperVolumeCatalog catalog;
   private final List<DemoServer> servers = new CopyOnWriteArrayList<>();
-  private final List<String> moreFlags;
   private final List<String> javaOptions;
   private volatile boolean isClosed;
 
   /**
    * @param zookeeper closed with this object
-   * @param moreFlags for every server
+   * @param javaOptions for every server
    */
-  DemoCluster(
-      DemoDirectory directory,
-      LocalZooKeeper zookeeper,
-      List<String> moreFlags,
-      List<String> javaOptions) {
+  DemoCluster(DemoDirectory directory, LocalZooKeeper zookeeper, List<String> javaOptions) {
     this.javaOptions = javaOptions;
-    this.moreFlags = moreFlags;
     this.directory = directory;
     this.zookeeper = zookeeper;
     this.client = zookeeper.ensemble().client(SESSION_TIMEOUT);
@@ -106,7 +104,7 @@ final class DemoCluster implements AutoCloseable {
     flags.addAll(List.of("--portals", portal.toString()));
     flags.addAll(List.of("--portals-group", group.toString(), "--portals-group-mode", "none"));
     flags.addAll(List.of("--admin-address", admin.toString()));
-    flags.addAll(moreFlags);
+    flags.addAll(List.of("--server-zone", "zone-" + number));
     return flags;
   }
 
@@ -123,9 +121,9 @@ final class DemoCluster implements AutoCloseable {
         if (isClosed) {
           return;
         }
-        tell.accept(
-            server.id() + " has ended, and is started again in " + pause.toSeconds() + " s");
-        TimeUnit.MILLISECONDS.sleep(pause.toMillis());
+        Duration away = server.takeAbsence(pause);
+        tell.accept(server.id() + " has ended, and is started again in " + away.toSeconds() + " s");
+        TimeUnit.MILLISECONDS.sleep(away.toMillis());
         server.startAgain();
         awaitRegistered(server, tell);
         tell.accept(server.id() + " is back\n" + line(server));
@@ -154,6 +152,16 @@ final class DemoCluster implements AutoCloseable {
     return Banner.server(member, server.process().pid());
   }
 
+  /** Empty while it isn't registered. */
+  List<String> portalsOf(DemoServer server) {
+    return membership.find(server.id()).map(Member::portals).orElse(List.of());
+  }
+
+  /** Whether another process than the killed one is ready. */
+  boolean isBack(DemoServer server, Process killed) throws IOException {
+    return !server.process().equals(killed) && server.isReady();
+  }
+
   /** The admin APIs of the running servers. */
   List<HostPort> admins() {
     return servers.stream()
@@ -169,6 +177,21 @@ final class DemoCluster implements AutoCloseable {
 
   VolumeCatalog catalog() {
     return catalog;
+  }
+
+  /**
+   * Creates a volume unless it exists, and waits until all servers present it, and for its copies.
+   */
+  void create(VolumeName name, long sizeBytes, Map<String, Object> properties)
+      throws IOException, InterruptedException {
+    for (HostPort server : admins()) {
+      new AdminRequests(server).create(name, sizeBytes, properties);
+    }
+    Patience.within(REPLICAS_LIMIT, () -> isRedundant(name));
+  }
+
+  boolean isReplicated(VolumeName name) {
+    return catalog.find(name).filter(volume -> volume.live().replicas() > 1).isPresent();
   }
 
   /** Whether the volume would survive the loss of any server. */

@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -36,17 +37,25 @@ import picocli.CommandLine.Spec;
           + " and print how to mount it. Kill any server: the volume goes on, and the server is"
           + " started again.",
       "",
+      "The cluster is idle until you choose a scene, with an option or on the dashboard.",
+      "",
       "Ctrl-C stops all of it; what the volumes hold stays in the data directory for the next time."
     },
-    exitCodeList = {"0:stopped by Ctrl-C or SIGTERM", "1:it can't start; the message says why"},
+    exitCodeList = {
+      "0:stopped by Ctrl-C or SIGTERM; with --exit, the scene has succeeded",
+      "1:it can't start, or with --exit the scene has failed; the message says why"
+    },
     footer = {
+      "  sandrift demo --story",
+      "  sandrift demo --story --exit",
       "  sandrift demo",
-      "  sandrift demo --skew",
       "  sandrift demo --slow-disk",
       "  sandrift demo --servers 1",
       "  sandrift demo --portal 127.0.0.1:0 --admin 127.0.0.1:0 --data-dir /tmp/try"
     })
 public final class DemoCommand implements Runnable {
+
+  static final int MOST_SERVERS = 9;
 
   private static final int LAST_PORT = 65_535;
 
@@ -88,17 +97,23 @@ public final class DemoCommand implements Runnable {
   private int restartAfter = 15;
 
   @Option(
-      names = "--skew",
+      names = {"--story", "--skew"},
       description =
-          "Also start clients that all come to the first server, and give each server a slow link."
-              + " Watch on the dashboard how they are spread, and what they gain.")
-  private boolean skew;
+          "Play the story, in about a minute: hosts crowd on one server, Sandrift moves them, a"
+              + " server is killed, and a summary says what the hosts measured.")
+  private boolean story;
 
   @Option(
       names = "--slow-disk",
       description =
           "Also start hosts that work on a scratch volume, and then make one disk slow. Watch what they get while the planner finds the disk and replaces its copies.")
   private boolean slowDisk;
+
+  @Option(
+      names = "--exit",
+      description =
+          "End after the summary of --story or --slow-disk; the exit code tells how it went.")
+  private boolean exit;
 
   @Option(
       names = "--volume",
@@ -130,9 +145,9 @@ public final class DemoCommand implements Runnable {
   @Override
   public void run() {
     VolumeSpec wanted;
-    if (servers < 1 || servers > 9) {
+    if (servers < 1 || servers > MOST_SERVERS) {
       throw new ParameterException(
-          spec.commandLine(), "--servers " + servers + " is not from 1 to 9");
+          spec.commandLine(), "--servers " + servers + " is not from 1 to " + MOST_SERVERS);
     }
     try {
       wanted =
@@ -149,13 +164,17 @@ public final class DemoCommand implements Runnable {
           spec.commandLine(), "--restart-after " + restartAfter + " is not 1 or more");
     }
     Path directory = Path.of(dataDir);
-    if (skew && servers == 1) {
+    if (story && slowDisk) {
       throw new ParameterException(
-          spec.commandLine(), "--skew needs servers to spread clients over, two or more");
+          spec.commandLine(), "--slow-disk doesn't go with --story or --skew; choose one");
     }
-    if (slowDisk && (skew || servers == 1)) {
+    if (scene().isPresent() && servers == 1) {
       throw new ParameterException(
-          spec.commandLine(), "--slow-disk needs two or more servers, and doesn't go with --skew");
+          spec.commandLine(), "--" + scene().get().word + " needs two or more servers");
+    }
+    if (exit && scene().isEmpty()) {
+      throw new ParameterException(
+          spec.commandLine(), "--exit needs a scene to end after; add --story or --slow-disk");
     }
     SettingsReader settings =
         new SettingsReader()
@@ -173,6 +192,10 @@ public final class DemoCommand implements Runnable {
     } catch (SettingsException e) {
       throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
     }
+  }
+
+  private Optional<Scene> scene() {
+    return story ? Optional.of(Scene.STORY) : Optional.of(Scene.SLOW_DISK).filter(any -> slowDisk);
   }
 
   /** The servers of a larger demo inherit it; a lone one runs in this process. */
@@ -212,6 +235,6 @@ public final class DemoCommand implements Runnable {
           "--portal and --admin take one address each, with " + servers + " ports after it");
     }
     return new ClusterDemo.Wishes(
-        servers, portals.get(0), api, wanted, skew, slowDisk, Duration.ofSeconds(restartAfter));
+        servers, portals.get(0), api, wanted, scene(), exit, Duration.ofSeconds(restartAfter));
   }
 }

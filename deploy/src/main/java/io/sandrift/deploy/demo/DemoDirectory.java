@@ -73,6 +73,11 @@ final class DemoDirectory implements AutoCloseable {
     return path.resolve(idOf(number) + ".log");
   }
 
+  /** A pattern for the shell. */
+  Path logs() {
+    return path.resolve("server-*.log");
+  }
+
   /** ZooKeeper uses the first server's directory, so that a one-server demo finds its data. */
   Path withZooKeeper() {
     return dataOf(path, 1);

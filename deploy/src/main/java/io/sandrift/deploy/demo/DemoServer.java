@@ -10,11 +10,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One server of a demo, as a child process. The server stops when its standard input closes, which
@@ -32,6 +34,7 @@ final class DemoServer {
   private Process process;
   private long logBegin;
   private boolean isStopped;
+  private @Nullable Duration absence;
 
   private DemoServer(ServerId id, Path log, ProcessBuilder builder, Process process) {
     this.id = id;
@@ -71,6 +74,24 @@ final class DemoServer {
     return process;
   }
 
+  /** Ends the process as {@code kill -9} does, and returns it. It is to stay away so long. */
+  synchronized Process kill(Duration away) {
+    absence = away;
+    return process.destroyForcibly();
+  }
+
+  /** How long it stays away, now that it has exited. */
+  synchronized Duration takeAbsence(Duration usual) {
+    Duration away = Objects.requireNonNullElse(absence, usual);
+    absence = null;
+    return away;
+  }
+
+  /** Whether its latest process has printed its banner. */
+  boolean isReady() throws IOException {
+    return said().contains("'" + id + "' is ready");
+  }
+
   /** Call after the process has exited. Does nothing after {@link #stop}. */
   synchronized void startAgain() throws IOException {
     if (!isStopped) {
@@ -86,8 +107,7 @@ final class DemoServer {
    * @throws IOException with the end of the server's log, if no banner appears
    */
   void awaitReady(Duration limit, Consumer<String> tell) throws IOException, InterruptedException {
-    Patience.Condition isOver =
-        () -> !process().isAlive() || said().contains("'" + id + "' is ready");
+    Patience.Condition isOver = () -> !process().isAlive() || isReady();
     boolean isInTime =
         Patience.within(limit, () -> isOver.holds() || RECOVERY.matcher(said()).find());
     Matcher advice = RECOVERY.matcher(said());

@@ -14,11 +14,11 @@ final class Patience {
   private static final long RETRY_MILLIS = 500;
 
   interface Condition {
-    boolean holds() throws IOException;
+    boolean holds() throws IOException, InterruptedException;
   }
 
   interface Attempt<T> {
-    T make() throws IOException;
+    T make() throws IOException, InterruptedException;
   }
 
   private Patience() {}

@@ -5,8 +5,8 @@ import io.sandrift.client.DeviceUrl;
 import io.sandrift.client.Initiator;
 import io.sandrift.client.InitiatorOptions;
 import io.sandrift.load.task.Worker;
+import io.sandrift.server.settings.HostPort;
 import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.catalog.VolumeSpec;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -14,12 +14,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,8 +28,9 @@ import org.jspecify.annotations.Nullable;
  * what the planner does about it, and a conclusion.
  */
 final class SlowDiskShow implements AutoCloseable {
-  static final VolumeSpec VOLUME = VolumeSpec.of(new VolumeName("slow-disk-scratch"), 24 << 20);
+  static final VolumeName VOLUME = new VolumeName("slow-disk-scratch");
 
+  private static final long VOLUME_BYTES = 24 << 20;
   private static final int HOSTS = 6;
   private static final int BLOCK_BYTES = 4096;
   private static final Duration PAUSE = Duration.ofMillis(50);
@@ -45,24 +47,22 @@ final class SlowDiskShow implements AutoCloseable {
 
   private final Path marker;
   private final AdminRequests admin;
-  private final Consumer<String> out;
+  private final Narrator narrator;
   private final Initiator initiator = new Initiator(InitiatorOptions.DEFAULT);
-  private final Worker threads = new Worker("demo-host", HOSTS + 1);
+  private final Worker threads = new Worker("demo-host", HOSTS);
   private final LongAdder commands = new LongAdder();
   private volatile boolean isClosed;
 
-  // Only the report uses these.
-  private final Set<String> told = new HashSet<>();
-  private final SteadyRate healthy = new SteadyRate(MOST_HEALTHY_ROUNDS);
-  private long reportedNanos;
-  private int quietRounds;
-  private @Nullable HostRates rates;
-  private boolean hasEnded;
+  private volatile @Nullable IOException failure;
 
-  SlowDiskShow(Path marker, AdminRequests admin, Consumer<String> out) {
+  // Only the command's thread uses these.
+  private final Set<String> told = new HashSet<>();
+  private long reportedNanos;
+
+  SlowDiskShow(Path marker, AdminRequests admin, Narrator narrator) {
     this.marker = marker;
     this.admin = admin;
-    this.out = out;
+    this.narrator = narrator;
   }
 
   /** The file that makes disk server-2:d1 slow. */
@@ -70,8 +70,34 @@ final class SlowDiskShow implements AutoCloseable {
     return DemoDirectory.disksOf(directory.path().toRealPath(), 2).resolve("d1/slow");
   }
 
-  void start(String url) throws IOException, InterruptedException {
+  /**
+   * Returns after the summary. The hosts go on, and the disk stays slow.
+   *
+   * @throws IOException if a host fails, or the hosts don't recover
+   */
+  void play(DemoCluster cluster, HostPort group) throws IOException, InterruptedException {
+    narrator.begin("Hosts work", "A disk turns slow", "Summary");
+    cluster.create(VOLUME, VOLUME_BYTES, Map.of());
+    start(Banner.url(group.toString(), VOLUME));
+    HostRates rates = new HostRates(healthyRate(), ROUND);
+    narrator.next();
+    Files.writeString(marker, "");
+    narrator.say("Disk server-2:d1 is slow now: it does ten accesses a second.");
+    narrator.detail(
+        "To look at it, and to mend it:\n  sandrift balance status --admin %s\n  rm %s"
+            .formatted(admin.admin(), ShellCommand.of(List.of(marker.toString()))));
+    follow(rates);
+    narrator.next();
+    for (String line : rates.conclusion().lines().toList()) {
+      narrator.say("%s", line);
+    }
+    narrator.say("The disk is %s.", Files.exists(marker) ? "still slow" : "mended");
+    if (!rates.haveRecovered()) {
+      throw new IOException("the hosts haven't recovered");
+    }
+  }
 
+  private void start(String url) throws IOException, InterruptedException {
     for (int host = 0; host < HOSTS; host++) {
       BlockDevice device =
           Patience.retry(Patience.LOGIN_LIMIT, () -> initiator.open(DeviceUrl.parse(url)));
@@ -81,10 +107,9 @@ final class SlowDiskShow implements AutoCloseable {
       threads.execute(() -> work(device));
     }
     told.addAll(Patience.retry(Patience.LOGIN_LIMIT, admin::decisions));
-    out.accept("\n" + HOSTS + " hosts write to volume " + VOLUME.name() + ", and read from it.");
+    narrator.say("%d hosts write to volume %s, and read from it.", HOSTS, VOLUME);
     commands.reset();
     reportedNanos = System.nanoTime();
-    threads.every(ROUND, ROUND, this::report);
   }
 
   private static void fill(BlockDevice device) throws IOException {
@@ -111,59 +136,54 @@ final class SlowDiskShow implements AutoCloseable {
         LockSupport.parkNanos(PAUSE.toNanos());
       }
     } catch (IOException e) {
-      if (!isClosed) {
-        out.accept("A host has stopped: " + e.getMessage());
+      failure = new IOException("a host has stopped: " + e.getMessage(), e);
+    }
+  }
+
+  private long healthyRate() throws IOException, InterruptedException {
+    SteadyRate healthy = new SteadyRate(MOST_HEALTHY_ROUNDS);
+    OptionalLong rate = OptionalLong.empty();
+    while (rate.isEmpty()) {
+      rate = healthy.after(round());
+    }
+    narrator.say("They get %d reads and writes a second.", rate.getAsLong());
+    return rate.getAsLong();
+  }
+
+  private void follow(HostRates rates) throws IOException, InterruptedException {
+    int quietRounds = 0;
+    while (IS_ENDLESS
+        || quietRounds <= (rates.haveRecovered() ? LEAST_QUIET_ROUNDS : MOST_QUIET_ROUNDS)) {
+      rates.add(round());
+      try {
+        quietRounds = tellDecisions() || admin.isMovingData() ? 0 : quietRounds + 1;
+      } catch (IOException e) {
+        narrator.detail("The demo can't follow the slow disk just now: " + e.getMessage());
       }
     }
   }
 
-  private void report() {
+  /** Measures and prints what the hosts get. */
+  private long round() throws IOException, InterruptedException {
+    TimeUnit.NANOSECONDS.sleep(ROUND.toNanos());
+    IOException failed = failure;
+    if (failed != null) {
+      throw failed;
+    }
     long now = System.nanoTime();
     long rate = Math.round(1e9 * commands.sumThenReset() / (now - reportedNanos));
     reportedNanos = now;
-    if (!hasEnded) {
-      out.accept("  hosts get %4d reads and writes a second".formatted(rate));
-    }
-    try {
-      for (String decision : admin.decisions()) {
-        if (told.add(decision)) {
-          out.accept(decision);
-          quietRounds = 0;
-        }
-      }
-      if (rates != null) {
-        follow(rates, rate);
-        return;
-      }
-      OptionalLong before = healthy.after(rate);
-      if (before.isPresent()) {
-        Files.writeString(marker, "");
-        rates = new HostRates(before.getAsLong(), ROUND);
-        out.accept(
-            "Disk server-2:d1 is slow now. Watch the dashboard's Load page, or run:\n  sandrift balance status --admin %s\nTo mend the disk:\n  rm %s"
-                .formatted(admin.admin(), ShellCommand.of(List.of(marker.toString()))));
-      }
-
-    } catch (IOException e) {
-      out.accept("The demo can't follow the slow disk just now: " + e.getMessage());
-    }
+    narrator.detail("  hosts get %4d reads and writes a second".formatted(rate));
+    return rate;
   }
 
-  private void follow(HostRates since, long rate) throws IOException {
-    if (hasEnded || IS_ENDLESS) {
-      return;
+  /** Returns whether the planner had new ones. */
+  private boolean tellDecisions() throws IOException {
+    List<String> news = admin.decisions().stream().filter(told::add).toList();
+    for (String decision : news) {
+      narrator.say("%s", decision);
     }
-    since.add(rate);
-    quietRounds = admin.isMovingData() ? 0 : quietRounds + 1;
-    if (quietRounds > (since.haveRecovered() ? LEAST_QUIET_ROUNDS : MOST_QUIET_ROUNDS)) {
-      hasEnded = true;
-      out.accept(
-          "%n%s%nThe disk is %s. The curve is at http://%s/#/load, and Ctrl-C ends the demo."
-              .formatted(
-                  since.conclusion(),
-                  Files.exists(marker) ? "still slow" : "mended",
-                  admin.admin()));
-    }
+    return !news.isEmpty();
   }
 
   @Override

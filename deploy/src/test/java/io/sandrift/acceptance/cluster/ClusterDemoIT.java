@@ -11,6 +11,10 @@ import io.sandrift.client.DeviceUrl;
 import io.sandrift.client.Initiator;
 import io.sandrift.client.InitiatorOptions;
 import io.sandrift.load.Program;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -148,10 +152,30 @@ class ClusterDemoIT {
 
   @Test
   @Order(6)
+  void theDashboardsRequestStartsASceneAndASecondOneIsRefused() throws Exception {
+    assertThat(askForTheStory()).isEqualTo(204);
+
+    await().atMost(DEADLINE).until(() -> demo.output().contains("1. Hosts crowd on one server"));
+    assertThat(askForTheStory()).isEqualTo(409);
+  }
+
+  @Test
+  @Order(7)
   void noServerOutlivesTheDemo() throws Exception {
     List<ProcessHandle> servers = children();
     assertThat(demo.stop()).isZero();
     assertThat(servers).isNotEmpty().noneMatch(ProcessHandle::isAlive);
+  }
+
+  private static int askForTheStory() throws Exception {
+    return HttpClient.newHttpClient()
+        .send(
+            HttpRequest.newBuilder(URI.create(admin() + "v1/demo"))
+                .header("Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofString("{\"scene\":\"story\"}"))
+                .build(),
+            HttpResponse.BodyHandlers.discarding())
+        .statusCode();
   }
 
   /** Logs in at the group portal until it is that server's turn. */

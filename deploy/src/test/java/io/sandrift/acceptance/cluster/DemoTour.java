@@ -47,7 +47,7 @@ final class DemoTour implements AutoCloseable {
       session = row.group(1);
       other = row.group(2).equals("server-1") ? "server-2" : "server-1";
     } else if (line.equals("sandrift server … &")) {
-      start(find(demo.output(), "sandrift server --.*").group());
+      start(find(demo.output(), "sandrift server @.*").group());
       awaitOutput("server list", "server-4");
     } else if (line.startsWith("sandrift ")) {
       List<String> words = new ArrayList<>(List.of(line.split(" +", -1)));

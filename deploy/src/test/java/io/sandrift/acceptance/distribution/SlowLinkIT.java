@@ -3,19 +3,15 @@ package io.sandrift.acceptance.distribution;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sandrift.acceptance.RunningServer;
 import io.sandrift.acceptance.Sandrift;
 import io.sandrift.client.BlockDevice;
 import io.sandrift.client.DeviceUrl;
 import io.sandrift.client.Initiator;
 import io.sandrift.client.InitiatorOptions;
-import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -29,7 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class SlowLinkIT {
 
-  private static final ObjectMapper JSON = new ObjectMapper();
   private static final Duration SOON = Duration.ofSeconds(120);
 
   @TempDir private Path data;
@@ -65,28 +60,6 @@ class SlowLinkIT {
       assertThat(Sandrift.runHere(server.admin(), 0, "volume why demo"))
           .contains("on the link between server-1 and its hosts");
     }
-  }
-
-  @Test
-  @Tag("S2")
-  void theSkewedDemoShowsWhatAMoveGained() throws Exception {
-    try (RunningServer demo = RunningServer.startThree(data, "--skew")) {
-      JsonNode move = await().atMost(SOON).until(() -> moveThatGained(demo), Objects::nonNull);
-
-      assertThat(Sandrift.runHere(demo.admin(), 0, "session show " + move.path("session").asText()))
-          .containsPattern("gain: from [0-9.]+ MB/s .* to [0-9.]+ MB/s");
-    }
-  }
-
-  private static JsonNode moveThatGained(RunningServer demo) throws Exception {
-    JsonNode all = JSON.readTree(URI.create("http://" + demo.admin() + "/v1/assignments").toURL());
-    for (JsonNode each : all.path("assignments")) {
-      double before = each.at("/gain/before/bytesPerSecond").asDouble();
-      if (each.at("/gain/after/bytesPerSecond").asDouble() > 2 * before) {
-        return each;
-      }
-    }
-    return null;
   }
 
   private static void keepReading(BlockDevice device, ByteBuffer buffer) {

@@ -7,6 +7,7 @@ import io.sandrift.server.admin.backups.BackupsResource;
 import io.sandrift.server.admin.cluster.BalanceResource;
 import io.sandrift.server.admin.cluster.CatalogRecoveryResource;
 import io.sandrift.server.admin.cluster.ClusterResource;
+import io.sandrift.server.admin.cluster.DemoResource;
 import io.sandrift.server.admin.cluster.DisksResource;
 import io.sandrift.server.admin.cluster.EnsembleResource;
 import io.sandrift.server.admin.cluster.GoneServers;
@@ -202,7 +203,8 @@ final class AdminResources {
             limits(),
             servers(),
             monitoring(),
-            notifications())
+            notifications(),
+            demo())
         .flatMap(List::stream)
         .toList();
   }
@@ -446,6 +448,12 @@ final class AdminResources {
         new ChannelsResource(reporting.notifications(), link, storage.self(), clock),
         new SilencesResource(reporting.notifications().tables(), link, clock),
         new SupportResource(reporting.report(), status::members, questions, link, clock));
+  }
+
+  private static List<AdminResource> demo() {
+    return DemoFiles.ofThisServer().stream()
+        .<AdminResource>map(files -> new DemoResource(files.state(), files.wish()))
+        .toList();
   }
 
   private Optional<UUID> clusterId() {

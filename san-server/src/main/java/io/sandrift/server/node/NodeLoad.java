@@ -63,7 +63,7 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
   private final @Nullable ServiceReporter reporter;
   private final ServerSampler sampler;
   private final Qos qos;
-  private final @Nullable SimulatedLink link;
+  private final SimulatedLink link;
   private volatile Availability availability = Availability.EVERYTHING;
   private final CommandMeasure commands = new CommandMeasure(measurements);
   private volatile Supplier<List<NodeIntake>> intakes = List::of;
@@ -86,9 +86,11 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
     TargetPortals portals = cluster.portals();
     this.server = new MeasuredNode(self, disks, cluster, access.targets(), volumes, qos, this);
     this.reporter = reporter(settings);
-    long linkBits = settings.get(ServerSettings.LOAD_SIMULATED_LINK) * BITS_PER_MEGABIT;
     this.link =
-        linkBits == 0 ? null : new SimulatedLink(portals.server()::listSessions, linkBits / 8);
+        new SimulatedLink(
+            portals.server()::listSessions,
+            settings.get(ServerSettings.LOAD_SIMULATED_LINK),
+            DemoFiles.ofThisServer().map(DemoFiles::link).orElse(null));
 
     LoadGauges.tell(measurements, portals.server().dataInFlight());
     this.sampler =
@@ -174,9 +176,7 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
     intakes = announced;
     monitor().start();
     nodes().start();
-    if (link != null) {
-      link.start();
-    }
+    link.start();
     ServiceReporter toNode = reporter;
     if (toNode != null) {
       toNode.start();
@@ -295,9 +295,7 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
     if (made != null) {
       made.close();
     }
-    if (link != null) {
-      link.close();
-    }
+    link.close();
     measurements.close();
   }
 

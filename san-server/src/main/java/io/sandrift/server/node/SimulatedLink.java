@@ -3,11 +3,16 @@ package io.sandrift.server.node;
 import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.unix.IntegerUnixChannelOption;
+import io.sandrift.load.task.Rounds;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.iscsi.session.Session;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Gives a server a slow link to its hosts without root's rights, for demos and tests. Linux paces
@@ -19,37 +24,70 @@ final class SimulatedLink implements AutoCloseable {
   private static final ChannelOption<Integer> PACING =
       new IntegerUnixChannelOption("SO_MAX_PACING_RATE", 1, 47);
 
+  /** Linux reads it as the highest rate. */
+  private static final int UNPACED = -1;
+
+  private static final long BYTES_PER_MEGABIT = 125_000;
   private static final Duration PAUSE = Duration.ofMillis(20);
+  private static final Duration FILE_PAUSE = Duration.ofMillis(500);
 
   private final Supplier<List<Session>> sessions;
-  private final long bytesPerSecond;
+  private final int usualMbits;
+  private final @Nullable Path file;
   private final Worker thread = new Worker("simulated-link");
+  private final Rounds sharing = thread.whileNeeded(PAUSE, this::share);
 
-  /** Confined to {@code simulated-link}. */
+  // Confined to simulated-link, once that has started.
+  private int mbits;
   private List<Session> paced = List.of();
 
-  SimulatedLink(Supplier<List<Session>> sessions, long bytesPerSecond) {
+  /**
+   * @param usualMbits 0 for no limit
+   * @param file while it exists, it has the speed instead
+   */
+  SimulatedLink(Supplier<List<Session>> sessions, int usualMbits, @Nullable Path file) {
     this.sessions = sessions;
-    this.bytesPerSecond = bytesPerSecond;
+    this.usualMbits = usualMbits;
+    this.file = file;
   }
 
   void start() {
-    thread.every(PAUSE, this::share);
+    change(usualMbits);
+    if (file != null) {
+      thread.every(FILE_PAUSE, () -> change(mbitsIn(file)));
+    }
   }
 
-  private void share() {
-    List<Session> present = sessions.get();
-    if (present.equals(paced)) {
-      return;
+  private int mbitsIn(Path speed) {
+    try {
+      return Integer.parseInt(Files.readString(speed).strip());
+    } catch (IOException absent) {
+      return usualMbits;
     }
-    paced = present;
-    for (Session session : present) {
-      try {
-        session.channel().config().setOption(PACING, (int) (bytesPerSecond / present.size()));
-      } catch (ChannelException closed) {
-        // The next round shares the link without this session.
+  }
+
+  private void change(int wanted) {
+    if (wanted != mbits) {
+      mbits = wanted;
+      paced = List.of();
+      sharing.wake();
+    }
+  }
+
+  private boolean share() {
+    List<Session> present = sessions.get();
+    if (!present.equals(paced)) {
+      paced = present;
+      for (Session session : present) {
+        int rate = mbits == 0 ? UNPACED : (int) (mbits * BYTES_PER_MEGABIT / present.size());
+        try {
+          session.channel().config().setOption(PACING, rate);
+        } catch (ChannelException closed) {
+          // The next round shares the link without this session.
+        }
       }
     }
+    return mbits > 0;
   }
 
   @Override

@@ -1,0 +1,49 @@
+package io.sandrift.server.admin.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.load.json.Json;
+import io.sandrift.server.admin.http.AdminResource;
+import io.sandrift.server.admin.http.AdminRoutes;
+import io.sandrift.server.admin.http.Exchange;
+import io.sandrift.server.admin.http.Problem;
+import io.sandrift.server.admin.http.Role;
+import io.sandrift.volume.files.DurableFiles;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * {@code /v1/demo}: the scenes of {@code sandrift demo}. Only a demo's servers have it.
+ *
+ * @param state where the demo says what it offers and plays
+ * @param wish where the demo looks for the next scene
+ */
+public record DemoResource(Path state, Path wish) implements AdminResource {
+
+  @Override
+  public void routes(AdminRoutes routes) {
+    routes
+        .link("demo", "/v1/demo")
+        .get("/v1/demo", Role.VIEWER, exchange -> exchange.answer(read()))
+        .post("/v1/demo", Role.ADMIN, this::play);
+  }
+
+  private JsonNode read() throws IOException {
+    return Json.MAPPER.readTree(state.toFile());
+  }
+
+  private void play(Exchange exchange) throws IOException {
+    String scene = exchange.body("scene").text("scene");
+    List<String> offered = read().path("offers").findValuesAsText("scene");
+    if (offered.isEmpty()) {
+      throw new Problem(409, "the demo is busy; wait for its scene to end, or start it anew");
+    }
+    if (!offered.contains(scene)) {
+      throw new Problem(
+          422, "there is no scene '" + Exchange.shortened(scene) + "'; choose from " + offered);
+    }
+    DurableFiles.replace(wish, scene.getBytes(StandardCharsets.UTF_8));
+    exchange.done();
+  }
+}

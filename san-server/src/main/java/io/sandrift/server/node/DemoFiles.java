@@ -1,0 +1,37 @@
+package io.sandrift.server.node;
+
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * The files through which {@code sandrift demo} and its servers play a scene together. A system
+ * property names their directory; a server of a real cluster has none.
+ */
+public record DemoFiles(Path directory) {
+
+  private static final String PROPERTY = "sandrift.demo.files";
+
+  static Optional<DemoFiles> ofThisServer() {
+    return Optional.ofNullable(System.getProperty(PROPERTY)).map(Path::of).map(DemoFiles::new);
+  }
+
+  /** Makes a server use these files. */
+  public String javaOption() {
+    return "-D" + PROPERTY + "=" + directory;
+  }
+
+  /** The demo writes here what the dashboard shows. */
+  public Path state() {
+    return directory.resolve("state.json");
+  }
+
+  /** A server writes here which scene the user has asked for. */
+  public Path wish() {
+    return directory.resolve("wish");
+  }
+
+  /** While this exists, it has the speed of each server's link in Mbit/s. */
+  public Path link() {
+    return directory.resolve("link");
+  }
+}
