@@ -259,7 +259,7 @@ final class ClusterDemo implements VolumeListener {
       return true;
     } catch (IOException e) {
       Optional.ofNullable(show).ifPresent(SlowDiskShow::close);
-      narrator.say("This step has FAILED: %s.\n%s.", e.getMessage(), advice());
+      narrator.say("This step has FAILED: %s.\n%s.", String.valueOf(e.getMessage()), advice());
       narrator.end(false);
       return false;
     }
