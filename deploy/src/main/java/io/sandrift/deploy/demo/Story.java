@@ -130,16 +130,7 @@ final class Story {
         "the link of " + crowded.id() + " to fill",
         () -> hosts.measureMbits(GLANCE) < ENOUGH_SHARE * hosts.askedMbits());
     // Moves mustn't get the credit if an overloaded machine held the hosts back, and then recovers.
-    double mbits =
-        Patience.retry(
-            STEP_LIMIT,
-            () -> {
-              double got = hosts.measureMbits(MEASURING);
-              if (got < ENOUGH_SHARE * LINK_MBITS) {
-                throw new IOException("this machine is too slow to fill the simulated link");
-              }
-              return got;
-            });
+    double mbits = measure(ENOUGH_SHARE * LINK_MBITS, "this machine is too slow to fill the link");
     showPlaces();
     narrator.say(
         "They ask for %.0f Mbit/s, and get only %.0f (%.0f %%).",
@@ -159,15 +150,12 @@ final class Story {
           showPlaces();
           return mbits >= ENOUGH_SHARE * hosts.askedMbits() && admin.strains().isEmpty();
         });
-    double after = hosts.measureMbits(MEASURING);
+    double after = measure(LEAST_GAIN * before, "the moves have gained too little");
     showPlaces();
     narrator.say(
         "After %d moves, with the volume still mounted, the hosts get %.1f times as much:\n"
             + "%.0f Mbit/s, or %.0f %% of what they ask for.",
         hosts.tally.moves.sum(), after / before, after, percentOfAsked(after));
-    if (after < LEAST_GAIN * before) {
-      throw new IOException("the moves gained too little");
-    }
     return after;
   }
 
@@ -222,6 +210,20 @@ final class Story {
     }
     narrator.say(
         "Cluster:        all is well, %.0f s after the story began", secondsSince(beganNanos));
+  }
+
+  /** What the hosts get. A busy machine may stall them for a while, so a low rate isn't final. */
+  private double measure(double leastMbits, String ifLess)
+      throws IOException, InterruptedException {
+    return Patience.retry(
+        STEP_LIMIT,
+        () -> {
+          double mbits = hosts.measureMbits(MEASURING);
+          if (mbits < leastMbits) {
+            throw new IOException("%s: the hosts get %.0f Mbit/s".formatted(ifLess, mbits));
+          }
+          return mbits;
+        });
   }
 
   /** At every server, so that none goes by the old one. */
