@@ -50,7 +50,7 @@ final class CrashingStore implements AutoCloseable {
   private final Path parent;
   private final int unitBytes;
   private final StoreCache cache;
-  private SyncedFiles index;
+  private CopiedStore run;
   private int copies;
 
   /** Guarded by the files, like the fields below. */
@@ -76,10 +76,8 @@ final class CrashingStore implements AutoCloseable {
   }
 
   void open() throws StoreException {
-    index = new SyncedFiles();
-    store =
-        new StoreOpener(directory, options(), watched(FileLayer.class, files), List.of(index))
-            .open();
+    run = new CopiedStore(directory);
+    store = run.open(watched(FileLayer.class, files), options());
     store.log().start(marks);
     volume = store.replica(ID, unitBytes);
   }
@@ -162,27 +160,11 @@ final class CrashingStore implements AutoCloseable {
   private void crashNow() throws IOException {
     synchronized (files) {
       changesLeft = -1;
-      // Until no compaction has got in between.
-      while (remains == null) {
-        files.freeze();
-        Path copy = parent.resolve(String.valueOf(++copies));
-        List<String> before = indexFiles();
-        try {
-          StoppedStore.copy(directory, copy);
-        } catch (NoSuchFileException | UncheckedIOException e) {
-          continue;
-        }
-        synced = index.lengths();
-        remains = before.equals(indexFiles()) ? copy : null;
+      if (remains == null) {
+        remains = parent.resolve(String.valueOf(++copies));
+        synced = run.copyTo(remains, files::freeze);
       }
     }
-  }
-
-  private List<String> indexFiles() {
-    return Stream.of(directory.resolve("index").toFile().listFiles())
-        .map(file -> file.getName() + " " + file.length())
-        .sorted()
-        .toList();
   }
 
   /** How a run ends. */
@@ -207,7 +189,7 @@ final class CrashingStore implements AutoCloseable {
     directory = remains;
     remains = null;
     if (end == End.POWER_CUT) {
-      SyncedFiles.cutPower(directory.resolve("index"), synced, random);
+      CopiedStore.cutPower(directory, synced, random);
     }
     if (end != End.KILL) {
       files.cutPower(random);

@@ -1,0 +1,39 @@
+package io.sandrift.server.disks;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.hosting.ClosableLineage;
+import io.sandrift.server.replication.disks.Disk;
+import io.sandrift.server.replication.disks.Disks;
+import io.sandrift.server.replication.protocol.LocationChoice.Verdict;
+import io.sandrift.server.store.file.StoreException;
+import io.sandrift.volume.partition.PartitionEntry;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+
+/** Moves between disks for tests of other packages. */
+public final class TestMoves {
+  private TestMoves() {}
+
+  /** Moves a partition, and erases its source if that may go. Blocks. */
+  public static void move(
+      ServerId self,
+      Disks disks,
+      ClosableLineage volume,
+      int partition,
+      Disk from,
+      Disk to,
+      BooleanSupplier isStopping)
+      throws StoreException {
+    Relocation move =
+        new Relocation(
+            self, disks, volume, disks.opened(volume.spec().id()).orElseThrow(), isStopping);
+    try (Relocation.Arrival arrival = new Relocation.Arrival()) {
+      move.move(Map.of(partition, to), arrival, () -> {});
+      PartitionEntry entry = volume.refresh().join().entry(partition);
+      if (disks.judge(volume.spec(), partition, entry, from) == Verdict.ERASE) {
+        move.repairFrom(from, partition, arrival, () -> {});
+        disks.eraseStray(volume.spec(), partition, entry, from);
+      }
+    }
+  }
+}

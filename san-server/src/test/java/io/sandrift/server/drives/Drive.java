@@ -1,0 +1,393 @@
+package io.sandrift.server.drives;
+
+import static io.sandrift.server.drives.DriveFile.PAGE;
+
+import io.sandrift.server.store.file.FileLayer;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+
+/** A drive with its file system, in memory. Safe for all threads. */
+final class Drive {
+  private static final Duration HANG = Duration.ofMillis(1500);
+  private static final Duration WHILE = Duration.ofMillis(500);
+
+  /** A fault that comes after so many accesses to some files. */
+  record Trap(Fault fault, Predicate<String> files, int accesses) {}
+
+  private final String name;
+  private final Object lock;
+  private final Random random;
+  private final boolean showsMountId;
+  private final BiConsumer<Fault, String> onFault;
+
+  // Guarded by the lock.
+  private Map<String, DriveFile> files = new TreeMap<>();
+  private Trap trap;
+  private int accesses;
+  private Fault passing;
+  private long passesAtNanos;
+  private int boots;
+  private int mounts;
+  private boolean hasWriteFailure;
+  private boolean isDead;
+  private int passingErrors;
+  private int destroyedBlocks;
+
+  /**
+   * @param lock of all drives, so that they can lose power at one moment
+   * @param onFault told under that lock; it ends the process if the fault says so
+   */
+  Drive(
+      String name,
+      Object lock,
+      Random random,
+      boolean showsMountId,
+      BiConsumer<Fault, String> onFault) {
+    this.name = name;
+    this.lock = lock;
+    this.random = random;
+    this.showsMountId = showsMountId;
+    this.onFault = onFault;
+  }
+
+  /** Replaces the fault that is to come; null for none. */
+  void arm(Trap next) {
+    synchronized (lock) {
+      trap = next;
+      accesses = 0;
+    }
+  }
+
+  boolean isDead() {
+    synchronized (lock) {
+      return isDead;
+    }
+  }
+
+  /** Counts the accesses that a passing fault has failed. */
+  int passingErrors() {
+    synchronized (lock) {
+      return passingErrors;
+    }
+  }
+
+  /** How many blocks of a volume its faults can have destroyed. */
+  int destroyedBlocks() {
+    synchronized (lock) {
+      return destroyedBlocks;
+    }
+  }
+
+  /** The kernel writes some dirty pages, and drops the clean ones. */
+  void reclaimMemory() {
+    synchronized (lock) {
+      for (DriveFile file : files.values()) {
+        if (!isFailing() && random.nextBoolean()) {
+          file.writeBackSome(random);
+        }
+        file.dropCleanPages();
+      }
+    }
+  }
+
+  /** Keeps the state that a run has now for the next run. That one goes on, but no longer counts. */
+  void keepStateOf(FileLayer run) {
+    synchronized (lock) {
+      files = new TreeMap<>(((Mount) run).seen);
+      files.replaceAll((its, file) -> file.copy());
+    }
+  }
+
+  /** Between two runs, takes what such an end takes. */
+  void endRun(Fault how) {
+    synchronized (lock) {
+      if (how != Fault.KILL) {
+        double chance = isFailing() ? 0 : random.nextInt(3) / 2.0;
+        files.values().forEach(file -> file.cutPower(random, chance));
+        boots += how == Fault.REMOUNT ? 0 : 1;
+        mounts++;
+        hasWriteFailure = false;
+      }
+    }
+  }
+
+  /** The files as one run sees them, each by its name alone. */
+  FileLayer mount(boolean mayMap) {
+    synchronized (lock) {
+      return new Mount(files, mayMap);
+    }
+  }
+
+  private boolean has(Fault fault) {
+    return passing == fault && System.nanoTime() - passesAtNanos < 0;
+  }
+
+  private boolean isFailing() {
+    return isDead || has(Fault.FAILS_ONCE) || has(Fault.FAILS_FOR_A_WHILE);
+  }
+
+  private IOException failure() {
+    passingErrors++;
+    passing = passing == Fault.FAILS_ONCE ? null : passing;
+    return new IOException("Input/output error");
+  }
+
+  private void spring(Fault fault, DriveFile file) {
+    if (fault == Fault.FAILS_FOR_GOOD) {
+      isDead = true;
+      destroyedBlocks = Short.MAX_VALUE;
+    } else if (fault.destroys()) {
+      int pages = file.damage(fault, random.nextBoolean() ? 1 : 1 + random.nextInt(16), random);
+      if (pages == 0) {
+        return;
+      }
+      destroyedBlocks += file.name.startsWith("extents") ? pages : Short.MAX_VALUE;
+    } else if (!fault.endsTheProcess()) {
+      passing = fault;
+      passesAtNanos = System.nanoTime() + (fault == Fault.HANGS ? HANG : WHILE).toNanos();
+    }
+    trap = null;
+    onFault.accept(fault, name + "/" + file.name);
+  }
+
+  private final class Mount implements FileLayer {
+    private final Map<String, DriveFile> seen;
+    private final boolean mayMap;
+    private final String bootId = "boot-" + boots;
+    private final String mountId = showsMountId ? "mount-" + mounts : "";
+
+    Mount(Map<String, DriveFile> seen, boolean mayMap) {
+      this.seen = seen;
+      this.mayMap = mayMap;
+    }
+
+    @SuppressWarnings("ReferenceEquality")
+    private boolean counts() {
+      return seen == files;
+    }
+
+    @Override
+    public ExtentFile open(Path path) throws IOException {
+      String its = String.valueOf(path.getFileName());
+      if (its.startsWith("extents")) {
+        Files.write(path, new byte[0]); // a start lists the real directory
+      }
+      synchronized (lock) {
+        return new Handle(seen.computeIfAbsent(its, DriveFile::new), false);
+      }
+    }
+
+    @Override
+    public ExtentFile openInPlace(Path path) {
+      synchronized (lock) {
+        return new Handle(
+            seen.computeIfAbsent(String.valueOf(path.getFileName()), DriveFile::new), true);
+      }
+    }
+
+    @Override
+    public long length(Path path) {
+      synchronized (lock) {
+        DriveFile file = seen.get(String.valueOf(path.getFileName()));
+        return file == null ? -1 : file.size();
+      }
+    }
+
+    @Override
+    public long usableBytes(Path directory) {
+      synchronized (lock) {
+        passingErrors += counts() && has(Fault.FULL) ? 1 : 0;
+        // So little that the store asks again at once.
+        return counts() && has(Fault.FULL) ? 0 : 256 << 20;
+      }
+    }
+
+    @Override
+    public String bootId() {
+      return bootId;
+    }
+
+    @Override
+    public String mountId(Path directory) {
+      return mountId;
+    }
+
+    @Override
+    public boolean takeWriteFailure(Path file) {
+      synchronized (lock) {
+        boolean had = hasWriteFailure;
+        hasWriteFailure &= !counts();
+        return had;
+      }
+    }
+
+    private final class Handle implements ExtentFile {
+      private final DriveFile file;
+      private final boolean isDirect;
+
+      Handle(DriveFile file, boolean isDirect) {
+        this.file = file;
+        this.isDirect = isDirect;
+      }
+
+      /** Lets the trap spring, and waits while the drive hangs. */
+      private void access() throws IOException {
+        long until = System.nanoTime();
+        synchronized (lock) {
+          if (counts() && trap != null && trap.files.test(file.name) && accesses++ >= trap.accesses) {
+            spring(trap.fault, file);
+          }
+          if (counts() && isDead) {
+            throw failure();
+          }
+          until = counts() && has(Fault.HANGS) ? passesAtNanos : until;
+        }
+        while (until - System.nanoTime() > 0) {
+          LockSupport.parkNanos(until - System.nanoTime());
+        }
+      }
+
+      private boolean isCached(long position, long length) {
+        synchronized (lock) {
+          return file.within(position, length).noneMatch(file::needsDrive);
+        }
+      }
+
+      private void fetch(long position, long length) throws IOException {
+        if (!isCached(position, length)) {
+          access();
+          synchronized (lock) {
+            if (counts() && isFailing()) {
+              throw failure();
+            }
+          }
+        }
+      }
+
+      @Override
+      public void read(ByteBuffer destination, long position) throws IOException {
+        fetch(position, destination.remaining());
+        synchronized (lock) {
+          file.read(destination, position);
+        }
+      }
+
+      @Override
+      public boolean readCached(ByteBuffer destination, long position) throws IOException {
+        return isCached(position, destination.remaining())
+            && ExtentFile.super.readCached(destination, position);
+      }
+
+      @Override
+      public void write(ByteBuffer source, long position) throws IOException {
+        if ((position | source.remaining()) % PAGE != 0) {
+          fetch(position, source.remaining());
+        }
+        access();
+        synchronized (lock) {
+          if (counts()
+              && has(Fault.FULL)
+              && DriveFile.pagesOf(position, source.remaining()).anyMatch(file::isHole)) {
+            passingErrors++;
+            throw new IOException("No space left on device");
+          }
+          file.write(source, position);
+        }
+      }
+
+      @Override
+      public void writeDurably(ByteBuffer source, long position) throws IOException {
+        int length = source.remaining();
+        write(source, position);
+        sync(position, length);
+      }
+
+      @Override
+      public void sync() throws IOException {
+        sync(0, Long.MAX_VALUE);
+      }
+
+      @Override
+      public void sync(long position, long length) throws IOException {
+        access();
+        synchronized (lock) {
+          boolean fails = counts() && isFailing() && file.isDirty();
+          boolean isWhole = file.sync(position, length, () -> !fails || random.nextInt(4) == 0);
+          if (isDirect) {
+            file.dropCleanPages();
+          }
+          if (fails || !isWhole) {
+            hasWriteFailure |= counts() && !isDirect;
+            throw fails ? failure() : new IOException("Input/output error (a bad sector)");
+          }
+        }
+      }
+
+      @Override
+      public ByteBuffer map(int lengthBytes) throws IOException {
+        synchronized (lock) {
+          return mayMap ? file.map(lengthBytes) : null;
+        }
+      }
+
+      @Override
+      public boolean punch(long position, long length) throws IOException {
+        access();
+        synchronized (lock) {
+          file.punch(position, length);
+          return true;
+        }
+      }
+
+      @Override
+      public void truncate(long size) throws IOException {
+        access();
+        synchronized (lock) {
+          file.truncate(size);
+        }
+      }
+
+      @Override
+      public boolean isHole(long position, long length) {
+        synchronized (lock) {
+          return file.within(position, length).allMatch(file::isHole);
+        }
+      }
+
+      @Override
+      public boolean isSolid(long position, long length) {
+        synchronized (lock) {
+          return DriveFile.pagesOf(position, length).noneMatch(file::isHole);
+        }
+      }
+
+      @Override
+      public void advise(long position, long length, boolean isNeeded) {
+        synchronized (lock) {
+          if (!isNeeded && position == 0 && length >= file.size()) {
+            file.dropCleanPages();
+          }
+        }
+      }
+
+      @Override
+      public long size() {
+        synchronized (lock) {
+          return file.size();
+        }
+      }
+
+      @Override
+      public void close() {}
+    }
+  }
+}

@@ -1,0 +1,101 @@
+package io.sandrift.server.drives;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * What a host may read, from what it was told. It knows nothing of the design. Each write has a
+ * number, which fills its sectors; 0 stands for zeros.
+ */
+final class ExpectedData {
+  static final int SECTOR = 512;
+  private static final int GARBAGE = -1;
+
+  /** By sector: the last acknowledged write, and those since whose outcome is unknown. */
+  private final List<Set<Integer>> current;
+
+  /** By sector: what the loss of unflushed writes would bring back. */
+  private final List<Set<Integer>> beforeFlush;
+
+  ExpectedData(int sectors) {
+    current = new ArrayList<>(Collections.nCopies(sectors, Set.of(0)));
+    beforeFlush = new ArrayList<>(Collections.nCopies(sectors, Set.of()));
+  }
+
+  /** What a snapshot of this moment may hold. */
+  ExpectedData snapshot() {
+    ExpectedData copy = new ExpectedData(current.size());
+    for (int sector = 0; sector < current.size(); sector++) {
+      copy.current.set(sector, possible(sector));
+    }
+    return copy;
+  }
+
+  static byte[] bytesOf(int write, int first, int sectors) {
+    ByteBuffer bytes = ByteBuffer.allocate(sectors * SECTOR);
+    while (write != 0 && bytes.hasRemaining()) {
+      bytes.putInt(write).putInt(first + bytes.position() / SECTOR);
+    }
+    return bytes.array();
+  }
+
+  static int writeIn(byte[] bytes, int index, int sector) {
+    ByteBuffer found = ByteBuffer.wrap(bytes, index * SECTOR, SECTOR).slice();
+    int write = found.getInt(0);
+    return found.equals(ByteBuffer.wrap(bytesOf(write, sector, 1))) ? write : GARBAGE;
+  }
+
+  Set<Integer> possible(int sector) {
+    return union(current.get(sector), beforeFlush.get(sector));
+  }
+
+  void acknowledged(int write, int first, int sectors, boolean isDurable) {
+    for (int sector = first; sector < first + sectors; sector++) {
+      beforeFlush.set(sector, isDurable ? Set.of() : possible(sector));
+      current.set(sector, Set.of(write));
+    }
+  }
+
+  void failed(int write, int first, int sectors) {
+    for (int sector = first; sector < first + sectors; sector++) {
+      current.set(sector, union(current.get(sector), Set.of(write)));
+    }
+  }
+
+  /** A flush has succeeded, and so says that nothing was lost. */
+  void flushed() {
+    Collections.fill(beforeFlush, Set.of());
+  }
+
+  /** The host was told that unflushed writes may be lost. */
+  void lossReported() {
+    for (int sector = 0; sector < current.size(); sector++) {
+      current.set(sector, possible(sector));
+    }
+  }
+
+  void check(String what, byte[] bytes, int first) {
+    for (int i = 0; i < bytes.length / SECTOR; i++) {
+      int sector = first + i;
+      int found = writeIn(bytes, i, sector);
+      if (!current.get(sector).contains(found) && !beforeFlush.get(sector).contains(found)) {
+        throw new AssertionError(
+            "%s has write %d in sector %d, but must have one of %s"
+                .formatted(what, found, sector, possible(sector)));
+      }
+    }
+  }
+
+  private static Set<Integer> union(Set<Integer> one, Set<Integer> other) {
+    if (one.containsAll(other)) {
+      return one;
+    }
+    Set<Integer> both = new HashSet<>(one);
+    both.addAll(other);
+    return both;
+  }
+}

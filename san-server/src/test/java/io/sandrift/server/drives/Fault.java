@@ -1,0 +1,33 @@
+package io.sandrift.server.drives;
+
+/** What can happen to a {@link Drive} at any access. */
+enum Fault {
+  /** The process ends, and the page cache stays. */
+  KILL,
+  /** The machine loses any sectors that weren't synced, so that writes are torn. */
+  POWER_CUT,
+  /** The same for all machines at once. */
+  BLACKOUT,
+  /** The same for one machine's drives, which are mounted again without a reboot. */
+  REMOUNT,
+  FAILS_ONCE,
+  FAILS_FOR_A_WHILE,
+  FULL,
+  HANGS,
+  /** Sectors of the file's last sync get other bytes. */
+  ROT,
+  /** Those sectors can't be read until they are written again. */
+  UNREADABLE,
+  /** A block of data takes no more writes. */
+  BAD_SECTOR,
+  FAILS_FOR_GOOD;
+
+  boolean endsTheProcess() {
+    return compareTo(REMOUNT) <= 0;
+  }
+
+  /** Whether it may take synced data from the drive. */
+  boolean destroys() {
+    return compareTo(ROT) >= 0;
+  }
+}

@@ -1,0 +1,209 @@
+package io.sandrift.server.drives;
+
+import static io.sandrift.server.drives.ExpectedData.SECTOR;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.sandrift.server.block.IoCompletion;
+import io.sandrift.server.block.IoStatus;
+import io.sandrift.server.block.StripedDevice;
+import io.sandrift.server.hosting.InternalDisks;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** A host that sends commands as the SCSI layer does, and checks each answer. For one thread. */
+final class Host {
+  static final int SECTORS = Site.SIZE / SECTOR;
+  private static final Duration COMMAND_LIMIT = Duration.ofMinutes(1);
+
+  /** What a command does. */
+  enum Kind {
+    READ,
+    WRITE,
+    UNMAP,
+    COMPARE_AND_WRITE
+  }
+
+  record Command(Kind kind, int first, int sectors, boolean isDurable) {
+    boolean overlaps(Command other) {
+      return first < other.first + other.sectors && other.first < first + sectors;
+    }
+  }
+
+  private final Site site;
+  private final Random random;
+  ExpectedData expected = new ExpectedData(SECTORS);
+  private int writes;
+  private ServerProcess server;
+  private InternalDisks.Disk session;
+
+  Host(Site site, Random random) {
+    this.site = site;
+    this.random = random;
+  }
+
+  /** Returns the server of its session, after a login if that is needed and possible. */
+  Optional<ServerProcess> logIn() {
+    if (session != null && !server.isUp()) {
+      logOut();
+    }
+    if (session == null) {
+      Machine machine = site.machines.get(random.nextInt(site.machines.size()));
+      server = machine.running().orElse(null);
+      try {
+        session = server == null ? null : server.server().logIn(site.volume);
+      } catch (RuntimeException e) {
+        site.story.tell("no login at %s: %s", machine.id, e);
+      }
+      if (session != null) {
+        site.story.tell("logged in at %s", machine.id);
+      }
+    }
+    return session == null ? Optional.empty() : Optional.of(server);
+  }
+
+  /** A report of a loss may have been on its way, so a new session begins with none owed. */
+  void logOut() {
+    if (session != null && server.isUp()) {
+      session.release().run();
+    }
+    session = null;
+    expected.lossReported();
+  }
+
+  /** Sends commands that don't overlap, all at once. */
+  void run(List<Command> commands) {
+    List<Runnable> ends = new ArrayList<>();
+    commands.forEach(command -> ends.add(send(command)));
+    ends.forEach(Runnable::run);
+  }
+
+  /** Returns the task that waits for the answer, and judges it. */
+  private Runnable send(Command command) {
+    StripedDevice device = session.device().checkingFlushes();
+    long offset = (long) command.first * SECTOR;
+    int length = command.sectors * SECTOR;
+    int write = command.kind == Kind.READ || command.kind == Kind.UNMAP ? 0 : ++writes;
+    byte[] bytes = ExpectedData.bytesOf(write, command.first, command.sectors);
+    Set<Integer> before = expected.possible(command.first);
+
+    CompletableFuture<IoStatus> answer = new CompletableFuture<>();
+    IoCompletion done = answering(answer);
+    IoCompletion flush =
+        status -> {
+          if (status == IoStatus.OK && command.isDurable) {
+            device.flush(offset, length, done);
+          } else {
+            done.done(status);
+          }
+        };
+    ByteBuf data = Unpooled.wrappedBuffer(bytes);
+    switch (command.kind) {
+      case READ -> device.read(offset, data, 0, length, done);
+      case UNMAP -> device.zero(offset, length, flush);
+      case WRITE -> {
+        if (command.isDurable) {
+          device.writeDurably(offset, data, 0, length, done);
+        } else {
+          device.write(offset, data, 0, length, done);
+        }
+      }
+      case COMPARE_AND_WRITE -> {
+        byte[] both = new byte[2 * SECTOR];
+        byte[] old = ExpectedData.bytesOf(Collections.max(before), command.first, 1);
+        ByteBuf source = Unpooled.wrappedBuffer(both).setBytes(0, old).setBytes(SECTOR, bytes);
+        device.compareAndWrite(offset, source, 0, SECTOR, (same, status) -> flush.done(status));
+      }
+    }
+
+    return () -> {
+      IoStatus status = await(answer);
+      site.story.tell("%s %d: %s", command, write, status);
+      if (command.kind == Kind.READ) {
+        if (status == IoStatus.OK) {
+          expected.check("a read", bytes, command.first);
+        }
+      } else if (status == IoStatus.OK) {
+        expected.acknowledged(write, command.first, command.sectors, command.isDurable);
+      } else if (status != IoStatus.MISCOMPARE) {
+        expected.failed(write, command.first, command.sectors);
+      } else if (before.size() == 1) {
+        throw new AssertionError("sector " + command.first + " lacks write " + before);
+      }
+    };
+  }
+
+  boolean flush() {
+    IoStatus status = call(session.device()::flush);
+    site.story.tell("flush: %s", status);
+    if (status == IoStatus.OK) {
+      expected.flushed();
+    } else if (status == IoStatus.WRITES_LOST || status == IoStatus.MEDIUM_ERROR) {
+      expected.lossReported();
+    }
+    return status == IoStatus.OK;
+  }
+
+  /** Reads and checks a whole volume or snapshot. Returns how many blocks can't be read. */
+  int unreadableBlocks(String what, StripedDevice device, ExpectedData data) {
+    int blocks = 0;
+    for (int unit = 0; unit < Site.SIZE; unit += Site.UNIT) {
+      IoStatus status = read(what, device, data, unit, Site.UNIT);
+      for (int at = unit; status != IoStatus.OK && at < unit + Site.UNIT; at += DriveFile.PAGE) {
+        IoStatus its =
+            status == IoStatus.MEDIUM_ERROR ? read(what, device, data, at, DriveFile.PAGE) : status;
+        if (its != IoStatus.OK && its != IoStatus.MEDIUM_ERROR) {
+          return Site.SIZE / DriveFile.PAGE;
+        }
+        blocks += its == IoStatus.OK ? 0 : 1;
+      }
+    }
+    return blocks;
+  }
+
+  int unreadableBlocks() {
+    return unreadableBlocks("the volume", session.device(), expected);
+  }
+
+  private IoStatus read(String what, StripedDevice device, ExpectedData data, int at, int length) {
+    byte[] bytes = new byte[length];
+    IoStatus status = call(done -> device.read(at, Unpooled.wrappedBuffer(bytes), 0, length, done));
+    if (status == IoStatus.OK) {
+      data.check(what, bytes, at / SECTOR);
+    } else {
+      site.story.tell("sector %d of %s, %d bytes: %s", at / SECTOR, what, length, status);
+    }
+    return status;
+  }
+
+  private IoStatus call(Consumer<IoCompletion> request) {
+    CompletableFuture<IoStatus> answer = new CompletableFuture<>();
+    request.accept(answering(answer));
+    return await(answer);
+  }
+
+  /** No answer leaves a process that has ended. */
+  private IoCompletion answering(CompletableFuture<IoStatus> answer) {
+    ServerProcess asked = server;
+    return status -> answer.complete(asked.hasEnded() ? IoStatus.CUT_OFF : status);
+  }
+
+  private IoStatus await(CompletableFuture<IoStatus> answer) {
+    long deadline = System.nanoTime() + COMMAND_LIMIT.toNanos();
+    while (!answer.isDone() && !server.hasEnded()) {
+      if (System.nanoTime() - deadline > 0) {
+        throw new AssertionError("a command has no answer after " + COMMAND_LIMIT);
+      }
+      answer.copy().completeOnTimeout(null, 50, TimeUnit.MILLISECONDS).join();
+    }
+    return answer.getNow(IoStatus.CUT_OFF);
+  }
+}

@@ -1,0 +1,170 @@
+package io.sandrift.server.drives;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.store.CopiedStore;
+import io.sandrift.server.store.file.FileLayer;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * A machine with one or two drives, and its administrator: a thread that starts the server after
+ * each crash, and restarts it when a disk has failed. Safe for all threads.
+ */
+final class Machine {
+  private static final Duration LOOK = Duration.ofMillis(50);
+
+  final ServerId id;
+  final List<Drive> drives = new ArrayList<>();
+  final MemoryLocations locations;
+
+  private final Site site;
+  private final Random random;
+  private final Thread administrator;
+  private int runs;
+  private volatile ServerProcess process;
+  private volatile boolean isOff;
+
+  Machine(ServerId id, Site site, int driveCount, Random random) {
+    this.id = id;
+    this.site = site;
+    this.random = random;
+    this.locations = new MemoryLocations(driveCount);
+    this.administrator = new Thread(this::administer, id + "-administrator");
+    boolean showsMountId = random.nextInt(4) > 0;
+    for (int i = 0; i < driveCount; i++) {
+      drives.add(
+          new Drive(
+              id + ":" + i, site, random, showsMountId, (fault, at) -> site.met(this, fault, at)));
+    }
+  }
+
+  void switchOn() {
+    administrator.start();
+  }
+
+  void switchOff() throws InterruptedException {
+    isOff = true;
+    end(Fault.KILL);
+    administrator.join(Duration.ofMinutes(2).toMillis());
+  }
+
+  /** The server, if it has started and not ended. */
+  Optional<ServerProcess> running() {
+    return Optional.ofNullable(process).filter(ServerProcess::isUp);
+  }
+
+  /** Whether the server can never start again. */
+  boolean isDead() {
+    return drives.get(0).isDead();
+  }
+
+  int destroyedBlocks() {
+    return drives.stream().mapToInt(Drive::destroyedBlocks).sum();
+  }
+
+  private Path directory(int run, int drive) {
+    return site.directory.resolve(id + "-" + run + "-" + drive);
+  }
+
+  /** Ends the process at this moment. */
+  void end(Fault how) {
+    synchronized (site) {
+      ServerProcess ended = process;
+      if (ended == null || !ended.silence()) {
+        return;
+      }
+      try {
+        for (int i = 0; i < drives.size(); i++) {
+          Drive drive = drives.get(i);
+          Path copy = directory(runs + 1, i);
+          FileLayer mount = ended.mount(i);
+          Map<String, Long> synced = ended.files(i).copyTo(copy, () -> drive.keepStateOf(mount));
+          drive.endRun(how);
+          if (how != Fault.KILL) {
+            CopiedStore.cutPower(copy, synced, random);
+          }
+        }
+      } catch (IOException e) {
+        site.fail(new UncheckedIOException(e));
+      }
+    }
+  }
+
+  private void administer() {
+    try {
+      while (!isOff && !isDead()) {
+        runOnce();
+        if (site.isStormy() && random.nextInt(3) == 0) {
+          pause(Duration.ofMillis(random.nextInt(2500)));
+        }
+      }
+    } catch (Exception | AssertionError e) {
+      site.fail(e);
+    }
+  }
+
+  private void runOnce() throws Exception {
+    ServerProcess next;
+    synchronized (site) {
+      List<Path> directories = new ArrayList<>();
+      runs++;
+      for (int i = 0; i < drives.size(); i++) {
+        directories.add(Files.createDirectories(directory(runs, i)));
+      }
+      next = new ServerProcess(this, site, directories);
+      process = next;
+    }
+    try (next) {
+      if (start(next)) {
+        watch(next);
+      }
+      // An orderly stop, unless the process has ended.
+      next.stop();
+      end(random.nextBoolean() || !site.isStormy() ? Fault.KILL : Fault.POWER_CUT);
+    }
+  }
+
+  private boolean start(ServerProcess next) throws Exception {
+    int errorsBefore = passingErrors();
+    try {
+      next.start();
+      site.story.tell("%s has started", id);
+      return true;
+    } catch (Exception e) {
+      if (!next.hasEnded() && passingErrors() == errorsBefore) {
+        throw new AssertionError("the drives of " + id + " work, but it doesn't start: " + e, e);
+      }
+      site.story.tell("%s doesn't start: %s", id, e);
+      pause(LOOK.multipliedBy(4));
+      return false;
+    }
+  }
+
+  private int passingErrors() {
+    return drives.stream().mapToInt(Drive::passingErrors).sum();
+  }
+
+  private void watch(ServerProcess running) {
+    while (!running.hasEnded() && !isOff) {
+      running.judgeDisks();
+      if (running.needsRestart() && random.nextInt(site.isStormy() ? 30 : 4) == 0) {
+        site.story.tell("%s is restarted, since a disk has failed", id);
+        return;
+      }
+      pause(LOOK);
+    }
+  }
+
+  static void pause(Duration time) {
+    LockSupport.parkNanos(time.toNanos());
+  }
+}

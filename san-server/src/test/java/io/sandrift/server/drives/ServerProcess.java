@@ -1,0 +1,221 @@
+package io.sandrift.server.drives;
+
+import io.sandrift.load.task.Worker;
+import io.sandrift.server.disks.TestMoves;
+import io.sandrift.server.hosting.ClosableLineage;
+import io.sandrift.server.hosting.HostingServer;
+import io.sandrift.server.hosting.SingleCopyLosses;
+import io.sandrift.server.recovery.OldCopies;
+import io.sandrift.server.replication.disks.Disk;
+import io.sandrift.server.replication.disks.Disks;
+import io.sandrift.server.replication.ledger.LayerLedger;
+import io.sandrift.server.replication.ledger.Ledger;
+import io.sandrift.server.store.CopiedStore;
+import io.sandrift.server.store.DiskHealth;
+import io.sandrift.server.store.ExtentStore;
+import io.sandrift.server.store.file.FileLayer;
+import io.sandrift.server.store.file.StoreException;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.mirror.CatalogMirror;
+import io.sandrift.volume.partition.PartitionMaps;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiPredicate;
+import org.apache.curator.framework.CuratorFramework;
+
+/**
+ * One run of a {@link Machine}'s server. After a crash its threads go on until it is closed, but
+ * reach neither the drives, nor ZooKeeper, nor another server.
+ */
+final class ServerProcess implements AutoCloseable {
+  private final Machine machine;
+  private final Site site;
+  private final List<CopiedStore> files;
+  private final List<FileLayer> mounts = new ArrayList<>();
+  private final CuratorFramework zookeeper;
+  private final Deque<AutoCloseable> parts = new ArrayDeque<>();
+  private final Worker mover = new Worker("mover");
+  private final Worker checkpoints = new Worker("checkpoints");
+  private Disks disks;
+  private HostingServer server;
+  private volatile boolean isStarted;
+  private volatile boolean isStopping;
+  private volatile boolean hasEnded;
+
+  ServerProcess(Machine machine, Site site, List<Path> directories) {
+    this.machine = machine;
+    this.site = site;
+    this.files = directories.stream().map(CopiedStore::new).toList();
+    this.zookeeper = site.connect();
+    machine.drives.forEach(drive -> mounts.add(drive.mount(mounts.isEmpty())));
+  }
+
+  HostingServer server() {
+    return server;
+  }
+
+  Disks disks() {
+    return disks;
+  }
+
+  FileLayer mount(int drive) {
+    return mounts.get(drive);
+  }
+
+  CopiedStore files(int drive) {
+    return files.get(drive);
+  }
+
+  Optional<ClosableLineage> lineage() {
+    return server.lineage(site.volume);
+  }
+
+  boolean isUp() {
+    return isStarted && !isStopping && !hasEnded;
+  }
+
+  boolean hasEnded() {
+    return hasEnded;
+  }
+
+  /** Cuts it off from all others. Returns false if that was done before. */
+  boolean silence() {
+    boolean wasRunning = !hasEnded;
+    hasEnded = true;
+    zookeeper.close();
+    return wasRunning;
+  }
+
+  void start() throws Exception {
+    CatalogMirror mirror = new CatalogMirror(zookeeper);
+    parts.push(mirror);
+    mirror.start();
+    for (int number = 0; number < mounts.size(); number++) {
+      if (number == Disk.FIRST || !machine.drives.get(number).isDead()) {
+        open(number, mirror);
+      }
+    }
+    server = new HostingServer(machine.id, disks, zookeeper, mirror, site.cluster, this::hasEnded);
+    parts.push(server);
+    server.start();
+    isStarted = true;
+  }
+
+  /** Opens a disk, and reports what it has lost, in the order of a server's start. */
+  private void open(int number, CatalogMirror mirror) throws Exception {
+    boolean isFirst = number == Disk.FIRST;
+    ExtentStore store = files.get(number).open(mounts.get(number), !isFirst);
+    parts.push(store);
+    Ledger ledger = new LayerLedger(mounts.get(number), isFirst).openFor(store);
+    parts.push(
+        () -> {
+          store.close();
+          ledger.closeAfterStore();
+        });
+    store.log().start(ledger.loggedMarks());
+
+    BiPredicate<VolumeId, Integer> isOnIt =
+        (lineage, partition) -> machine.locations.diskOf(lineage, partition) == number;
+    if (store.log().isDamaged()) {
+      OldCopies copies =
+          new OldCopies(machine.id, ledger, store, new PartitionMaps(zookeeper), mirror);
+      site.story.tell("%s:%d has a damaged log: %s", machine.id, number, copies.withdraw(isOnIt));
+      store.log().noteDamageReported();
+    }
+    if (store.run().hasUnreportedLoss()) {
+      mirror.catchUp();
+      new SingleCopyLosses(machine.id, zookeeper, isOnIt).count(mirror.volumes());
+      store.run().noteLossReported();
+    }
+
+    if (isFirst) {
+      disks =
+          new Disks(machine.id, store, ledger, machine.locations.forProcess(site, this::hasEnded));
+    } else {
+      disks.add(new Disk(number, store, ledger));
+    }
+    Disk disk = disks.find(number).orElseThrow();
+    disk.measure();
+    parts.push(disk::stop);
+  }
+
+  /** Tells the server how its added disk is. */
+  void judgeDisks() {
+    for (Disk disk : disks.all()) {
+      DiskHealth health = disk.store().health();
+      Disk.State failed = health.hasFailed() ? Disk.State.FAILED : Disk.State.WORKING;
+      Disk.State state = disk.isFirst() ? disk.state() : health.isHung() ? Disk.State.HUNG : failed;
+      if (state != disk.state()) {
+        site.story.tell("%s:%d is %s", machine.id, disk.number(), state);
+        disks.setState(disk, state);
+        mover.execute(disks::reopenLocations);
+      }
+    }
+  }
+
+  boolean needsRestart() {
+    return disks.all().stream().anyMatch(disk -> disk.store().health().hasFailed());
+  }
+
+  /** Makes the checkpoints now that would come within seconds. */
+  void checkpoint() {
+    checkpoints.offer(() -> disks.all().forEach(disk -> CopiedStore.checkpoint(disk.store())));
+  }
+
+  /** Begins to move a partition to the other drive. */
+  void move(int partition) {
+    mover.offer(
+        () -> {
+          int from = machine.locations.diskOf(site.volume.lineage(), partition);
+          try {
+            TestMoves.move(
+                machine.id,
+                disks,
+                lineage().orElseThrow(),
+                partition,
+                disks.find(from).orElseThrow(),
+                disks.find(1 - from).orElseThrow(),
+                () -> !isUp());
+            site.story.tell("%s has moved partition %d off drive %d", machine.id, partition, from);
+          } catch (StoreException | RuntimeException e) {
+            site.story.tell("%s hasn't moved partition %d: %s", machine.id, partition, e);
+          }
+        });
+  }
+
+  /** Completes when the moves that were begun have ended. */
+  CompletableFuture<?> afterMoves() {
+    return mover.submit(() -> true);
+  }
+
+  void stop() throws Exception {
+    isStopping = true;
+    if (isStarted && !hasEnded) {
+      server.handOver();
+    }
+    mover.finish();
+    checkpoints.finish();
+    if (!hasEnded) {
+      mover.awaitEnd(Duration.ofSeconds(5));
+    }
+    checkpoints.awaitEnd(Duration.ofSeconds(30));
+    while (!parts.isEmpty()) {
+      parts.pop().close();
+    }
+  }
+
+  @Override
+  public void close() throws Exception {
+    silence();
+    stop();
+    for (CopiedStore store : files) {
+      store.delete();
+    }
+  }
+}

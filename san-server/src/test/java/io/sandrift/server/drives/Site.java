@@ -1,0 +1,182 @@
+package io.sandrift.server.drives;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.hosting.HostingServer;
+import io.sandrift.volume.catalog.LineageSpec;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.catalog.VolumeProperties;
+import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
+import io.sandrift.volume.partition.MapMigration;
+import io.sandrift.volume.partition.MissingDisk;
+import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.partition.PartitionMapFollower;
+import io.sandrift.volume.partition.PartitionMaps;
+import io.sandrift.volume.placement.Candidates;
+import io.sandrift.volume.placement.ClassSpace;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.retry.RetryOneTime;
+
+/** The machines of one scenario, and their volume. It is the lock of all their drives. */
+final class Site implements AutoCloseable {
+  static final int UNIT = 256 << 10;
+  static final int PARTITIONS = 2;
+  static final int SIZE = 4 * UNIT;
+
+  final Story story = new Story();
+  final Path directory;
+  final List<Machine> machines = new ArrayList<>();
+  final boolean isWriteThrough;
+  final CuratorFramework zookeeper;
+  final Volume volume;
+  final HostingServer.Cluster cluster;
+
+  private final String address;
+  private final PartitionMapFollower maps;
+  private final Map<Fault, Integer> faults = new EnumMap<>(Fault.class);
+  private final AtomicReference<Throwable> failure = new AtomicReference<>();
+  private volatile boolean isStormy;
+  private volatile boolean wasExposed;
+
+  /**
+   * @param address of ZooKeeper, with an empty root
+   */
+  Site(String address, Path directory, Random random) {
+    this.address = address;
+    this.directory = directory;
+    this.isWriteThrough = random.nextBoolean();
+    int copies = List.of(1, 1, 2, 2, 2, 2, 3).get(random.nextInt(7));
+    Map<ServerId, Double> holders = new HashMap<>();
+    // Where it can, one server without a copy lets a session outlast the crash of all copies.
+    for (int i = 0; i < Math.min(3, copies + 1); i++) {
+      ServerId id = new ServerId(String.valueOf((char) ('a' + i)));
+      int drives = i < copies ? 1 + random.nextInt(2) : 1;
+      machines.add(new Machine(id, this, drives, new Random(random.nextLong())));
+      if (i < copies) {
+        holders.put(id, 1.0);
+      }
+    }
+    Candidates places = new Candidates(holders, false, Set.of(), ClassSpace.UNKNOWN);
+    cluster = new HostingServer.Cluster(new ConcurrentHashMap<>(), places, random.nextBoolean());
+
+    zookeeper = connect();
+    try (ZooKeeperVolumeCatalog catalog = new ZooKeeperVolumeCatalog(zookeeper, Clock.systemUTC())) {
+      volume =
+          catalog
+              .create(
+                  VolumeProperties.read(
+                      new VolumeName("db"),
+                      JsonNodeFactory.instance
+                          .objectNode()
+                          .put("sizeBytes", SIZE)
+                          .put("stripeUnitBytes", UNIT)
+                          .put("partitions", PARTITIONS)
+                          .put("replicas", copies)
+                          .put("cacheMode", isWriteThrough ? "write-through" : "write-back")))
+              .volume();
+      LineageSpec spec = LineageSpec.of(volume);
+      PartitionMaps all = new PartitionMaps(zookeeper);
+      all.findOrPlace(spec, () -> places.place(spec, copies, Map.of()));
+      new MapMigration(zookeeper, catalog).advance(server -> true);
+      maps = all.follower(volume.key(), all.find(volume.name()).orElseThrow(), this::noteMap);
+    }
+    story.tell("%d copies, write-through: %s, %s", copies, isWriteThrough, cluster);
+    maps.start();
+    machines.forEach(Machine::switchOn);
+  }
+
+  CuratorFramework connect() {
+    CuratorFramework client = CuratorFrameworkFactory.newClient(address, new RetryOneTime(50));
+    client.start();
+    return client;
+  }
+
+  /** The machines with a copy. */
+  List<Machine> holders() {
+    return machines.subList(0, cluster.places().weights().size());
+  }
+
+  PartitionMap map() {
+    return maps.refresh(maps.current()).join();
+  }
+
+  private synchronized void noteMap(PartitionMap map) {
+    story.tell("in sync: %s", map.entries().stream().map(PartitionEntry::inSync).toList());
+    noteExposure(map);
+  }
+
+  private void noteExposure(PartitionMap map) {
+    for (PartitionEntry entry : map.entries()) {
+      Set<ServerId> set = MissingDisk.without(entry.inSync());
+      wasExposed |=
+          machines.stream().noneMatch(its -> set.contains(its.id) && its.destroyedBlocks() == 0);
+    }
+  }
+
+  /** How many blocks may be lost: none, as long as a sound drive has always had all writes. */
+  synchronized int excusedBlocks() {
+    return wasExposed ? destroyedBlocks() : 0;
+  }
+
+  int destroyedBlocks() {
+    return machines.stream().mapToInt(Machine::destroyedBlocks).sum();
+  }
+
+  /** Carries a fault's consequences out. */
+  synchronized void met(Machine machine, Fault fault, String where) {
+    story.tell("FAULT %s at %s", fault, where);
+    faults.merge(fault, 1, Integer::sum);
+    noteExposure(maps.current());
+    if (fault.endsTheProcess()) {
+      (fault == Fault.BLACKOUT ? holders() : List.of(machine)).forEach(its -> its.end(fault));
+    }
+  }
+
+  synchronized Map<Fault, Integer> faults() {
+    return new EnumMap<>(faults);
+  }
+
+  /** Whether faults are being made, and administrators take their time. */
+  boolean isStormy() {
+    return isStormy;
+  }
+
+  void setStormy(boolean stormy) {
+    isStormy = stormy;
+  }
+
+  /** For a failure on another thread than the scenario's. */
+  void fail(Throwable thrown) {
+    failure.compareAndSet(null, thrown);
+  }
+
+  void requireNoFailure() {
+    if (failure.get() != null) {
+      throw new AssertionError(failure.get().getMessage(), failure.get());
+    }
+  }
+
+  @Override
+  public void close() throws InterruptedException {
+    isStormy = false;
+    for (Machine machine : machines) {
+      machine.switchOff();
+    }
+    maps.close();
+    zookeeper.close();
+  }
+}
