@@ -603,14 +603,12 @@ final class StoredCopy implements LocalCopy {
               0,
               record.length(),
               (same, status) -> {
-                store.watch().writes.end();
                 isDurable = same.isDurable();
                 if (!loop.run(() -> end(then, status, data))) {
                   data.release();
                 }
               });
       request.setView(record.view());
-      store.watch().writes.begin();
       store.watch().submit(logged::apply, request);
     }
 

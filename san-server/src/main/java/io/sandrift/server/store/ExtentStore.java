@@ -138,6 +138,7 @@ public final class ExtentStore implements AutoCloseable {
             hasLostPower,
             index::areSumsKept,
             space.disk()::hadRoom,
+            syncer::isFailed,
             () -> {
               clearer.wakeNow();
               damage.mayHaveGrown();
@@ -232,6 +233,7 @@ public final class ExtentStore implements AutoCloseable {
     synchronized (this) {
       volumes.remove(id, volume);
     }
+    log.noteDeleted(volume);
   }
 
   /** The space that a volume takes here: its written blocks. It is 0 only without any extent. */
@@ -460,6 +462,10 @@ public final class ExtentStore implements AutoCloseable {
     return syncer;
   }
 
+  CheckedFiles checkedFiles() {
+    return checkedFiles;
+  }
+
   ChecksumMarkClearer clearer() {
     return clearer;
   }
@@ -476,6 +482,7 @@ public final class ExtentStore implements AutoCloseable {
   void giveBack(SlotPool slots, long slot) {
     slots.free(slot);
     reclaimer.wake();
+    log.noteFreed();
   }
 
   LongAdder unflushedBytes() {
@@ -486,6 +493,11 @@ public final class ExtentStore implements AutoCloseable {
     UnitLocks locks = lockSets.size() < LOCK_SETS ? new UnitLocks() : lockSets.remove();
     lockSets.add(locks);
     return locks;
+  }
+
+  /** Whether no volume has a slot. */
+  boolean isEmpty() {
+    return allVolumes().stream().allMatch(volume -> volume.allocatedBytes() == 0);
   }
 
   /** Flushes pending layers. Returns whether there may be more to do later. */
@@ -531,8 +543,10 @@ public final class ExtentStore implements AutoCloseable {
    *
    * @param used the slots that have an owner, for each family that has any
    * @param hasLog whether the last run has left a write log
+   * @param isCareful see {@link LogReplay}
    */
-  void start(Map<SlotPool, BitSet> used, boolean hasLog) throws IOException, RocksDBException {
+  void start(Map<SlotPool, BitSet> used, boolean hasLog, boolean isCareful)
+      throws IOException, RocksDBException {
     for (SlotPool family : families.values()) {
       syncer.inherit(family, family.begin(used.getOrDefault(family, new BitSet())));
       if (hasLog && hasLostPower) {
@@ -544,7 +558,7 @@ public final class ExtentStore implements AutoCloseable {
     syncer.start(this::noteEnd);
     try {
       if (hasLog) {
-        log.recover();
+        log.recover(isCareful);
       }
       run.noteRunning();
     } catch (IOException | RuntimeException e) {

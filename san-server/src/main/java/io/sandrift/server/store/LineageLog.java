@@ -96,7 +96,15 @@ final class LineageLog {
     return isIndexed;
   }
 
-  /** Returns whether the write needs no flush. */
+  /** Whether the log's file may have data of this lineage. */
+  boolean wasUsed() {
+    return isIndexed;
+  }
+
+  /**
+   * Called under the unit's lock, so that a later change finds the record applied. Returns whether
+   * the write needs no flush.
+   */
   synchronized boolean applied(LoggedWrite write) {
     long unit = write.record().unit();
     unapplied.remove(write);

@@ -153,7 +153,7 @@ public final class LineageStore implements Stage, ExtentUsage {
     store.times().follow(id, request);
     switch (request.operation()) {
       case READ -> reads.read(request);
-      case WRITE -> write(request, false);
+      case WRITE -> write(request, null);
       case WRITE_ATOMIC -> pooled(request, () -> atomic.write(request));
       case ZERO -> zero(request);
       case COMPARE_AND_WRITE -> pooled(request, () -> atomic.compareAndWrite(request));
@@ -242,29 +242,37 @@ public final class LineageStore implements Stage, ExtentUsage {
     return io.replay(record, data);
   }
 
-  void writeLogged(BlockRequest request, long waitedNanos) {
-    store.times().follow(id, request, waitedNanos);
-    write(request, true);
+  void writeLogged(BlockRequest request, LoggedWrite logged) {
+    DiskWatch.Progress writes = store.health().watch().writes;
+    writes.begin();
+    request.onEnd(
+        (same, status) -> {
+          writes.end();
+          same.end(status);
+        });
+    store.times().follow(id, request, logged.waitedNanos().join());
+    write(request, logged);
   }
 
-  private void write(BlockRequest request, boolean isLogged) {
+  private void write(BlockRequest request, @Nullable LoggedWrite logged) {
     store.meter().wrote(request.length());
     heat.wrote(request);
     if (store.writeback().isBehind()) {
       time(request);
-      store.writeback().hold(request.length(), () -> writePooled(request, isLogged));
+      store.writeback().hold(request.length(), () -> writePooled(request, logged));
     } else if (!store.gate().isInline()) {
       time(request);
-      writePooled(request, isLogged);
-    } else if (isLogged) { // the log's thread must not wait, and a closed store must not write
+      writePooled(request, logged);
+    } else if (logged
+        != null) { // the log's thread must not wait, and a closed store must not write
       store
           .inline()
           .attemptOnLoop(
-              id, () -> writeAtOnce(request, true), status -> wrote(request, true, status));
+              id, () -> writeAtOnce(request, logged), status -> wrote(request, logged, status));
     } else {
       store
           .inline()
-          .attempt(id, () -> writeAtOnce(request, false), status -> wrote(request, false, status));
+          .attempt(id, () -> writeAtOnce(request, null), status -> wrote(request, null, status));
     }
   }
 
@@ -278,31 +286,31 @@ public final class LineageStore implements Stage, ExtentUsage {
         });
   }
 
-  private @Nullable IoStatus writeAtOnce(BlockRequest request, boolean isLogged) {
+  private @Nullable IoStatus writeAtOnce(BlockRequest request, @Nullable LoggedWrite logged) {
     IoStatus status =
         store.gate().isInline() // the writes that were queued before it may have been slow
-            ? io.writeAtOnce(store.gate(), request, data(request), isLogged)
+            ? io.writeAtOnce(store.gate(), request, data(request), logged)
             : null;
     return status == null || isWorthWaiting(status) ? null : status;
   }
 
-  private void wrote(BlockRequest request, boolean isLogged, @Nullable IoStatus status) {
+  private void wrote(
+      BlockRequest request, @Nullable LoggedWrite logged, @Nullable IoStatus status) {
     if (status == null) {
-      writePooled(request, isLogged);
-    } else if (isLogged) {
+      writePooled(request, logged);
+    } else if (logged != null) {
       request.end(tellListener(request.unit(), request.offset(), request.length(), status));
     } else {
       request.end(ended(request, status));
     }
   }
 
-  private void writePooled(BlockRequest request, boolean isLogged) {
+  private void writePooled(BlockRequest request, @Nullable LoggedWrite logged) {
     later(
         store.ioThreads(),
         () ->
-            withFreedSpace(
-                () -> io.prepareAndWrite(store.gate(), request, data(request), isLogged)),
-        status -> wrote(request, isLogged, status));
+            withFreedSpace(() -> io.prepareAndWrite(store.gate(), request, data(request), logged)),
+        status -> wrote(request, logged, status));
   }
 
   private boolean isWorthWaiting(IoStatus status) {

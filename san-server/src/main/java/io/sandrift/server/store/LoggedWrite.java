@@ -19,6 +19,7 @@ public final class LoggedWrite extends LogEntry {
   private final LineageStore lineage;
   private final InlineIo inline;
   private final WriteLog<LoggedWrite> log;
+  private volatile boolean needsNoFlush;
   private volatile boolean isSettled;
 
   LoggedWrite(LineageStore lineage, InlineIo inline, WriteLog<LoggedWrite> log, LogRecord record) {
@@ -30,6 +31,10 @@ public final class LoggedWrite extends LogEntry {
 
   LineageStore lineage() {
     return lineage;
+  }
+
+  boolean isIn(WriteLog<LoggedWrite> other) {
+    return log.equals(other);
   }
 
   /** Has the record {@link #written}, with all others that wait. */
@@ -55,15 +60,20 @@ public final class LoggedWrite extends LogEntry {
   public void apply(BlockRequest write) {
     if (written().getNow(false)) {
       write.onEnd(this::applied);
-      lineage.writeLogged(write, waitedNanos().join());
+      lineage.writeLogged(write, this);
     } else {
       write.end(lineage.log().unwritten(this));
     }
   }
 
+  /** Called under the unit's lock, once the store has the data. */
+  void noteStored() {
+    needsNoFlush = lineage.log().applied(this);
+  }
+
   private void applied(BlockRequest write, IoStatus status) {
     if (status == IoStatus.OK) {
-      write.setDurable(lineage.log().applied(this));
+      write.setDurable(needsNoFlush);
       isSettled = true;
       write.end(status);
       // A unit's first write needs no map, but its next access does.

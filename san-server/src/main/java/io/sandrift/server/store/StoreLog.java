@@ -28,7 +28,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A checkpoint syncs the data, checksums, index entries and resync marks of the applied records,
  * and then retires them. While the log may have records, the store's format shuts older versions
- * out.
+ * out. Retired records stay in the file, so that is emptied at each start, once the store is empty,
+ * and after a volume's deletion.
  */
 public final class StoreLog {
   private static final Logger LOG = LoggerFactory.getLogger(StoreLog.class);
@@ -55,13 +56,14 @@ public final class StoreLog {
   private final Path path;
   private final StoreOptions options;
   private final Worker thread = new Worker("store-checkpoint");
-  private final Rounds timely = thread.whileNeeded(CHECKPOINT_PAUSE, this::checkpoint);
+  private final Rounds timely = thread.whileNeeded(CHECKPOINT_PAUSE, this::tend);
   private final AtomicBoolean isOpening = new AtomicBoolean();
   private final AtomicBoolean isHurried = new AtomicBoolean();
   private final CheckpointStalls stalls = new CheckpointStalls(System.nanoTime());
 
   private volatile List<LogRecord> recovered = List.of();
   private volatile boolean isDamaged;
+  private volatile boolean hasDeletedData;
   private volatile boolean isFormatRaised;
   private volatile @Nullable Marks marks;
   private volatile @Nullable WriteLog<LoggedWrite> log;
@@ -75,13 +77,13 @@ public final class StoreLog {
   }
 
   /** For a start that finds the format raised; see {@link LogReplay}. */
-  void recover() throws IOException {
+  void recover(boolean isCareful) throws IOException {
     isFormatRaised = true;
     try (ExtentFile file = layer.open(path)) {
-      LogReader reader = new LogReader(file);
+      LogReader reader = new LogReader(file, store.probe().badSectors());
       long began = System.nanoTime();
       LOG.info("Recovering {} records of {}", reader.records().size(), path);
-      LogReplay.run(store, reader);
+      LogReplay.run(store, reader, isCareful);
       LOG.info(
           "Recovered {} in {} ms", path, Duration.ofNanos(System.nanoTime() - began).toMillis());
       recovered = reader.records();
@@ -100,6 +102,8 @@ public final class StoreLog {
     marks = ofLedger;
     if (isFormatRaised) {
       prepare();
+    } else {
+      thread.execute(this::emptyFile);
     }
   }
 
@@ -116,6 +120,7 @@ public final class StoreLog {
     if (isDamaged) {
       setFormat(false);
       isDamaged = false;
+      thread.execute(this::emptyFile);
     }
   }
 
@@ -134,8 +139,10 @@ public final class StoreLog {
 
   private void open() {
     try {
-      // The new header drops the last run's records.
       if (hasRoom() && store.isHealthy() && saveMarks()) {
+        if (isFormatRaised) {
+          setFormat(false); // the last run's records are about to be overwritten
+        }
         log = begin();
         return;
       }
@@ -206,7 +213,9 @@ public final class StoreLog {
     if (open == null) {
       return CompletableFuture.completedFuture(IoStatus.OK);
     }
-    return open.revoke(writes).thenApply(isDone -> isDone ? IoStatus.OK : failure());
+    // A log that was ended had no records left.
+    return open.revoke(writes.stream().filter(write -> write.isIn(open)).toList())
+        .thenApply(isDone -> isDone ? IoStatus.OK : failure());
   }
 
   private IoStatus failure() {
@@ -214,6 +223,52 @@ public final class StoreLog {
       return IoStatus.MEDIUM_ERROR;
     }
     return thread.isClosed() ? IoStatus.UNAVAILABLE : IoStatus.NO_SPACE;
+  }
+
+  /** A slot was given back, so the store may be empty. */
+  void noteFreed() {
+    if (log != null) {
+      timely.wake();
+    }
+  }
+
+  void noteDeleted(LineageStore lineage) {
+    if (lineage.log().wasUsed()) {
+      hasDeletedData = true;
+    }
+    noteFreed();
+  }
+
+  /** Returns whether there is more to do later. */
+  synchronized boolean tend() {
+    boolean hasRecords = checkpoint();
+    WriteLog<LoggedWrite> open = log;
+    if (open != null && store.isHealthy() && (hasDeletedData || store.isEmpty())) {
+      if (!open.endIfEmpty()) {
+        return true;
+      }
+      log = null;
+      try {
+        open.close(CLOSE_LIMIT);
+        setFormat(false);
+        emptyFile();
+      } catch (IOException e) {
+        LOG.warn("{} could not be closed", path, e);
+      }
+      isOpening.set(false);
+    }
+    return hasRecords;
+  }
+
+  private void emptyFile() {
+    try {
+      if (!isFormatRaised) {
+        hasDeletedData = false;
+        layer.empty(path);
+      }
+    } catch (IOException e) {
+      LOG.warn("{} can't be emptied, and keeps data of hosts: {}", path, e.toString());
+    }
   }
 
   /** Blocks. Returns whether another checkpoint is needed. */

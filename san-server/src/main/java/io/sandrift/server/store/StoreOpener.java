@@ -34,6 +34,8 @@ final class StoreOpener {
 
   private static final Pattern EXTENT_FILE = Pattern.compile("extents-\\d+k-\\d+");
 
+  private static final Pattern CACHED_FILE = Pattern.compile("(extents|sums|marks)-.*|write-log");
+
   private final Path directory;
   private final StoreOptions options;
   private final FileLayer layer;
@@ -59,6 +61,20 @@ final class StoreOpener {
 
   ExtentStore open() throws StoreException {
     try {
+      return open(false);
+    } catch (StoreException e) {
+      if (e.getCause() instanceof LogReplay.WriteFailure) {
+        return open(true);
+      }
+      throw e;
+    }
+  }
+
+  /**
+   * @param isCareful see {@link LogReplay}
+   */
+  private ExtentStore open(boolean isCareful) throws StoreException {
+    try {
       Files.createDirectories(directory);
     } catch (IOException e) {
       throw new StoreException(
@@ -79,7 +95,10 @@ final class StoreOpener {
               new IndexDatabase(
                   directory.resolve("index"), directory.resolve("synced"), layer, listeners));
       RunRecord run = new RunRecord(layer, directory.resolve("run"));
-      boolean hasLostPower = hasLostPower(run) && hasIndex;
+      boolean hasLostPower = (hasLostPower(run) || isCareful) && hasIndex;
+      if (run.followsFailedSync()) {
+        dropCachedPages();
+      }
       Map<VolumeId, Long> generations = hasIndex ? load(index) : Map.of();
       boolean hasJournal =
           Files.exists(superblock) && Superblock.readOrCreate(superblock, false).hasJournal();
@@ -103,7 +122,7 @@ final class StoreOpener {
       for (VolumeSummary volume : index.summary().volumes()) {
         store.enter(volume, generations.getOrDefault(volume.id(), FlushGenerations.NONE));
       }
-      begin(store, index, hasLog);
+      begin(store, index, hasLog, isCareful);
       return store;
     } catch (StoreException | RuntimeException e) {
       if (index != null) {
@@ -130,7 +149,7 @@ final class StoreOpener {
       if (!hasIndex) {
         throw missing("the extent index in " + index);
       }
-    } else if (!extentFiles().isEmpty()) {
+    } else if (!files(EXTENT_FILE).isEmpty()) {
       throw missing(superblock.toString());
     }
     return hasIndex;
@@ -144,6 +163,17 @@ final class StoreOpener {
     }
   }
 
+  /** The page cache may show what the disk hasn't taken, but only until memory is short. */
+  private void dropCachedPages() throws StoreException {
+    for (Path path : files(CACHED_FILE)) {
+      try (FileLayer.ExtentFile file = layer.open(path)) {
+        file.advise(0, file.size(), false);
+      } catch (IOException e) {
+        throw new StoreException(path + " can't be read: " + e.getMessage(), e);
+      }
+    }
+  }
+
   private static StoreException missing(String what) {
     return new StoreException(
         what
@@ -151,10 +181,10 @@ final class StoreOpener {
             + " data directory from a backup");
   }
 
-  private List<Path> extentFiles() throws StoreException {
+  private List<Path> files(Pattern name) throws StoreException {
     try (Stream<Path> files = Files.list(directory)) {
       return files
-          .filter(file -> EXTENT_FILE.matcher(String.valueOf(file.getFileName())).matches())
+          .filter(file -> name.matcher(String.valueOf(file.getFileName())).matches())
           .toList();
     } catch (IOException e) {
       throw new StoreException(directory + " can't be read: " + e.getMessage(), e);
@@ -218,7 +248,8 @@ final class StoreOpener {
   }
 
   /** Lets the store begin, which cuts off what nobody owns. */
-  private void begin(ExtentStore store, ExtentIndex index, boolean hasLog) throws StoreException {
+  private void begin(ExtentStore store, ExtentIndex index, boolean hasLog, boolean isCareful)
+      throws StoreException {
     Map<SlotPool, BitSet> used = new HashMap<>();
     store
         .families()
@@ -241,13 +272,13 @@ final class StoreOpener {
       throw unwritable(e);
     }
     try {
-      for (Path file : extentFiles()) {
+      for (Path file : files(EXTENT_FILE)) {
         // Also empty the files that the index no longer lists.
         if (!lengths.containsKey(String.valueOf(file.getFileName()))) {
           CheckedFiles.empty(layer, file);
         }
       }
-      store.start(used, hasLog);
+      store.start(used, hasLog, isCareful);
     } catch (IOException | RocksDBException e) {
       throw new StoreException(
           "the extent files in " + directory + " can't be opened: " + e.getMessage(), e);

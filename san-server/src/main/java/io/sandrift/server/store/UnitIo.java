@@ -99,8 +99,8 @@ final class UnitIo {
    * before it takes the unit's lock, which an event loop may want.
    */
   IoStatus prepareAndWrite(
-      IoDispatcher gate, BlockRequest write, ByteBuffer source, boolean isLogged) {
-    Paths paths = paths(isLogged, write.offset(), write.length());
+      IoDispatcher gate, BlockRequest write, ByteBuffer source, @Nullable LoggedWrite record) {
+    Paths paths = paths(record != null, write.offset(), write.length());
     long unit = write.unit();
     try {
       if (!isRetired) {
@@ -114,9 +114,17 @@ final class UnitIo {
     }
     long stamp = locks.of(unit).writeLock();
     try {
-      return writeLocked(gate, paths, write.view(), unit, write.offset(), source);
+      IoStatus status = writeLocked(gate, paths, write.view(), unit, write.offset(), source);
+      noteStored(record, status);
+      return status;
     } finally {
       locks.of(unit).unlockWrite(stamp);
+    }
+  }
+
+  private static void noteStored(@Nullable LoggedWrite record, @Nullable IoStatus status) {
+    if (record != null && status == IoStatus.OK) {
+      record.noteStored();
     }
   }
 
@@ -310,16 +318,17 @@ final class UnitIo {
    * may hold across the disk.
    */
   @Nullable IoStatus writeAtOnce(
-      IoDispatcher gate, BlockRequest request, ByteBuffer source, boolean isLogged) {
+      IoDispatcher gate, BlockRequest request, ByteBuffer source, @Nullable LoggedWrite record) {
     long stamp = locks.of(request.unit()).tryWriteLock();
     if (stamp == 0) {
       return null;
     }
     try {
-      return isRetired
-          ? IoStatus.UNAVAILABLE
-          : writeIfKnown(
-              gate, paths(isLogged, request.offset(), request.length()), request, source);
+      Paths paths = paths(record != null, request.offset(), request.length());
+      IoStatus status =
+          isRetired ? IoStatus.UNAVAILABLE : writeIfKnown(gate, paths, request, source);
+      noteStored(record, status);
+      return status;
     } finally {
       locks.of(request.unit()).unlockWrite(stamp);
     }

@@ -14,11 +14,13 @@ import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** A drive with its file system, in memory. Safe for all threads. */
 final class Drive {
   private static final Duration HANG = Duration.ofMillis(1500);
-  private static final Duration WHILE = Duration.ofMillis(500);
+  private static final Duration WHILE = Duration.ofMillis(300);
+  private static final Duration NOTICE = Duration.ofSeconds(2);
 
   /** A fault that comes after so many accesses to some files. */
   record Trap(Fault fault, Predicate<String> files, int accesses) {}
@@ -31,6 +33,7 @@ final class Drive {
 
   // Guarded by the lock.
   private Map<String, DriveFile> files = new TreeMap<>();
+  private Supplier<Trap> traps;
   private Trap trap;
   private int accesses;
   private Fault passing;
@@ -38,6 +41,7 @@ final class Drive {
   private int boots;
   private int mounts;
   private boolean hasWriteFailure;
+  private long failedAtNanos = System.nanoTime() - NOTICE.toNanos();
   private boolean isDead;
   private int passingErrors;
   private int destroyedBlocks;
@@ -59,10 +63,11 @@ final class Drive {
     this.onFault = onFault;
   }
 
-  /** Replaces the fault that is to come; null for none. */
-  void arm(Trap next) {
+  /** Sets the source of faults, which is asked again after each. It gives null for none. */
+  void arm(Supplier<Trap> source) {
     synchronized (lock) {
-      trap = next;
+      traps = source;
+      trap = source.get();
       accesses = 0;
     }
   }
@@ -87,19 +92,28 @@ final class Drive {
     }
   }
 
-  /** The kernel writes some dirty pages, and drops the clean ones. */
-  void reclaimMemory() {
+  /**
+   * The kernel writes some dirty pages, and drops the clean ones.
+   *
+   * @param knowsOfFailure if not, the server first gets time to learn of a sync that has just
+   *     failed
+   */
+  void reclaimMemory(boolean knowsOfFailure) {
     synchronized (lock) {
       for (DriveFile file : files.values()) {
         if (!isFailing() && random.nextBoolean()) {
           file.writeBackSome(random);
         }
-        file.dropCleanPages();
+        if (knowsOfFailure || System.nanoTime() - failedAtNanos > NOTICE.toNanos()) {
+          file.dropCleanPages(0, file.size());
+        }
       }
     }
   }
 
-  /** Keeps the state that a run has now for the next run. That one goes on, but no longer counts. */
+  /**
+   * Keeps the state that a run has now for the next run. That one goes on, but no longer counts.
+   */
   void keepStateOf(FileLayer run) {
     synchronized (lock) {
       files = new TreeMap<>(((Mount) run).seen);
@@ -155,8 +169,8 @@ final class Drive {
       passing = fault;
       passesAtNanos = System.nanoTime() + (fault == Fault.HANGS ? HANG : WHILE).toNanos();
     }
-    trap = null;
     onFault.accept(fault, name + "/" + file.name);
+    arm(traps);
   }
 
   private final class Mount implements FileLayer {
@@ -178,7 +192,7 @@ final class Drive {
     @Override
     public ExtentFile open(Path path) throws IOException {
       String its = String.valueOf(path.getFileName());
-      if (its.startsWith("extents")) {
+      if (!its.startsWith("ledger") && !Files.exists(path)) {
         Files.write(path, new byte[0]); // a start lists the real directory
       }
       synchronized (lock) {
@@ -224,6 +238,10 @@ final class Drive {
     @Override
     public boolean takeWriteFailure(Path file) {
       synchronized (lock) {
+        for (DriveFile its : seen.values()) {
+          boolean fails = counts() && isFailing() && its.isDirty();
+          hasWriteFailure |= !its.sync(0, Long.MAX_VALUE, () -> !fails) && counts();
+        }
         boolean had = hasWriteFailure;
         hasWriteFailure &= !counts();
         return had;
@@ -233,6 +251,7 @@ final class Drive {
     private final class Handle implements ExtentFile {
       private final DriveFile file;
       private final boolean isDirect;
+      private boolean owesFailure;
 
       Handle(DriveFile file, boolean isDirect) {
         this.file = file;
@@ -243,7 +262,11 @@ final class Drive {
       private void access() throws IOException {
         long until = System.nanoTime();
         synchronized (lock) {
-          if (counts() && trap != null && trap.files.test(file.name) && accesses++ >= trap.accesses) {
+          if (counts()
+              && !isDead
+              && trap != null
+              && trap.files.test(file.name)
+              && accesses++ >= trap.accesses) {
             spring(trap.fault, file);
           }
           if (counts() && isDead) {
@@ -308,7 +331,7 @@ final class Drive {
       public void writeDurably(ByteBuffer source, long position) throws IOException {
         int length = source.remaining();
         write(source, position);
-        sync(position, length);
+        sync(position, length, (position | length) % PAGE == 0, true);
       }
 
       @Override
@@ -318,16 +341,30 @@ final class Drive {
 
       @Override
       public void sync(long position, long length) throws IOException {
+        sync(position, length, isDirect, false);
+      }
+
+      /**
+       * @param hasOwnDescriptor whether a failure is told again, at the next sync
+       */
+      private void sync(long position, long length, boolean skipsCache, boolean hasOwnDescriptor)
+          throws IOException {
         access();
         synchronized (lock) {
           boolean fails = counts() && isFailing() && file.isDirty();
           boolean isWhole = file.sync(position, length, () -> !fails || random.nextInt(4) == 0);
-          if (isDirect) {
-            file.dropCleanPages();
+          if (skipsCache) {
+            file.dropCleanPages(position, length);
           }
           if (fails || !isWhole) {
-            hasWriteFailure |= counts() && !isDirect;
+            hasWriteFailure |= counts() && !skipsCache;
+            owesFailure = hasOwnDescriptor && !skipsCache;
+            failedAtNanos = System.nanoTime();
             throw fails ? failure() : new IOException("Input/output error (a bad sector)");
+          }
+          if (owesFailure && !hasOwnDescriptor) {
+            owesFailure = false;
+            throw failure();
           }
         }
       }
@@ -373,8 +410,8 @@ final class Drive {
       @Override
       public void advise(long position, long length, boolean isNeeded) {
         synchronized (lock) {
-          if (!isNeeded && position == 0 && length >= file.size()) {
-            file.dropCleanPages();
+          if (!isNeeded) {
+            file.dropCleanPages(position, length);
           }
         }
       }

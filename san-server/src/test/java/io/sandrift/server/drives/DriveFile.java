@@ -14,8 +14,8 @@ import java.util.stream.LongStream;
 
 /**
  * One file as Linux keeps it: pages on the drive, and pages in the cache. A page that a sync has
- * failed to write counts as clean, and shows the drive's old bytes once it is dropped. A mapped file
- * stays in the cache. Pages are never changed, so that copies share them. Used under a lock.
+ * failed to write counts as clean, and shows the drive's old bytes once it is dropped. A mapped
+ * file stays in the cache. Pages are never changed, so that copies share them. Used under a lock.
  */
 final class DriveFile {
   static final int PAGE = 4096;
@@ -32,6 +32,7 @@ final class DriveFile {
   private long size;
   private long storedSize;
   private long lastStoredPage = -1;
+  private int lastSyncedPages;
   private byte[] mapping;
 
   DriveFile(String name) {
@@ -50,6 +51,7 @@ final class DriveFile {
     copy.size = size;
     copy.storedSize = storedSize;
     copy.lastStoredPage = lastStoredPage;
+    copy.lastSyncedPages = lastSyncedPages;
     return copy;
   }
 
@@ -63,7 +65,9 @@ final class DriveFile {
 
   /** The pages of a range that lie within the file. */
   LongStream within(long position, long length) {
-    return position >= size ? LongStream.of() : pagesOf(position, Math.min(length, size - position));
+    return position >= size
+        ? LongStream.of()
+        : pagesOf(position, Math.min(length, size - position));
   }
 
   @SuppressWarnings("ReferenceEquality")
@@ -162,7 +166,9 @@ final class DriveFile {
   boolean sync(long position, long length, BooleanSupplier takesPage) {
     noticeMappedChanges();
     boolean isWhole = true;
-    for (long page : List.copyOf(dirty.subSet(position / PAGE, (position + length - 1) / PAGE + 1))) {
+    lastSyncedPages = dirty.isEmpty() ? lastSyncedPages : dirty.size();
+    for (long page :
+        List.copyOf(dirty.subSet(position / PAGE, (position + length - 1) / PAGE + 1))) {
       // A hole is in the file system's journal, which forgets nothing.
       if (isHole(page) || (!unwritable.contains(page) && takesPage.getAsBoolean())) {
         store(page, cached.get(page));
@@ -200,8 +206,11 @@ final class DriveFile {
     }
   }
 
-  void dropCleanPages() {
-    cached.keySet().removeIf(page -> !dirty.contains(page) && !isMapped(page));
+  void dropCleanPages(long position, long length) {
+    cached
+        .subMap(position / PAGE, (position + length - 1) / PAGE + 1)
+        .keySet()
+        .removeIf(page -> !dirty.contains(page) && !isMapped(page));
   }
 
   /** Each dirty sector reaches the drive with that chance. */
@@ -227,7 +236,9 @@ final class DriveFile {
   }
 
   /** Damages up to so many pages, which end with the one that was stored last. Returns how many. */
-  int damage(Fault fault, int most, Random random) {
+  int damage(Fault fault, int wanted, Random random) {
+    // Damage only inside the log's last access looks like a torn write; docs/failures.md says so.
+    int most = name.equals("write-log") ? Math.max(2, wanted + lastSyncedPages - 1) : wanted;
     if (fault == Fault.BAD_SECTOR) {
       return !dirty.isEmpty() && unwritable.add(dirty.first()) ? 1 : 0;
     }

@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 /**
  * What a host may read, from what it was told. It knows nothing of the design. Each write has a
@@ -78,11 +79,16 @@ final class ExpectedData {
     }
   }
 
-  void check(String what, byte[] bytes, int first) {
+  /**
+   * @param excusesRot whether a sector may hold what nobody has written
+   */
+  void check(String what, byte[] bytes, int first, BooleanSupplier excusesRot) {
     for (int i = 0; i < bytes.length / SECTOR; i++) {
       int sector = first + i;
       int found = writeIn(bytes, i, sector);
-      if (!current.get(sector).contains(found) && !beforeFlush.get(sector).contains(found)) {
+      if (!current.get(sector).contains(found)
+          && !beforeFlush.get(sector).contains(found)
+          && !(found == GARBAGE && excusesRot.getAsBoolean())) {
         throw new AssertionError(
             "%s has write %d in sector %d, but must have one of %s"
                 .formatted(what, found, sector, possible(sector)));

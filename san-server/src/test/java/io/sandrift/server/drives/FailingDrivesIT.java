@@ -33,7 +33,7 @@ class FailingDrivesIT {
   private static final int SEEDS = 16;
 
   /** A scenario mostly waits for leases and for other servers. */
-  private static final int AT_ONCE = Integer.getInteger("sandrift.drives.at-once", SEEDS);
+  private static final int AT_ONCE = Integer.getInteger("sandrift.drives.at-once", 8);
 
   @RegisterExtension static final FreshZooKeeper ENSEMBLE = new FreshZooKeeper();
 
@@ -78,7 +78,8 @@ class FailingDrivesIT {
         site.requireNoFailure();
       } catch (RuntimeException | AssertionError e) {
         Path story = Files.createDirectories(Path.of("target", "drives")).resolve(seed + ".txt");
-        site.story.tell("FAILURE %s", org.junit.platform.commons.util.ExceptionUtils.readStackTrace(e));
+        site.story.tell(
+            "FAILURE %s", org.junit.platform.commons.util.ExceptionUtils.readStackTrace(e));
         Files.writeString(story, site.story.toString());
         failures.add(Seeds.options(seed) + " fails: " + e.getMessage() + "; see " + story);
       }

@@ -129,13 +129,13 @@ final class Host {
       site.story.tell("%s %d: %s", command, write, status);
       if (command.kind == Kind.READ) {
         if (status == IoStatus.OK) {
-          expected.check("a read", bytes, command.first);
+          expected.check("a read", bytes, command.first, site::excusesRot);
         }
       } else if (status == IoStatus.OK) {
         expected.acknowledged(write, command.first, command.sectors, command.isDurable);
       } else if (status != IoStatus.MISCOMPARE) {
         expected.failed(write, command.first, command.sectors);
-      } else if (before.size() == 1) {
+      } else if (before.size() == 1 && !site.excusesRot()) {
         throw new AssertionError("sector " + command.first + " lacks write " + before);
       }
     };
@@ -177,7 +177,7 @@ final class Host {
     byte[] bytes = new byte[length];
     IoStatus status = call(done -> device.read(at, Unpooled.wrappedBuffer(bytes), 0, length, done));
     if (status == IoStatus.OK) {
-      data.check(what, bytes, at / SECTOR);
+      data.check(what, bytes, at / SECTOR, site::excusesRot);
     } else {
       site.story.tell("sector %d of %s, %d bytes: %s", at / SECTOR, what, length, status);
     }

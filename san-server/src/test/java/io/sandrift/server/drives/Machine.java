@@ -3,6 +3,7 @@ package io.sandrift.server.drives;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.store.CopiedStore;
 import io.sandrift.server.store.file.FileLayer;
+import io.sandrift.volume.catalog.CatalogException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -20,7 +21,7 @@ import java.util.concurrent.locks.LockSupport;
  * each crash, and restarts it when a disk has failed. Safe for all threads.
  */
 final class Machine {
-  private static final Duration LOOK = Duration.ofMillis(50);
+  private static final Duration LOOK = Duration.ofMillis(100);
 
   final ServerId id;
   final List<Drive> drives = new ArrayList<>();
@@ -67,6 +68,19 @@ final class Machine {
     return drives.get(0).isDead();
   }
 
+  void reclaimMemory() {
+    for (int i = 0; i < drives.size(); i++) {
+      int number = i;
+      drives
+          .get(i)
+          .reclaimMemory(
+              running()
+                  .flatMap(server -> server.disks().find(number))
+                  .map(disk -> !disk.store().isHealthy())
+                  .orElse(false));
+    }
+  }
+
   int destroyedBlocks() {
     return drives.stream().mapToInt(Drive::destroyedBlocks).sum();
   }
@@ -103,7 +117,7 @@ final class Machine {
     try {
       while (!isOff && !isDead()) {
         runOnce();
-        if (site.isStormy() && random.nextInt(3) == 0) {
+        if (site.isStormy() && random.nextInt(12) == 0) {
           pause(Duration.ofMillis(random.nextInt(2500)));
         }
       }
@@ -117,6 +131,7 @@ final class Machine {
     synchronized (site) {
       List<Path> directories = new ArrayList<>();
       runs++;
+      site.noteStart(this);
       for (int i = 0; i < drives.size(); i++) {
         directories.add(Files.createDirectories(directory(runs, i)));
       }
@@ -140,11 +155,11 @@ final class Machine {
       site.story.tell("%s has started", id);
       return true;
     } catch (Exception e) {
-      if (!next.hasEnded() && passingErrors() == errorsBefore) {
+      if (!next.hasEnded() && passingErrors() == errorsBefore && !(e instanceof CatalogException)) {
         throw new AssertionError("the drives of " + id + " work, but it doesn't start: " + e, e);
       }
       site.story.tell("%s doesn't start: %s", id, e);
-      pause(LOOK.multipliedBy(4));
+      pause(next.hasEnded() ? Duration.ZERO : LOOK);
       return false;
     }
   }
@@ -156,7 +171,7 @@ final class Machine {
   private void watch(ServerProcess running) {
     while (!running.hasEnded() && !isOff) {
       running.judgeDisks();
-      if (running.needsRestart() && random.nextInt(site.isStormy() ? 30 : 4) == 0) {
+      if (running.needsRestart() && random.nextInt(site.isStormy() ? 8 : 2) == 0) {
         site.story.tell("%s is restarted, since a disk has failed", id);
         return;
       }

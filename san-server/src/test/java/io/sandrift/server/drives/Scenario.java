@@ -3,7 +3,6 @@ package io.sandrift.server.drives;
 import io.netty.buffer.Unpooled;
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.IoStatus;
-import io.sandrift.volume.lineage.View;
 import io.sandrift.server.drives.Host.Command;
 import io.sandrift.server.drives.Host.Kind;
 import io.sandrift.server.hosting.InternalDisks;
@@ -13,6 +12,7 @@ import io.sandrift.volume.lineage.Lineage;
 import io.sandrift.volume.lineage.Lineages;
 import io.sandrift.volume.lineage.Point;
 import io.sandrift.volume.lineage.SnapshotName;
+import io.sandrift.volume.lineage.View;
 import io.sandrift.volume.partition.PartitionMap;
 import java.time.Clock;
 import java.time.Duration;
@@ -24,6 +24,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -36,24 +37,30 @@ import java.util.regex.Pattern;
  */
 final class Scenario {
   private static final int ROUNDS = 4;
-  private static final int STEPS = 60;
+  private static final int STEPS = 100;
+  private static final int LONGEST_SERIES = 24;
   private static final Duration LONGEST_STORM = Duration.ofSeconds(8);
-  private static final Duration CALM_LIMIT = Duration.ofSeconds(90);
+  private static final Duration CALM_LIMIT = Duration.ofSeconds(Long.getLong("calm", 180));
   private static final int BLOCK = DriveFile.PAGE / ExpectedData.SECTOR;
   private static final List<String> FILES =
-      List.of(".*", ".*", "extents.*", "extents.*", "write-log", "sums.*", "marks.*", "ledger.*");
+      List.of(".*", ".*", ".*", "extents.*", "write-log", "(sums|marks).*", "ledger.*");
 
   private final Site site;
   private final Random random;
   private final Host host;
   private final Lineages lineages;
   private final Map<String, ExpectedData> snapshots = new TreeMap<>();
+  private final Machine failing;
+  private final String rotting;
   private int snapshotNumber;
 
   Scenario(Site site, Random random) {
     this.site = site;
     this.random = random;
     this.host = new Host(site, random);
+    this.failing = pick(site.holders());
+    this.rotting =
+        pick(List.of("extents.*", "write-log", "write-log", "sums.*", "marks.*", "ledger.*"));
     this.lineages = new Lineages(site.zookeeper, Clock.systemUTC());
   }
 
@@ -93,7 +100,7 @@ final class Scenario {
     for (int step = 0; step < STEPS && System.nanoTime() - end < 0; step++) {
       site.requireNoFailure();
       if (random.nextInt(4) == 0) {
-        cause(pick(faults));
+        cause(faults);
       }
       if (host.logIn().isEmpty()) {
         Machine.pause(Duration.ofMillis(100));
@@ -113,7 +120,7 @@ final class Scenario {
       }
     }
     site.setStormy(false);
-    site.machines.forEach(machine -> machine.drives.forEach(drive -> drive.arm(null)));
+    site.machines.forEach(machine -> machine.drives.forEach(drive -> drive.arm(() -> null)));
   }
 
   private Command command(Kind kind, int length, int hotSectors, boolean isCached) {
@@ -123,32 +130,41 @@ final class Scenario {
     return new Command(kind, first, sectors, !isCached || random.nextInt(3) == 0);
   }
 
-  /** Sets a trap, which may also spring during a start or a resync. */
-  private void cause(Fault fault) {
+  /** Makes a fault now, or sets a trap for a series of them. */
+  private void cause(List<Fault> faults) {
     Machine machine = pick(site.holders());
+    Fault fault = pick(faults);
     if (fault.endsTheProcess() && machine.running().isPresent() && random.nextInt(4) == 0) {
       site.met(machine, fault, machine.id.value());
       return;
     }
-    // One machine's damage is enough to have every copy depend on the others.
-    if (fault.destroys() && site.destroyedBlocks() > machine.destroyedBlocks()) {
-      return;
+    Random its = new Random(random.nextLong());
+    AtomicInteger left = new AtomicInteger(1 + random.nextInt(LONGEST_SERIES));
+    pick(machine.drives).arm(() -> left.getAndDecrement() > 0 ? trap(machine, faults, its) : null);
+  }
+
+  /** All but the first of a series mostly spring during the recovery from the one before. */
+  private Drive.Trap trap(Machine machine, List<Fault> faults, Random its) {
+    Fault fault = faults.get(its.nextInt(faults.size()));
+    // Damage stays with one machine, so that the others must make up for it.
+    if (fault.destroys() && !machine.equals(failing)) {
+      fault = Fault.FAILS_ONCE;
     }
-    String files =
+    List<String> choice =
         switch (fault) {
-          case BAD_SECTOR -> "extents.*";
-          case UNREADABLE -> pick(List.of("extents.*", "write-log"));
-          case ROT -> pick(FILES.subList(2, FILES.size()));
-          default -> pick(FILES);
+          case BAD_SECTOR -> List.of("extents.*");
+          case UNREADABLE -> List.of("extents.*", "write-log");
+          case ROT -> List.of(rotting);
+          default -> FILES;
         };
-    int accesses = random.nextInt(files.equals(".*") ? 30 : 5);
-    pick(machine.drives)
-        .arm(new Drive.Trap(fault, Pattern.compile(files).asMatchPredicate(), accesses));
+    String files = choice.get(its.nextInt(choice.size()));
+    int accesses = its.nextInt(files.equals(".*") ? 40 : 4);
+    return new Drive.Trap(fault, Pattern.compile(files).asMatchPredicate(), accesses);
   }
 
   private void reclaimMemory() {
     site.story.tell("memory is reclaimed");
-    site.machines.forEach(machine -> machine.drives.forEach(Drive::reclaimMemory));
+    site.machines.forEach(Machine::reclaimMemory);
   }
 
   private void checkpoint() {
@@ -276,7 +292,8 @@ final class Scenario {
     Predicate<ServerProcess> isWell =
         server ->
             (site.destroyedBlocks() > 0 || !server.needsRestart()) && server.lineage().isPresent();
-    return site.machines.stream().allMatch(its -> its.isDead() || its.running().filter(isWell).isPresent());
+    return site.machines.stream()
+        .allMatch(its -> its.isDead() || its.running().filter(isWell).isPresent());
   }
 
   private static boolean isWhole(PartitionMap map) {
@@ -299,7 +316,8 @@ final class Scenario {
         if (map.entry(unit % Site.PARTITIONS).inSync().contains(machine.id)) {
           byte[] bytes = readCopy(machine, unit, view);
           if (bytes != null && site.map().equals(map)) {
-            host.expected.check("the copy at " + machine.id, bytes, unit * Site.UNIT / 512);
+            host.expected.check(
+                "the copy at " + machine.id, bytes, unit * Site.UNIT / 512, site::excusesRot);
           }
           int mismatch = bytes == null ? 0 : other == null ? -1 : Arrays.mismatch(bytes, other);
           if (mismatch >= 0) {

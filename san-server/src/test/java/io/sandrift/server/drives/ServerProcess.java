@@ -18,6 +18,7 @@ import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.PartitionMaps;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -52,7 +53,7 @@ final class ServerProcess implements AutoCloseable {
     this.machine = machine;
     this.site = site;
     this.files = directories.stream().map(CopiedStore::new).toList();
-    this.zookeeper = site.connect();
+    this.zookeeper = site.newClient();
     machine.drives.forEach(drive -> mounts.add(drive.mount(mounts.isEmpty())));
   }
 
@@ -93,13 +94,22 @@ final class ServerProcess implements AutoCloseable {
   }
 
   void start() throws Exception {
+    for (int number = 0; number < mounts.size(); number++) {
+      if (number == Disk.FIRST || !machine.drives.get(number).isDead()) {
+        open(number);
+      }
+    }
+    synchronized (site) {
+      if (hasEnded) {
+        throw new IllegalStateException("the process has ended");
+      }
+      zookeeper.start();
+    }
     CatalogMirror mirror = new CatalogMirror(zookeeper);
     parts.push(mirror);
     mirror.start();
-    for (int number = 0; number < mounts.size(); number++) {
-      if (number == Disk.FIRST || !machine.drives.get(number).isDead()) {
-        open(number, mirror);
-      }
+    for (Disk disk : disks.all()) {
+      reportLosses(disk, mirror);
     }
     server = new HostingServer(machine.id, disks, zookeeper, mirror, site.cluster, this::hasEnded);
     parts.push(server);
@@ -107,8 +117,7 @@ final class ServerProcess implements AutoCloseable {
     isStarted = true;
   }
 
-  /** Opens a disk, and reports what it has lost, in the order of a server's start. */
-  private void open(int number, CatalogMirror mirror) throws Exception {
+  private void open(int number) throws Exception {
     boolean isFirst = number == Disk.FIRST;
     ExtentStore store = files.get(number).open(mounts.get(number), !isFirst);
     parts.push(store);
@@ -120,20 +129,6 @@ final class ServerProcess implements AutoCloseable {
         });
     store.log().start(ledger.loggedMarks());
 
-    BiPredicate<VolumeId, Integer> isOnIt =
-        (lineage, partition) -> machine.locations.diskOf(lineage, partition) == number;
-    if (store.log().isDamaged()) {
-      OldCopies copies =
-          new OldCopies(machine.id, ledger, store, new PartitionMaps(zookeeper), mirror);
-      site.story.tell("%s:%d has a damaged log: %s", machine.id, number, copies.withdraw(isOnIt));
-      store.log().noteDamageReported();
-    }
-    if (store.run().hasUnreportedLoss()) {
-      mirror.catchUp();
-      new SingleCopyLosses(machine.id, zookeeper, isOnIt).count(mirror.volumes());
-      store.run().noteLossReported();
-    }
-
     if (isFirst) {
       disks =
           new Disks(machine.id, store, ledger, machine.locations.forProcess(site, this::hasEnded));
@@ -143,6 +138,24 @@ final class ServerProcess implements AutoCloseable {
     Disk disk = disks.find(number).orElseThrow();
     disk.measure();
     parts.push(disk::stop);
+  }
+
+  /** As {@code CatalogStart} and {@code DiskArrivals} do before a disk is used. */
+  private void reportLosses(Disk disk, CatalogMirror mirror) throws IOException {
+    ExtentStore store = disk.store();
+    BiPredicate<VolumeId, Integer> isOnIt =
+        (lineage, partition) -> machine.locations.diskOf(lineage, partition) == disk.number();
+    if (store.log().isDamaged()) {
+      OldCopies copies =
+          new OldCopies(machine.id, disk.ledger(), store, new PartitionMaps(zookeeper), mirror);
+      site.story.tell("%s has a damaged log: %s", machine.id, copies.withdraw(isOnIt));
+      store.log().noteDamageReported();
+    }
+    if (store.run().hasUnreportedLoss()) {
+      mirror.catchUp();
+      new SingleCopyLosses(machine.id, zookeeper, isOnIt).count(mirror.volumes());
+      store.run().noteLossReported();
+    }
   }
 
   /** Tells the server how its added disk is. */

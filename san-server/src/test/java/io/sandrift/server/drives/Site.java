@@ -50,7 +50,9 @@ final class Site implements AutoCloseable {
   private final Map<Fault, Integer> faults = new EnumMap<>(Fault.class);
   private final AtomicReference<Throwable> failure = new AtomicReference<>();
   private volatile boolean isStormy;
-  private volatile boolean wasExposed;
+  private boolean wasExposed;
+  private Machine withRottenData;
+  private boolean hasRestartedAfterRot;
 
   /**
    * @param address of ZooKeeper, with an empty root
@@ -61,8 +63,9 @@ final class Site implements AutoCloseable {
     this.isWriteThrough = random.nextBoolean();
     int copies = List.of(1, 1, 2, 2, 2, 2, 3).get(random.nextInt(7));
     Map<ServerId, Double> holders = new HashMap<>();
-    // Where it can, one server without a copy lets a session outlast the crash of all copies.
-    for (int i = 0; i < Math.min(3, copies + 1); i++) {
+    // A server without a copy lets a session outlast the crash of all copies.
+    int servers = copies < 3 && random.nextBoolean() ? copies + 1 : copies;
+    for (int i = 0; i < servers; i++) {
       ServerId id = new ServerId(String.valueOf((char) ('a' + i)));
       int drives = i < copies ? 1 + random.nextInt(2) : 1;
       machines.add(new Machine(id, this, drives, new Random(random.nextLong())));
@@ -73,8 +76,10 @@ final class Site implements AutoCloseable {
     Candidates places = new Candidates(holders, false, Set.of(), ClassSpace.UNKNOWN);
     cluster = new HostingServer.Cluster(new ConcurrentHashMap<>(), places, random.nextBoolean());
 
-    zookeeper = connect();
-    try (ZooKeeperVolumeCatalog catalog = new ZooKeeperVolumeCatalog(zookeeper, Clock.systemUTC())) {
+    zookeeper = newClient();
+    zookeeper.start();
+    try (ZooKeeperVolumeCatalog catalog =
+        new ZooKeeperVolumeCatalog(zookeeper, Clock.systemUTC())) {
       volume =
           catalog
               .create(
@@ -99,10 +104,8 @@ final class Site implements AutoCloseable {
     machines.forEach(Machine::switchOn);
   }
 
-  CuratorFramework connect() {
-    CuratorFramework client = CuratorFrameworkFactory.newClient(address, new RetryOneTime(50));
-    client.start();
-    return client;
+  CuratorFramework newClient() {
+    return CuratorFrameworkFactory.newClient(address, new RetryOneTime(50));
   }
 
   /** The machines with a copy. */
@@ -132,6 +135,21 @@ final class Site implements AutoCloseable {
     return wasExposed ? destroyedBlocks() : 0;
   }
 
+  /**
+   * Whether a rotten block may be served. After a crash, rot beside a recent unlogged write can't
+   * be told from that write, and only another copy can decide; docs/checksums.md says so.
+   */
+  boolean excusesRot() {
+    noteMap(map());
+    synchronized (this) {
+      return wasExposed && hasRestartedAfterRot;
+    }
+  }
+
+  synchronized void noteStart(Machine machine) {
+    hasRestartedAfterRot |= machine.equals(withRottenData);
+  }
+
   int destroyedBlocks() {
     return machines.stream().mapToInt(Machine::destroyedBlocks).sum();
   }
@@ -140,6 +158,9 @@ final class Site implements AutoCloseable {
   synchronized void met(Machine machine, Fault fault, String where) {
     story.tell("FAULT %s at %s", fault, where);
     faults.merge(fault, 1, Integer::sum);
+    if (fault == Fault.ROT && where.contains("extents")) {
+      withRottenData = machine;
+    }
     noteExposure(maps.current());
     if (fault.endsTheProcess()) {
       (fault == Fault.BLACKOUT ? holders() : List.of(machine)).forEach(its -> its.end(fault));

@@ -1,16 +1,12 @@
 package io.sandrift.server.hosting;
 
-import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOutboundBuffer;
-import io.netty.channel.EventLoop;
-import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.block.StripedDevice;
 import io.sandrift.server.block.WriteLease;
 import io.sandrift.server.hosting.snapshot.Holds;
 import io.sandrift.server.hosting.snapshot.Snapshots;
@@ -47,7 +43,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.apache.curator.framework.CuratorFramework;
@@ -96,7 +91,8 @@ public final class HostingServer implements AutoCloseable {
     secondaryLoop = new Loops(id + "-secondary", hasEnded);
     PeerSecurity security = PeerSecurity.of(new byte[32]);
     Lanes lanes =
-        new Lanes(Map.of(Lanes.REPLICAS, replicaLoop.next()), Map.of(Lanes.REPLICAS, secondaryLoop));
+        new Lanes(
+            Map.of(Lanes.REPLICAS, replicaLoop.next()), Map.of(Lanes.REPLICAS, secondaryLoop));
     peers = new PeerServer(id, security, PeerLimits.DEFAULT, lanes, io, Listener.class);
     cluster.addresses.put(id, peers.listen(new InetSocketAddress("127.0.0.1", 0)));
     links =

@@ -77,12 +77,11 @@ class RunRecordTest {
   }
 
   @Test
-  void aRunThatDidNotKnowItsMountIsJudgedByTheBoot() throws IOException {
+  void anUnknownMountCountsAsALoss() throws IOException {
+    files.mountAs("");
     record().noteRunning();
 
-    files.mountAs("17");
-
-    assertThat(record().hasKeptAllWrites()).isTrue();
+    assertThat(record().hasKeptAllWrites()).isFalse();
   }
 
   @Test

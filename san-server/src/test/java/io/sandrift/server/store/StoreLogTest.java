@@ -13,14 +13,18 @@ import io.sandrift.server.store.CrashingStore.End;
 import io.sandrift.server.store.file.FileLayer.ExtentFile;
 import io.sandrift.server.store.file.Superblock;
 import io.sandrift.server.store.log.LogRecord.Grains;
+import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.View;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Random;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -105,9 +109,7 @@ class StoreLogTest {
 
     spoil("extents-128k-0", 1);
 
-    CompletableFuture<IoStatus> read = new CompletableFuture<>();
-    store.volume.submit(Requests.read(0, BLOCK, Unpooled.buffer(BLOCK), 0, BLOCK, read::complete));
-    assertThat(await(read)).isEqualTo(IoStatus.MEDIUM_ERROR);
+    assertThat(statusOfRead(BLOCK)).isEqualTo(IoStatus.MEDIUM_ERROR);
   }
 
   @Test
@@ -367,18 +369,101 @@ class StoreLogTest {
   }
 
   @Test
-  void aRecordThatTheDiskRefusesIsDamageAlsoAtTheNextStart() throws Exception {
-    store.marks.isFull = true; // which keeps the record
-
+  void aBlockThatTheDiskRefusesIsLostAloneAlsoAtTheNextStart() throws Exception {
     log(0, 2);
     store.files.setFailures("Input/output error", null);
     cutPower();
-    assertThat(store.store.log().isDamaged()).isTrue();
-
     store.files.setFailures(null, null);
-    store.restart(End.KILL, KEEPS_NOTHING);
 
-    assertThat(store.store.log().isDamaged()).isTrue();
+    cutPower();
+
+    assertThat(statusOfRead(0)).isEqualTo(IoStatus.MEDIUM_ERROR);
+    assertThat(store.store.damage().blocks()).isEqualTo(1);
+    assertThat(valueAt(BLOCK)).isEqualTo(1);
+    assertThat(store.store.log().isDamaged()).isFalse();
+  }
+
+  @Test
+  void afterAFailedSyncOnlySyncedDataAreRead() throws Exception {
+    int far = 32 * UNIT;
+    for (int at = UNIT; at <= far; at += UNIT) {
+      store.write(View.PLAIN, at, filled(BLOCK, 1));
+    }
+    store.flush();
+    log(0, 2);
+    store.files.setSyncFails(true);
+
+    store.store.log().checkpoint();
+
+    assertThat(statusOfRead(0)).isEqualTo(IoStatus.MEDIUM_ERROR);
+    assertThat(valueAt(far)).isEqualTo(1);
+  }
+
+  @Test
+  void aReplayUndoesNoChangeThatHasSeenALoggedWrite() throws Exception {
+    LoggedWrite write = append(0, 2);
+    // The store has the write, but its writer hasn't heard so yet.
+    CompletableFuture<IoStatus> stored = new CompletableFuture<>();
+    store.volume.writeLogged(
+        Requests.write(0, 0, Unpooled.wrappedBuffer(filled(BLOCK, 2)), 0, BLOCK, stored::complete),
+        write);
+    await(stored);
+
+    store.run(Operation.OR, View.PLAIN, 0, BLOCK, filled(BLOCK, 4));
+    store.flush();
+    cutPower();
+
+    assertThat(valueAt(0)).isEqualTo(6);
+  }
+
+  @Test
+  void theDiskWatchSeesALoggedWriteUntilItIsApplied() {
+    LoggedWrite write = append(0, 2);
+    DiskWatch.Progress writes = store.store.health().watch().writes;
+    CompletableFuture<IoStatus> applied;
+    synchronized (store.files) { // which hangs all I/O
+      applied = CompletableFuture.supplyAsync(() -> apply(write, 2));
+      Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> writes.underWay() > 0);
+    }
+
+    await(applied);
+
+    Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> !writes.isBusy());
+  }
+
+  @Test
+  void aStoreThatWasEmptiedKeepsNoDataInItsLog() {
+    log(0, 2);
+
+    store.volume.erase(0);
+    store.store.log().tend();
+
+    assertThat(store.files.length(store.directory.resolve("write-log"))).isZero();
+  }
+
+  @Test
+  void aDeletedVolumeLeavesNoDataInTheLog() throws Exception {
+    log(0, 2);
+    LineageStore deleted = store.volume;
+    store.volume = store.store.replica(new VolumeId(new UUID(2, 2)), UNIT);
+    store.write(View.PLAIN, 0, filled(BLOCK, 3));
+
+    store.store.delete(deleted.id());
+    store.store.log().tend();
+
+    assertThat(store.files.length(store.directory.resolve("write-log"))).isZero();
+  }
+
+  @Test
+  void aLogThatWasEmptiedTakesWritesAgain() throws Exception {
+    store.volume.erase(0);
+    store.store.log().tend();
+    store.openLog();
+
+    log(0, 2);
+    cutPower();
+
+    assertThat(valueAt(0)).isEqualTo(2);
   }
 
   @Test
@@ -461,7 +546,7 @@ class StoreLogTest {
   }
 
   @ParameterizedTest(name = "page {0}")
-  @ValueSource(ints = {0, 1, FIRST_BATCH + 2, FIRST_BATCH + 3})
+  @ValueSource(ints = {0, 1, FIRST_BATCH + 3})
   void aTornEndOrOneBadHeaderIsNoDamage(int page) throws Exception {
     log(0, 2);
     append(BLOCK, 3);
@@ -471,6 +556,20 @@ class StoreLogTest {
 
     assertThat(store.store.log().isDamaged()).isFalse();
     assertThat(valueAt(0)).isEqualTo(2);
+  }
+
+  @ParameterizedTest(name = "from page {0}")
+  @ValueSource(ints = {FIRST_BATCH, FIRST_BATCH + 1, FIRST_BATCH + 2})
+  void damageThatReachesTheLogsEndIsNoTornWrite(int first) throws Exception {
+    log(0, 2);
+    log(BLOCK, 3);
+    for (int page = first; page < FIRST_BATCH + 4; page++) {
+      spoil("write-log", page);
+    }
+
+    cutPower();
+
+    assertThat(store.store.log().isDamaged()).isTrue();
   }
 
   @ParameterizedTest(name = "from page {0}")
@@ -537,6 +636,12 @@ class StoreLogTest {
 
   private void cutPower() throws Exception {
     store.restart(End.POWER_CUT, KEEPS_NOTHING);
+  }
+
+  private IoStatus statusOfRead(int at) {
+    CompletableFuture<IoStatus> read = new CompletableFuture<>();
+    store.volume.submit(Requests.read(0, at, Unpooled.buffer(BLOCK), 0, BLOCK, read::complete));
+    return await(read);
   }
 
   private int valueAt(int at) {

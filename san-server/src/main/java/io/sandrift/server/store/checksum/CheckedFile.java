@@ -5,6 +5,7 @@ import static io.sandrift.server.store.checksum.BlockChecksum.BLOCK_BYTES;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.sandrift.server.store.file.AioQueue;
+import io.sandrift.server.store.file.BadSectors;
 import io.sandrift.server.store.file.FileLayer;
 import io.sandrift.server.store.file.FileLayer.ExtentFile;
 import io.sandrift.server.store.file.Zeros;
@@ -12,9 +13,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +33,10 @@ import org.slf4j.LoggerFactory;
  * a sum is good. One that doesn't was either written just before the cut, or has rotted. It stays
  * doubted until the caller {@linkplain #believe believes} it, {@linkplain #condemn condemns} it, or
  * {@linkplain #replaceDoubted replaces} it.
+ *
+ * <p>After a failed sync, Linux may drop pages that it couldn't write, and then reads their older
+ * bytes, which match their older sums. So from then on, spans with unsynced changes can't be read,
+ * and no block is taken for damaged.
  *
  * <p>A change holds the lock of its span, the blocks whose sums share a page. A read takes it only
  * to look again at a block that didn't match.
@@ -50,7 +56,8 @@ public final class CheckedFile implements ExtentFile {
   private final ExtentFile data;
   private final ChecksumFile sums;
   private final StaleChecksumMap marks;
-  private final BooleanSupplier hasRoom;
+  private final CheckedFiles disk;
+  private final UnsyncedSpans unsynced = new UnsyncedSpans();
   private final ChecksumRecovery upkeep;
   private final DamagedBlocks damage = new DamagedBlocks();
   private final DamagedBlocks doubts = new DamagedBlocks();
@@ -58,16 +65,12 @@ public final class CheckedFile implements ExtentFile {
   private final Object[] locks = new Object[LOCKS];
 
   CheckedFile(
-      Path path,
-      ExtentFile data,
-      ChecksumFile sums,
-      StaleChecksumMap marks,
-      BooleanSupplier hasRoom) {
+      Path path, ExtentFile data, ChecksumFile sums, StaleChecksumMap marks, CheckedFiles disk) {
     this.path = path;
     this.data = data;
     this.sums = sums;
     this.marks = marks;
-    this.hasRoom = hasRoom;
+    this.disk = disk;
     this.upkeep = new ChecksumRecovery(sums, marks, damage, doubts, this::awaitWrites);
     Arrays.setAll(locks, i -> new Object());
   }
@@ -123,6 +126,7 @@ public final class CheckedFile implements ExtentFile {
     if (skipped == 0 && wanted % BLOCK_BYTES == 0) {
       int start = destination.position();
       return data.readCached(destination, position)
+          && !mayBeOutdated(position, wanted)
           && firstMismatch(destination, start, position, 0, wanted, false) == wanted;
     }
     return readAround(destination, skipped, blocks -> readCached(blocks, position - skipped));
@@ -151,10 +155,30 @@ public final class CheckedFile implements ExtentFile {
 
   private boolean matches(ByteBuffer blocks, long position) {
     try {
-      return firstMismatch(blocks, 0, position, 0, blocks.capacity(), true) == blocks.capacity();
+      return !disk.hasSyncFailed()
+          && firstMismatch(blocks, 0, position, 0, blocks.capacity(), true) == blocks.capacity();
     } catch (IOException | RuntimeException | Error e) {
       return false; // the next read reports it
     }
+  }
+
+  private boolean mayBeOutdated(long position, long length) {
+    return disk.hasSyncFailed()
+        && IntStream.rangeClosed(spanAt(position), spanAt(position + length - 1))
+            .anyMatch(unsynced::contains);
+  }
+
+  private void readData(ByteBuffer destination, long position) throws IOException {
+    int length = destination.remaining();
+    data.read(destination, position);
+    if (mayBeOutdated(position, length)) {
+      throw outdated();
+    }
+  }
+
+  private static IOException outdated() {
+    return new IOException(
+        "a failed sync may have left older data there; check the disk, then restart the server");
   }
 
   private interface BlockReader {
@@ -234,7 +258,7 @@ public final class CheckedFile implements ExtentFile {
   public long @Nullable [] salvage(ByteBuffer destination, long position) throws IOException {
     int start = destination.position();
     int length = destination.remaining();
-    data.read(destination, position);
+    readData(destination, position);
     long[] damaged = null;
     for (int at = firstMismatch(destination, start, position, 0, length, true);
         at < length;
@@ -287,6 +311,9 @@ public final class CheckedFile implements ExtentFile {
 
   /** A disk works if it takes a durable write, and gives a block at some distance. */
   private void requireWorkingDisk(long position, long sum, IOException failure) throws IOException {
+    if (disk.hasSyncFailed()) {
+      throw failure;
+    }
     sums.putDurably(blockAt(position), sum);
     ByteBuffer scratch = ByteBuffer.allocate(BLOCK_BYTES);
     long size = data.size();
@@ -309,11 +336,11 @@ public final class CheckedFile implements ExtentFile {
   }
 
   /**
-   * The {@link BlockChecksum} of a block. Reads the block only if it has none, or a doubted one.
+   * The {@link BlockChecksum} of a block. Reads the block only if its sum is missing or in doubt.
    */
   public long checksum(long position) throws IOException {
     long sum = sums.get(blockAt(position), 1)[0];
-    if (sum != BlockChecksum.NONE && !BlockChecksum.isDoubted(sum)) {
+    if (sum != BlockChecksum.NONE && !BlockChecksum.isDoubted(sum) && !disk.hasSyncFailed()) {
       return sum;
     }
     ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
@@ -330,10 +357,13 @@ public final class CheckedFile implements ExtentFile {
   private long inspect(long position, ByteBuffer into) throws IOException {
     int block = blockAt(position);
     synchronized (lockOf(position)) {
-      data.read(into.clear(), position);
+      readData(into.clear(), position);
       int crc = BlockChecksum.crc(into, 0);
       long sum = sums.get(block, 1)[0];
       if (BlockChecksum.lostSectors(sum, crc) != 0) {
+        if (disk.hasSyncFailed() && !BlockChecksum.isDamaged(sum)) {
+          throw outdated();
+        }
         sums.put(block, BlockChecksum.mismatched(sum));
         noteDamage(position, "doesn't match its checksum");
         return BlockChecksum.mismatched(sum);
@@ -393,6 +423,9 @@ public final class CheckedFile implements ExtentFile {
         try {
           inspect(position + at, scratch.slice(at, BLOCK_BYTES));
         } catch (IOException e) {
+          if (disk.hasSyncFailed()) {
+            throw e;
+          }
           noteDamage(position + at, "can't be read (" + e.getMessage() + ")");
         }
       }
@@ -512,7 +545,12 @@ public final class CheckedFile implements ExtentFile {
           if (!isLogged) {
             prepare(at);
           }
-          replace(source, at, sumsAfter(source, at));
+          BadSectors badSectors = disk.badSectors();
+          if (badSectors == null) {
+            replace(source, at, sumsAfter(source, at));
+          } else {
+            replaceSingly(source, at, badSectors);
+          }
         }
         at += length;
       }
@@ -591,8 +629,38 @@ public final class CheckedFile implements ExtentFile {
         Arrays.fill(before, 0, blocksIn(position, source.position() - start), BlockChecksum.NONE);
         sums.put(first, before);
         throw e;
+      } finally {
+        unsynced.add(spanAt(position));
       }
       sums.put(first, after);
+    }
+    noteChanged(first, after);
+  }
+
+  /** A block that the disk doesn't take counts as damaged, so that its old bytes aren't served. */
+  private void replaceSingly(ByteBuffer source, long position, BadSectors badSectors)
+      throws IOException {
+    providePage(position);
+    long[] after = sumsAfter(source, position);
+    int first = blockAt(position);
+    for (int i = 0; i < after.length; i++) {
+      long at = (long) (first + i) * BLOCK_BYTES;
+      int from = (int) Math.max(0, position - at);
+      int length = Math.min(BLOCK_BYTES - from, source.remaining());
+      ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
+      if (length < BLOCK_BYTES) {
+        data.read(block, at);
+      }
+      block.put(from, source, source.position(), length);
+      source.position(source.position() + length);
+      if (badSectors.attempt(() -> data.writeDurably(block.clear(), at))) {
+        sums.put(first + i, after[i]);
+      } else {
+        after[i] = BlockChecksum.mismatched(after[i]);
+        noteDamage(at, "takes no write");
+        marks.noteDamaged(upkeep::flawedRegions);
+        sums.putDurably(first + i, after[i]);
+      }
     }
     noteChanged(first, after);
   }
@@ -636,7 +704,7 @@ public final class CheckedFile implements ExtentFile {
   /** On a full disk the blocks stay without sums, so that they can still be written over. */
   private void providePage(long position) throws IOException {
     int page = spanAt(position);
-    if (!sums.hasPage(page) && hasRoom.getAsBoolean()) {
+    if (!sums.hasPage(page) && disk.hasRoom()) {
       try {
         sums.addPage(page, isSpanAHole(page) ? BlockChecksum.OF_ZEROS : BlockChecksum.NONE);
       } catch (IOException e) {
@@ -687,7 +755,9 @@ public final class CheckedFile implements ExtentFile {
   /** Whether both the sums and the file system say that whole blocks are a hole. */
   @Override
   public boolean isKnownHole(long position, long length) throws IOException {
-    return fitAHole(position, position + length) && data.isKnownHole(position, length);
+    return fitAHole(position, position + length)
+        && data.isKnownHole(position, length)
+        && !mayBeOutdated(position, length);
   }
 
   private boolean fitAHole(long from, long to) throws IOException {
@@ -710,6 +780,7 @@ public final class CheckedFile implements ExtentFile {
       if (!data.punch(position, length)) {
         return false;
       }
+      unsynced.add(page);
       long[] zeros = new long[length / BLOCK_BYTES];
       Arrays.fill(zeros, BlockChecksum.OF_ZEROS);
       sums.put(first, zeros);
@@ -806,7 +877,12 @@ public final class CheckedFile implements ExtentFile {
   /** The data alone: the marks answer for the sums. */
   @Override
   public void sync() throws IOException {
+    BitSet spans = unsynced.beginSync();
     data.sync();
+    // Linux reports a failure only once, perhaps to another thread.
+    if (!disk.hasSyncFailed()) {
+      unsynced.synced(spans);
+    }
   }
 
   @Override

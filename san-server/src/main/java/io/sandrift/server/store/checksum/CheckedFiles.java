@@ -1,5 +1,6 @@
 package io.sandrift.server.store.checksum;
 
+import io.sandrift.server.store.file.BadSectors;
 import io.sandrift.server.store.file.FileLayer;
 import io.sandrift.server.store.file.FileLayer.ExtentFile;
 import java.io.IOException;
@@ -7,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Opens a store's extent files with their sums, and doubts the sums that the last run may have
@@ -26,7 +28,9 @@ public final class CheckedFiles {
   private final boolean hasLostPower;
   private final BooleanSupplier areSumsKept;
   private final BooleanSupplier hasRoom;
+  private final BooleanSupplier hasSyncFailed;
   private final Runnable onUpkeep;
+  private volatile @Nullable BadSectors badSectors;
 
   /**
    * @param areSumsKept false if a version without checksums has had the store last
@@ -34,10 +38,11 @@ public final class CheckedFiles {
    */
   public CheckedFiles(
       FileLayer layer, boolean hasLostPower, BooleanSupplier areSumsKept, BooleanSupplier hasRoom) {
-    this(layer, hasLostPower, areSumsKept, hasRoom, () -> {});
+    this(layer, hasLostPower, areSumsKept, hasRoom, () -> false, () -> {});
   }
 
   /**
+   * @param hasSyncFailed whether any sync of the store has failed
    * @param onUpkeep run when a region was marked or damage was found; must not block
    */
   public CheckedFiles(
@@ -45,7 +50,9 @@ public final class CheckedFiles {
       boolean hasLostPower,
       BooleanSupplier areSumsKept,
       BooleanSupplier hasRoom,
+      BooleanSupplier hasSyncFailed,
       Runnable onUpkeep) {
+    this.hasSyncFailed = hasSyncFailed;
     this.onUpkeep = onUpkeep;
     this.layer = layer;
     this.hasLostPower = hasLostPower;
@@ -55,6 +62,28 @@ public final class CheckedFiles {
 
   public FileLayer layer() {
     return layer;
+  }
+
+  /**
+   * Has each block written durably by itself, so that a bad sector costs only its own block. That
+   * is slow, and only for a replay of the write log.
+   *
+   * @param judge null to end that
+   */
+  public void writeSingly(@Nullable BadSectors judge) {
+    badSectors = judge;
+  }
+
+  @Nullable BadSectors badSectors() {
+    return badSectors;
+  }
+
+  boolean hasRoom() {
+    return hasRoom.getAsBoolean();
+  }
+
+  boolean hasSyncFailed() {
+    return hasSyncFailed.getAsBoolean();
   }
 
   /** Reads only the file's marks. */
@@ -91,7 +120,7 @@ public final class CheckedFiles {
               parts.get(0),
               new ChecksumFile(parts.get(1), ChecksumCache.SHARED, hasRoom),
               new StaleChecksumMap(parts.get(2), onUpkeep),
-              hasRoom);
+              this);
       if (!isEmpty) {
         file.upkeep().recover(hasLostPower, hasSums, file.size());
       }
@@ -106,22 +135,13 @@ public final class CheckedFiles {
 
   /** Empties an extent file that isn't open, durably. */
   public static void empty(FileLayer layer, Path path) throws IOException {
-    truncate(layer, path);
+    layer.empty(path);
     dropSums(layer, path);
   }
 
   private static void dropSums(FileLayer layer, Path path) throws IOException {
-    truncate(layer, beside(path, "sums"));
-    truncate(layer, beside(path, "marks"));
-  }
-
-  private static void truncate(FileLayer layer, Path path) throws IOException {
-    if (layer.length(path) > 0) {
-      try (ExtentFile file = layer.open(path)) {
-        file.truncate(0);
-        file.sync();
-      }
-    }
+    layer.empty(beside(path, "sums"));
+    layer.empty(beside(path, "marks"));
   }
 
   private static Path beside(Path extents, String kind) {

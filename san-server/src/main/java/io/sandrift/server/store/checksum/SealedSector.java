@@ -20,14 +20,13 @@ public final class SealedSector {
 
   /** Null if the file is empty or damaged. */
   public static @Nullable ByteBuffer read(ExtentFile file) throws IOException {
-    return read(file, 0);
+    ByteBuffer sector = empty();
+    file.read(sector, 0);
+    return isWhole(sector) ? sector.clear() : null;
   }
 
-  /** The same for a sector within a longer file. */
-  public static @Nullable ByteBuffer read(ExtentFile file, long position) throws IOException {
-    ByteBuffer sector = empty();
-    file.read(sector, position);
-    return sector.getInt(CONTENT_BYTES) == crc(sector) ? sector.clear() : null;
+  public static boolean isWhole(ByteBuffer sector) {
+    return sector.getInt(CONTENT_BYTES) == crc(sector);
   }
 
   /** Writes durably. */

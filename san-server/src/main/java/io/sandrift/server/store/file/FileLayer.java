@@ -31,6 +31,16 @@ public interface FileLayer {
   /** How long a file is, or -1 if there is none. */
   long length(Path path) throws IOException;
 
+  /** Cuts a file to no length, durably, if there is one. */
+  default void empty(Path path) throws IOException {
+    if (length(path) > 0) {
+      try (ExtentFile file = open(path)) {
+        file.truncate(0);
+        file.sync();
+      }
+    }
+  }
+
   /** How many bytes can still be written to the file system of {@code directory}. */
   long usableBytes(Path directory) throws IOException;
 

@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Decides whether the last run's unsynced writes may be lost: after a reboot or a remount without
- * an orderly stop, and after a failed sync. The store, the ledger and the notices to hosts all go
- * by this one answer. Safe for all threads.
+ * Decides whether the last run's unsynced writes may be lost: after a reboot or a possible remount
+ * without an orderly stop, and after a failed sync. The store, the ledger and the notices to hosts
+ * all go by this one answer. Safe for all threads.
  *
  * <p>The file is one sector of lines. One that is missing or says anything else counts as a loss.
  *
@@ -56,7 +56,7 @@ public final class RunRecord {
     boolean isClosed = lines.contains(CLOSED);
     // The last run may have died, or found its disk failing, before it could record a failed sync.
     boolean hasSyncFailed = !lines.isEmpty() && !isClosed && layer.takeWriteFailure(path);
-    boolean hasKept = isClosed || (isSameBoot(lines) && !wasRemounted(lines) && !hasSyncFailed);
+    boolean hasKept = isClosed || (isSameBoot(lines) && isSameMount(lines) && !hasSyncFailed);
     followsFailedSync =
         hasSyncFailed || lines.contains(SYNC_FAILED) || lines.contains(staleCache());
     if (hasSyncFailed) {
@@ -111,10 +111,9 @@ public final class RunRecord {
     return !bootId.isEmpty() && lines.contains(running());
   }
 
-  /** Only if both runs know their mount: a recovery discards unflushed writes that are intact. */
-  private boolean wasRemounted(List<String> lines) {
-    return !mountId.isEmpty()
-        && lines.stream().anyMatch(line -> line.startsWith(MOUNT) && !line.equals(MOUNT + mountId));
+  /** What isn't known to be kept counts as lost. */
+  private boolean isSameMount(List<String> lines) {
+    return !mountId.isEmpty() && lines.contains(MOUNT + mountId);
   }
 
   private String staleCache() {

@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -51,14 +52,20 @@ public final class SystemFiles implements FileLayer {
     if (CopyOnWrite.isUsedBy(fileSystemOf(path))) {
       return null;
     }
+    FileChannel direct = openDirect(path, CREATE);
+    return direct == null ? open(path) : open(path, direct);
+  }
+
+  /** Null if pages can't be written past the page cache. */
+  private static @Nullable FileChannel openDirect(Path path, OpenOption option) {
     try {
       if (Files.getFileStore(path.resolveSibling(".")).getBlockSize() <= PAGE_BYTES) {
-        return open(path, FileChannel.open(path, WRITE, CREATE, ExtendedOpenOption.DIRECT));
+        return FileChannel.open(path, WRITE, option, ExtendedOpenOption.DIRECT);
       }
     } catch (IOException | UnsupportedOperationException e) {
       LOG.debug("{} is written through the page cache", path, e);
     }
-    return open(path);
+    return null;
   }
 
   private ExtentFile open(Path path, FileChannel channel) throws IOException {
@@ -187,11 +194,15 @@ public final class SystemFiles implements FileLayer {
       growFor(source, position);
       SimulatedSlowDisk.access(path);
       // A descriptor of its own also leaves the failures of others' writes for the next sync to
-      // see.
-      try (FileChannel durable = FileChannel.open(path, WRITE, DSYNC)) {
-        long at = position;
-        while (source.hasRemaining()) {
-          at += durable.write(source, at);
+      // see. Past the page cache, that sync doesn't fail for this write's bad sector.
+      boolean isDirect = isInPlace && (position | source.remaining()) % PAGE_BYTES == 0;
+      FileChannel direct = isDirect ? openDirect(path, DSYNC) : null;
+      try (FileChannel durable = direct != null ? direct : FileChannel.open(path, WRITE, DSYNC)) {
+        // Java copies a heap buffer to memory that is aligned as direct I/O needs it.
+        ByteBuffer bytes =
+            direct != null ? ByteBuffer.allocate(source.remaining()).put(source).flip() : source;
+        for (long at = position; bytes.hasRemaining(); ) {
+          at += durable.write(bytes, at);
         }
       }
       syncName();

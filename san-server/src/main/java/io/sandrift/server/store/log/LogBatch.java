@@ -15,13 +15,20 @@ import java.util.zip.CRC32C;
  *     number (8)  {@link LogRecord}  data      a write
  *     negated number (8)                       the revocation of that write
  * </pre>
+ *
+ * <p>The first entry tells the {@link #sumOfPage} of what lay behind the batch when it was written.
+ * It has the form of a revocation of a write that doesn't exist, so that version 0.5 ignores it.
  */
 final class LogBatch {
   static final int MOST_BYTES = 512 << 10;
+  static final int SUM_OF_NO_PAGE = 2;
   private static final int LENGTH = 4;
   private static final int SALT = 8;
   private static final int POSITION = 16;
   private static final int CONTENT = 24;
+  private static final int ENTRIES = CONTENT + Long.BYTES;
+  private static final int NEXT_SUM_MARK = 0xc000_0000;
+  private static final int SECTOR_BYTES = 512;
 
   /** Writes leave this much for revocations, so that those can't starve. */
   private static final int REVOCATION_BYTES = 32 << 10;
@@ -30,11 +37,11 @@ final class LogBatch {
     void read(long number, LogRecord record, ByteBuffer data) throws IOException;
   }
 
-  private final ByteBuffer bytes = LogHeader.aligned(MOST_BYTES).position(CONTENT);
+  private final ByteBuffer bytes = LogHeader.aligned(MOST_BYTES).position(ENTRIES);
 
   /** What a write takes of the ring if it has a batch to itself. */
   static int mostBytesOf(LogRecord record) {
-    return LogHeader.inPages(CONTENT + Long.BYTES + record.encodedBytes() + record.length());
+    return LogHeader.inPages(ENTRIES + Long.BYTES + record.encodedBytes() + record.length());
   }
 
   int length() {
@@ -61,29 +68,74 @@ final class LogBatch {
   }
 
   void clear() {
-    bytes.clear().position(CONTENT);
+    bytes.clear().position(ENTRIES);
   }
 
-  /** Returns false if it lacks space. */
-  boolean write(ExtentFile file, LogHeader header, long position) throws IOException {
+  /**
+   * Stands for what a page of the ring holds. It covers only the first sector, which a write
+   * changes whole or not at all. It is odd.
+   */
+  static int sumOfPage(ByteBuffer pages, int page) {
+    CRC32C crc = new CRC32C();
+    crc.update(pages.slice(page * LogHeader.PAGE_BYTES, SECTOR_BYTES));
+    return (int) crc.getValue() | 1;
+  }
+
+  /**
+   * Returns false if it lacks space.
+   *
+   * @param pageSums the sum of each page of the ring; this batch's pages get theirs
+   */
+  boolean write(ExtentFile file, LogHeader header, long position, int[] pageSums)
+      throws IOException {
     bytes.putInt(LENGTH, length()).putLong(SALT, header.salt()).putLong(POSITION, position);
+    bytes.putInt(CONTENT, NEXT_SUM_MARK);
+    bytes.putInt(
+        CONTENT + Integer.BYTES, pageSums[header.pageOf(header.after(position, length()))]);
     bytes.putInt(0, crc());
-    return LogHeader.writeDurably(
-        file, bytes.slice(0, LogHeader.inPages(length())), header.offsetOf(position));
+    int stored = LogHeader.inPages(length());
+    boolean isWritten =
+        LogHeader.writeDurably(file, bytes.slice(0, stored), header.offsetOf(position));
+    int first = header.pageOf(position);
+    for (int i = 0; i < Math.min(stored / LogHeader.PAGE_BYTES, pageSums.length - first); i++) {
+      pageSums[first + i] = isWritten ? sumOfPage(bytes, i) : 0;
+    }
+    return isWritten;
   }
 
-  /** Returns whether a whole batch of this lap is at the position. */
-  boolean read(ExtentFile file, LogHeader header, long position) throws IOException {
-    file.read(bytes.clear().limit(CONTENT), header.offsetOf(position));
-    int length = bytes.getInt(LENGTH);
-    if (bytes.getLong(SALT) != header.salt()
-        || bytes.getLong(POSITION) != position
-        || length < CONTENT
-        || length > MOST_BYTES) {
-      return false;
+  /** Reads what is at a position: all of a batch of this lap, or else one sector. */
+  void read(ExtentFile file, LogHeader header, long position) throws IOException {
+    file.read(bytes.clear().limit(SECTOR_BYTES), header.offsetOf(position));
+    if (begins(header, position)) {
+      int length = bytes.getInt(LENGTH);
+      if (length > SECTOR_BYTES) {
+        file.read(bytes.limit(length), header.offsetOf(position) + SECTOR_BYTES);
+      }
+      bytes.position(length);
     }
-    file.read(bytes.limit(length), header.offsetOf(position) + CONTENT);
-    return bytes.getInt(0) == crc();
+  }
+
+  /** Whether what was read is a batch of this lap, whole or not. */
+  boolean begins(LogHeader header, long position) {
+    int length = bytes.getInt(LENGTH);
+    return bytes.getLong(SALT) == header.salt()
+        && bytes.getLong(POSITION) == position
+        && length >= CONTENT
+        && length <= MOST_BYTES;
+  }
+
+  boolean isWhole(LogHeader header, long position) {
+    return begins(header, position) && bytes.getInt(0) == crc();
+  }
+
+  /** Whether what was read has that sum, or the sum is unknown. */
+  boolean hasSum(int sum) {
+    return sum == 0 || sum == sumOfPage(bytes, 0);
+  }
+
+  /** The sum of the page behind the batch that was read; 0 if it is unknown. */
+  int nextSum() {
+    return bytes.getInt(CONTENT) == NEXT_SUM_MARK ? bytes.getInt(CONTENT + Integer.BYTES) : 0;
   }
 
   void forEach(WriteReader writes, LongConsumer revocations) throws IOException {

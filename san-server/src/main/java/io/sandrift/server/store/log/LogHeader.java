@@ -1,6 +1,7 @@
 package io.sandrift.server.store.log;
 
 import io.sandrift.server.store.checksum.SealedSector;
+import io.sandrift.server.store.file.BadSectors;
 import io.sandrift.server.store.file.DiskSpace;
 import io.sandrift.server.store.file.FileLayer.ExtentFile;
 import java.io.IOException;
@@ -19,8 +20,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param salt new in each run, so that neither old batches nor a host's data can pass for a batch
  * @param tail the position of the oldest batch that counts
+ * @param tailSum see {@link LogBatch#sumOfPage}; 0 if it is unknown
  */
-record LogHeader(long salt, int ringBytes, long tail, State state) {
+record LogHeader(long salt, int ringBytes, long tail, State state, int tailSum) {
 
   enum State {
     LIVE,
@@ -62,6 +64,10 @@ record LogHeader(long salt, int ringBytes, long tail, State state) {
     return (long) COPIES * PAGE_BYTES + position % ringBytes;
   }
 
+  int pageOf(long position) {
+    return (int) (position % ringBytes / PAGE_BYTES);
+  }
+
   /** Where the batch after one of this length begins. */
   long after(long position, int length) {
     return Math.min(position + inPages(length), position - position % ringBytes + ringBytes);
@@ -73,6 +79,7 @@ record LogHeader(long salt, int ringBytes, long tail, State state) {
    */
   boolean write(ExtentFile file, ByteBuffer page) throws IOException {
     page.clear().putLong(salt).putInt(ringBytes).putLong(tail).put((byte) STATES.indexOf(state));
+    page.putInt(tailSum);
     SealedSector.seal(page);
     return writeDurably(file, page.clear(), 0) && writeDurably(file, page.clear(), PAGE_BYTES);
   }
@@ -102,17 +109,20 @@ record LogHeader(long salt, int ringBytes, long tail, State state) {
   }
 
   /** Null if both copies are damaged. */
-  static @Nullable LogHeader read(ExtentFile file) throws IOException {
-    ByteBuffer sector;
-    try {
-      sector = SealedSector.read(file, 0);
-    } catch (IOException badSector) {
-      sector = null;
+  static @Nullable LogHeader read(ExtentFile file, BadSectors badSectors) throws IOException {
+    ByteBuffer sector = SealedSector.empty();
+    for (int copy = 0; copy < COPIES; copy++) {
+      long offset = (long) copy * PAGE_BYTES;
+      if (badSectors.attempt(() -> file.read(sector.clear(), offset))
+          && SealedSector.isWhole(sector.clear())) {
+        return new LogHeader(
+            sector.getLong(),
+            sector.getInt(),
+            sector.getLong(),
+            STATES.get(sector.get()),
+            sector.getInt());
+      }
     }
-    sector = sector != null ? sector : SealedSector.read(file, PAGE_BYTES);
-    return sector == null
-        ? null
-        : new LogHeader(
-            sector.getLong(), sector.getInt(), sector.getLong(), STATES.get(sector.get()));
+    return null;
   }
 }

@@ -1,5 +1,6 @@
 package io.sandrift.server.store.log;
 
+import io.sandrift.server.store.file.BadSectors;
 import io.sandrift.server.store.file.FileLayer.ExtentFile;
 import io.sandrift.server.store.log.LogHeader.State;
 import java.io.IOException;
@@ -12,8 +13,16 @@ import java.util.Set;
 /**
  * Reads the log that a crash has left. Used by one thread.
  *
- * <p>Only one batch is written at a time. So a bad batch at the end was torn, and never
- * acknowledged, whereas a bad batch before a good one is damage.
+ * <p>Only one batch is written at a time, so a power cut tears only the last, which was never
+ * acknowledged. Each batch tells what lay behind it. So behind the last whole batch lies either
+ * just that, or the beginning of a torn batch, and behind this what it tells. All else is damage.
+ *
+ * <pre>
+ *   whole  whole  old          the end
+ *   whole  torn   old          the end
+ *   whole  noise               damage
+ *   whole  torn   noise        damage: another batch has followed, so this one was acknowledged
+ * </pre>
  */
 public final class LogReader {
   /** Takes a write's data, which it borrows. */
@@ -22,6 +31,7 @@ public final class LogReader {
   }
 
   private final ExtentFile file;
+  private final BadSectors badSectors;
   private final LogHeader header;
   private final LogBatch batch = new LogBatch();
   private final List<Long> positions = new ArrayList<>();
@@ -31,38 +41,49 @@ public final class LogReader {
   private boolean hasLostWrite;
 
   /** Reads the whole ring. The caller closes the file. */
-  public LogReader(ExtentFile file) throws IOException {
+  public LogReader(ExtentFile file, BadSectors badSectors) throws IOException {
+    this.badSectors = badSectors;
     this.file = file;
     file.sync(); // a killed process may have left a batch in the drive's cache
     file.advise(0, file.size(), true);
-    LogHeader found = LogHeader.read(file);
-    this.header = found != null ? found : new LogHeader(0, 0, 0, State.DAMAGED);
+    LogHeader found = LogHeader.read(file, badSectors);
+    this.header = found != null ? found : new LogHeader(0, 0, 0, State.DAMAGED, 0);
     this.isDamaged = header.isDamaged() || file.size() < LogHeader.fileBytes(header.ringBytes());
     scan();
   }
 
   private void scan() throws IOException {
     long expected = header.tail();
+    int expectedSum = header.tailSum();
     for (long at = expected; at < header.tail() + header.ringBytes(); ) {
-      if (tryToRead(at, at == expected)) {
+      if (read(at) && batch.isWhole(header, at)) {
         isDamaged |= at != expected;
         positions.add(at);
         batch.forEach((number, record, data) -> records.add(record), revoked::add);
         expected = header.after(at, batch.length());
+        expectedSum = batch.nextSum();
         at = expected;
       } else {
         at += LogHeader.PAGE_BYTES;
       }
     }
+    isDamaged = isDamaged || !isEnd(expected, expectedSum);
   }
 
-  private boolean tryToRead(long position, boolean isNext) {
-    try {
-      return batch.read(file, header, position);
-    } catch (IOException badSector) {
-      isDamaged |= isNext;
+  private boolean isEnd(long position, int oldSum) throws IOException {
+    if (!read(position)) {
       return false;
     }
+    if (!batch.begins(header, position)) {
+      return batch.hasSum(oldSum);
+    }
+    int nextSum = batch.nextSum();
+    return read(header.after(position, batch.length())) && batch.hasSum(nextSum);
+  }
+
+  /** Returns false for a bad sector. */
+  private boolean read(long position) throws IOException {
+    return badSectors.attempt(() -> batch.read(file, header, position));
   }
 
   /** Whether records may be missing. */
@@ -78,7 +99,7 @@ public final class LogReader {
   /** Hands over the writes that the store may lack, oldest first. */
   public void replay(Replay store) throws IOException {
     for (long position : header.isLive() ? positions : List.<Long>of()) {
-      if (!batch.read(file, header, position)) {
+      if (!read(position) || !batch.isWhole(header, position)) {
         throw new IOException("the write log gives other bytes at each reading; check the disk");
       }
       batch.forEach(
@@ -108,7 +129,7 @@ public final class LogReader {
   }
 
   private void setState(State state) throws IOException {
-    new LogHeader(header.salt(), header.ringBytes(), header.tail(), state)
+    new LogHeader(header.salt(), header.ringBytes(), header.tail(), state, header.tailSum())
         .require(file, ByteBuffer.allocate(LogHeader.PAGE_BYTES));
   }
 }

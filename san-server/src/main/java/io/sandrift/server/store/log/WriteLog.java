@@ -47,8 +47,8 @@ public final class WriteLog<E extends LogEntry> {
     void failed(Throwable failure);
   }
 
-  /** The oldest records, which are all settled, and the position behind them. */
-  public record Settled<E>(List<E> entries, long end) {}
+  /** The oldest records, which are all settled, and the position and page behind them. */
+  public record Settled<E>(List<E> entries, long end, int endSum) {}
 
   /** A batch on its way to the disk. */
   private record Access<E>(
@@ -59,6 +59,9 @@ public final class WriteLog<E extends LogEntry> {
   private final Worker thread = new Worker("store-log");
   private final ByteBuffer headerPage = LogHeader.aligned(PAGE_BYTES);
 
+  /** See {@link LogBatch#sumOfPage}. Used by the thread that writes a batch. */
+  private final int[] pageSums;
+
   // Guarded by this.
   private final Queue<E> inRing = new ArrayDeque<>();
   private final List<E> appended = new ArrayList<>();
@@ -67,6 +70,7 @@ public final class WriteLog<E extends LogEntry> {
   private LogBatch spare = new LogBatch();
   private LogHeader header;
   private long head;
+  private int headSum;
   private long lastNumber;
   private long reservedBytes;
   private boolean isWriting;
@@ -81,20 +85,32 @@ public final class WriteLog<E extends LogEntry> {
   public WriteLog(ExtentFile file, int ringBytes, Listener listener) throws IOException {
     this.file = file;
     this.listener = listener;
-    this.header = new LogHeader(new SecureRandom().nextLong(), ringBytes, 0, LogHeader.State.LIVE);
+    this.headSum = LogBatch.sumOfPage(filler(PAGE_BYTES), 0);
+    this.pageSums = new int[ringBytes / PAGE_BYTES];
+    Arrays.fill(pageSums, headSum);
+    this.header =
+        new LogHeader(new SecureRandom().nextLong(), ringBytes, 0, LogHeader.State.LIVE, headSum);
     header.require(file, headerPage);
   }
 
-  /** Writes a log's file in advance, so that no record waits for the file system's journal. */
+  /**
+   * Writes a log's file in advance, so that no record waits for the file system's journal, and so
+   * that what the ring holds is known.
+   */
   public static void fill(ExtentFile file, int ringBytes) throws IOException {
-    byte[] filler = new byte[LogBatch.MOST_BYTES];
-    Arrays.fill(filler, FILLER);
+    ByteBuffer filler = filler(LogBatch.MOST_BYTES);
     long end = LogHeader.fileBytes(ringBytes);
-    for (long at = file.size(); at < end; at += filler.length) {
-      file.write(ByteBuffer.wrap(filler, 0, (int) Math.min(filler.length, end - at)), at);
+    for (long at = 0; at < end; at += filler.capacity()) {
+      file.write(filler.slice(0, (int) Math.min(filler.capacity(), end - at)), at);
     }
     file.sync();
     file.advise(0, end, false);
+  }
+
+  private static ByteBuffer filler(int length) {
+    byte[] bytes = new byte[length];
+    Arrays.fill(bytes, FILLER);
+    return ByteBuffer.wrap(bytes);
   }
 
   /** Copies a write into the next batch, unless there is no room. {@link #commit} must follow. */
@@ -239,7 +255,7 @@ public final class WriteLog<E extends LogEntry> {
     long began = System.nanoTime();
     try {
       access.entries.forEach(LogEntry::prefetch);
-      return access.batch.write(file, access.layout, access.position);
+      return access.batch.write(file, access.layout, access.position, pageSums);
     } catch (IOException | RuntimeException | Error e) {
       fail(e);
       return false;
@@ -257,6 +273,7 @@ public final class WriteLog<E extends LogEntry> {
       inRing.add(entry);
     }
     head = written.layout.after(head, written.batch.length());
+    headSum = pageSums[written.layout.pageOf(head)];
     List<CompletableFuture<Boolean>> ended = new ArrayList<>();
     while (ended.size() < written.revocations) {
       ended.add(revocationOf(toRevoke.remove()));
@@ -295,7 +312,10 @@ public final class WriteLog<E extends LogEntry> {
             .mapToLong(entry -> entry.position)
             .findFirst()
             .orElse(head);
-    return new Settled<>(inRing.stream().takeWhile(entry -> entry.position < end).toList(), end);
+    // Where a batch was written, no other bytes may pass for the log's end.
+    int endSum = end == head ? headSum : LogBatch.SUM_OF_NO_PAGE;
+    return new Settled<>(
+        inRing.stream().takeWhile(entry -> entry.position < end).toList(), end, endSum);
   }
 
   /** Drops records whose writes are durable in the store. Blocks; returns false if that failed. */
@@ -305,7 +325,9 @@ public final class WriteLog<E extends LogEntry> {
       if (settled.end == header.tail()) {
         return true;
       }
-      next = new LogHeader(header.salt(), header.ringBytes(), settled.end, header.state());
+      next =
+          new LogHeader(
+              header.salt(), header.ringBytes(), settled.end, header.state(), settled.endSum);
     }
     try {
       if (!next.write(file, headerPage)) {
@@ -321,6 +343,13 @@ public final class WriteLog<E extends LogEntry> {
       reservedBytes -= (long) PAGE_BYTES * settled.entries.size();
     }
     return true;
+  }
+
+  /** Takes no more writes if it has no record, and returns whether that is so. */
+  public synchronized boolean endIfEmpty() {
+    boolean isEmpty = usedBytes() == 0 && !isWriting;
+    isRefusing |= isEmpty;
+    return isEmpty;
   }
 
   /** Writes what was appended, and closes the file. Later revocations fail. */

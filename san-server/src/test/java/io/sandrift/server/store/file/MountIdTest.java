@@ -55,12 +55,15 @@ class MountIdTest {
     linkDevice();
 
     assertThat(MountId.find(sys, "jfs", DEVICE, SOURCE)).isEmpty();
-    assertThat(MountId.find(sys, "zfs", 41, Path.of("tank/data"))).isEmpty();
+  }
+
+  @Test
+  void zfsKeepsItsId() throws IOException {
+    assertThat(MountId.find(sys, "zfs", 41, Path.of("tank/data"))).isEqualTo("zfs");
   }
 
   private void linkDevice() throws IOException {
-    Files.createSymbolicLink(
-        Files.createDirectories(sys.resolve("dev/block")).resolve("259:300"),
-        Path.of("../../devices/block/nvme9n1/nvme9n1p7"));
+    Files.writeString(
+        Files.createDirectories(sys.resolve("class/block/nvme9n1p7")).resolve("dev"), "259:300\n");
   }
 }

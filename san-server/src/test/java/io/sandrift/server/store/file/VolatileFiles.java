@@ -43,7 +43,7 @@ public final class VolatileFiles implements FileLayer {
 
   private long writtenBytes;
   private int boots;
-  private String mountId = "";
+  private String mountId = "first";
   private boolean hasHoles = true;
   private volatile long readNanos;
   private volatile CompletableFuture<Void> diskAnswers = CompletableFuture.completedFuture(null);

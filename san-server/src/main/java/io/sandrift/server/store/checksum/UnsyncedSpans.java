@@ -1,0 +1,49 @@
+package io.sandrift.server.store.checksum;
+
+import io.sandrift.server.store.file.FileLayer;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLongArray;
+
+/**
+ * The spans of an extent file whose changes no sync has covered. Once a sync has failed, a read
+ * there may give older data. Safe for all threads.
+ */
+final class UnsyncedSpans {
+  private static final int WORDS =
+      (int) (FileLayer.FILE_BYTES / CheckedFile.SPAN_BYTES / Long.SIZE);
+
+  private final AtomicLongArray changed = new AtomicLongArray(WORDS);
+
+  /** What the syncs have taken that haven't succeeded. Guarded by this. */
+  private final List<BitSet> syncing = new ArrayList<>(0);
+
+  /** To be called after the change, so that a sync which takes the span covers it. */
+  void add(int span) {
+    long bit = 1L << span;
+    if ((changed.get(span / Long.SIZE) & bit) == 0) {
+      changed.getAndUpdate(span / Long.SIZE, word -> word | bit);
+    }
+  }
+
+  /** Returns what is to be passed to {@link #synced}. */
+  synchronized BitSet beginSync() {
+    long[] words = new long[WORDS];
+    for (int i = 0; i < WORDS; i++) {
+      words[i] = changed.get(i) == 0 ? 0 : changed.getAndSet(i, 0);
+    }
+    BitSet spans = BitSet.valueOf(words);
+    syncing.add(spans);
+    return spans;
+  }
+
+  synchronized void synced(BitSet spans) {
+    syncing.remove(spans);
+  }
+
+  synchronized boolean contains(int span) {
+    return (changed.get(span / Long.SIZE) & 1L << span) != 0
+        || syncing.stream().anyMatch(spans -> spans.get(span));
+  }
+}
