@@ -263,8 +263,8 @@ public final class LineageStore implements Stage, ExtentUsage {
     } else if (!store.gate().isInline()) {
       time(request);
       writePooled(request, logged);
-    } else if (logged
-        != null) { // the log's thread must not wait, and a closed store must not write
+    } else if (logged != null) {
+      // The log's thread must not wait, and a closed store must not write.
       store
           .inline()
           .attemptOnLoop(

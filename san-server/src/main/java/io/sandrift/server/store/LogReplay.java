@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.RocksDBException;
 
 /**
  * Makes the writes that a crash has left in the write log durable in their places.
@@ -32,12 +34,16 @@ final class LogReplay {
 
   private LogReplay() {}
 
-  /** Runs before the store forgets that it has lost power. */
-  static void run(ExtentStore store, LogReader reader, boolean isCareful) throws IOException {
-    BadSectors badSectors = store.probe().badSectors();
+  /**
+   * Runs before the store forgets that it has lost power.
+   *
+   * @param badSectors null unless the replay is to be careful
+   */
+  static void run(ExtentStore store, LogReader reader, @Nullable BadSectors badSectors)
+      throws IOException {
     Set<LineageStore> written = new HashSet<>();
     store.space().setUnlimited(true); // these writes were acknowledged
-    store.checkedFiles().writeSingly(isCareful ? badSectors : null);
+    store.checkedFiles().writeSingly(badSectors);
     reader.replay(
         (record, data) -> {
           LineageStore lineage = store.find(record.lineage()).orElse(null);
@@ -46,18 +52,27 @@ final class LogReplay {
           }
           written.add(lineage);
           BadSectors.Access redo = () -> require(redo(lineage, record, data, store.hasLostPower()));
-          // It is repeated at once: after a newer write, it would miss the snapshot between the
-          // two.
-          if (!isCareful) {
+          if (badSectors == null) {
             redo.run();
           } else if (!badSectors.attempt(redo)) {
-            reader.noteLostWrite(); // what else it needs is unreadable, so no block can be named
+            // For example, the write covers a part of a block whose rest can't be read.
+            requireWorkingIndex(store);
+            reader.noteLostWrite();
           }
         });
     store.checkedFiles().writeSingly(null);
     store.space().setUnlimited(false);
     require(StoreLog.syncAll(written).join());
     reader.noteReplayed();
+  }
+
+  /** After one failure the index refuses all writes, until it is opened again. */
+  private static void requireWorkingIndex(ExtentStore store) throws IOException {
+    try {
+      store.syncer().syncIndex();
+    } catch (RocksDBException e) {
+      throw new IOException("the extent index can't be written: " + e.getMessage(), e);
+    }
   }
 
   private static IoStatus redo(

@@ -3,6 +3,7 @@ package io.sandrift.server.store;
 import io.sandrift.load.task.Rounds;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.IoStatus;
+import io.sandrift.server.store.file.BadSectors;
 import io.sandrift.server.store.file.FileLayer;
 import io.sandrift.server.store.file.FileLayer.ExtentFile;
 import io.sandrift.server.store.log.CheckpointStalls;
@@ -28,8 +29,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A checkpoint syncs the data, checksums, index entries and resync marks of the applied records,
  * and then retires them. While the log may have records, the store's format shuts older versions
- * out. Retired records stay in the file, so that is emptied at each start, once the store is empty,
- * and after a volume's deletion.
+ * out. Retired records stay in the file, so that is emptied at each start and stop, once the store
+ * is empty, and after a volume's deletion.
  */
 public final class StoreLog {
   private static final Logger LOG = LoggerFactory.getLogger(StoreLog.class);
@@ -80,10 +81,11 @@ public final class StoreLog {
   void recover(boolean isCareful) throws IOException {
     isFormatRaised = true;
     try (ExtentFile file = layer.open(path)) {
-      LogReader reader = new LogReader(file, store.probe().badSectors());
+      BadSectors badSectors = new BadSectors(layer, directory);
+      LogReader reader = new LogReader(file, badSectors);
       long began = System.nanoTime();
       LOG.info("Recovering {} records of {}", reader.records().size(), path);
-      LogReplay.run(store, reader, isCareful);
+      LogReplay.run(store, reader, isCareful ? badSectors : null);
       LOG.info(
           "Recovered {} in {} ms", path, Duration.ofNanos(System.nanoTime() - began).toMillis());
       recovered = reader.records();
@@ -148,6 +150,7 @@ public final class StoreLog {
       }
     } catch (IOException e) {
       LOG.warn("{} can't be opened, so small writes are slower: {}", path, e.toString());
+      emptyFile(); // the next attempt may get other sectors
     }
     thread.after(OPEN_AGAIN, () -> isOpening.set(false));
   }
@@ -165,11 +168,12 @@ public final class StoreLog {
       return null;
     }
     try (ExtentFile cached = layer.open(path)) {
-      WriteLog.fill(cached, options.logBytes());
+      int fillerSum = WriteLog.fill(cached, options.logBytes());
       if (thread.isClosed()) {
         throw new IOException("the store is closing");
       }
-      WriteLog<LoggedWrite> begun = new WriteLog<>(file, options.logBytes(), new Accesses());
+      WriteLog<LoggedWrite> begun =
+          new WriteLog<>(file, options.logBytes(), fillerSum, new Accesses());
       setFormat(true);
       return begun;
     } catch (IOException e) {
@@ -333,6 +337,7 @@ public final class StoreLog {
   void lowerFormat() throws IOException {
     if (isFormatRaised && !isDamaged && store.isHealthy() && saveMarks()) {
       setFormat(false);
+      emptyFile();
     }
   }
 

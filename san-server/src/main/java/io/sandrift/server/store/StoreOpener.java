@@ -1,6 +1,8 @@
 package io.sandrift.server.store;
 
 import io.sandrift.server.store.checksum.CheckedFiles;
+import io.sandrift.server.store.checksum.SealedSector;
+import io.sandrift.server.store.file.BadSectors;
 import io.sandrift.server.store.file.DirectoryLock;
 import io.sandrift.server.store.file.FileLayer;
 import io.sandrift.server.store.file.Journal;
@@ -35,6 +37,8 @@ final class StoreOpener {
   private static final Pattern EXTENT_FILE = Pattern.compile("extents-\\d+k-\\d+");
 
   private static final Pattern CACHED_FILE = Pattern.compile("(extents|sums|marks)-.*|write-log");
+
+  private static final Pattern SMALL_RECORD = Pattern.compile("marks-.*|run");
 
   private final Path directory;
   private final StoreOptions options;
@@ -95,7 +99,8 @@ final class StoreOpener {
               new IndexDatabase(
                   directory.resolve("index"), directory.resolve("synced"), layer, listeners));
       RunRecord run = new RunRecord(layer, directory.resolve("run"));
-      boolean hasLostPower = (hasLostPower(run) || isCareful) && hasIndex;
+      emptyUnreadableRecords();
+      boolean hasLostPower = hasLostPower(run) && hasIndex;
       if (run.followsFailedSync()) {
         dropCachedPages();
       }
@@ -159,19 +164,36 @@ final class StoreOpener {
     try {
       return !run.hasKeptAllWrites();
     } catch (IOException e) {
-      throw new StoreException(directory.resolve("run") + " can't be read: " + e.getMessage(), e);
+      throw unreadable(directory.resolve("run"), e);
     }
   }
 
-  /** The page cache may show what the disk hasn't taken, but only until memory is short. */
+  /** A start assumes the worst of a run record or marks that are empty, and writes them anew. */
+  private void emptyUnreadableRecords() throws StoreException {
+    for (Path path : files(SMALL_RECORD)) {
+      try (FileLayer.ExtentFile file = layer.open(path)) {
+        if (!new BadSectors(layer, directory).attempt(() -> SealedSector.read(file))) {
+          layer.empty(path);
+        }
+      } catch (IOException e) {
+        throw unreadable(path, e);
+      }
+    }
+  }
+
+  /** After a failed sync, the page cache may show data that the disk lacks, and drop them later. */
   private void dropCachedPages() throws StoreException {
     for (Path path : files(CACHED_FILE)) {
       try (FileLayer.ExtentFile file = layer.open(path)) {
         file.advise(0, file.size(), false);
       } catch (IOException e) {
-        throw new StoreException(path + " can't be read: " + e.getMessage(), e);
+        throw unreadable(path, e);
       }
     }
+  }
+
+  private static StoreException unreadable(Path path, IOException e) {
+    return new StoreException(path + " can't be read: " + e.getMessage(), e);
   }
 
   private static StoreException missing(String what) {
@@ -187,7 +209,7 @@ final class StoreOpener {
           .filter(file -> name.matcher(String.valueOf(file.getFileName())).matches())
           .toList();
     } catch (IOException e) {
-      throw new StoreException(directory + " can't be read: " + e.getMessage(), e);
+      throw unreadable(directory, e);
     }
   }
 
@@ -215,7 +237,7 @@ final class StoreOpener {
                 + length);
       }
     } catch (IOException e) {
-      throw new StoreException(path + " can't be read: " + e.getMessage(), e);
+      throw unreadable(path, e);
     }
   }
 
@@ -226,7 +248,7 @@ final class StoreOpener {
     } catch (IllegalArgumentException e) {
       throw damaged(String.valueOf(e.getMessage()));
     } catch (IOException e) {
-      throw new StoreException(path + " can't be read: " + e.getMessage(), e);
+      throw unreadable(path, e);
     }
   }
 

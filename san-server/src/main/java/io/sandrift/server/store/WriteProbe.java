@@ -2,7 +2,6 @@ package io.sandrift.server.store;
 
 import io.sandrift.load.task.Rounds;
 import io.sandrift.load.task.Worker;
-import io.sandrift.server.store.file.BadSectors;
 import io.sandrift.server.store.file.FileLayer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -34,10 +33,6 @@ public final class WriteProbe implements AutoCloseable {
   /** Probes until no sync is under way. */
   public void wake() {
     probes.wake();
-  }
-
-  BadSectors badSectors() {
-    return new BadSectors(layer, path);
   }
 
   /** Counts a sync that a write waits for, until the result is run. That wait is then no hang. */

@@ -2,6 +2,7 @@ package io.sandrift.server.drives;
 
 import static io.sandrift.server.drives.DriveFile.PAGE;
 
+import io.sandrift.server.store.CopiedStore;
 import io.sandrift.server.store.file.FileLayer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -111,26 +112,45 @@ final class Drive {
     }
   }
 
-  /**
-   * Keeps the state that a run has now for the next run. That one goes on, but no longer counts.
-   */
-  void keepStateOf(FileLayer run) {
+  /** Whether the write log's file has a sector that a host has written. */
+  boolean hasHostDataInLog() {
     synchronized (lock) {
-      files = new TreeMap<>(((Mount) run).seen);
-      files.replaceAll((its, file) -> file.copy());
+      DriveFile log = files.get("write-log");
+      return log != null && log.anyPage(ExpectedData::hasWrite);
     }
   }
 
-  /** Between two runs, takes what such an end takes. */
-  void endRun(Fault how) {
+  /**
+   * Keeps for the next run what such an end leaves at this moment. The run gets only errors from
+   * now on.
+   *
+   * @param next the directory for the next run's real files
+   */
+  void endRun(Fault how, FileLayer run, CopiedStore realFiles, Path next) throws IOException {
     synchronized (lock) {
+      Map<String, Long> synced =
+          realFiles.copyTo(
+              next,
+              () -> {
+                files = new TreeMap<>(((Mount) run).seen);
+                files.replaceAll((its, file) -> file.copy());
+              });
       if (how != Fault.KILL) {
+        CopiedStore.cutPower(next, synced, random);
         double chance = isFailing() ? 0 : random.nextInt(3) / 2.0;
         files.values().forEach(file -> file.cutPower(random, chance));
         boots += how == Fault.REMOUNT ? 0 : 1;
         mounts++;
         hasWriteFailure = false;
       }
+      failedAtNanos = System.nanoTime() - NOTICE.toNanos();
+    }
+  }
+
+  /** Ends a passing fault now. */
+  void recover() {
+    synchronized (lock) {
+      passing = null;
     }
   }
 
@@ -155,6 +175,15 @@ final class Drive {
     return new IOException("Input/output error");
   }
 
+  /** The kernel tries to write the other files just then. */
+  private void failWriteback() {
+    for (DriveFile file : files.values()) {
+      boolean fails = !file.sync(0, Long.MAX_VALUE, () -> false);
+      file.owesFailure |= fails;
+      hasWriteFailure |= fails;
+    }
+  }
+
   private void spring(Fault fault, DriveFile file) {
     if (fault == Fault.FAILS_FOR_GOOD) {
       isDead = true;
@@ -164,7 +193,11 @@ final class Drive {
       if (pages == 0) {
         return;
       }
-      destroyedBlocks += file.name.startsWith("extents") ? pages : Short.MAX_VALUE;
+      if (file.name.startsWith("extents")) {
+        destroyedBlocks += pages;
+      } else if (file.name.matches("write-log|ledger.*")) {
+        destroyedBlocks = Short.MAX_VALUE; // nobody knows which writes the copy lacks
+      }
     } else if (!fault.endsTheProcess()) {
       passing = fault;
       passesAtNanos = System.nanoTime() + (fault == Fault.HANGS ? HANG : WHILE).toNanos();
@@ -251,7 +284,6 @@ final class Drive {
     private final class Handle implements ExtentFile {
       private final DriveFile file;
       private final boolean isDirect;
-      private boolean owesFailure;
 
       Handle(DriveFile file, boolean isDirect) {
         this.file = file;
@@ -259,20 +291,24 @@ final class Drive {
       }
 
       /** Lets the trap spring, and waits while the drive hangs. */
-      private void access() throws IOException {
+      private void access(boolean reachesDrive) throws IOException {
         long until = System.nanoTime();
         synchronized (lock) {
           if (counts()
               && !isDead
               && trap != null
               && trap.files.test(file.name)
+              && (reachesDrive || !trap.fault.needsDrive())
               && accesses++ >= trap.accesses) {
             spring(trap.fault, file);
           }
-          if (counts() && isDead) {
+          if (!counts()) {
+            throw new IOException("the process has ended");
+          }
+          if (isDead) {
             throw failure();
           }
-          until = counts() && has(Fault.HANGS) ? passesAtNanos : until;
+          until = has(Fault.HANGS) ? passesAtNanos : until;
         }
         while (until - System.nanoTime() > 0) {
           LockSupport.parkNanos(until - System.nanoTime());
@@ -287,9 +323,9 @@ final class Drive {
 
       private void fetch(long position, long length) throws IOException {
         if (!isCached(position, length)) {
-          access();
+          access(true);
           synchronized (lock) {
-            if (counts() && isFailing()) {
+            if (counts() && (isFailing() || has(Fault.READS_FAIL))) {
               throw failure();
             }
           }
@@ -315,7 +351,7 @@ final class Drive {
         if ((position | source.remaining()) % PAGE != 0) {
           fetch(position, source.remaining());
         }
-        access();
+        access(false);
         synchronized (lock) {
           if (counts()
               && has(Fault.FULL)
@@ -349,7 +385,7 @@ final class Drive {
        */
       private void sync(long position, long length, boolean skipsCache, boolean hasOwnDescriptor)
           throws IOException {
-        access();
+        access(true);
         synchronized (lock) {
           boolean fails = counts() && isFailing() && file.isDirty();
           boolean isWhole = file.sync(position, length, () -> !fails || random.nextInt(4) == 0);
@@ -358,12 +394,15 @@ final class Drive {
           }
           if (fails || !isWhole) {
             hasWriteFailure |= counts() && !skipsCache;
-            owesFailure = hasOwnDescriptor && !skipsCache;
+            if (fails && has(Fault.FAILS_FOR_A_WHILE) && random.nextBoolean()) {
+              failWriteback();
+            }
+            file.owesFailure = hasOwnDescriptor && !skipsCache;
             failedAtNanos = System.nanoTime();
             throw fails ? failure() : new IOException("Input/output error (a bad sector)");
           }
-          if (owesFailure && !hasOwnDescriptor) {
-            owesFailure = false;
+          if (file.owesFailure && !hasOwnDescriptor) {
+            file.owesFailure = false;
             throw failure();
           }
         }
@@ -378,7 +417,7 @@ final class Drive {
 
       @Override
       public boolean punch(long position, long length) throws IOException {
-        access();
+        access(false);
         synchronized (lock) {
           file.punch(position, length);
           return true;
@@ -387,7 +426,7 @@ final class Drive {
 
       @Override
       public void truncate(long size) throws IOException {
-        access();
+        access(false);
         synchronized (lock) {
           file.truncate(size);
         }

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 
 /**
@@ -24,6 +25,10 @@ final class DriveFile {
   private static final byte[] HOLE = new byte[PAGE];
 
   final String name;
+
+  /** Whether a write has failed that the next sync is to tell of. */
+  boolean owesFailure;
+
   private final TreeMap<Long, byte[]> stored = new TreeMap<>();
   private final TreeMap<Long, byte[]> cached = new TreeMap<>();
   private final TreeSet<Long> dirty = new TreeSet<>();
@@ -77,6 +82,12 @@ final class DriveFile {
 
   boolean needsDrive(long page) {
     return !cached.containsKey(page) && stored.containsKey(page);
+  }
+
+  boolean anyPage(Predicate<byte[]> isWanted) {
+    return within(0, size)
+        .anyMatch(
+            page -> isWanted.test(cached.getOrDefault(page, stored.getOrDefault(page, HOLE))));
   }
 
   boolean isDirty() {
@@ -249,7 +260,10 @@ final class DriveFile {
         unreadable.add(page);
       } else {
         byte[] noise = new byte[most > 1 ? PAGE : 1 + random.nextInt(SECTOR)];
-        random.nextBytes(noise);
+        Arrays.fill(noise, (byte) -random.nextInt(2));
+        if (most == 1 || random.nextBoolean()) {
+          random.nextBytes(noise);
+        }
         byte[] rotten = stored.get(page).clone();
         System.arraycopy(noise, 0, rotten, random.nextInt(PAGE - noise.length + 1), noise.length);
         stored.put(page, rotten);

@@ -2,11 +2,13 @@ package io.sandrift.server.drives;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 
 /**
  * What a host may read, from what it was told. It knows nothing of the design. Each write has a
@@ -44,10 +46,25 @@ final class ExpectedData {
     return bytes.array();
   }
 
-  static int writeIn(byte[] bytes, int index, int sector) {
-    ByteBuffer found = ByteBuffer.wrap(bytes, index * SECTOR, SECTOR).slice();
-    int write = found.getInt(0);
-    return found.equals(ByteBuffer.wrap(bytesOf(write, sector, 1))) ? write : GARBAGE;
+  private static int writeIn(byte[] bytes, int index, int sector) {
+    int from = index * SECTOR;
+    int to = from + SECTOR;
+    ByteBuffer found = ByteBuffer.wrap(bytes);
+    int write = found.getInt(from);
+    return found.getInt(from + Integer.BYTES) == (write == 0 ? 0 : sector)
+            && Arrays.equals(bytes, from, to - Long.BYTES, bytes, from + Long.BYTES, to)
+        ? write
+        : GARBAGE;
+  }
+
+  /** Whether the bytes in the middle of a page repeat as those of a write do. */
+  static boolean hasWrite(byte[] page) {
+    ByteBuffer bytes = ByteBuffer.wrap(page);
+    return IntStream.of(page.length / 2, page.length / 2 + SECTOR / 2)
+        .anyMatch(
+            at ->
+                bytes.getLong(at) == bytes.getLong(at + Long.BYTES)
+                    && bytes.getInt(at) != bytes.getInt(at + Integer.BYTES));
   }
 
   Set<Integer> possible(int sector) {

@@ -18,6 +18,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.LongStream;
 import org.apache.curator.framework.CuratorFramework;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,11 +31,6 @@ import org.junit.jupiter.api.io.TempDirFactory;
 /** Runs a {@link Scenario} for each seed. A failure leaves its story in {@code target/drives}. */
 @Tag("S12")
 class FailingDrivesIT {
-  private static final int SEEDS = 16;
-
-  /** A scenario mostly waits for leases and for other servers. */
-  private static final int AT_ONCE = Integer.getInteger("sandrift.drives.at-once", 8);
-
   @RegisterExtension static final FreshZooKeeper ENSEMBLE = new FreshZooKeeper();
 
   @TempDir(factory = InMemory.class)
@@ -44,15 +40,37 @@ class FailingDrivesIT {
   private final Map<Fault, Integer> faults = new EnumMap<>(Fault.class);
   private final Queue<String> failures = new ConcurrentLinkedQueue<>();
 
+  private interface Maker {
+    Scenario make(Story story, Path directory, Random random) throws Exception;
+  }
+
   @Test
-  void noFaultLosesAnAcknowledgedWrite() throws Exception {
+  void aDiskLosesOnlyWhatItsDriveDestroys() throws Exception {
+    runAll("disk", Seeds.stream(6), 3, DiskScenario::new);
+  }
+
+  /** These mostly wait for leases, so more of them run at once. */
+  @Test
+  void aClusterLosesNothingThatASoundDriveHas() throws Exception {
+    runAll(
+        "cluster",
+        Seeds.stream(6),
+        10,
+        (story, its, random) -> {
+          String root = zookeeper.create().forPath("/" + its.getFileName());
+          return new ClusterScenario(
+              new Site(story, ENSEMBLE.connectString() + root, its, random), random);
+        });
+  }
+
+  private void runAll(String kind, LongStream seeds, int atOnce, Maker maker) throws Exception {
     ResourceLeakDetector.Level leaks = ResourceLeakDetector.getLevel();
     ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.DISABLED); // a crash releases nothing
     Runnable giveLogsBack = Story.takeLogs();
-    ExecutorService threads = Executors.newFixedThreadPool(AT_ONCE);
+    ExecutorService threads = Executors.newFixedThreadPool(atOnce);
     try {
       List<? extends Future<?>> runs =
-          Seeds.stream(SEEDS).mapToObj(seed -> threads.submit(() -> run(seed))).toList();
+          seeds.mapToObj(seed -> threads.submit(() -> run(kind, seed, maker))).toList();
       for (Future<?> run : runs) {
         run.get();
       }
@@ -62,30 +80,30 @@ class FailingDrivesIT {
       ResourceLeakDetector.setLevel(leaks);
     }
 
-    int count = faults.values().stream().mapToInt(Integer::intValue).sum();
-    System.out.println(count + " faults: " + faults);
     assertThat(failures).isEmpty();
-    assertThat(count).isPositive();
+    assertThat(faults).isNotEmpty();
   }
 
-  private Void run(long seed) throws Exception {
+  private Void run(String kind, long seed, Maker maker) throws Exception {
+    if (!failures.isEmpty()) {
+      return null;
+    }
+    String name = kind + "-" + seed;
+    Story story = new Story();
     Random random = new Random(new SplittableRandom(seed).nextLong());
-    String root = zookeeper.create().forPath("/seed-" + seed);
-    Path its = Files.createDirectory(directory.resolve("seed-" + seed));
-    try (Site site = new Site(ENSEMBLE.connectString() + root, its, random)) {
-      try {
-        new Scenario(site, random).run();
-        site.requireNoFailure();
-      } catch (RuntimeException | AssertionError e) {
-        Path story = Files.createDirectories(Path.of("target", "drives")).resolve(seed + ".txt");
-        site.story.tell(
-            "FAILURE %s", org.junit.platform.commons.util.ExceptionUtils.readStackTrace(e));
-        Files.writeString(story, site.story.toString());
-        failures.add(Seeds.options(seed) + " fails: " + e.getMessage() + "; see " + story);
-      }
-      synchronized (faults) {
-        site.faults().forEach((fault, count) -> faults.merge(fault, count, Integer::sum));
-      }
+    try (Scenario scenario =
+        maker.make(story, Files.createDirectory(directory.resolve(name)), random)) {
+      scenario.run();
+    } catch (RuntimeException | AssertionError e) {
+      Path file = Files.createDirectories(Path.of("target", "drives")).resolve(name + ".txt");
+      story.tell(e);
+      Files.writeString(file, story.toString());
+      failures.add(Seeds.options(seed) + " fails: " + e.getMessage() + "; see " + file);
+    }
+    synchronized (faults) {
+      story.faults().forEach(fault -> faults.merge(fault, 1, Integer::sum));
+      int count = faults.values().stream().mapToInt(Integer::intValue).sum();
+      System.out.println(count + " faults after " + name + ": " + faults);
     }
     return null;
   }

@@ -12,6 +12,8 @@ enum Fault {
   REMOUNT,
   FAILS_ONCE,
   FAILS_FOR_A_WHILE,
+  /** Only reads fail, for a while. */
+  READS_FAIL,
   FULL,
   HANGS,
   /** Sectors of the file's last sync get other bytes. */
@@ -24,6 +26,11 @@ enum Fault {
 
   boolean endsTheProcess() {
     return compareTo(REMOUNT) <= 0;
+  }
+
+  /** Whether only an access that reaches the drive meets it, and a buffered write doesn't. */
+  boolean needsDrive() {
+    return this == FAILS_ONCE || this == FAILS_FOR_A_WHILE;
   }
 
   /** Whether it may take synced data from the drive. */

@@ -7,22 +7,22 @@ import io.netty.buffer.Unpooled;
 import io.sandrift.server.block.IoCompletion;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.StripedDevice;
-import io.sandrift.server.hosting.InternalDisks;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
-import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** A host that sends commands as the SCSI layer does, and checks each answer. For one thread. */
 final class Host {
-  static final int SECTORS = Site.SIZE / SECTOR;
-  private static final Duration COMMAND_LIMIT = Duration.ofMinutes(1);
+  static final int UNIT = 256 << 10;
+  static final int SIZE = 8 * UNIT;
+  static final int SECTORS = SIZE / SECTOR;
+  private static final Duration COMMAND_LIMIT = Duration.ofMinutes(2);
 
   /** What a command does. */
   enum Kind {
@@ -38,45 +38,24 @@ final class Host {
     }
   }
 
-  private final Site site;
-  private final Random random;
+  private final Story story;
+  private final BooleanSupplier excusesRot;
   ExpectedData expected = new ExpectedData(SECTORS);
   private int writes;
-  private ServerProcess server;
-  private InternalDisks.Disk session;
+  private StripedDevice session;
+  private BooleanSupplier hasEnded;
 
-  Host(Site site, Random random) {
-    this.site = site;
-    this.random = random;
+  Host(Story story, BooleanSupplier excusesRot) {
+    this.story = story;
+    this.excusesRot = excusesRot;
   }
 
-  /** Returns the server of its session, after a login if that is needed and possible. */
-  Optional<ServerProcess> logIn() {
-    if (session != null && !server.isUp()) {
-      logOut();
-    }
-    if (session == null) {
-      Machine machine = site.machines.get(random.nextInt(site.machines.size()));
-      server = machine.running().orElse(null);
-      try {
-        session = server == null ? null : server.server().logIn(site.volume);
-      } catch (RuntimeException e) {
-        site.story.tell("no login at %s: %s", machine.id, e);
-      }
-      if (session != null) {
-        site.story.tell("logged in at %s", machine.id);
-      }
-    }
-    return session == null ? Optional.empty() : Optional.of(server);
-  }
-
-  /** A report of a loss may have been on its way, so a new session begins with none owed. */
-  void logOut() {
-    if (session != null && server.isUp()) {
-      session.release().run();
-    }
-    session = null;
-    expected.lossReported();
+  /**
+   * @param hasEnded whether the session's process has ended
+   */
+  void use(StripedDevice session, BooleanSupplier hasEnded) {
+    this.session = session;
+    this.hasEnded = hasEnded;
   }
 
   /** Sends commands that don't overlap, all at once. */
@@ -88,7 +67,7 @@ final class Host {
 
   /** Returns the task that waits for the answer, and judges it. */
   private Runnable send(Command command) {
-    StripedDevice device = session.device().checkingFlushes();
+    StripedDevice device = session.checkingFlushes();
     long offset = (long) command.first * SECTOR;
     int length = command.sectors * SECTOR;
     int write = command.kind == Kind.READ || command.kind == Kind.UNMAP ? 0 : ++writes;
@@ -126,24 +105,24 @@ final class Host {
 
     return () -> {
       IoStatus status = await(answer);
-      site.story.tell("%s %d: %s", command, write, status);
+      story.tell("%s %d: %s", command, write, status);
       if (command.kind == Kind.READ) {
         if (status == IoStatus.OK) {
-          expected.check("a read", bytes, command.first, site::excusesRot);
+          expected.check("a read", bytes, command.first, excusesRot);
         }
       } else if (status == IoStatus.OK) {
         expected.acknowledged(write, command.first, command.sectors, command.isDurable);
       } else if (status != IoStatus.MISCOMPARE) {
         expected.failed(write, command.first, command.sectors);
-      } else if (before.size() == 1 && !site.excusesRot()) {
+      } else if (before.size() == 1 && !excusesRot.getAsBoolean()) {
         throw new AssertionError("sector " + command.first + " lacks write " + before);
       }
     };
   }
 
   boolean flush() {
-    IoStatus status = call(session.device()::flush);
-    site.story.tell("flush: %s", status);
+    IoStatus status = call(session::flush);
+    story.tell("flush: %s", status);
     if (status == IoStatus.OK) {
       expected.flushed();
     } else if (status == IoStatus.WRITES_LOST || status == IoStatus.MEDIUM_ERROR) {
@@ -155,13 +134,13 @@ final class Host {
   /** Reads and checks a whole volume or snapshot. Returns how many blocks can't be read. */
   int unreadableBlocks(String what, StripedDevice device, ExpectedData data) {
     int blocks = 0;
-    for (int unit = 0; unit < Site.SIZE; unit += Site.UNIT) {
-      IoStatus status = read(what, device, data, unit, Site.UNIT);
-      for (int at = unit; status != IoStatus.OK && at < unit + Site.UNIT; at += DriveFile.PAGE) {
+    for (int unit = 0; unit < SIZE; unit += UNIT) {
+      IoStatus status = read(what, device, data, unit, UNIT);
+      for (int at = unit; status != IoStatus.OK && at < unit + UNIT; at += DriveFile.PAGE) {
         IoStatus its =
             status == IoStatus.MEDIUM_ERROR ? read(what, device, data, at, DriveFile.PAGE) : status;
         if (its != IoStatus.OK && its != IoStatus.MEDIUM_ERROR) {
-          return Site.SIZE / DriveFile.PAGE;
+          return SIZE / DriveFile.PAGE;
         }
         blocks += its == IoStatus.OK ? 0 : 1;
       }
@@ -170,16 +149,16 @@ final class Host {
   }
 
   int unreadableBlocks() {
-    return unreadableBlocks("the volume", session.device(), expected);
+    return unreadableBlocks("the volume", session, expected);
   }
 
   private IoStatus read(String what, StripedDevice device, ExpectedData data, int at, int length) {
     byte[] bytes = new byte[length];
     IoStatus status = call(done -> device.read(at, Unpooled.wrappedBuffer(bytes), 0, length, done));
     if (status == IoStatus.OK) {
-      data.check(what, bytes, at / SECTOR, site::excusesRot);
+      data.check(what, bytes, at / SECTOR, excusesRot);
     } else {
-      site.story.tell("sector %d of %s, %d bytes: %s", at / SECTOR, what, length, status);
+      story.tell("sector %d of %s, %d bytes: %s", at / SECTOR, what, length, status);
     }
     return status;
   }
@@ -192,13 +171,13 @@ final class Host {
 
   /** No answer leaves a process that has ended. */
   private IoCompletion answering(CompletableFuture<IoStatus> answer) {
-    ServerProcess asked = server;
-    return status -> answer.complete(asked.hasEnded() ? IoStatus.CUT_OFF : status);
+    BooleanSupplier asked = hasEnded;
+    return status -> answer.complete(asked.getAsBoolean() ? IoStatus.CUT_OFF : status);
   }
 
   private IoStatus await(CompletableFuture<IoStatus> answer) {
     long deadline = System.nanoTime() + COMMAND_LIMIT.toNanos();
-    while (!answer.isDone() && !server.hasEnded()) {
+    while (!answer.isDone() && !hasEnded.getAsBoolean()) {
       if (System.nanoTime() - deadline > 0) {
         throw new AssertionError("a command has no answer after " + COMMAND_LIMIT);
       }

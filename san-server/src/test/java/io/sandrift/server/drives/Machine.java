@@ -1,8 +1,6 @@
 package io.sandrift.server.drives;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.store.CopiedStore;
-import io.sandrift.server.store.file.FileLayer;
 import io.sandrift.volume.catalog.CatalogException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -11,7 +9,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
@@ -33,6 +30,7 @@ final class Machine {
   private int runs;
   private volatile ServerProcess process;
   private volatile boolean isOff;
+  private volatile boolean isAway;
 
   Machine(ServerId id, Site site, int driveCount, Random random) {
     this.id = id;
@@ -40,7 +38,7 @@ final class Machine {
     this.random = random;
     this.locations = new MemoryLocations(driveCount);
     this.administrator = new Thread(this::administer, id + "-administrator");
-    boolean showsMountId = random.nextInt(4) > 0;
+    boolean showsMountId = random.nextBoolean();
     for (int i = 0; i < driveCount; i++) {
       drives.add(
           new Drive(
@@ -56,6 +54,11 @@ final class Machine {
     isOff = true;
     end(Fault.KILL);
     administrator.join(Duration.ofMinutes(2).toMillis());
+  }
+
+  /** Keeps the server down until the next calm, once it has ended. */
+  void stayAway() {
+    isAway = true;
   }
 
   /** The server, if it has started and not ended. */
@@ -98,14 +101,7 @@ final class Machine {
       }
       try {
         for (int i = 0; i < drives.size(); i++) {
-          Drive drive = drives.get(i);
-          Path copy = directory(runs + 1, i);
-          FileLayer mount = ended.mount(i);
-          Map<String, Long> synced = ended.files(i).copyTo(copy, () -> drive.keepStateOf(mount));
-          drive.endRun(how);
-          if (how != Fault.KILL) {
-            CopiedStore.cutPower(copy, synced, random);
-          }
+          drives.get(i).endRun(how, ended.mount(i), ended.files(i), directory(runs + 1, i));
         }
       } catch (IOException e) {
         site.fail(new UncheckedIOException(e));
@@ -116,6 +112,11 @@ final class Machine {
   private void administer() {
     try {
       while (!isOff && !isDead()) {
+        if (isAway && site.isStormy()) {
+          pause(LOOK);
+          continue;
+        }
+        isAway = false;
         runOnce();
         if (site.isStormy() && random.nextInt(12) == 0) {
           pause(Duration.ofMillis(random.nextInt(2500)));
@@ -171,7 +172,7 @@ final class Machine {
   private void watch(ServerProcess running) {
     while (!running.hasEnded() && !isOff) {
       running.judgeDisks();
-      if (running.needsRestart() && random.nextInt(site.isStormy() ? 8 : 2) == 0) {
+      if (running.needsRestart() && random.nextInt(site.isStormy() ? 10 : 1) == 0) {
         site.story.tell("%s is restarted, since a disk has failed", id);
         return;
       }

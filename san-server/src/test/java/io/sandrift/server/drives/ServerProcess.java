@@ -26,7 +26,6 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
 import org.apache.curator.framework.CuratorFramework;
 
@@ -146,6 +145,9 @@ final class ServerProcess implements AutoCloseable {
     BiPredicate<VolumeId, Integer> isOnIt =
         (lineage, partition) -> machine.locations.diskOf(lineage, partition) == disk.number();
     if (store.log().isDamaged()) {
+      if (!hasEnded && machine.drives.get(disk.number()).destroyedBlocks() == 0) {
+        throw new AssertionError("a sound drive of " + machine.id + " has a damaged log");
+      }
       OldCopies copies =
           new OldCopies(machine.id, disk.ledger(), store, new PartitionMaps(zookeeper), mirror);
       site.story.tell("%s has a damaged log: %s", machine.id, copies.withdraw(isOnIt));
@@ -181,6 +183,13 @@ final class ServerProcess implements AutoCloseable {
     checkpoints.offer(() -> disks.all().forEach(disk -> CopiedStore.checkpoint(disk.store())));
   }
 
+  /** Whether a disk that has been emptied still has hosts' data in its log. */
+  boolean keepsOldData() {
+    return disks.all().stream()
+        .filter(disk -> disk.store().allocatedBytes(site.volume.lineage()) == 0)
+        .anyMatch(disk -> machine.drives.get(disk.number()).hasHostDataInLog());
+  }
+
   /** Begins to move a partition to the other drive. */
   void move(int partition) {
     mover.offer(
@@ -200,11 +209,6 @@ final class ServerProcess implements AutoCloseable {
             site.story.tell("%s hasn't moved partition %d: %s", machine.id, partition, e);
           }
         });
-  }
-
-  /** Completes when the moves that were begun have ended. */
-  CompletableFuture<?> afterMoves() {
-    return mover.submit(() -> true);
   }
 
   void stop() throws Exception {

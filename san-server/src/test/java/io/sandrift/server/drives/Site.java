@@ -19,7 +19,6 @@ import io.sandrift.volume.placement.ClassSpace;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,12 +31,11 @@ import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.retry.RetryOneTime;
 
 /** The machines of one scenario, and their volume. It is the lock of all their drives. */
-final class Site implements AutoCloseable {
-  static final int UNIT = 256 << 10;
-  static final int PARTITIONS = 2;
-  static final int SIZE = 4 * UNIT;
+final class Site {
 
-  final Story story = new Story();
+  static final int PARTITIONS = 2;
+
+  final Story story;
   final Path directory;
   final List<Machine> machines = new ArrayList<>();
   final boolean isWriteThrough;
@@ -46,8 +44,9 @@ final class Site implements AutoCloseable {
   final HostingServer.Cluster cluster;
 
   private final String address;
+  private final Random random;
   private final PartitionMapFollower maps;
-  private final Map<Fault, Integer> faults = new EnumMap<>(Fault.class);
+
   private final AtomicReference<Throwable> failure = new AtomicReference<>();
   private volatile boolean isStormy;
   private boolean wasExposed;
@@ -57,14 +56,16 @@ final class Site implements AutoCloseable {
   /**
    * @param address of ZooKeeper, with an empty root
    */
-  Site(String address, Path directory, Random random) {
+  Site(Story story, String address, Path directory, Random random) {
+    this.story = story;
     this.address = address;
+    this.random = new Random(random.nextLong());
     this.directory = directory;
     this.isWriteThrough = random.nextBoolean();
-    int copies = List.of(1, 1, 2, 2, 2, 2, 3).get(random.nextInt(7));
+    int copies = Mix.pick(random, List.of(1, 2, 2, 2, 2, 3));
     Map<ServerId, Double> holders = new HashMap<>();
     // A server without a copy lets a session outlast the crash of all copies.
-    int servers = copies < 3 && random.nextBoolean() ? copies + 1 : copies;
+    int servers = copies == 1 || (copies == 2 && random.nextBoolean()) ? copies + 1 : copies;
     for (int i = 0; i < servers; i++) {
       ServerId id = new ServerId(String.valueOf((char) ('a' + i)));
       int drives = i < copies ? 1 + random.nextInt(2) : 1;
@@ -87,8 +88,8 @@ final class Site implements AutoCloseable {
                       new VolumeName("db"),
                       JsonNodeFactory.instance
                           .objectNode()
-                          .put("sizeBytes", SIZE)
-                          .put("stripeUnitBytes", UNIT)
+                          .put("sizeBytes", Host.SIZE)
+                          .put("stripeUnitBytes", Host.UNIT)
                           .put("partitions", PARTITIONS)
                           .put("replicas", copies)
                           .put("cacheMode", isWriteThrough ? "write-through" : "write-back")))
@@ -136,13 +137,13 @@ final class Site implements AutoCloseable {
   }
 
   /**
-   * Whether a rotten block may be served. After a crash, rot beside a recent unlogged write can't
-   * be told from that write, and only another copy can decide; docs/checksums.md says so.
+   * Whether a rotten block may be served. After a crash, a block that was written shortly before
+   * may lack its checksum, or be believed against it; docs/checksums.md says so.
    */
   boolean excusesRot() {
     noteMap(map());
     synchronized (this) {
-      return wasExposed && hasRestartedAfterRot;
+      return withRottenData != null && (wasExposed || hasRestartedAfterRot);
     }
   }
 
@@ -156,19 +157,16 @@ final class Site implements AutoCloseable {
 
   /** Carries a fault's consequences out. */
   synchronized void met(Machine machine, Fault fault, String where) {
-    story.tell("FAULT %s at %s", fault, where);
-    faults.merge(fault, 1, Integer::sum);
+    story.tell(fault, where);
     if (fault == Fault.ROT && where.contains("extents")) {
       withRottenData = machine;
     }
     noteExposure(maps.current());
     if (fault.endsTheProcess()) {
       (fault == Fault.BLACKOUT ? holders() : List.of(machine)).forEach(its -> its.end(fault));
+    } else if (fault.destroys() && where.endsWith("write-log") && random.nextBoolean()) {
+      met(machine, Fault.BLACKOUT, where); // only a start reads the log
     }
-  }
-
-  synchronized Map<Fault, Integer> faults() {
-    return new EnumMap<>(faults);
   }
 
   /** Whether faults are being made, and administrators take their time. */
@@ -191,8 +189,7 @@ final class Site implements AutoCloseable {
     }
   }
 
-  @Override
-  public void close() throws InterruptedException {
+  void close() throws InterruptedException {
     isStormy = false;
     for (Machine machine : machines) {
       machine.switchOff();

@@ -6,6 +6,9 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.slf4j.LoggerFactory;
@@ -15,6 +18,7 @@ final class Story {
   private static final InheritableThreadLocal<Story> OF_THREAD = new InheritableThreadLocal<>();
 
   private final Queue<String> lines = new ConcurrentLinkedQueue<>();
+  private final Queue<Fault> faults = new ConcurrentLinkedQueue<>();
   private final long beganNanos = System.nanoTime();
 
   /** Takes the log of this thread, and of all that it starts from now on. */
@@ -54,6 +58,25 @@ final class Story {
   @SuppressWarnings("AnnotateFormatMethod")
   void tell(String format, Object... values) {
     lines.add((System.nanoTime() - beganNanos) / 1_000_000 + " " + format.formatted(values));
+  }
+
+  void tell(Fault fault, String where) {
+    faults.add(fault);
+    tell("FAULT %s at %s", fault, where);
+  }
+
+  List<Fault> faults() {
+    return List.copyOf(faults);
+  }
+
+  int faultCount() {
+    return faults.size();
+  }
+
+  void tell(Throwable failure) {
+    StringWriter trace = new StringWriter();
+    failure.printStackTrace(new PrintWriter(trace));
+    tell("FAILURE %s", trace);
   }
 
   @Override

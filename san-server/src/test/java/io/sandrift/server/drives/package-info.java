@@ -3,8 +3,9 @@
  * log, ledger, checksums, replication and snapshots, on drives in memory.
  *
  * <pre>
- *   FailingDrivesIT ─▶ Scenario ─▶ Host ─▶ ExpectedData          what a host may read
- *                         └──────▶ Machine ─▶ Drive ─▶ DriveFile  what a fault does
+ *   FailingDrivesIT ─▶ DiskScenario ─────────────────────┬─▶ Drive ─▶ DriveFile   what a fault does
+ *                 └──▶ ClusterScenario ─▶ Site ─▶ Machine ┘
+ *   both ─▶ Mix ─▶ Host ─▶ ExpectedData                                           what a host may read
  * </pre>
  *
  * <p>RocksDB's files and {@code store.json} are real, and never fail. A crash copies them, and a

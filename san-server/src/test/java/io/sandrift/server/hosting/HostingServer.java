@@ -52,7 +52,8 @@ import org.apache.curator.framework.CuratorFramework;
  * can fall silent at once, as a process that ends.
  */
 public final class HostingServer implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofSeconds(3);
+  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration UNSURE_WAIT = Duration.ofSeconds(3);
 
   /**
    * What the servers of a cluster share.
@@ -118,7 +119,7 @@ public final class HostingServer implements AutoCloseable {
                 links::suspect,
                 Splits.NONE),
             cluster.hasLeases,
-            PATIENCE);
+            UNSURE_WAIT);
     VolumeOpener opener =
         new VolumeOpener(
             id,

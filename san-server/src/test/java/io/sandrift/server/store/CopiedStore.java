@@ -37,7 +37,7 @@ public final class CopiedStore {
   }
 
   public static void checkpoint(ExtentStore store) {
-    store.log().checkpoint();
+    store.log().tend();
   }
 
   /**

@@ -467,6 +467,20 @@ class StoreLogTest {
   }
 
   @Test
+  void aBadSectorInASlotThatACrashHasFreedStopsNoStart() throws Exception {
+    store.write(View.PLAIN, UNIT, filled(BLOCK, 2));
+    spoil("extents-128k-0", UNIT / BLOCK);
+    store.volume.submit(Requests.read(1, 0, Unpooled.buffer(BLOCK), 0, BLOCK, status -> {}));
+    Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> store.store.damage().blocks() > 0);
+    store.files.setFailures("Input/output error", null);
+    store.volume.erase(1);
+
+    store.restart(End.KILL, KEEPS_NOTHING);
+
+    assertThat(valueAt(0)).isEqualTo(1);
+  }
+
+  @Test
   void aPassingErrorInAReplayCostsASnapshotNothing() throws Exception {
     logAroundASnapshot();
     store.files.failWrites(1);

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /** The views of a lineage, by their numbers, without a catalog. The first volume is view 0. */
-final class TestLineage {
+public final class TestLineage {
 
   private static final VolumeId ANY = VolumeId.random();
 
@@ -22,23 +22,23 @@ final class TestLineage {
 
   private long number;
 
-  long number() {
+  public long number() {
     return number;
   }
 
-  long snapshot(long volume) {
+  public long snapshot(long volume) {
     number++;
     live.put(number, new View(volume, number, number, live.get(volume).parent()));
     return number;
   }
 
-  long cloneOf(long snapshot) {
+  public long cloneOf(long snapshot) {
     number++;
     live.put(number, new View(number, number, View.NOW, live.get(snapshot)));
     return number;
   }
 
-  void delete(long view) {
+  public void delete(long view) {
     live.remove(view);
   }
 
@@ -70,7 +70,7 @@ final class TestLineage {
     live.putAll(FoldRules.fold(catalog(), branches).views());
   }
 
-  View view(long of) {
+  public View view(long of) {
     View view = live.get(of);
     if (!view.isWritable()) {
       return view;
@@ -84,7 +84,7 @@ final class TestLineage {
     return new View(of, from, View.NOW, view.parent());
   }
 
-  Map<Long, View> views() {
+  public Map<Long, View> views() {
     Map<Long, View> views = new TreeMap<>();
     live.keySet().forEach(of -> views.put(of, view(of)));
     return views;

@@ -776,6 +776,7 @@ public final class CheckedFile implements ExtentFile {
     int page = spanAt(position);
     prepare(position);
     synchronized (lockOf(position)) {
+      zeroDamaged(position, length);
       forget(position, length);
       if (!data.punch(position, length)) {
         return false;
@@ -791,17 +792,21 @@ public final class CheckedFile implements ExtentFile {
     }
   }
 
-  /** Takes the sums from whole blocks of one span, which are about to become zeros. */
-  private void forget(long position, int length) throws IOException {
-    prepare(position);
-    int first = blockAt(position);
-    long[] before = sums.get(first, length / BLOCK_BYTES);
+  /** Without their sums, a power cut could bring their bad bytes back as good ones. */
+  private void zeroDamaged(long position, int length) throws IOException {
+    long[] before = sums.get(blockAt(position), length / BLOCK_BYTES);
     for (int i = 0; i < before.length; i++) {
       if (BlockChecksum.isDamaged(before[i])) {
         write(Zeros.buffer(BLOCK_BYTES), position + (long) i * BLOCK_BYTES);
       }
     }
-    long[] none = new long[before.length];
+  }
+
+  /** Takes the sums from whole blocks of one span, which are about to become zeros. */
+  private void forget(long position, int length) throws IOException {
+    prepare(position);
+    int first = blockAt(position);
+    long[] none = new long[length / BLOCK_BYTES];
     sums.put(first, none);
     noteChanged(first, none);
   }

@@ -8,10 +8,11 @@ import java.nio.file.Path;
  * Tells a bad sector from a disk that fails as a whole. Only the first is a reason to give data up,
  * since the second may pass.
  *
- * @param probe a file on the same disk, whose content doesn't matter
+ * @param directory of the store
  */
-public record BadSectors(FileLayer layer, Path probe) {
+public record BadSectors(FileLayer layer, Path directory) {
   private static final int ATTEMPTS = 3;
+  private static final int PAGE_BYTES = 4096;
 
   /** A read or write that can be repeated. */
   public interface Access {
@@ -19,9 +20,10 @@ public record BadSectors(FileLayer layer, Path probe) {
   }
 
   /**
-   * Makes an access. Returns false if it fails each time, while the disk takes other writes.
+   * Makes an access. Returns false if it fails each time, while another page can be written and
+   * read.
    *
-   * @throws IOException if the disk is full, or fails those too
+   * @throws IOException if the disk is full, or fails that too
    */
   public boolean attempt(Access access) throws IOException {
     for (int i = 0; i < ATTEMPTS; i++) {
@@ -32,11 +34,19 @@ public record BadSectors(FileLayer layer, Path probe) {
         if (DiskSpace.isLacking(e)) {
           throw e;
         }
-        try (FileLayer.ExtentFile file = layer.open(probe)) {
-          file.writeDurably(ByteBuffer.allocate(1), 0);
-        }
+        requireWorkingDisk();
       }
     }
     return false;
+  }
+
+  private void requireWorkingDisk() throws IOException {
+    try (FileLayer.ExtentFile file = layer.open(directory.resolve("probe"))) {
+      // Not zeros, which a file system may turn into a hole.
+      ByteBuffer page = ByteBuffer.allocate(PAGE_BYTES).put(0, (byte) 1);
+      file.writeDurably(page, PAGE_BYTES);
+      file.advise(PAGE_BYTES, PAGE_BYTES, false);
+      file.read(page.clear(), PAGE_BYTES);
+    }
   }
 }

@@ -193,14 +193,18 @@ public final class SystemFiles implements FileLayer {
     public void writeDurably(ByteBuffer source, long position) throws IOException {
       growFor(source, position);
       SimulatedSlowDisk.access(path);
-      // A descriptor of its own also leaves the failures of others' writes for the next sync to
-      // see. Past the page cache, that sync doesn't fail for this write's bad sector.
+      // A descriptor of its own leaves the failures of others' writes for the next sync to see.
+      // Whole pages bypass the page cache, or their own failure would fail that sync too.
       boolean isDirect = isInPlace && (position | source.remaining()) % PAGE_BYTES == 0;
       FileChannel direct = isDirect ? openDirect(path, DSYNC) : null;
       try (FileChannel durable = direct != null ? direct : FileChannel.open(path, WRITE, DSYNC)) {
-        // Java copies a heap buffer to memory that is aligned as direct I/O needs it.
         ByteBuffer bytes =
-            direct != null ? ByteBuffer.allocate(source.remaining()).put(source).flip() : source;
+            direct == null
+                ? source
+                : ByteBuffer.allocateDirect(source.remaining() + PAGE_BYTES)
+                    .alignedSlice(PAGE_BYTES)
+                    .put(source)
+                    .flip();
         for (long at = position; bytes.hasRemaining(); ) {
           at += durable.write(bytes, at);
         }

@@ -21,7 +21,10 @@ import java.util.zip.CRC32C;
  */
 final class LogBatch {
   static final int MOST_BYTES = 512 << 10;
+
+  /** No page has it, since their sums are odd. */
   static final int SUM_OF_NO_PAGE = 2;
+
   private static final int LENGTH = 4;
   private static final int SALT = 8;
   private static final int POSITION = 16;

@@ -73,14 +73,18 @@ record LogHeader(long salt, int ringBytes, long tail, State state, int tailSum) 
     return Math.min(position + inPages(length), position - position % ringBytes + ringBytes);
   }
 
+  private ByteBuffer encode(ByteBuffer page) {
+    page.clear().putLong(salt).putInt(ringBytes).putLong(tail).put((byte) STATES.indexOf(state));
+    SealedSector.seal(page.putInt(tailSum));
+    return page;
+  }
+
   /**
    * Writes one copy after the other, so that the first whole one is never outdated. See {@link
    * #writeDurably}.
    */
   boolean write(ExtentFile file, ByteBuffer page) throws IOException {
-    page.clear().putLong(salt).putInt(ringBytes).putLong(tail).put((byte) STATES.indexOf(state));
-    page.putInt(tailSum);
-    SealedSector.seal(page);
+    encode(page);
     return writeDurably(file, page.clear(), 0) && writeDurably(file, page.clear(), PAGE_BYTES);
   }
 
@@ -88,6 +92,20 @@ record LogHeader(long salt, int ringBytes, long tail, State state, int tailSum) 
   void require(ExtentFile file, ByteBuffer page) throws IOException {
     if (!write(file, page)) {
       throw new IOException("no space left for the header of the write log");
+    }
+  }
+
+  /** The same at a start. A copy on a bad sector becomes a hole, so that the other one counts. */
+  void require(ExtentFile file, BadSectors badSectors) throws IOException {
+    ByteBuffer page = encode(ByteBuffer.allocate(PAGE_BYTES));
+    for (int copy = 0; copy < COPIES; copy++) {
+      long offset = (long) copy * PAGE_BYTES;
+      if (!badSectors.attempt(() -> file.writeDurably(page.clear(), offset))) {
+        if (!file.punch(offset, PAGE_BYTES)) {
+          throw new IOException("the header of the write log can't be written");
+        }
+        file.sync();
+      }
     }
   }
 

@@ -130,6 +130,6 @@ public final class LogReader {
 
   private void setState(State state) throws IOException {
     new LogHeader(header.salt(), header.ringBytes(), header.tail(), state, header.tailSum())
-        .require(file, ByteBuffer.allocate(LogHeader.PAGE_BYTES));
+        .require(file, badSectors);
   }
 }

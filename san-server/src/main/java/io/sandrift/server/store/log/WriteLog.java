@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Writes records to the ring. Those that arrive during one access share the next. Safe for all
@@ -23,8 +24,6 @@ import java.util.concurrent.CompletableFuture;
  * doesn't fit is refused. Each record reserves a page for its revocation, which thus always fits.
  */
 public final class WriteLog<E extends LogEntry> {
-  /** Not zeros, which a file system or a backup may turn into holes. */
-  private static final byte FILLER = -1;
 
   /** Longer writes stay out of a long batch: there, writing them twice costs more than a sync. */
   private static final int SHORT_WRITE_BYTES = 16 << 10;
@@ -81,11 +80,16 @@ public final class WriteLog<E extends LogEntry> {
   private volatile long batchNanos;
   private volatile boolean hasFailed;
 
-  /** Begins an empty log in a file that was {@linkplain #fill filled}. */
-  public WriteLog(ExtentFile file, int ringBytes, Listener listener) throws IOException {
+  /**
+   * Begins an empty log.
+   *
+   * @param fillerSum what {@link #fill} has returned for the file
+   */
+  public WriteLog(ExtentFile file, int ringBytes, int fillerSum, Listener listener)
+      throws IOException {
     this.file = file;
     this.listener = listener;
-    this.headSum = LogBatch.sumOfPage(filler(PAGE_BYTES), 0);
+    this.headSum = fillerSum;
     this.pageSums = new int[ringBytes / PAGE_BYTES];
     Arrays.fill(pageSums, headSum);
     this.header =
@@ -95,22 +99,25 @@ public final class WriteLog<E extends LogEntry> {
 
   /**
    * Writes a log's file in advance, so that no record waits for the file system's journal, and so
-   * that what the ring holds is known.
+   * that what the ring holds is known. All pages get the same random bytes: a failing drive may
+   * give zeros or ones.
+   *
+   * @return the sum of each page
    */
-  public static void fill(ExtentFile file, int ringBytes) throws IOException {
-    ByteBuffer filler = filler(LogBatch.MOST_BYTES);
+  public static int fill(ExtentFile file, int ringBytes) throws IOException {
+    byte[] page = new byte[PAGE_BYTES];
+    ThreadLocalRandom.current().nextBytes(page);
+    ByteBuffer filler = ByteBuffer.allocate(LogBatch.MOST_BYTES);
+    while (filler.hasRemaining()) {
+      filler.put(page);
+    }
     long end = LogHeader.fileBytes(ringBytes);
     for (long at = 0; at < end; at += filler.capacity()) {
       file.write(filler.slice(0, (int) Math.min(filler.capacity(), end - at)), at);
     }
     file.sync();
     file.advise(0, end, false);
-  }
-
-  private static ByteBuffer filler(int length) {
-    byte[] bytes = new byte[length];
-    Arrays.fill(bytes, FILLER);
-    return ByteBuffer.wrap(bytes);
+    return LogBatch.sumOfPage(filler, 0);
   }
 
   /** Copies a write into the next batch, unless there is no room. {@link #commit} must follow. */

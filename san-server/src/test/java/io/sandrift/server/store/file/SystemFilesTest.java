@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -47,6 +48,21 @@ class SystemFilesTest {
       ByteBuffer found = ByteBuffer.wrap(filled(20, 9));
       file.read(found, 5);
       assertThat(found.array()).startsWith(filled(5, 1)).endsWith(new byte[15]);
+    }
+  }
+
+  @Test
+  void durableWritesOfWholePagesAreSeenByLargerReads() throws Exception {
+    try (ExtentFile file = files.open(directory.resolve("file"))) {
+      file.write(ByteBuffer.wrap(filled(BLOCK, 1)), 0);
+      ByteBuffer found = ByteBuffer.allocate(4 * BLOCK);
+
+      file.writeDurably(ByteBuffer.wrap(filled(4096, 2)), 0);
+      file.writeDurably(ByteBuffer.wrap(filled(2 * BLOCK, 3)), BLOCK);
+
+      file.read(found, 0);
+      assertThat(List.of(found.get(0), found.get(4096), found.get(BLOCK), found.get(3 * BLOCK)))
+          .containsExactly((byte) 2, (byte) 1, (byte) 3, (byte) 0);
     }
   }
 

@@ -29,7 +29,7 @@ class WriteLogTest {
 
   @BeforeEach
   void open() throws Exception {
-    log = new WriteLog<>(slowFile(), 8 << 20, new Deaf());
+    log = new WriteLog<>(slowFile(), 8 << 20, 0, new Deaf());
   }
 
   @AfterEach

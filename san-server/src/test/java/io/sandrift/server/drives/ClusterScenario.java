@@ -1,0 +1,395 @@
+package io.sandrift.server.drives;
+
+import io.netty.buffer.Unpooled;
+import io.sandrift.server.block.BlockRequest;
+import io.sandrift.server.block.IoStatus;
+import io.sandrift.server.drives.Host.Command;
+import io.sandrift.server.drives.Host.Kind;
+import io.sandrift.server.hosting.InternalDisks;
+import io.sandrift.server.hosting.snapshot.Snapshots;
+import io.sandrift.server.replication.disks.Location;
+import io.sandrift.volume.lineage.Lineage;
+import io.sandrift.volume.lineage.Lineages;
+import io.sandrift.volume.lineage.Point;
+import io.sandrift.volume.lineage.SnapshotName;
+import io.sandrift.volume.lineage.View;
+import io.sandrift.volume.partition.PartitionMap;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * A volume with one to three copies: rounds of commands and faults, each followed by a calm in
+ * which everything is checked.
+ */
+@SuppressWarnings("try")
+final class ClusterScenario implements Scenario {
+  private static final int ROUNDS = 4;
+  private static final int STEPS = 60;
+  private static final Duration LONGEST_STORM = Duration.ofSeconds(6);
+  private static final Duration CALM_LIMIT = Duration.ofMinutes(3);
+
+  private final Site site;
+  private final Random random;
+  private final Host host;
+  private final Lineages lineages;
+  private final Map<String, ExpectedData> snapshots = new TreeMap<>();
+
+  /** Damage stays with one machine, so that the others must make up for it. */
+  private final Machine failing;
+
+  private int snapshotNumber;
+  private ServerProcess server;
+  private InternalDisks.Disk session;
+
+  ClusterScenario(Site site, Random random) {
+    this.site = site;
+    this.random = random;
+    this.host = new Host(site.story, site::excusesRot);
+    this.failing = Mix.pick(random, site.holders());
+    this.lineages = new Lineages(site.zookeeper, Clock.systemUTC());
+  }
+
+  @Override
+  public void run() {
+    await("the first login", () -> isQuiet() && logIn().isPresent() && host.flush());
+    if (random.nextBoolean()) {
+      host.run(List.of(new Command(Kind.WRITE, 0, Host.SECTORS, true)));
+    }
+    int rot = random.nextInt();
+    for (int round = 1; calm() && round <= ROUNDS; round++) {
+      List<Fault> faults = new ArrayList<>(List.of(Fault.values()));
+      if (round < ROUNDS) {
+        faults.removeIf(Fault::destroys);
+      } else {
+        faults.removeIf(fault -> !fault.destroys());
+      }
+      site.story.tell("ROUND %d", round);
+      storm(new Mix(random, faults, rot, !site.isWriteThrough));
+    }
+    site.requireNoFailure();
+  }
+
+  @Override
+  public void close() throws InterruptedException {
+    site.close();
+  }
+
+  /** Returns the server of the host's session, after a login if that is needed and possible. */
+  private Optional<ServerProcess> logIn() {
+    if (session != null && !server.isUp()) {
+      logOut();
+    }
+    if (session == null) {
+      // A server without a copy is the only one that outlasts their crashes.
+      List<Machine> all = site.machines;
+      Machine machine = random.nextBoolean() ? all.get(all.size() - 1) : Mix.pick(random, all);
+      server = machine.running().orElse(null);
+      try {
+        session = server == null ? null : server.server().logIn(site.volume);
+      } catch (RuntimeException e) {
+        site.story.tell("no login at %s: %s", machine.id, e);
+      }
+      if (session != null) {
+        site.story.tell("logged in at %s", machine.id);
+        host.use(session.device(), server::hasEnded);
+      }
+    }
+    return session == null ? Optional.empty() : Optional.of(server);
+  }
+
+  /** A report of a loss may have been on its way, so a new session begins with none owed. */
+  private void logOut() {
+    if (session != null && server.isUp()) {
+      session.release().run();
+    }
+    session = null;
+    host.expected.lossReported();
+  }
+
+  // ---- Commands and faults.
+
+  private void storm(Mix mix) {
+    List<Runnable> steps = Mix.some(random, List.of(this::changeSnapshots, this::move));
+    steps.addAll(List.of(this::checkpoint, this::reclaimMemory));
+    site.setStormy(true);
+    List<Machine> struck = new ArrayList<>(site.holders());
+    if (struck.size() > 1 && random.nextBoolean()) {
+      Machine away = struck.remove(random.nextInt(struck.size()));
+      away.stayAway();
+      site.met(away, Fault.KILL, away.id + ", which stays away");
+    }
+    long end = System.nanoTime() + LONGEST_STORM.toNanos();
+    int faultsChecked = site.story.faultCount();
+    for (int step = 0; step < STEPS && System.nanoTime() - end < 0; step++) {
+      site.requireNoFailure();
+      if (logIn().isEmpty()) {
+        Machine.pause(Duration.ofMillis(100));
+      } else if (step > STEPS / 6 && random.nextInt(6) == 0) {
+        cause(mix, Mix.pick(random, struck));
+      } else if (faultsChecked < site.story.faultCount() && random.nextInt(4) == 0) {
+        faultsChecked = site.story.faultCount(); // before later writes hide what the fault has done
+        reclaimMemory();
+        host.unreadableBlocks();
+      } else if (random.nextInt(5) == 0) {
+        Mix.pick(random, steps).run();
+      } else {
+        mix.drive(host);
+      }
+    }
+    site.setStormy(false);
+    site.machines.forEach(machine -> machine.drives.forEach(drive -> drive.arm(() -> null)));
+  }
+
+  /** Makes a fault now, or sets traps. */
+  private void cause(Mix mix, Machine machine) {
+    Fault fault = mix.fault();
+    if (fault.endsTheProcess() && machine.running().isPresent() && random.nextInt(4) == 0) {
+      site.met(machine, fault, machine.id.value());
+    } else {
+      Mix.pick(random, machine.drives).arm(mix.series(machine.equals(failing)));
+    }
+  }
+
+  private void reclaimMemory() {
+    site.story.tell("memory is reclaimed");
+    site.machines.forEach(Machine::reclaimMemory);
+  }
+
+  private void checkpoint() {
+    site.story.tell("checkpoints");
+    site.holders().forEach(machine -> machine.running().ifPresent(ServerProcess::checkpoint));
+  }
+
+  private void move() {
+    Machine machine = Mix.pick(random, site.holders());
+    int partition = random.nextInt(Site.PARTITIONS);
+    if (machine.drives.size() > 1) {
+      machine.running().ifPresent(server -> server.move(partition));
+    }
+  }
+
+  /** Takes, deletes or rolls back to a snapshot. ZooKeeper tells the outcome after a failure. */
+  private void changeSnapshots() {
+    if (site.excusedBlocks() > 0) {
+      return; // a cut might wait long for a partition that is lost
+    }
+    int choice = snapshots.isEmpty() ? 0 : random.nextInt(snapshots.size() < 3 ? 4 : 2);
+    String name = snapshots.isEmpty() || choice > 1 ? "s" + ++snapshotNumber : pickSnapshot();
+    SnapshotName snapshot = new SnapshotName(site.volume.name(), name);
+    long branch = branch(lineage());
+    if (!snapshots.containsKey(name)) {
+      snapshots.put(name, host.expected.snapshot());
+      attempt("snapshot " + name, its -> its.take(List.of(snapshot), "", any -> {}, any -> {}));
+    } else if (choice == 0) {
+      attempt("deletion of " + name, its -> its.delete(snapshot));
+    } else {
+      attempt("rollback to " + name, its -> its.rollBack(snapshot, false));
+    }
+    Lineage after = lineage();
+    if (branch(after) != branch) {
+      logOut();
+      host.expected = snapshots.get(name).snapshot();
+    }
+    snapshots.keySet().removeIf(each -> point(after, each) == null);
+  }
+
+  private String pickSnapshot() {
+    return Mix.pick(random, List.copyOf(snapshots.keySet()));
+  }
+
+  private void attempt(String what, Consumer<Snapshots> change) {
+    logIn()
+        .ifPresent(
+            server -> {
+              try {
+                change.accept(server.server().snapshots);
+                site.story.tell("%s: done", what);
+              } catch (RuntimeException e) {
+                site.story.tell("%s: %s", what, e);
+              }
+            });
+  }
+
+  private Lineage lineage() {
+    return lineages.fresh(site.volume.lineage()).join();
+  }
+
+  private long branch(Lineage lineage) {
+    return lineage.branchOf(site.volume.id()).orElseThrow().number();
+  }
+
+  private Point point(Lineage lineage, String name) {
+    return lineage
+        .snapshot(site.volume.id(), name)
+        .filter(point -> point.state() == Point.State.READY)
+        .orElse(null);
+  }
+
+  // ---- The check.
+
+  /** Waits until everything is back, and checks it. Returns false if data may be lost. */
+  private boolean calm() {
+    site.story.tell("CALM");
+    if (site.holders().stream().allMatch(Machine::isDead)) {
+      return false;
+    }
+    await("the start of all servers", this::isQuiet);
+    await(
+        "all data that a sound drive had",
+        () -> {
+          reclaimMemory();
+          return logIn().isPresent()
+              && (site.excusedBlocks() > 0 || host.flush())
+              && host.unreadableBlocks() <= site.excusedBlocks()
+              && snapshots.keySet().stream().allMatch(this::isReadable);
+        });
+    if (site.destroyedBlocks() > 0) {
+      // A copy may stay away, or have lost blocks, but none may be wrong.
+      checkCopies();
+      return site.excusedBlocks() == 0;
+    }
+    await("all copies", () -> isQuiet() && isWhole(site.map()) && logIn().isPresent());
+    await("equal copies", this::checkCopies);
+    await(
+        "an empty log on each empty disk",
+        () ->
+            site.holders().stream()
+                .flatMap(its -> its.running().stream())
+                .noneMatch(ServerProcess::keepsOldData));
+    // What a volume does when it has been idle for a minute.
+    if (site.holders().size() > 1 && random.nextInt(4) > 0) {
+      for (Machine machine : site.holders()) {
+        machine
+            .running()
+            .flatMap(ServerProcess::lineage)
+            .ifPresent(volume -> volume.replicas().prepareToClose());
+      }
+      Machine.pause(Duration.ofMillis(300));
+    }
+    return true;
+  }
+
+  private boolean isReadable(String snapshot) {
+    InternalDisks.Disk reader;
+    try {
+      reader = logIn().orElseThrow().server().logIn(site.volume, point(lineage(), snapshot));
+    } catch (RuntimeException e) {
+      site.story.tell("no login to %s: %s", snapshot, e);
+      return false;
+    }
+    int blocks = host.unreadableBlocks(snapshot, reader.device(), snapshots.get(snapshot));
+    reader.release().run();
+    return blocks <= site.excusedBlocks();
+  }
+
+  /** Whether all servers run that can, with no failed disk and no move. */
+  private boolean isQuiet() {
+    Predicate<ServerProcess> isWell =
+        server ->
+            (site.destroyedBlocks() > 0 || !server.needsRestart()) && server.lineage().isPresent();
+    return site.machines.stream()
+        .allMatch(its -> its.isDead() || its.running().filter(isWell).isPresent());
+  }
+
+  private static boolean isWhole(PartitionMap map) {
+    return map.entries().stream()
+        .allMatch(entry -> entry.inSync().size() == entry.replicas().size());
+  }
+
+  /**
+   * Reads each copy that is in sync from its store, since a host would meet a wrong one only after
+   * a failover. Returns whether all could be read, and were equal.
+   */
+  private boolean checkCopies() {
+    PartitionMap map = site.map();
+    Lineage lineage = lineage();
+    View view = lineage.views().get(branch(lineage));
+    boolean areEqual = true;
+    for (int unit = 0; unit < Host.SIZE / Host.UNIT; unit++) {
+      byte[] other = null;
+      for (Machine machine : site.holders()) {
+        if (map.entry(unit % Site.PARTITIONS).inSync().contains(machine.id)) {
+          byte[] bytes = readCopy(machine, unit, view);
+          if (bytes != null && site.map().equals(map)) {
+            host.expected.check(
+                "the copy at " + machine.id,
+                bytes,
+                unit * Host.UNIT / ExpectedData.SECTOR,
+                site::excusesRot);
+          }
+          int mismatch = bytes == null ? 0 : other == null ? -1 : Arrays.mismatch(bytes, other);
+          if (mismatch >= 0) {
+            areEqual = false;
+            site.story.tell(
+                "the copy at %s %s at sector %d",
+                machine.id,
+                bytes == null ? "can't be read" : "differs",
+                (unit * Host.UNIT + mismatch) / ExpectedData.SECTOR);
+          }
+          other = bytes;
+        }
+      }
+    }
+    return areEqual;
+  }
+
+  /** Null if that fails. */
+  private byte[] readCopy(Machine machine, int unit, View view) {
+    ServerProcess server = machine.running().orElse(null);
+    Location before = locationOf(server, unit);
+    if (before == null) {
+      return null;
+    }
+    byte[] bytes = new byte[Host.UNIT];
+    CompletableFuture<IoStatus> read = new CompletableFuture<>();
+    BlockRequest request =
+        new BlockRequest(
+            BlockRequest.Operation.READ,
+            unit,
+            0,
+            Unpooled.wrappedBuffer(bytes),
+            0,
+            Host.UNIT,
+            (same, status) -> read.complete(status));
+    request.setView(view);
+    request.setReportsDoubts(true);
+    before.extents().submit(request);
+    IoStatus status = read.completeOnTimeout(IoStatus.UNAVAILABLE, 10, TimeUnit.SECONDS).join();
+    return status == IoStatus.OK && server.isUp() && before.equals(locationOf(server, unit))
+        ? bytes
+        : null;
+  }
+
+  private Location locationOf(ServerProcess server, int unit) {
+    return server == null
+        ? null
+        : server
+            .disks()
+            .opened(site.volume.lineage())
+            .map(lineage -> lineage.location(unit % Site.PARTITIONS))
+            .orElse(null);
+  }
+
+  private void await(String what, BooleanSupplier condition) {
+    long deadline = System.nanoTime() + CALM_LIMIT.toNanos();
+    while (!condition.getAsBoolean()) {
+      site.requireNoFailure();
+      if (System.nanoTime() - deadline > 0) {
+        throw new AssertionError("still waiting for " + what + " after " + CALM_LIMIT);
+      }
+      Machine.pause(Duration.ofMillis(200));
+    }
+  }
+}

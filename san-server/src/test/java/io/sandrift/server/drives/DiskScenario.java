@@ -1,0 +1,265 @@
+package io.sandrift.server.drives;
+
+import io.sandrift.server.block.StripedDevice;
+import io.sandrift.server.replication.ledger.LayerLedger;
+import io.sandrift.server.replication.ledger.Ledger;
+import io.sandrift.server.store.CopiedStore;
+import io.sandrift.server.store.ExtentStore;
+import io.sandrift.server.store.LineageStore;
+import io.sandrift.server.store.TestLineage;
+import io.sandrift.server.store.file.FileLayer;
+import io.sandrift.server.store.file.StoreException;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.stripe.StripeLayout;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/**
+ * One disk with the only copy of a volume, and no network. Nothing here waits for a lease, so a
+ * fault costs a fifth of one in a {@link ClusterScenario}, and no other copy hides a loss.
+ */
+final class DiskScenario implements Scenario {
+  private static final int ROUNDS = 12;
+  private static final int STEPS = 40;
+  private static final VolumeId ID = new VolumeId(new UUID(1, 1));
+
+  private final Story story;
+  private final Path directory;
+  private final Random random;
+  private final Random ofFaults;
+  private final Drive drive;
+  private final boolean isIsolated;
+  private final Host host;
+  private final TestLineage views = new TestLineage();
+  private final Map<Long, ExpectedData> snapshots = new TreeMap<>();
+  private long branch;
+
+  // Guarded by this, which is also the drive's lock.
+  private int runs;
+  private Run run;
+  private boolean hasRottenData;
+
+  /** One run of the process. */
+  private final class Run {
+    final CopiedStore files = new CopiedStore(directory.resolve(String.valueOf(runs)));
+    final FileLayer mount = drive.mount(!isIsolated);
+    ExtentStore store;
+    Ledger ledger;
+    LineageStore volume;
+    volatile boolean hasEnded;
+  }
+
+  DiskScenario(Story story, Path directory, Random random) {
+    this.story = story;
+    this.directory = directory;
+    this.random = random;
+    this.ofFaults = new Random(random.nextLong());
+    this.drive = new Drive("disk", this, ofFaults, random.nextBoolean(), this::met);
+    this.isIsolated = random.nextBoolean();
+    this.host = new Host(story, this::excusesRot);
+  }
+
+  @Override
+  public void run() throws IOException {
+    int rot = random.nextInt();
+    int firstWithDamage = ROUNDS / 2 + random.nextInt(ROUNDS / 2);
+    for (int round = 0; calm() && round < ROUNDS; round++) {
+      List<Fault> faults = new ArrayList<>(List.of(Fault.values()));
+      faults.removeAll(List.of(Fault.BLACKOUT, Fault.HANGS, Fault.FAILS_FOR_GOOD));
+      if (round < firstWithDamage) {
+        faults.removeIf(Fault::destroys);
+      }
+      story.tell("ROUND %d", round);
+      storm(new Mix(random, faults, rot, true));
+    }
+  }
+
+  private void storm(Mix mix) throws IOException {
+    List<Runnable> steps = Mix.some(random, List.of(this::changeSnapshots));
+    steps.addAll(List.of(() -> CopiedStore.checkpoint(run.store), this::reclaimMemory));
+    int faultsChecked = story.faultCount();
+    for (int step = 0; step < STEPS && start(random.nextInt(4) == 0); step++) {
+      if (random.nextInt(5) == 0) {
+        Fault fault = mix.fault();
+        if (fault.endsTheProcess() && random.nextInt(4) == 0) {
+          met(fault, "no access");
+        } else {
+          drive.arm(mix.series(true));
+        }
+      } else if (faultsChecked < story.faultCount() && random.nextBoolean()) {
+        faultsChecked = story.faultCount(); // before later writes hide what the fault has done
+        reclaimMemory();
+        host.unreadableBlocks();
+        drive.recover();
+      } else if (random.nextInt(4) == 0) {
+        Mix.pick(random, steps).run();
+      } else {
+        mix.drive(host);
+      }
+    }
+  }
+
+  /** Checks everything on a drive without passing faults. Returns false if the volume is lost. */
+  private boolean calm() throws IOException {
+    story.tell("CALM");
+    drive.arm(() -> null);
+    drive.recover();
+    if (!start(true)) {
+      return false;
+    }
+    reclaimMemory();
+    int blocks = host.unreadableBlocks();
+    for (Map.Entry<Long, ExpectedData> snapshot : snapshots.entrySet()) {
+      String name = "snapshot " + snapshot.getKey();
+      blocks =
+          Math.max(
+              blocks, host.unreadableBlocks(name, device(snapshot.getKey()), snapshot.getValue()));
+    }
+    // A sync that was under way may have failed since the start.
+    if (blocks > drive.destroyedBlocks() && run.store.isHealthy()) {
+      throw new AssertionError(
+          blocks + " blocks can't be read, but the drive has destroyed " + drive.destroyedBlocks());
+    }
+    return true;
+  }
+
+  /**
+   * Has a run be under way. Returns false if the store says that it lacks acknowledged writes.
+   *
+   * @param endsFailedRun whether a store is restarted after a failed sync
+   */
+  private boolean start(boolean endsFailedRun) throws IOException {
+    while (run == null
+        || run.volume == null
+        || run.hasEnded
+        || (endsFailedRun && !run.store.isHealthy())) {
+      close();
+      synchronized (this) {
+        Files.createDirectories(directory.resolve(String.valueOf(++runs)));
+        run = new Run();
+      }
+      int errorsBefore = drive.passingErrors();
+      try {
+        open(run);
+      } catch (IOException | StoreException e) {
+        story.tell("no start: %s", e);
+        if (!run.hasEnded && drive.passingErrors() == errorsBefore) {
+          throw new AssertionError("the drive works, but its store doesn't open: " + e, e);
+        }
+        drive.recover();
+      }
+    }
+    if (run.store.log().isDamaged() && drive.destroyedBlocks() == 0) {
+      throw new AssertionError("a sound drive has a damaged log");
+    }
+    return !run.store.log().isDamaged();
+  }
+
+  private void open(Run next) throws IOException, StoreException {
+    next.store = next.files.open(next.mount, isIsolated);
+    next.ledger = new LayerLedger(next.mount, !isIsolated).openFor(next.store);
+    next.store.log().start(next.ledger.loggedMarks());
+    if (next.store.run().hasUnreportedLoss()) {
+      host.expected.lossReported();
+      next.store.run().noteLossReported();
+    }
+    next.volume = next.store.replica(ID, Host.UNIT);
+    story.tell("run %d has started", runs);
+    host.use(device(branch), () -> next.hasEnded);
+    // The log opens in the background, and may never do so on this drive.
+    for (int i = 0; i < 50 && !next.hasEnded && !next.volume.prepareLog(); i++) {
+      Machine.pause(Duration.ofMillis(2));
+    }
+  }
+
+  private StripedDevice device(long view) {
+    LineageStore volume = run.volume;
+    return new StripedDevice(
+        new StripeLayout(Host.UNIT, 1),
+        Host.SIZE,
+        request -> {
+          request.setView(views.view(view));
+          volume.submit(request);
+        });
+  }
+
+  private synchronized void met(Fault fault, String where) {
+    story.tell(fault, where);
+    hasRottenData |= fault == Fault.ROT && where.contains("extents");
+    if (fault.endsTheProcess()) {
+      end(fault);
+    } else if (fault.destroys() && where.endsWith("write-log") && ofFaults.nextBoolean()) {
+      met(Fault.POWER_CUT, where); // only a start reads the log
+    }
+  }
+
+  private synchronized void end(Fault how) {
+    if (!run.hasEnded) {
+      run.hasEnded = true;
+      try {
+        drive.endRun(how, run.mount, run.files, directory.resolve(String.valueOf(runs + 1)));
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+  }
+
+  /** See {@link Site#excusesRot}. */
+  private synchronized boolean excusesRot() {
+    return hasRottenData;
+  }
+
+  private void reclaimMemory() {
+    story.tell("memory is reclaimed");
+    drive.reclaimMemory(!run.store.isHealthy());
+  }
+
+  /** Takes, deletes or rolls back to a snapshot, and merges what no view needs. */
+  private void changeSnapshots() {
+    int choice = snapshots.isEmpty() ? 2 : random.nextInt(snapshots.size() < 3 ? 4 : 2);
+    if (choice >= 2) {
+      if (host.flush()) {
+        snapshots.put(views.snapshot(branch), host.expected.snapshot());
+      }
+    } else {
+      long snapshot = Mix.pick(random, List.copyOf(snapshots.keySet()));
+      if (choice == 0) {
+        views.delete(snapshot);
+        snapshots.remove(snapshot);
+      } else {
+        long restored = views.cloneOf(snapshot);
+        views.delete(branch);
+        branch = restored;
+        host.expected = snapshots.get(snapshot).snapshot();
+        Run now = run;
+        host.use(device(branch), () -> now.hasEnded);
+      }
+      run.volume.collect(views.views().values(), views.number(), () -> true);
+    }
+    story.tell("views: %s", views.views());
+  }
+
+  /** Stops in order, unless the process has ended. */
+  @Override
+  public void close() throws IOException {
+    if (run != null) {
+      if (run.store != null) {
+        run.store.close();
+      }
+      if (run.ledger != null) {
+        run.ledger.closeAfterStore();
+      }
+      end(random.nextBoolean() ? Fault.KILL : Fault.POWER_CUT);
+      run.files.delete();
+    }
+  }
+}
