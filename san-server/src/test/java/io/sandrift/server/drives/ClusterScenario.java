@@ -16,11 +16,13 @@ import io.sandrift.volume.lineage.View;
 import io.sandrift.volume.partition.PartitionMap;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -76,7 +78,11 @@ final class ClusterScenario implements Scenario {
         faults.removeIf(fault -> !fault.destroys());
       }
       site.story.tell("ROUND %d", round);
-      storm(new Mix(random, faults, rot, !site.isWriteThrough));
+      if (round < ROUNDS && random.nextInt(3) == 0) {
+        cutOnce();
+      } else {
+        storm(new Mix(random, faults, rot, !site.isWriteThrough));
+      }
     }
     site.requireNoFailure();
   }
@@ -124,12 +130,7 @@ final class ClusterScenario implements Scenario {
     List<Runnable> steps = Mix.some(random, List.of(this::changeSnapshots, this::move));
     steps.addAll(List.of(this::checkpoint, this::reclaimMemory));
     site.setStormy(true);
-    List<Machine> struck = new ArrayList<>(site.holders());
-    if (struck.size() > 1 && random.nextBoolean()) {
-      Machine away = struck.remove(random.nextInt(struck.size()));
-      away.stayAway();
-      site.met(away, Fault.KILL, away.id + ", which stays away");
-    }
+    List<Machine> struck = withoutOnePerhaps();
     long end = System.nanoTime() + LONGEST_STORM.toNanos();
     int faultsChecked = site.story.faultCount();
     for (int step = 0; step < STEPS && System.nanoTime() - end < 0; step++) {
@@ -148,6 +149,48 @@ final class ClusterScenario implements Scenario {
         mix.drive(host);
       }
     }
+    endStorm();
+  }
+
+  /** Perhaps keeps one copy away until the next calm. Returns the machines of the others. */
+  private List<Machine> withoutOnePerhaps() {
+    List<Machine> others = new ArrayList<>(site.holders());
+    if (others.size() > 1 && random.nextInt(3) > 0) {
+      Machine away = others.remove(random.nextInt(others.size()));
+      away.stayAway();
+      site.met(away, Fault.KILL, away.id + ", which stays away");
+    }
+    return others;
+  }
+
+  /**
+   * Cuts the power once, during durable writes of one size to a volume that has been idle. In a
+   * storm, earlier writes and restarts have mostly marked everything for a resync.
+   */
+  private void cutOnce() {
+    int sectors = site.holders().size() > 1 ? DriveFile.PAGE / ExpectedData.SECTOR : 256;
+    site.holders().forEach(machine -> machine.running().ifPresent(ServerProcess::rest));
+    site.setStormy(true);
+    List<Machine> others = withoutOnePerhaps();
+    for (int i = 0; i < 8 && logIn().isPresent(); i++) {
+      if (i == 6 && random.nextBoolean()) {
+        checkpoint();
+        Machine.pause(Duration.ofMillis(100));
+      }
+      if (i == 7) {
+        for (Drive drive : others.get(0).drives) {
+          Queue<Drive.Trap> once = new ArrayDeque<>();
+          once.add(new Drive.Trap(Fault.BLACKOUT, file -> file.matches("extents.*|write-log"), 1));
+          drive.arm(once::poll);
+        }
+      }
+      int first = random.nextInt(Host.SECTORS / sectors) * sectors;
+      host.run(List.of(new Command(Kind.WRITE, first, sectors, true)));
+    }
+    endStorm();
+  }
+
+  private void endStorm() {
     site.setStormy(false);
     site.machines.forEach(machine -> machine.drives.forEach(drive -> drive.arm(() -> null)));
   }
@@ -268,16 +311,6 @@ final class ClusterScenario implements Scenario {
             site.holders().stream()
                 .flatMap(its -> its.running().stream())
                 .noneMatch(ServerProcess::keepsOldData));
-    // What a volume does when it has been idle for a minute.
-    if (site.holders().size() > 1 && random.nextInt(4) > 0) {
-      for (Machine machine : site.holders()) {
-        machine
-            .running()
-            .flatMap(ServerProcess::lineage)
-            .ifPresent(volume -> volume.replicas().prepareToClose());
-      }
-      Machine.pause(Duration.ofMillis(300));
-    }
     return true;
   }
 

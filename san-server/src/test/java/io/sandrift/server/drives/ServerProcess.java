@@ -13,6 +13,7 @@ import io.sandrift.server.replication.ledger.Ledger;
 import io.sandrift.server.store.CopiedStore;
 import io.sandrift.server.store.DiskHealth;
 import io.sandrift.server.store.ExtentStore;
+import io.sandrift.server.store.LineageStore;
 import io.sandrift.server.store.file.FileLayer;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.catalog.VolumeId;
@@ -176,6 +177,15 @@ final class ServerProcess implements AutoCloseable {
 
   boolean needsRestart() {
     return disks.all().stream().anyMatch(disk -> disk.store().health().hasFailed());
+  }
+
+  /** Opens the logs, and clears the resync marks, as happens after a minute without writes. */
+  void rest() {
+    for (int i = 0; i < 5 && isUp(); i++) {
+      disks.storesOf(site.volume.lineage()).forEach(LineageStore::prepareLog);
+      lineage().ifPresent(volume -> volume.replicas().prepareToClose());
+      Machine.pause(Duration.ofMillis(100));
+    }
   }
 
   /** Makes the checkpoints now that would come within seconds. */
