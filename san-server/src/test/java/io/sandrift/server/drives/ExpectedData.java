@@ -97,7 +97,7 @@ final class ExpectedData {
   }
 
   /**
-   * @param excusesRot whether a sector may hold what nobody has written
+   * @param excusesRot whether a sector may hold zeros, or what nobody has written
    */
   void check(String what, byte[] bytes, int first, BooleanSupplier excusesRot) {
     for (int i = 0; i < bytes.length / SECTOR; i++) {
@@ -105,7 +105,7 @@ final class ExpectedData {
       int found = writeIn(bytes, i, sector);
       if (!current.get(sector).contains(found)
           && !beforeFlush.get(sector).contains(found)
-          && !(found == GARBAGE && excusesRot.getAsBoolean())) {
+          && !(found <= 0 && excusesRot.getAsBoolean())) {
         throw new AssertionError(
             "%s has write %d in sector %d, but must have one of %s"
                 .formatted(what, found, sector, possible(sector)));

@@ -299,7 +299,9 @@ public final class CheckedFile implements ExtentFile {
       synchronized (lockOf(position)) {
         long sum = sums.get(blockAt(position), 1)[0];
         requireWorkingDisk(position, sum, first);
-        if (canRead(position, into)) {
+        // The cache may have given that other block, whereas this asks the disk.
+        BadSectors badSectors = new BadSectors(disk.layer(), path.resolveSibling("."));
+        if (badSectors.attempt(() -> data.read(into.clear(), position))) {
           return inspect(position, into);
         }
         Zeros.fill(into.clear());
