@@ -227,6 +227,7 @@ final class ClusterDemo implements VolumeListener {
       }
       if (scene == Scene.SLOW_DISK) {
         // The disk stays slow for the user to look at, which would spoil another scene.
+        tell("\nThe disk stays slow. Ctrl-C ends the demo.");
         new CountDownLatch(1).await();
       }
       tell(String.join("\n", invitation()));

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -89,9 +90,10 @@ final class Story {
       Files.delete(link);
       narrator.next();
       // The crowded server stays, since the dashboard has the record of the moves from there.
-      kill(busiest(cluster.servers().stream().filter(each -> !each.equals(crowded)).toList()));
+      String loss =
+          kill(busiest(cluster.servers().stream().filter(each -> !each.equals(crowded)).toList()));
       narrator.next();
-      summarize(moves, before, after);
+      summarize(moves, before, after, loss);
     } finally {
       Files.deleteIfExists(link);
     }
@@ -159,7 +161,8 @@ final class Story {
     return after;
   }
 
-  private void kill(DemoServer victim) throws IOException, InterruptedException {
+  /** Returns what that has cost, in words. */
+  private String kill(DemoServer victim) throws IOException, InterruptedException {
     long itsHosts = hostsAt(victim);
     List<String> itsPortals = cluster.portalsOf(victim);
     notePause("before the kill");
@@ -176,24 +179,32 @@ final class Story {
                 && (hosts.portals().stream().noneMatch(itsPortals::contains)
                     || !victim.process().equals(killed)));
     showPlaces();
-    narrator.say(
-        "Its hosts go on elsewhere. The longest pause was %.1f s.", notePause("at the kill"));
+    double pause = notePause("at the kill");
+    narrator.say("Its hosts go on elsewhere. The longest pause was %.1f s.", pause);
     await(victim.id() + " to return", () -> cluster.isBack(victim, killed));
     await("the copies to catch up", () -> cluster.isRedundant(VOLUME));
     narrator.say(
         "%s has copied what it missed. The volume is whole again, %.0f s after the kill.",
         victim.id(), secondsSince(killedNanos));
+    return String.format(
+        Locale.ROOT,
+        "%s; its %d hosts went on elsewhere within %.1f s",
+        victim.id(),
+        itsHosts,
+        pause);
   }
 
-  private void summarize(long moves, double before, double after)
+  private void summarize(long moves, double before, double after, String loss)
       throws IOException, InterruptedException {
     if (!hosts.finish(STEP_LIMIT)) {
       throw new IOException("the hosts couldn't read their blocks once more");
     }
     notePause("while the killed server returned");
-    narrator.say("Moves:          %d, while %d hosts kept working", moves, count);
+    narrator.say("Moves:          %d, to spread %d hosts that crowded on one server", moves, count);
     narrator.say(
-        "Gain:           %.1f times, from %.0f to %.0f Mbit/s", after / before, before, after);
+        "Gain:           the hosts get %.1f times as much, from %.0f to %.0f Mbit/s",
+        after / before, before, after);
+    narrator.say("Killed:         %s", loss);
     narrator.say("Longest pause:  %.1f s, %s", longestPause, whenLongest);
     narrator.say(
         "Verified:       %,d blocks read back, after %,d writes",

@@ -46,7 +46,7 @@ class ServerMaintenanceIT {
       a.run("server maintenance c --end");
       b.stop();
 
-      a.eventually("server list", "(?m)^b +gone +yes .*until");
+      a.eventually("server list", "(?m)^b +down +yes .*until");
       c.eventually("cluster status", "(?s)b is down.*in maintenance.*not rebuilt");
       assertThat(a.run("volume map db")).containsPattern("\\bb\\b");
 

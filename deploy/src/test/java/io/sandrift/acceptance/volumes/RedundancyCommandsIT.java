@@ -87,7 +87,7 @@ class RedundancyCommandsIT {
   @Test
   @Order(5)
   void aServerThatIsGoneIsRemovedOnceItsOnlyCopiesAreGivenUp() throws Exception {
-    eventually("cluster status", "server-3 +gone");
+    eventually("cluster status", "server-3 +down");
     assertThat(run(3, "server drain server-3")).contains("isn't running");
     eventually("audit --kind server", "server-3 was (stopped|lost)");
     assertThat(run(0, "audit"))
