@@ -308,9 +308,19 @@ public final class LineageStore implements Stage, ExtentUsage {
   private void writePooled(BlockRequest request, @Nullable LoggedWrite logged) {
     later(
         store.ioThreads(),
-        () ->
-            withFreedSpace(() -> io.prepareAndWrite(store.gate(), request, data(request), logged)),
+        () -> withFreedSpace(() -> writeWatched(request, logged)),
         status -> wrote(request, logged, status));
+  }
+
+  /** Nothing else watches a single copy's write on the first disk, once its caller has returned. */
+  private IoStatus writeWatched(BlockRequest request, @Nullable LoggedWrite logged) {
+    DiskWatch.Progress writes = store.health().watch().writes;
+    writes.begin();
+    try {
+      return io.prepareAndWrite(store.gate(), request, data(request), logged);
+    } finally {
+      writes.end();
+    }
   }
 
   private boolean isWorthWaiting(IoStatus status) {
