@@ -3,6 +3,7 @@ package io.sandrift.server.node;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.volume.catalog.ByteSize;
+import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.cli.CommandFailure;
@@ -125,13 +126,10 @@ public final class ServerProcess {
     }
   }
 
-  private synchronized void banner(Running started) {
+  synchronized void banner(Running started) {
+    List<Volume> volumes = volumesOf(started);
     greeting.banner(started).forEach(out::println);
     running = started;
-    List<Volume> volumes =
-        started.catalog().list().stream()
-            .filter(volume -> !volume.isDeleted() && !volume.isBeingCopied())
-            .toList();
     for (Volume volume : volumes.subList(0, Math.min(MOST_IN_BANNER, volumes.size()))) {
       inBanner.add(volume.id());
       print(started, volume);
@@ -142,6 +140,18 @@ public final class ServerProcess {
               + (volumes.size() - MOST_IN_BANNER)
               + " more; 'sandrift volume list' shows them");
       out.flush();
+    }
+  }
+
+  /** The server already serves, so an outage of ZooKeeper only shortens the banner. */
+  private static List<Volume> volumesOf(Running started) {
+    try {
+      return started.catalog().list().stream()
+          .filter(volume -> !volume.isDeleted() && !volume.isBeingCopied())
+          .toList();
+    } catch (CatalogException e) {
+      log.warn("The banner lacks the volumes: {}", e.getMessage());
+      return List.of();
     }
   }
 
