@@ -22,7 +22,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -78,10 +77,11 @@ final class ClusterScenario implements Scenario {
         faults.removeIf(fault -> !fault.destroys());
       }
       site.story.tell("ROUND %d", round);
-      if (round < ROUNDS && random.nextInt(3) == 0) {
-        cutOnce();
-      } else {
-        storm(new Mix(random, faults, rot, !site.isWriteThrough));
+      switch (round < ROUNDS ? random.nextInt(8) : -1) {
+        case 0, 1 -> cutOnce();
+        case 2 -> cutBeforeFlush();
+        case 3 -> drain();
+        default -> storm(new Mix(random, faults, rot, !site.isWriteThrough));
       }
     }
     site.requireNoFailure();
@@ -100,19 +100,22 @@ final class ClusterScenario implements Scenario {
     if (session == null) {
       // A server without a copy is the only one that outlasts their crashes.
       List<Machine> all = site.machines;
-      Machine machine = random.nextBoolean() ? all.get(all.size() - 1) : Mix.pick(random, all);
-      server = machine.running().orElse(null);
-      try {
-        session = server == null ? null : server.server().logIn(site.volume);
-      } catch (RuntimeException e) {
-        site.story.tell("no login at %s: %s", machine.id, e);
-      }
-      if (session != null) {
-        site.story.tell("logged in at %s", machine.id);
-        host.use(session.device(), server::hasEnded);
-      }
+      logIn(random.nextBoolean() ? all.get(all.size() - 1) : Mix.pick(random, all));
     }
     return session == null ? Optional.empty() : Optional.of(server);
+  }
+
+  private void logIn(Machine machine) {
+    server = machine.running().orElse(null);
+    try {
+      session = server == null ? null : server.server().logIn(site.volume);
+    } catch (RuntimeException e) {
+      site.story.tell("no login at %s: %s", machine.id, e);
+    }
+    if (session != null) {
+      site.story.tell("logged in at %s", machine.id);
+      host.use(session.device(), server::hasEnded);
+    }
   }
 
   /** A report of a loss may have been on its way, so a new session begins with none owed. */
@@ -179,15 +182,50 @@ final class ClusterScenario implements Scenario {
       }
       if (i == 7) {
         for (Drive drive : others.get(0).drives) {
-          Queue<Drive.Trap> once = new ArrayDeque<>();
-          once.add(new Drive.Trap(Fault.BLACKOUT, file -> file.matches("extents.*|write-log"), 1));
-          drive.arm(once::poll);
+          armOnce(
+              drive,
+              new Drive.Trap(Fault.BLACKOUT, file -> file.matches("extents.*|write-log"), 1));
         }
       }
       int first = random.nextInt(Host.SECTORS / sectors) * sectors;
       host.run(List.of(new Command(Kind.WRITE, first, sectors, true)));
     }
     endStorm();
+  }
+
+  /** Cuts the power between a durable write across two units and its flush. */
+  private void cutBeforeFlush() {
+    logOut();
+    logIn(site.machines.get(site.machines.size() - 1));
+    site.setStormy(true);
+    for (Drive drive : site.holders().get(0).drives) {
+      armOnce(drive, new Drive.Trap(Fault.BLACKOUT, file -> file.startsWith("extents"), 0, true));
+    }
+    if (logIn().isPresent()) {
+      host.run(List.of(new Command(Kind.WRITE, Host.UNIT / ExpectedData.SECTOR - 64, 128, true)));
+    }
+    endStorm();
+  }
+
+  private static void armOnce(Drive drive, Drive.Trap trap) {
+    drive.arm(new ArrayDeque<>(List.of(trap))::poll);
+  }
+
+  /** Moves all data off a drive whose log has just taken writes. */
+  private void drain() {
+    int page = DriveFile.PAGE / ExpectedData.SECTOR;
+    for (int first = 0; first < Host.SECTORS && logIn().isPresent(); first += Host.SECTORS / 8) {
+      host.run(List.of(new Command(Kind.WRITE, first, page, true)));
+      host.run(List.of(new Command(Kind.WRITE, first, page, true)));
+    }
+    for (Machine machine : site.holders()) {
+      for (int partition = 0; partition < Site.PARTITIONS; partition++) {
+        int moved = partition;
+        if (machine.locations.diskOf(site.volume.lineage(), partition) > 0) {
+          machine.running().ifPresent(server -> server.move(moved));
+        }
+      }
+    }
   }
 
   private void endStorm() {

@@ -23,8 +23,16 @@ final class Drive {
   private static final Duration WHILE = Duration.ofMillis(300);
   private static final Duration NOTICE = Duration.ofSeconds(2);
 
-  /** A fault that comes after so many accesses to some files. */
-  record Trap(Fault fault, Predicate<String> files, int accesses) {}
+  /**
+   * A fault that comes after so many accesses to some files.
+   *
+   * @param needsDrive whether only accesses count that reach the drive, such as syncs
+   */
+  record Trap(Fault fault, Predicate<String> files, int accesses, boolean needsDrive) {
+    Trap(Fault fault, Predicate<String> files, int accesses) {
+      this(fault, files, accesses, fault.needsDrive());
+    }
+  }
 
   private final String name;
   private final Object lock;
@@ -298,7 +306,7 @@ final class Drive {
               && !isDead
               && trap != null
               && trap.files.test(file.name)
-              && (reachesDrive || !trap.fault.needsDrive())
+              && (reachesDrive || !trap.needsDrive)
               && accesses++ >= trap.accesses) {
             spring(trap.fault, file);
           }
