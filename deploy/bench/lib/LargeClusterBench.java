@@ -15,6 +15,7 @@ import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMaps;
 import io.sandrift.volume.placement.FirstPlacement;
 import io.sandrift.volume.placement.Topology;
+import io.sandrift.volume.space.ClusterSpace;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.Socket;
@@ -158,7 +159,9 @@ public final class LargeClusterBench {
     LineageSpec spec = LineageSpec.of(volume);
     // As after the volume's first use.
     List<PartitionEntry> entries =
-        FirstPlacement.of(spec, 2, sites).stream().map(entry -> entry.next(entry.inSync())).toList();
+        FirstPlacement.of(spec, 2, sites, ClusterSpace.UNKNOWN).stream()
+            .map(entry -> entry.next(entry.inSync()))
+            .toList();
     volumes.add(new Placed(volume, new PartitionMaps(zookeeper).findOrPlace(spec, () -> entries)));
   }
 

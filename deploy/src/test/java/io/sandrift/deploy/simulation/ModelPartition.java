@@ -10,6 +10,8 @@ import io.sandrift.volume.placement.Situation;
 import io.sandrift.volume.placement.Topology;
 import io.sandrift.volume.repartition.Move;
 import io.sandrift.volume.space.Admission;
+import io.sandrift.volume.space.ClusterSpace;
+import io.sandrift.volume.space.CopySize;
 import io.sandrift.volume.space.Fullness;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -349,9 +351,11 @@ final class ModelPartition {
                 isSteady,
                 move == null ? List.of() : List.of(move),
                 slow,
-                cluster.serversWithout(volume.diskClass)),
+                cluster.serversWithout(volume.diskClass),
+                new CopySize(bytes, 0)),
             servers,
-            volume.shares(servers));
+            volume.shares(servers),
+            servers.ranking(ClusterSpace.UNKNOWN));
     if (step instanceof PlacementStep.Rest
         || (step instanceof PlacementStep.Wait && isSteady && move == null)) {
       restsFor = cluster.version();

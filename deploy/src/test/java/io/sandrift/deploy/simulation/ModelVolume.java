@@ -8,6 +8,7 @@ import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.placement.Shares;
 import io.sandrift.volume.placement.Topology;
+import io.sandrift.volume.space.ClusterSpace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -87,7 +88,8 @@ final class ModelVolume {
 
   Shares shares(Topology servers) {
     if (shares == null) {
-      shares = new Shares(new PartitionMap(id, 0, entries()), copies, servers);
+      shares =
+          new Shares(new PartitionMap(id, 0, entries()), copies, servers, ClusterSpace.UNKNOWN);
     }
     return shares;
   }

@@ -306,6 +306,8 @@ public final class DataBalancer implements AutoCloseable {
                 nanos - last.atNanos > REPORT_VALID_NANOS
                     || !sites.containsKey(last.report.server()));
     Set<ServerId> absent = new HashSet<>(cluster.holders.get());
+    // The copies of a removed server may be waiting for the room that only the planner can make.
+    absent.removeIf(cluster.view::isRemoved);
     absent.addAll(sites.keySet());
     absent.removeIf(server -> now.heard.containsKey(server) || MissingDisk.isOne(server));
     absent.addAll(cluster.view.inMaintenance());

@@ -28,6 +28,11 @@ public interface KnownLineages {
   /** The servers that hold, or are to hold, any partition. */
   Set<ServerId> holders();
 
+  /** Those of them that have part of a lineage with several copies. */
+  default Set<ServerId> replicaHolders() {
+    return holders();
+  }
+
   /**
    * Reports every lineage, and then each one whose volumes, map or snapshots change. The listener
    * must not block.

@@ -1,11 +1,18 @@
 package io.sandrift.server.disks;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.block.KnownLineage;
+import io.sandrift.server.block.KnownLineages;
 import io.sandrift.server.disks.drive.Drive;
 import io.sandrift.server.monitoring.alert.AlertType;
 import io.sandrift.server.monitoring.alert.Finding;
 import io.sandrift.server.monitoring.trend.DiskSpaces;
+import io.sandrift.server.replication.disks.Disk;
+import io.sandrift.server.replication.disks.DiskClasses;
 import io.sandrift.server.replication.disks.Disks;
+import io.sandrift.volume.catalog.ByteSize;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.space.Fullness;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -107,6 +114,47 @@ public final class DiskFindings {
           .ifPresent(its -> found.put(name, its.store().damage().foundBlocks()));
     }
     return found;
+  }
+
+  /** The partitions that take most of a disk that is filling, so that no move can relieve it. */
+  public static List<Finding> outgrown(
+      ServerId self, DiskService service, Disks open, KnownLineages lineages) {
+    List<Finding> findings = new ArrayList<>();
+    for (DiskList.Entry entry : service.entries()) {
+      Disk disk = open.find(entry.number()).filter(Disk::isWorking).orElse(null);
+      if (disk == null || !open.fullness(disk).isAbove(Fullness.Level.FILLING)) {
+        continue;
+      }
+      long capacity = open.fullness(disk).capacityBytes();
+      for (VolumeId id : disk.store().volumes()) {
+        KnownLineage lineage =
+            disk.store().allocatedBytes(id) > capacity / 2 ? lineages.find(id).orElse(null) : null;
+        long[] bytes =
+            lineage == null
+                ? new long[0]
+                : disk.store()
+                    .find(id)
+                    .map(its -> its.bytesByPartition(lineage.layout()))
+                    .orElse(new long[0]);
+        for (int partition = 0; lineage != null && partition < bytes.length; partition++) {
+          if (bytes[partition] > capacity * 3 / 4) {
+            findings.add(
+                new Finding(
+                    AlertType.STORE_FILLING,
+                    "partition %d of volume '%s' outgrows disk %s:%s, of whose %s it takes %s. %s"
+                        .formatted(
+                            partition,
+                            lineage.spec().name(),
+                            self,
+                            entry.name(),
+                            new ByteSize(capacity),
+                            new ByteSize(bytes[partition]),
+                            DiskClasses.wayOut(lineage.spec(), capacity))));
+          }
+        }
+      }
+    }
+    return findings;
   }
 
   /** The disks that take copies; none if the data directory is all there is. */

@@ -21,6 +21,7 @@ import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.redundancy.PartitionCopies;
+import io.sandrift.volume.space.Admission;
 import io.sandrift.volume.space.Fullness.Level;
 import io.sandrift.volume.stripe.StripeLayout;
 import io.sandrift.volume.text.Words;
@@ -75,6 +76,7 @@ final class DiskMover {
   private final OnlineVolumes volumes;
   private final Runnable saveSpares;
   private final BooleanSupplier isStopping;
+  private final LocalRebuilds rebuilds;
   private final RandomGenerator random = new SplittableRandom();
   private final Map<Integer, String> problems = new ConcurrentHashMap<>();
   private final Map<Integer, Long> restUntil = new HashMap<>();
@@ -106,6 +108,15 @@ final class DiskMover {
       Runnable saveSpares,
       BooleanSupplier isStopping) {
     this.setup = setup;
+    this.rebuilds =
+        new LocalRebuilds(
+            setup.server(),
+            volumes::mapOf,
+            () ->
+                disks.takingCopies().stream()
+                    .map(disks::fullness)
+                    .mapToLong(Admission.REBUILD::room)
+                    .sum());
     this.disks = disks;
     this.registry = registry;
     this.hosting = hosting;
@@ -264,11 +275,14 @@ final class DiskMover {
     if (stale.isEmpty() || disks.takingCopies().isEmpty()) {
       return Outcome.DONE;
     }
+    List<PartitionCopies> copies = survey.apply(id);
     Map<Integer, PartitionEntry> served =
-        survey.apply(id).stream()
+        copies.stream()
             .filter(each -> stale.contains(each.number()) && each.survivesLossOf(setup.server()))
             .collect(Collectors.toMap(PartitionCopies::number, PartitionCopies::entry));
-    release(id, disk, served.keySet(), served::containsValue);
+    if (!served.isEmpty() && rebuilds.admits(id, served.keySet(), copies.get(0).meanBytes())) {
+      release(id, disk, served.keySet(), served::containsValue);
+    }
     return Outcome.DONE;
   }
 

@@ -596,6 +596,11 @@ public final class DiskService implements AutoCloseable {
         .toList();
   }
 
+  /** Whether the drive beneath a disk is about to fail. Doesn't block. */
+  public boolean isFailing(int disk) {
+    return drives.warningOf(disk).filter(SmartWarning::isFailing).isPresent();
+  }
+
   /** The disks here that have copies of a lineage. Doesn't block. */
   public List<DiskShare> sharesOf(VolumeId id) {
     PartitionMap map = volumes.mapOf(id).orElse(null);

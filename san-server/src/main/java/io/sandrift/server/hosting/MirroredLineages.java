@@ -67,6 +67,11 @@ record MirroredLineages(CatalogMirror mirror, Disks disks) implements KnownLinea
   }
 
   @Override
+  public Set<ServerId> replicaHolders() {
+    return mirror.replicaHolders();
+  }
+
+  @Override
   public void watch(Consumer<VolumeId> listener) {
     mirror.watchMaps(map -> listener.accept(map.volume()));
     mirror.watchLineages(lineage -> listener.accept(lineage.id()));

@@ -27,6 +27,7 @@ import io.sandrift.server.admin.monitoring.DashboardResource;
 import io.sandrift.server.admin.monitoring.EventsResource;
 import io.sandrift.server.admin.monitoring.HealthResource;
 import io.sandrift.server.admin.monitoring.LoadResource;
+import io.sandrift.server.admin.monitoring.LossResource;
 import io.sandrift.server.admin.monitoring.MetricsResource;
 import io.sandrift.server.admin.monitoring.SupportResource;
 import io.sandrift.server.admin.monitoring.TrendsResource;
@@ -84,10 +85,12 @@ import io.sandrift.server.monitoring.metrics.RedundancyGauges;
 import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.recovery.ClusterIdentity;
 import io.sandrift.server.recovery.rebuild.CheckWaiver;
+import io.sandrift.server.replication.reconcile.Reconciler;
 import io.sandrift.server.replication.repartition.Repartitioner;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.volume.catalog.CacheMode;
+import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeTransitions;
 import io.sandrift.volume.lineage.DamageMarks;
@@ -108,6 +111,7 @@ final class AdminResources {
   private final ClusterStage cluster;
   private final VolumeStage volumes;
   private final JobsStage jobs;
+  private final Reconciler reconciler;
   private final Clock clock;
   private final OpenParts parts;
 
@@ -148,6 +152,7 @@ final class AdminResources {
     this.cluster = cluster;
     this.volumes = volumes;
     this.jobs = jobs;
+    this.reconciler = balancing.reconciler();
     this.clock = clock;
     this.parts = parts;
     status = jobs.queries().status();
@@ -292,7 +297,11 @@ final class AdminResources {
             volumes.data().online()::mapOf,
             volumes.data().balance(),
             questions),
-        history::warnings);
+        volume ->
+            Stream.concat(
+                    volumes.data().disks().classes().outgrowing(LineageSpec.of(volume)).stream(),
+                    history.warnings().stream())
+                .toList());
   }
 
   private DamageMarks damage() {
@@ -418,7 +427,14 @@ final class AdminResources {
     return List.of(
         new AuditResource(jobs.audit(), status, questions, history.alerts()::goneSince),
         new TrendsResource(history.trends(), storage.self(), history::keepers, questions, clock),
-        new CapacityResource(history.capacity(), history.disks(), history::keepers, questions),
+        new CapacityResource(
+            history.capacity(), history.disks(), history.writable(), history::keepers, questions),
+        new LossResource(
+            repartitioner::standing,
+            reconciler::servers,
+            volumes.mirror(),
+            volumes.data().disks().service(),
+            questions),
         new LoadResource(load, this::isAside, load::trend, load::nodeReports),
         parts.add(
             new EventsResource(

@@ -75,7 +75,7 @@ record BalancingStage(
                     view::absentAndOlder,
                     load,
                     distribution::takesNoSessions,
-                    view.classes()::lacking,
+                    view.disks().classes()::lacking,
                     load::slowdown),
                 volumes.mirror(),
                 clock));
@@ -86,7 +86,10 @@ record BalancingStage(
             new Reconciler(
                 new Reconciler.Local(
                     storage.self(),
-                    () -> storage.store().health().isWorking() ? store.forReplicas() : Room.NONE,
+                    () ->
+                        storage.store().health().isWorking()
+                            ? store.forReplicas(storage.self(), volumes.data().space())
+                            : Room.NONE,
                     volumes.idle()::follow),
                 volumes.data().online(),
                 view,

@@ -4,6 +4,7 @@ import com.codahale.metrics.Counter;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
+import io.sandrift.server.admin.query.UsageQuery;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.monitoring.alert.Alert;
 import io.sandrift.server.monitoring.alert.AlertType;
@@ -16,11 +17,15 @@ import io.sandrift.server.monitoring.trend.Capacity;
 import io.sandrift.server.monitoring.trend.DiskSpaces;
 import io.sandrift.server.monitoring.trend.ProvisionedSpace;
 import io.sandrift.server.monitoring.trend.Trends;
+import io.sandrift.server.monitoring.trend.WritableSpace;
 import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
+import io.sandrift.volume.mirror.CatalogMirror;
 import java.time.Clock;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -30,6 +35,7 @@ record History(
     ProvisionedSpace promises,
     Capacity capacity,
     DiskSpaces disks,
+    WritableSpace writable,
     Alerts alerts,
     Membership membership) {
 
@@ -38,16 +44,15 @@ record History(
       StorageStage storage,
       ClusterStage cluster,
       VolumeStage volumes,
-      ZooKeeperStatus link,
+      NodeQueries queries,
       Distribution distribution,
       AuditTrail trail,
       Clock clock,
       OpenParts parts) {
     ServerId self = storage.self();
+    ZooKeeperStatus link = queries.link();
     Trends trends = new Trends(storage.directory().trends());
-    ProvisionedSpace promises = new ProvisionedSpace(volumes.mirror()::map);
-    volumes.mirror().watchMaps(promises::placed);
-    volumes.mirror().watch(promises);
+    ProvisionedSpace promises = volumes.data().space().promises();
     Alerts alerts =
         parts.add(
             new Alerts(
@@ -98,7 +103,25 @@ record History(
                       reason));
             });
     DiskSpaces disks = new DiskSpaces(self, trends, promises, capacity.overcommitPercent(), clock);
-    return new History(trends, promises, capacity, disks, alerts, cluster.membership());
+    WritableSpace writable =
+        new WritableSpace(
+            volumes.data().space(),
+            cluster.membership()::members,
+            promises,
+            () -> storedByCopies(queries.usage(), volumes.mirror()));
+    return new History(trends, promises, capacity, disks, writable, alerts, cluster.membership());
+  }
+
+  private static Map<Integer, Long> storedByCopies(UsageQuery usage, CatalogMirror mirror) {
+    Map<Integer, Long> stored = new HashMap<>();
+    usage
+        .ofAll(UsageQuery.Figure.ALLOCATED_BYTES)
+        .forEach(
+            (id, bytes) ->
+                mirror
+                    .volume(id)
+                    .ifPresent(volume -> stored.merge(volume.live().replicas(), bytes, Long::sum)));
+    return stored;
   }
 
   /** The running servers that keep trends and raise alerts, the one that has run longest first. */

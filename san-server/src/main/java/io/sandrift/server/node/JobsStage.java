@@ -51,7 +51,7 @@ record JobsStage(
             storage,
             cluster,
             volumes,
-            queries.link(),
+            queries,
             distribution,
             audit.trail(),
             clock,

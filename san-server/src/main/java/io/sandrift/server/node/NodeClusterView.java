@@ -6,11 +6,11 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.net.versions.ClusterVersions;
-import io.sandrift.server.replication.disks.DiskClasses;
 import io.sandrift.server.replication.reconcile.ClusterView;
 import io.sandrift.server.replication.repair.DiskScrubs;
 import io.sandrift.volume.balance.Standings;
 import io.sandrift.volume.catalog.LineageSpec;
+import io.sandrift.volume.space.ClusterSpace;
 import java.util.List;
 import java.util.Set;
 
@@ -21,7 +21,8 @@ record NodeClusterView(
     Distribution distribution,
     ClusterVersions versions,
     DiskScrubs scrubs,
-    DiskClasses classes,
+    NodeDisks disks,
+    NodeSpace spaces,
     Standings standings)
     implements ClusterView {
 
@@ -32,7 +33,8 @@ record NodeClusterView(
         distribution,
         volumes.data().versions(),
         volumes.upkeep().scrubs(),
-        volumes.data().disks().classes(),
+        volumes.data().disks(),
+        volumes.data().space(),
         volumes.data().balance());
   }
 
@@ -58,7 +60,17 @@ record NodeClusterView(
 
   @Override
   public Set<ServerId> withoutClass(LineageSpec volume) {
-    return classes.lackingClassOf(volume);
+    return disks.classes().lackingClassOf(volume);
+  }
+
+  @Override
+  public ClusterSpace space() {
+    return spaces.get();
+  }
+
+  @Override
+  public boolean isFailing(int disk) {
+    return disks.service().isFailing(disk);
   }
 
   @Override

@@ -32,6 +32,7 @@ record NodeData(
     SplitWatch splits,
     Replication replication,
     NodeLoad load,
+    NodeSpace space,
     Departures departures,
     ClusterVersions versions,
     BalanceTable balance) {
@@ -94,6 +95,15 @@ record NodeData(
         settings.get(ServerSettings.REPARTITION_AUTO_REBALANCE) ? Mode.FULL : Mode.ADVISE;
     BalanceTable balance = parts.add(new BalanceTable(storage.zookeeper(), unlessSet));
     return new NodeData(
-        guard, disks, online, splits, replication, load, departures, versions, balance);
+        guard,
+        disks,
+        online,
+        splits,
+        replication,
+        load,
+        NodeSpace.of(cluster, load, mirror),
+        departures,
+        versions,
+        balance);
   }
 }

@@ -23,16 +23,14 @@ import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.placement.Candidates;
-import io.sandrift.volume.placement.ClassSpace;
+import io.sandrift.volume.space.ClusterSpace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 
 /**
  * Wires this server's disks: their records and counters come first, their service with the volumes.
@@ -150,30 +148,13 @@ final class NodeDisks {
     return service.join();
   }
 
-  /**
-   * Once a server has added disks, servers differ much in size, and so they are weighed by their
-   * free space. Weights that an administrator has set are kept.
-   */
-  Candidates candidates(Map<ServerId, Double> weights, Set<ServerId> slow, NodeLoad load) {
-    ClassSpace space = classes.spaceOf(weights.keySet());
-    boolean areUnset = weights.values().stream().allMatch(weight -> weight == 1);
-    OptionalDouble mean =
-        weights.keySet().stream()
-            .flatMapToLong(server -> load.freeBytes(server).stream())
-            .average();
-    if (registry.ofAllServers().isEmpty() || !areUnset || mean.isEmpty()) {
-      return new Candidates(weights, false, slow, space);
-    }
-    Map<ServerId, Double> free =
-        weights.keySet().stream()
-            .collect(
-                Collectors.toMap(
-                    server -> server,
-                    server ->
-                        Math.max(
-                            1.0,
-                            (double) load.freeBytes(server).orElse((long) mean.getAsDouble()))));
-    return new Candidates(free, true, slow, space);
+  Candidates candidates(Map<ServerId, Double> weights, Set<ServerId> slow, ClusterSpace space) {
+    return Candidates.of(
+        weights,
+        !registry.ofAllServers().isEmpty(),
+        slow,
+        classes.spaceOf(weights.keySet()),
+        space);
   }
 
   /** Adds the metrics of each disk. */

@@ -100,7 +100,9 @@ final class NodeFindings {
   List<Finding> ofServer() {
     ServerId self = storage.self();
     NodeDisks disks = volumes.data().disks();
-    List<Finding> space = new ArrayList<>(history.capacity().ownFindings());
+    List<Finding> space =
+        DiskFindings.outgrown(self, disks.service(), disks.open(), volumes.data().online().known());
+    space.addAll(history.capacity().ownFindings());
     space.addAll(history.disks().look(DiskFindings.spaces(disks.service(), disks.open())));
     List<Finding> findings = new ArrayList<>(Finding.joined(space));
     Runtime heap = Runtime.getRuntime();
@@ -167,6 +169,7 @@ final class NodeFindings {
         new ArrayList<>(volumeFindings.next(System.nanoTime(), history.alerts().open()));
     LoadFindings.ofCluster(volumes.data().load().get()).ifPresent(findings::add);
     history.capacity().overcommit(0).ifPresent(findings::add);
+    history.writable().shortage().ifPresent(findings::add);
     findings.addAll(NodeBackups.findings(backups));
     findings.addAll(machine.clusterFindings());
     Instant now = clock.instant();

@@ -36,7 +36,6 @@ import java.time.Clock;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -238,14 +237,6 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
     return availability.isRemoved(id);
   }
 
-  /** The free space that a server has last announced; empty if it hasn't yet. */
-  OptionalLong freeBytes(ServerId server) {
-    Sample sample = lastSample(server);
-    return sample == null || sample.capacityBytes() == 0
-        ? OptionalLong.empty()
-        : OptionalLong.of(Math.max(0, sample.capacityBytes() - sample.usedBytes()));
-  }
-
   /** Whether a server said last that its store takes no writes. */
   boolean isStalled(ServerId server) {
     Sample sample = lastSample(server);
@@ -260,7 +251,7 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
         : sample.latencyP99Micros() / sample.unloadedP99Micros();
   }
 
-  private @Nullable Sample lastSample(ServerId server) {
+  @Nullable Sample lastSample(ServerId server) {
     ServerLoad known = get().find(server);
     return known == null ? null : known.sample();
   }

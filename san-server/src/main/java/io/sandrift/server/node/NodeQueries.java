@@ -78,7 +78,9 @@ record NodeQueries(
                 distribution::isRemoved,
                 distribution.maintenance()::ends,
                 server -> cluster.paths().view().isBehindFault(server),
-                volumes.data().guard()::adviceFor),
+                volumes.data().guard()::adviceFor,
+                balancing.reconciler()::servers,
+                volumes.data().space()),
             questions,
             settings.get(ServerSettings.REPLICATION_REBUILD_AFTER));
 

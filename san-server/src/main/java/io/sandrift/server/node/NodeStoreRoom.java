@@ -1,10 +1,14 @@
 package io.sandrift.server.node;
 
+import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.replication.reconcile.Room;
 import io.sandrift.server.replication.repartition.StoreRoom;
 import io.sandrift.volume.space.Admission;
+import io.sandrift.volume.space.Fullness;
+import io.sandrift.volume.space.Ranking;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -32,16 +36,10 @@ record NodeStoreRoom(Disks disks, LongSupplier trashBytes) implements StoreRoom 
                 Long::sum));
   }
 
-  Room forReplicas() {
-    long oneDisk =
-        disks.takingCopies().stream()
-            .mapToLong(disk -> disks.fullness(disk).freeBytes())
-            .max()
-            .orElse(0);
-    try {
-      return new Room(freeBytes(), unreservedBytes(), oneDisk, disks.takingCopies().size());
-    } catch (IOException e) {
-      return Room.NONE;
-    }
+  Room forReplicas(ServerId self, NodeSpace space) {
+    List<Fullness> all = disks.takingCopies().stream().map(disks::fullness).toList();
+    Fullness sum = all.stream().reduce(Fullness.NONE, Fullness::and);
+    Ranking ranking = new Ranking(space.get().with(self, space.server(self, sum)), server -> "");
+    return new Room(all, size -> ranking.isRoomy(self, size));
   }
 }

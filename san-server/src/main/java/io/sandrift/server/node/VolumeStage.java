@@ -134,7 +134,7 @@ record VolumeStage(
                 .candidates(
                     weights(settings, storage.self(), cluster, load, unresponsive),
                     data.balance().slowServers(),
-                    load),
+                    data.space().get()),
         members -> data.versions().isEverywhere(Feature.MAPS_OF_FORMAT_3, members),
         data.guard());
   }

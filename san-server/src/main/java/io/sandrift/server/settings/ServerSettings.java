@@ -182,7 +182,7 @@ public final class ServerSettings {
           "server.weight",
           SettingType.number("shares", 0.01, 1000),
           1.0,
-          "Share of new volumes' partitions that this server is given, relative to the others.");
+          "Share of the copies that this server is given, relative to the others. While all have 1, shares follow their space.");
 
   public static final Setting<String> SERVER_ZONE =
       declare(

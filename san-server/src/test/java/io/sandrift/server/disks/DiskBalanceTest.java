@@ -72,7 +72,7 @@ class DiskBalanceTest {
 
   @Test
   void aFullDiskTriesItsClassFirstAndThenUnpinnedVolumesAndGivesAwayLittle() {
-    Map<Integer, Site> disks = Map.of(1, ssd(1000, 1000), 2, hdd(0, 9000), 3, ssd(900, 1000));
+    Map<Integer, Site> disks = Map.of(1, ssd(1000, 1000), 2, hdd(0, 9000), 3, ssd(880, 1000));
 
     assertThat(DiskBalance.sheddings(1, disks, true))
         .extracting(Shedding::to, Shedding::terms)

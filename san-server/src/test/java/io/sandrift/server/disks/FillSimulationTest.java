@@ -22,6 +22,7 @@ import io.sandrift.volume.repartition.Planning;
 import io.sandrift.volume.repartition.Rebalance;
 import io.sandrift.volume.repartition.ServerFacts;
 import io.sandrift.volume.repartition.VolumeFacts;
+import io.sandrift.volume.space.ClusterSpace;
 import io.sandrift.volume.space.Fullness;
 import io.sandrift.volume.space.Fullness.Level;
 import java.util.ArrayList;
@@ -173,7 +174,8 @@ class FillSimulationTest {
               new LineageSpec(
                   id, name, name, false, bytes, 1 << 20, PARTITIONS, 2, 1, "", Locality.STRIPED),
               2,
-              sites);
+              sites,
+              ClusterSpace.UNKNOWN);
       List<List<Copy>> partitions = new ArrayList<>();
       entries.forEach(entry -> partitions.add(new ArrayList<>()));
       servers.forEach(

@@ -6,7 +6,10 @@ import io.sandrift.volume.balance.ServerReport.DiskLoad;
 import io.sandrift.volume.balance.ServerReport.Speed;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.space.Admission;
+import io.sandrift.volume.space.ClusterSpace;
+import io.sandrift.volume.space.CopySize;
 import io.sandrift.volume.space.Fullness;
+import io.sandrift.volume.space.Ranking;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -47,6 +50,15 @@ final class Layout {
   record Copy(CopyLoad load, double heat, double led) {
     long bytes() {
       return load.bytes();
+    }
+
+    CopySize size() {
+      return new CopySize(bytes(), 0);
+    }
+
+    /** The servers of the partition's other copies. */
+    List<ServerId> others(Disk own) {
+      return load.replicas().stream().filter(other -> !other.equals(own.server())).toList();
     }
 
     /** Whether the disk is of the class that its volume asks for. */
@@ -103,6 +115,7 @@ final class Layout {
   final List<Disk> disks = new ArrayList<>();
   final List<Shift> shifts = new ArrayList<>();
   private final Map<ServerId, Survey.Site> sites;
+  private final Ranking ranking;
   private final Map<Partition, List<Disk>> holders = new HashMap<>();
   private final Set<Place> shifted = new HashSet<>();
 
@@ -138,6 +151,12 @@ final class Layout {
         disks.add(disk); // the others are being drained by their servers
       }
     }
+    // Growth is measured here, so nothing counts as promised.
+    Map<ServerId, Fullness> sums = new HashMap<>();
+    disks.forEach(disk -> sums.merge(disk.server(), disk.fullness(0), Fullness::and));
+    Map<ServerId, ClusterSpace.Server> servers = new HashMap<>();
+    sums.forEach((id, sum) -> servers.put(id, new ClusterSpace.Server(sum, 0)));
+    ranking = new Ranking(new ClusterSpace(servers, 0), this::zone);
   }
 
   private void add(Disk disk, CopyLoad load, double reads) {
@@ -191,11 +210,11 @@ final class Layout {
             copy.load().diskClass(), from.report.diskClass(), to.report.diskClass())
         && (to.server().equals(from.server())
             || (!replicas.contains(to.server())
-                && Admission.keepsZones(
-                    from.server(),
-                    to.server(),
-                    replicas.stream().filter(other -> !other.equals(from.server())).toList(),
-                    this::zone)));
+                && ranking.allowsMove(from.server(), to.server(), copy.size(), copy.others(from))));
+  }
+
+  boolean keepsZones(Copy copy, Disk from, Disk to) {
+    return ranking.keepsZones(from.server(), to.server(), copy.others(from));
   }
 
   boolean isFree(Copy copy, Disk from, Disk to) {
@@ -249,6 +268,8 @@ final class Layout {
       from.leaving += copy.bytes();
       to.arriving += copy.bytes();
       to.arrivals++;
+      ranking.add(from.server(), copy.size().negated());
+      ranking.add(to.server(), copy.size());
     }
   }
 }

@@ -233,7 +233,8 @@ final class MoveSearch {
     }
     double evened =
         (from.fill(0) - to.fill(copy.bytes())) * (from.fill(0) - from.fill(-copy.bytes()));
-    return (isSameClass ? 4 : 0)
+    return (layout.keepsZones(copy, from, to) ? 16 : 0)
+        + (isSameClass ? 4 : 0)
         + (isSameClass || copy.belongsOn(to) ? 8 : 0)
         + (evensHeat
             ? 2 + heatGain(copy, from, to) / (1 + heatGain(copy, from, to))

@@ -20,7 +20,8 @@ public record FixedProperties(
         int stripeUnitBytes,
     @Described(
             title = "Partitions",
-            words = "Into how many parts it can be spread over servers, 1 to 1024",
+            words =
+                "Into how many parts it can be spread over disks, 1 to 1024; above 8TiB the default is one for each 128GiB",
             byDefault = "64",
             min = 1,
             max = MAX_PARTITIONS)
@@ -35,6 +36,18 @@ public record FixedProperties(
         String serviceClass) {
 
   public static final int MAX_PARTITIONS = 1024;
+
+  /** By default, a full partition is no larger than this. */
+  public static final long USUAL_PARTITION_BYTES = 128L << 30;
+
+  /** How many partitions keep a volume's parts within a size, as far as possible; 64 at least. */
+  public static int partitionsFor(long sizeBytes, long partitionBytes) {
+    int partitions = 64;
+    while (partitions < MAX_PARTITIONS && sizeBytes / partitions > partitionBytes) {
+      partitions *= 2;
+    }
+    return partitions;
+  }
 
   public FixedProperties {
     if (Integer.bitCount(stripeUnitBytes) != 1) {

@@ -1,5 +1,6 @@
 package io.sandrift.volume.catalog;
 
+import io.sandrift.volume.space.CopySize;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -73,6 +74,11 @@ public record LineageSpec(
         .map(LineageSpec::of)
         .sorted(Comparator.comparing(LineageSpec::name))
         .toList();
+  }
+
+  /** The size of a partition that holds so much now. */
+  public CopySize copyOf(long bytes) {
+    return new CopySize(bytes, sizeBytes / partitions);
   }
 
   /** Returns the volume that gives a lineage its name. Deleted volumes come last. */

@@ -117,6 +117,11 @@ public final class CatalogMirror implements AutoCloseable {
     return contents.replicaCounts().keySet();
   }
 
+  /** Those of the holders that have part of a volume with several copies. */
+  public Set<ServerId> replicaHolders() {
+    return contents.replicaHolders();
+  }
+
   /** How many replicas of partitions all maps have at a server. */
   public long replicasAt(ServerId server) {
     return contents.replicaCounts().getOrDefault(server, 0L);

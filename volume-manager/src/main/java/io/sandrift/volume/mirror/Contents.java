@@ -38,6 +38,7 @@ final class Contents {
   private final Map<VolumeId, PackedMap> maps = new HashMap<>();
   private final Map<VolumeId, Lineage> lineages = new HashMap<>();
   private final Map<ServerId, Long> replicaCounts = new HashMap<>();
+  private final Map<ServerId, Long> replicatedMaps = new HashMap<>();
   private final Set<VolumeId> unmigrated = new LinkedHashSet<>();
   private final Map<VolumeName, String> unreadableVolumes = new HashMap<>();
   private final Map<VolumeId, String> unreadableLineages = new HashMap<>();
@@ -95,6 +96,10 @@ final class Contents {
 
   synchronized Map<ServerId, Long> replicaCounts() {
     return Map.copyOf(replicaCounts);
+  }
+
+  synchronized Set<ServerId> replicaHolders() {
+    return Set.copyOf(replicatedMaps.keySet());
   }
 
   synchronized List<Volume> unmigrated() {
@@ -205,6 +210,8 @@ final class Contents {
     for (ServerId server : map.servers()) {
       replicaCounts.merge(server, sign * map.replicasAt(server), Long::sum);
       replicaCounts.remove(server, 0L);
+      replicatedMaps.merge(server, map.isReplicated() ? sign : 0, Long::sum);
+      replicatedMaps.remove(server, 0L);
     }
   }
 

@@ -5,6 +5,10 @@ import io.sandrift.volume.catalog.DiskClass;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Locality;
 import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.space.Admission;
+import io.sandrift.volume.space.ClusterSpace;
+import io.sandrift.volume.space.CopySize;
+import io.sandrift.volume.space.Ranking;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -19,11 +23,44 @@ import java.util.function.Predicate;
  * @param areFreeBytes false if the weights are the servers' settings
  */
 public record Candidates(
-    Map<ServerId, Double> weights, boolean areFreeBytes, Set<ServerId> slow, ClassSpace space) {
+    Map<ServerId, Double> weights,
+    boolean areFreeBytes,
+    Set<ServerId> slow,
+    ClassSpace space,
+    ClusterSpace servers) {
+
+  /** Creates candidates of which it isn't known how full they are. */
+  public Candidates(
+      Map<ServerId, Double> weights, boolean areFreeBytes, Set<ServerId> slow, ClassSpace space) {
+    this(weights, areFreeBytes, slow, space, ClusterSpace.UNKNOWN);
+  }
 
   /**
-   * Leaves out slow servers, and those without the volume's class of disk, unless that would cost a
-   * copy or a zone, or the others lack room.
+   * Weighs servers by their free space, unless an administrator has set weights, or the servers are
+   * of one size and have no added disks.
+   */
+  public static Candidates of(
+      Map<ServerId, Double> weights,
+      boolean haveAddedDisks,
+      Set<ServerId> slow,
+      ClassSpace classes,
+      ClusterSpace servers) {
+    Map<ServerId, Double> free = new HashMap<>();
+    servers
+        .servers()
+        .forEach((id, server) -> free.put(id, Math.max(1.0, server.fullness().freeBytes())));
+    free.keySet().retainAll(weights.keySet());
+    if (ClusterSpace.areSet(weights) || free.isEmpty() || (servers.isEven() && !haveAddedDisks)) {
+      return new Candidates(weights, false, slow, classes, servers);
+    }
+    double mean = free.values().stream().mapToDouble(Double::doubleValue).sum() / free.size();
+    weights.keySet().forEach(id -> free.putIfAbsent(id, mean));
+    return new Candidates(free, true, slow, classes, servers);
+  }
+
+  /**
+   * Leaves out nearly full servers, unless that would cost a copy. Leaves out slow ones, and those
+   * without the volume's class of disk, unless that would cost a zone too, or the others lack room.
    */
   public List<PartitionEntry> place(LineageSpec volume, int copies, Map<ServerId, String> zones) {
     Predicate<Set<ServerId>> areEnough =
@@ -47,6 +84,14 @@ public record Candidates(
         && hasRoom(fast, chosen, (double) volume.sizeBytes() * copies)) {
       chosen.keySet().retainAll(fast);
     }
+    ClusterSpace expected = servers.expecting(volume.sizeBytes() * copies);
+    Ranking ranking = new Ranking(expected, server -> "");
+    Set<ServerId> withRoom = new HashSet<>(chosen.keySet());
+    withRoom.removeIf(server -> !ranking.admits(server, CopySize.EMPTY, Admission.REBUILD));
+    if (withRoom.size() >= copies) {
+      chosen.keySet().retainAll(withRoom);
+    }
+
     Map<ServerId, Topology.Site> sites = new HashMap<>();
     chosen.forEach(
         (server, weight) ->
@@ -54,14 +99,14 @@ public record Candidates(
     Optional<ServerId> home =
         orOnlyClass(diskClass).flatMap(its -> homeServer(volume, its, chosen));
     if (home.isPresent()) {
-      List<PartitionEntry> local = FirstPlacement.at(home.get(), volume, copies, sites);
+      List<PartitionEntry> local = FirstPlacement.at(home.get(), volume, copies, sites, expected);
       if (!areFreeBytes || FirstPlacement.fits(local, volume, sites)) {
         return local;
       }
     }
     return areFreeBytes
-        ? FirstPlacement.byFreeSpace(volume, copies, sites)
-        : FirstPlacement.of(volume, copies, sites);
+        ? FirstPlacement.byFreeSpace(volume, copies, sites, expected)
+        : FirstPlacement.of(volume, copies, sites, expected);
   }
 
   /** Whether an empty volume may get its home at a server. */

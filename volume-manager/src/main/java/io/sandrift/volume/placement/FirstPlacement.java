@@ -3,6 +3,8 @@ package io.sandrift.volume.placement;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.space.ClusterSpace;
+import io.sandrift.volume.space.Ranking;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -30,6 +32,7 @@ public final class FirstPlacement {
 
   private final LineageSpec volume;
   private final Topology servers;
+  private final Ranking ranking;
 
   /** The servers that the volume has drawn, with their weights within it. */
   private final Map<ServerId, Double> drawn;
@@ -40,9 +43,14 @@ public final class FirstPlacement {
   /** How many copies each drawn server lacks of its share; negative if it has more. */
   private final Map<ServerId, Double> lacking = new HashMap<>();
 
-  private FirstPlacement(LineageSpec volume, Map<ServerId, Topology.Site> sites, boolean isNarrow) {
+  private FirstPlacement(
+      LineageSpec volume,
+      Map<ServerId, Topology.Site> sites,
+      ClusterSpace space,
+      boolean isNarrow) {
     this.volume = volume;
     this.servers = new Topology(sites, Set.of(), Set.of(), Set.of());
+    this.ranking = servers.ranking(space);
     Map<ServerId, Double> weights = new HashMap<>();
     sites.forEach((server, site) -> weights.put(server, site.weight()));
     this.drawn = isNarrow ? draw(volume, weights) : Map.copyOf(weights);
@@ -57,8 +65,8 @@ public final class FirstPlacement {
    * @param sites the servers to choose from, at least one
    */
   public static List<PartitionEntry> of(
-      LineageSpec volume, int copies, Map<ServerId, Topology.Site> sites) {
-    return new FirstPlacement(volume, sites, true).place(Math.min(copies, sites.size()));
+      LineageSpec volume, int copies, Map<ServerId, Topology.Site> sites, ClusterSpace space) {
+    return new FirstPlacement(volume, sites, space, true).place(Math.min(copies, sites.size()));
   }
 
   /**
@@ -67,21 +75,25 @@ public final class FirstPlacement {
    * drawn server has no room for its share.
    */
   public static List<PartitionEntry> byFreeSpace(
-      LineageSpec volume, int copies, Map<ServerId, Topology.Site> sites) {
+      LineageSpec volume, int copies, Map<ServerId, Topology.Site> sites, ClusterSpace space) {
     int placed = Math.min(copies, sites.size());
     if (sites.size() > FEW_SERVERS) {
-      List<PartitionEntry> narrow = of(volume, copies, sites);
+      List<PartitionEntry> narrow = of(volume, copies, sites, space);
       if (fits(narrow, volume, sites)) {
         return narrow;
       }
     }
-    return new FirstPlacement(volume, sites, false).place(placed);
+    return new FirstPlacement(volume, sites, space, false).place(placed);
   }
 
   /** Puts all primaries at one server, and stripes the other copies over the rest. */
   static List<PartitionEntry> at(
-      ServerId home, LineageSpec volume, int copies, Map<ServerId, Topology.Site> sites) {
-    FirstPlacement placement = new FirstPlacement(volume, sites, sites.size() > FEW_SERVERS);
+      ServerId home,
+      LineageSpec volume,
+      int copies,
+      Map<ServerId, Topology.Site> sites,
+      ClusterSpace space) {
+    FirstPlacement placement = new FirstPlacement(volume, sites, space, sites.size() > FEW_SERVERS);
     int placed = Math.min(copies, sites.size());
     if (placed > 1) {
       Map<ServerId, Double> others = new HashMap<>(placement.drawn);
@@ -185,7 +197,7 @@ public final class FirstPlacement {
     Map<ServerId, List<ServerId>> groups = new HashMap<>();
     for (int i = 0; i < sorted.size(); i++) {
       List<ServerId> group = i < count ? new ArrayList<>() : groups.get(sorted.get(i - count));
-      if (group == null || servers.sharesZone(sorted.get(i), group)) {
+      if (group == null || ranking.sharesZone(sorted.get(i), group)) {
         return Map.of();
       }
       group.add(sorted.get(i));
@@ -194,20 +206,20 @@ public final class FirstPlacement {
     return groups;
   }
 
-  /** Prefers another zone, then a drawn server, then the one that lacks most of its share. */
+  /** Among equals, prefers a drawn server, and the one that lacks most of its share. */
   private ServerId next(int partition, List<ServerId> replicas) {
     List<ServerId> candidates =
         new ArrayList<>(RendezvousPlacement.byScore(volume.id(), partition, drawn));
     candidates.addAll(spares);
     candidates.removeAll(replicas);
-    return Collections.min(
-        candidates,
-        Comparator.<ServerId, Boolean>comparing(server -> servers.sharesZone(server, replicas))
-            .thenComparingDouble(
-                server -> -lacking.getOrDefault(server, Double.NEGATIVE_INFINITY)));
+    candidates.sort(
+        Comparator.comparingDouble(
+            server -> -lacking.getOrDefault(server, Double.NEGATIVE_INFINITY)));
+    return ranking.rank(candidates, volume.copyOf(0), replicas, (one, other) -> 0).get(0);
   }
 
   private ServerId take(ServerId server) {
+    ranking.add(server, volume.copyOf(0));
     lacking.computeIfPresent(server, (same, copies) -> copies - 1);
     return server;
   }

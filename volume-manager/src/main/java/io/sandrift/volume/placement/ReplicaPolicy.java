@@ -4,6 +4,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.placement.PlacementStep.Cause;
 import io.sandrift.volume.repartition.Move;
+import io.sandrift.volume.space.Ranking;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -33,6 +34,7 @@ public final class ReplicaPolicy {
   private final PartitionEntry entry;
   private final Topology servers;
   private final Shares shares;
+  private final Ranking ranking;
 
   /** The plan's current move. */
   private final Optional<Move> move;
@@ -42,27 +44,34 @@ public final class ReplicaPolicy {
 
   private final List<ServerId> target;
 
-  private ReplicaPolicy(Situation situation, Topology servers, Shares shares) {
+  private ReplicaPolicy(Situation situation, Topology servers, Shares shares, Ranking ranking) {
     this.situation = situation;
     this.entry = situation.entry();
     this.servers = servers;
     this.shares = shares;
+    this.ranking = ranking;
     this.move = situation.moves().stream().filter(planned -> planned.isPending(entry)).findFirst();
     this.order = order();
     this.target = order.subList(0, Math.min(situation.wanted(), order.size()));
   }
 
   /** Returns the primary's next action. */
-  public static PlacementStep next(Situation situation, Topology servers, Shares shares) {
-    ReplicaPolicy policy = new ReplicaPolicy(situation, servers, shares);
+  public static PlacementStep next(
+      Situation situation, Topology servers, Shares shares, Ranking ranking) {
+    ReplicaPolicy policy = new ReplicaPolicy(situation, servers, shares, ranking);
     return policy
         .arrange()
         .or(policy::lead)
-        .or(policy::rebuild)
-        .or(policy::grow)
+        .or(policy::repair)
         .or(policy::followPlan)
         .or(policy::spread)
         .orElseGet(policy::idle);
+  }
+
+  /** Returns the replica that the primary makes next for one that is missing. */
+  static Optional<PlacementStep.Build> repair(
+      Situation situation, Topology servers, Shares shares, Ranking ranking) {
+    return new ReplicaPolicy(situation, servers, shares, ranking).repair();
   }
 
   // ---- Which replicas stay.
@@ -90,7 +99,7 @@ public final class ReplicaPolicy {
     return Comparator.<ServerId, Boolean>comparing(server -> !isMovingOut(server))
         .thenComparing(server -> !isLost(server))
         .thenComparing(servers::isPresent)
-        .thenComparing(server -> !servers.sharesZone(server, replicas))
+        .thenComparing(server -> !ranking.sharesZone(server, replicas))
         .thenComparing(this::isInSync)
         .thenComparing(servers::isAvailable)
         .thenComparing(server -> -replicas.indexOf(server));
@@ -141,7 +150,11 @@ public final class ReplicaPolicy {
 
   // ---- New replicas.
 
-  private Optional<PlacementStep> rebuild() {
+  private Optional<PlacementStep.Build> repair() {
+    return rebuild().or(this::grow);
+  }
+
+  private Optional<PlacementStep.Build> rebuild() {
     return target.stream()
         .filter(this::isLost)
         .filter(server -> servers.hasLeft(server) || !servers.isOutage())
@@ -149,13 +162,13 @@ public final class ReplicaPolicy {
         .flatMap(lost -> build(Cause.REBUILD, candidates(lost), target.indexOf(lost)));
   }
 
-  private Optional<PlacementStep> grow() {
+  private Optional<PlacementStep.Build> grow() {
     return target.size() < situation.wanted()
         ? build(Cause.GROWTH, candidates(null), target.size())
         : Optional.empty();
   }
 
-  private Optional<PlacementStep> followPlan() {
+  private Optional<PlacementStep.Build> followPlan() {
     return move.filter(planned -> target.contains(planned.from()))
         .flatMap(
             planned -> build(Cause.PLAN, destinations(planned), target.indexOf(planned.from())));
@@ -177,36 +190,38 @@ public final class ReplicaPolicy {
       return Optional.empty();
     }
     for (int place = target.size() - 1; place > 0; place--) {
-      if (servers.sharesZone(target.get(place), target)) {
+      if (ranking.sharesZone(target.get(place), target)) {
         List<ServerId> elsewhere =
-            candidates(null).stream().filter(id -> !servers.sharesZone(id, target)).toList();
-        return build(Cause.ZONE, elsewhere, place);
+            candidates(null).stream().filter(id -> !ranking.sharesZone(id, target)).toList();
+        List<ServerId> roomy =
+            elsewhere.stream().filter(id -> ranking.isRoomy(id, situation.size())).toList();
+        if (!roomy.isEmpty()) {
+          return Optional.of(new PlacementStep.Build(Cause.ZONE, roomy, place));
+        }
+        return elsewhere.isEmpty() ? Optional.empty() : Optional.of(new PlacementStep.Wait());
       }
     }
     return Optional.empty();
   }
 
-  private static Optional<PlacementStep> build(Cause cause, List<ServerId> candidates, int place) {
+  private static Optional<PlacementStep.Build> build(
+      Cause cause, List<ServerId> candidates, int place) {
     return candidates.isEmpty()
         ? Optional.empty()
         : Optional.of(new PlacementStep.Build(cause, candidates, place));
   }
 
-  /**
-   * Returns the servers that may get a replica, ordered by other zones first, then by the plan,
-   * then by the class of disk, then by shares.
-   */
+  /** Returns the servers that may get a replica, the best first. */
   private List<ServerId> candidates(@Nullable ServerId replaced) {
     List<ServerId> staying =
         target.stream().filter(server -> !server.equals(replaced) && !isLost(server)).toList();
-    return shares.ranking(situation.partition()).stream()
-        .filter(server -> !order.contains(server))
-        .sorted(
-            Comparator.<ServerId, Boolean>comparing(server -> servers.sharesZone(server, staying))
-                .thenComparing(this::isSlow)
-                .thenComparingInt(server -> rankInPlan(server, replaced))
-                .thenComparing(situation.withoutClass()::contains))
-        .toList();
+    return ranking.rank(
+        shares.order(situation.partition()).stream().filter(id -> !order.contains(id)).toList(),
+        situation.size(),
+        staying,
+        Comparator.comparing(this::isSlow)
+            .thenComparingInt(server -> rankInPlan(server, replaced))
+            .thenComparing(situation.withoutClass()::contains));
   }
 
   /**

@@ -4,6 +4,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.space.ClusterSpace;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -11,9 +12,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Ranks servers for one more replica of a volume, so that each comes near its share by weight. A
- * {@linkplain FirstPlacement narrow} volume stays narrow: it is shared among six servers, and the
- * others rank last.
+ * Orders servers for one more replica of a volume, so that each comes near its share. A {@linkplain
+ * FirstPlacement narrow} volume stays narrow: it is shared among six servers, and the others rank
+ * last.
  */
 public final class Shares {
 
@@ -29,40 +30,40 @@ public final class Shares {
   /**
    * @param wanted how many replicas each partition is to have
    */
-  public Shares(PartitionMap map, int wanted, Topology servers) {
+  public Shares(PartitionMap map, int wanted, Topology servers, ClusterSpace space) {
     this.volume = map.volume();
     Map<ServerId, Integer> held = new HashMap<>();
     for (PartitionEntry entry : map.entries()) {
       entry.replicas().stream().limit(wanted).forEach(id -> held.merge(id, 1, Integer::sum));
     }
-    Map<ServerId, Topology.Site> available = new HashMap<>(servers.present());
+    Map<ServerId, Double> settings = new HashMap<>();
+    servers.present().forEach((id, site) -> settings.put(id, site.weight()));
+    Map<ServerId, Double> available = space.shares(settings);
     available.keySet().removeAll(servers.draining());
     this.spares = spares(available, held.keySet());
     spares.forEach(available::remove);
-    double weights = available.values().stream().mapToDouble(Topology.Site::weight).sum();
+    double weights = available.values().stream().mapToDouble(Double::doubleValue).sum();
     available.forEach(
-        (id, site) -> {
-          double share = site.weight() / weights * map.size() * wanted;
+        (id, weight) -> {
+          double share = weight / weights * map.size() * wanted;
           lacking.put(id, Math.max(share * LEAST_LACK, share - held.getOrDefault(id, 0)));
         });
   }
 
   /**
-   * Ranks the available servers. A server's chance to be first is proportional to the replicas that
-   * it lacks. The order is random because all primaries choose at the same time, and would
+   * Orders the available servers. A server's chance to be first is proportional to the replicas
+   * that it lacks. The order is random because all primaries choose at the same time, and would
    * otherwise all choose the same server.
    */
-  List<ServerId> ranking(int partition) {
-    List<ServerId> ranking =
-        new ArrayList<>(RendezvousPlacement.byScore(volume, partition, lacking));
-    ranking.addAll(spares);
-    return ranking;
+  List<ServerId> order(int partition) {
+    List<ServerId> order = new ArrayList<>(RendezvousPlacement.byScore(volume, partition, lacking));
+    order.addAll(spares);
+    return order;
   }
 
   /** None if the volume is wide already. */
-  private List<ServerId> spares(Map<ServerId, Topology.Site> available, Set<ServerId> holders) {
-    Map<ServerId, Double> others = new HashMap<>();
-    available.forEach((id, site) -> others.put(id, site.weight()));
+  private List<ServerId> spares(Map<ServerId, Double> available, Set<ServerId> holders) {
+    Map<ServerId, Double> others = new HashMap<>(available);
     others.keySet().removeAll(holders);
     int vacant = FirstPlacement.SERVERS_PER_TIB - (available.size() - others.size());
     return vacant < 0

@@ -3,6 +3,7 @@ package io.sandrift.volume.placement;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.repartition.Move;
+import io.sandrift.volume.space.CopySize;
 import java.util.List;
 import java.util.Set;
 
@@ -24,9 +25,10 @@ public record Situation(
     boolean isSteady,
     List<Move> moves,
     Set<ServerId> slow,
-    Set<ServerId> withoutClass) {
+    Set<ServerId> withoutClass,
+    CopySize size) {
 
-  /** Creates a situation without slow parts, and with one class of disk. */
+  /** Creates the situation of an empty partition, without slow parts or classes of disk. */
   public Situation(
       int partition,
       PartitionEntry entry,
@@ -34,6 +36,6 @@ public record Situation(
       Set<ServerId> overdue,
       boolean isSteady,
       List<Move> moves) {
-    this(partition, entry, wanted, overdue, isSteady, moves, Set.of(), Set.of());
+    this(partition, entry, wanted, overdue, isSteady, moves, Set.of(), Set.of(), CopySize.EMPTY);
   }
 }

@@ -1,8 +1,11 @@
 package io.sandrift.volume.placement;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.volume.space.Admission;
-import java.util.Collection;
+import io.sandrift.volume.space.ClusterSpace;
+import io.sandrift.volume.space.Ranking;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -13,18 +16,20 @@ import java.util.Set;
  * @param away the servers that hold replicas and aren't registered
  * @param draining the servers of both kinds that are being emptied
  * @param removed the draining servers that won't come back
+ * @param rebuilt the absent servers that have nothing left to rebuild, but only single copies
  */
 public record Topology(
     Map<ServerId, Site> present,
     Set<ServerId> away,
     Set<ServerId> draining,
-    Set<ServerId> removed) {
+    Set<ServerId> removed,
+    Set<ServerId> rebuilt) {
 
   /**
    * A server's placement settings.
    *
    * @param zone its failure domain; empty if it names none
-   * @param weight its share relative to other servers, greater than 0
+   * @param weight its setting, greater than 0; see {@link ClusterSpace#shares}
    */
   public record Site(String zone, double weight) {}
 
@@ -33,6 +38,15 @@ public record Topology(
     away = Set.copyOf(away);
     draining = Set.copyOf(draining);
     removed = Set.copyOf(removed);
+    rebuilt = Set.copyOf(rebuilt);
+  }
+
+  public Topology(
+      Map<ServerId, Site> present,
+      Set<ServerId> away,
+      Set<ServerId> draining,
+      Set<ServerId> removed) {
+    this(present, away, draining, removed, Set.of());
   }
 
   public boolean isPresent(ServerId server) {
@@ -55,17 +69,44 @@ public record Topology(
    * remaining servers.
    */
   public boolean isOutage() {
-    long missing = away.stream().filter(server -> !hasLeft(server)).count();
+    int missing = missing().size();
     return missing > 1 && missing * 4 >= present.size() + missing;
   }
 
-  /** Whether one of the other servers is known to be in this server's zone. */
-  boolean sharesZone(ServerId server, Collection<ServerId> others) {
-    return Admission.sharesZone(server, others, this::zone);
+  /** The absent servers that count towards an outage. */
+  public List<ServerId> missing() {
+    return away.stream().filter(id -> !hasLeft(id) && !rebuilt.contains(id)).sorted().toList();
+  }
+
+  /** The servers that run, or are missed. */
+  public Set<ServerId> all() {
+    Set<ServerId> all = new HashSet<>(present.keySet());
+    all.addAll(away);
+    return all;
+  }
+
+  /** As it is once these servers have stopped. */
+  public Topology without(Set<ServerId> lost) {
+    Map<ServerId, Site> running = new HashMap<>(present);
+    running.keySet().removeAll(lost);
+    Set<ServerId> missed = new HashSet<>(away);
+    missed.addAll(lost);
+    return new Topology(running, missed, draining, removed, rebuilt);
+  }
+
+  /** As it is once all absent servers have been removed. */
+  Topology withAwayRemoved() {
+    Set<ServerId> all = new HashSet<>(draining);
+    all.addAll(away);
+    return new Topology(present, away, all, away);
+  }
+
+  public Ranking ranking(ClusterSpace space) {
+    return new Ranking(space, this::zone);
   }
 
   /** Empty if it isn't known. */
-  String zone(ServerId server) {
+  public String zone(ServerId server) {
     Site site = present.get(server);
     return site == null ? "" : site.zone();
   }

@@ -24,6 +24,8 @@ public final class Assessments {
 
   private volatile Map<VolumeId, Redundancy> known = Map.of();
 
+  private volatile List<Redundancy> unreachable = List.of();
+
   /** Kept while it is equal, so that results share it and compare it by identity. */
   private Servers servers = new Servers(Map.of(), Map.of());
 
@@ -54,7 +56,14 @@ public final class Assessments {
     Map<VolumeId, Redundancy> byVolume = new HashMap<>(2 * results.size());
     results.forEach(each -> byVolume.put(each.volume().id(), each));
     known = byVolume;
+    unreachable =
+        results.stream().filter(each -> each.state() == Redundancy.State.UNREACHABLE).toList();
     return Collections.unmodifiableMap(byVolume);
+  }
+
+  /** The volumes of which the last survey of all could not reach some data. */
+  public List<Redundancy> unreachable() {
+    return unreachable;
   }
 
   /** The assessments by one round of answers. */

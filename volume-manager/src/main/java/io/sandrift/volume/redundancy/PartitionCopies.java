@@ -145,6 +145,11 @@ public record PartitionCopies(int number, PartitionEntry entry, Map<ServerId, Re
         + notBegun * reports.getOrDefault(entry.primary(), Report.NOTHING).partitionBytes();
   }
 
+  /** The size of the volume's partitions, by the server whose copies are largest. */
+  public long meanBytes() {
+    return reports.values().stream().mapToLong(Report::partitionBytes).max().orElse(0);
+  }
+
   /** The last epoch at which a server's copy was in sync; 0 if it doesn't say. */
   long lastInSync(ServerId server) {
     return said(server).map(Report.Replica::lastInSync).orElse(0L);

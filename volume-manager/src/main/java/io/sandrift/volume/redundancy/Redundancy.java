@@ -8,6 +8,7 @@ import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -263,14 +264,29 @@ public final class Redundancy {
     return sharingAZone;
   }
 
+  /** The zones that could take a copy of those partitions. */
+  public Set<String> unusedZones() {
+    Set<String> unused = new HashSet<>();
+    for (PartitionCopies partition : cases()) {
+      List<String> used = zonesOf(partition);
+      if (sharesAZone(partition)) {
+        zones.values().stream().filter(zone -> !used.contains(zone)).forEach(unused::add);
+      }
+    }
+    return unused;
+  }
+
   private boolean sharesAZone(PartitionCopies partition) {
-    List<String> used =
-        partition.entry().replicas().stream()
-            .limit(wanted())
-            .map(zones::get)
-            .filter(Objects::nonNull)
-            .toList();
+    List<String> used = zonesOf(partition);
     return Set.copyOf(used).size() < used.size();
+  }
+
+  private List<String> zonesOf(PartitionCopies partition) {
+    return partition.entry().replicas().stream()
+        .limit(wanted())
+        .map(zones::get)
+        .filter(Objects::nonNull)
+        .toList();
   }
 
   /** The servers that should have a copy, and don't answer. */

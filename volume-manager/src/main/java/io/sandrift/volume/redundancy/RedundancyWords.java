@@ -59,18 +59,26 @@ public final class RedundancyWords {
     };
   }
 
-  /** The advice while no server is being removed. */
+  /**
+   * What decides about a rebuild, besides the volume.
+   *
+   * @param after how long a replica may be away before it is replaced
+   * @param outage the absent servers, if they are so many that nothing is rebuilt
+   * @param unreachable the volumes whose data keep a server from being removed
+   */
+  public record Rebuilds(
+      Duration after,
+      Predicate<ServerId> isRemoved,
+      List<ServerId> outage,
+      List<Redundancy> unreachable) {}
+
+  /** The advice while no other server or volume is in trouble. */
   public static Optional<String> advice(Redundancy volume, Duration rebuildAfter) {
-    return advice(volume, rebuildAfter, server -> false);
+    return advice(volume, new Rebuilds(rebuildAfter, server -> false, List.of(), List.of()));
   }
 
-  /**
-   * What an administrator can do; empty if there is no need.
-   *
-   * @param rebuildAfter how long a replica may be away before it is replaced
-   */
-  public static Optional<String> advice(
-      Redundancy volume, Duration rebuildAfter, Predicate<ServerId> isRemoved) {
+  /** What an administrator can do; empty if there is no need. */
+  public static Optional<String> advice(Redundancy volume, Rebuilds rebuilds) {
     VolumeName name = volume.volume().name();
     if (!volume.isComplete() && volume.lacksADisk()) {
       return Optional.of(FOR_AN_UNNAMED_DISK);
@@ -98,7 +106,7 @@ public final class RedundancyWords {
     if (volume.isComplete() || !volume.isServed() || volume.rebuild().isPresent()) {
       return Optional.empty();
     }
-    String advice = forMoreCopies(volume, rebuildAfter, isRemoved);
+    String advice = forMoreCopies(volume, rebuilds);
     if (volume.state() == Redundancy.State.WRITES_WAITING) {
       advice +=
           "; 'sandrift volume set %s --min-in-sync %d' lets writes go on"
@@ -107,10 +115,9 @@ public final class RedundancyWords {
     return Optional.of(advice);
   }
 
-  private static String forMoreCopies(
-      Redundancy volume, Duration rebuildAfter, Predicate<ServerId> isRemoved) {
+  private static String forMoreCopies(Redundancy volume, Rebuilds rebuilds) {
     Set<ServerId> away = volume.away();
-    away.removeIf(isRemoved);
+    away.removeIf(rebuilds.isRemoved);
     if (!volume.withoutRoom().isEmpty()) {
       return (away.isEmpty() ? "" : "start " + Words.listed(away) + ", or ")
           + "free space at "
@@ -123,10 +130,19 @@ public final class RedundancyWords {
           : "add a server";
     }
     String start = "start " + Words.listed(away);
-    return volume.hasEnoughServers()
-        ? "%s; copies that are away for %s are made anew, or at once by 'sandrift server remove %s'"
-            .formatted(start, Words.rounded(rebuildAfter), away.iterator().next())
-        : start + ", or add a server";
+    if (!volume.hasEnoughServers()) {
+      return start + ", or add a server";
+    }
+    ServerId first = away.iterator().next();
+    List<VolumeName> lost = new RemovalWords(first, rebuilds.unreachable).unreachableVolumes();
+    String remove =
+        "'sandrift server remove %s'".formatted(first)
+            + (lost.isEmpty() ? "" : ", once you have recovered or deleted " + Words.listed(lost));
+    return rebuilds.outage.isEmpty()
+        ? "%s; copies that are away for %s are made anew where there is room, or at once by %s"
+            .formatted(start, Words.rounded(rebuilds.after), remove)
+        : "%s; nothing is rebuilt while %s are all down, as a switch or a power line may have failed. Give up a server that is gone for good by %s"
+            .formatted(start, Words.listed(rebuilds.outage), remove);
   }
 
   private static String lacking(Redundancy volume) {

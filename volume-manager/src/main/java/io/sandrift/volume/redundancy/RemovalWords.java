@@ -71,7 +71,9 @@ public final class RemovalWords {
    * Explains a lack of destinations. Empty unless no copy is being made, and some copies could only
    * go to servers that are drained or full.
    */
-  public Optional<String> noDestination(Set<ServerId> drained, Set<ServerId> full) {
+  public Optional<String> noDestination(Set<ServerId> drained, Set<ServerId> nearlyFull) {
+    Set<ServerId> full = new TreeSet<>(nearlyFull);
+    volumes.forEach(volume -> full.addAll(volume.withoutRoom()));
     if ((drained.isEmpty() && full.isEmpty())
         || volumes.stream().anyMatch(each -> each.state() == Redundancy.State.REBUILDING)) {
       return Optional.empty();

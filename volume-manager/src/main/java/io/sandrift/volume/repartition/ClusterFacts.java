@@ -1,7 +1,11 @@
 package io.sandrift.volume.repartition;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.space.ClusterSpace;
+import io.sandrift.volume.space.Fullness;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -15,6 +19,25 @@ public record ClusterFacts(List<ServerFacts> servers, List<VolumeFacts> volumes)
   public ClusterFacts {
     servers = List.copyOf(servers);
     volumes = List.copyOf(volumes);
+  }
+
+  /** The space of some of the live servers. */
+  public ClusterSpace spaceOf(List<ServerFacts> some) {
+    Map<ServerId, Long> promised = new HashMap<>();
+    for (VolumeFacts volume : volumes) {
+      for (PartitionFacts partition : volume.partitions()) {
+        long bytes = volume.copyOf(partition).fullBytes();
+        partition.replicas().forEach(server -> promised.merge(server, bytes, Long::sum));
+      }
+    }
+    Map<ServerId, ClusterSpace.Server> space = new HashMap<>();
+    for (ServerFacts server : some) {
+      Fullness fullness =
+          new Fullness(server.capacityBytes(), server.capacityBytes() - server.freeBytes());
+      space.put(
+          server.id(), new ClusterSpace.Server(fullness, promised.getOrDefault(server.id(), 0L)));
+    }
+    return new ClusterSpace(space, promised.values().stream().mapToLong(Long::longValue).sum());
   }
 
   /** The live server of that id. */

@@ -1,7 +1,9 @@
 package io.sandrift.volume.repartition;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.volume.space.Admission;
+import io.sandrift.volume.space.ClusterSpace;
+import io.sandrift.volume.space.CopySize;
+import io.sandrift.volume.space.Ranking;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -11,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -45,6 +48,11 @@ final class Draft {
 
   private final Map<ServerId, ServerFacts> servers = new TreeMap<>();
 
+  private final Ranking ranking;
+
+  /** Of the servers that stay; they add up to 1. */
+  private final Map<ServerId, Double> shares;
+
   Draft(ClusterFacts standing, PlanRequest request) {
     this.standing = standing;
     this.request = request;
@@ -73,6 +81,26 @@ final class Draft {
                 spare.merge(new Pool(server.id(), ""), bytes, Long::sum);
               });
     }
+    ClusterSpace space = standing.spaceOf(staying());
+    ranking = new Ranking(space, this::zone);
+    shares =
+        space.shares(
+            staying().stream().collect(Collectors.toMap(ServerFacts::id, ServerFacts::weight)));
+    double sum = shares.values().stream().mapToDouble(Double::doubleValue).sum();
+    shares.replaceAll((server, share) -> share / sum);
+  }
+
+  double share(ServerId server) {
+    return shares.getOrDefault(server, 0.0);
+  }
+
+  /** Orders servers for a copy that has to leave its own; see {@link Ranking#rank}. */
+  List<ServerId> rank(Place place, List<ServerId> candidates, Comparator<ServerId> preference) {
+    return ranking.rank(candidates, size(place), others(place), preference);
+  }
+
+  private CopySize size(Place place) {
+    return standing.volumes().get(place.volume()).copyOf(partition(place));
   }
 
   /**
@@ -195,14 +223,15 @@ final class Draft {
 
   /**
    * Whether an optional move of the copy is allowed: the copy fits without purging the trash and
-   * keeps its class of disk, the partition loses no zone, and the copy isn't still being built.
+   * keeps its class of disk, {@link Ranking#allowsMove} agrees, and the copy isn't still being
+   * built.
    */
   boolean suits(Place place, ServerId server) {
     return fits(place, server)
         && hasSpareRoom(place, server)
         && (hasClass(place, server) || !hasClass(place, owner(place)))
         && partition(place).surplus().isEmpty()
-        && Admission.keepsZones(owner(place), server, others(place), this::zone);
+        && ranking.allowsMove(owner(place), server, size(place), others(place));
   }
 
   boolean hasClass(Place place, ServerId server) {
@@ -227,11 +256,6 @@ final class Draft {
         .map(diskClass -> new Pool(server, diskClass));
   }
 
-  /** Whether the copy would be in one zone with another that stays, if it were at that server. */
-  boolean sharesZone(Place place, ServerId server) {
-    return Admission.sharesZone(server, others(place), this::zone);
-  }
-
   private List<ServerId> others(Place place) {
     return holders(place).stream()
         .filter(other -> !other.equals(owner(place)) && !request.remove().contains(other))
@@ -252,6 +276,8 @@ final class Draft {
     if (!to.equals(original)) {
       addRoom(place, to, -bytes(place));
     }
+    ranking.add(current, size(place).negated());
+    ranking.add(to, size(place));
     holders(place).set(place.copy(), to);
     held(place.volume(), current).remove(place);
     held(place.volume(), to).add(place);

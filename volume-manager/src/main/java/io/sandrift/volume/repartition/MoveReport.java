@@ -10,6 +10,12 @@ import io.sandrift.load.membership.ServerId;
  * @param copiedBytes of the partitions that are being copied
  * @param totalBytes of those partitions
  * @param bytesPerSecond the recent rate
+ * @param waits whether the activity is an obstacle
  */
 public record MoveReport(
-    ServerId server, String activity, long copiedBytes, long totalBytes, double bytesPerSecond) {}
+    ServerId server,
+    String activity,
+    long copiedBytes,
+    long totalBytes,
+    double bytesPerSecond,
+    boolean waits) {}

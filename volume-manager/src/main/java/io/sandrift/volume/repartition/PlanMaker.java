@@ -17,17 +17,16 @@ import java.util.stream.IntStream;
  * Makes plans.
  *
  * <p>No plan with the same goal can move fewer bytes than these. For a leaving server: all of its
- * bytes. For a joining server: its share by weight of each volume's bytes, less the bytes that it
- * has already. For a rebalancing by capacity: the servers' excess over their shares. A plan moves
- * no more than that for servers that join or leave. Partitions are indivisible, so a joining server
+ * bytes. For a joining server: its share of each volume's bytes, less the bytes that it has
+ * already. For a rebalancing by capacity: the servers' excess over their shares. A plan moves no
+ * more than that for servers that join or leave. Partitions are indivisible, so a joining server
  * may get up to one partition less than its share, but never more.
  *
  * <p>A server's share is counted in partitions of each volume, so that every volume stays striped
  * over all servers. The partitions are chosen so that the bytes come to the same share. But in a
  * large cluster a volume on few servers stays <i>narrow</i>: one server takes another's whole part.
  *
- * <p>Each replica counts as a partition. No server gets two replicas of one partition, and a
- * partition ends up in fewer zones only if a leaving server can't be emptied otherwise.
+ * <p>Each replica counts as a partition. No server gets two replicas of one partition.
  */
 public final class PlanMaker {
 
@@ -178,29 +177,37 @@ public final class PlanMaker {
     List<ServerFacts> before = draft.staying();
     record Part(int volume, ServerId server) {}
     Map<Part, ServerId> successors = new HashMap<>();
+    List<Place> stuck = new ArrayList<>();
     for (Place place : homeless) {
       Part part = new Part(place.volume(), draft.owner(place));
       if (before.stream().noneMatch(server -> draft.isFree(place, server.id()))) {
         return Optional.of(tooFewServers(place, before.size()));
       }
-      Optional<ServerFacts> best =
-          draft.staying().stream()
-              .filter(server -> draft.fits(place, server.id()))
-              .max(
-                  Comparator.<ServerFacts, Boolean>comparing(
-                          server -> !draft.sharesZone(place, server.id()))
-                      .thenComparing(server -> draft.hasClass(place, server.id()))
-                      .thenComparing(server -> draft.hasSpareRoom(place, server.id()))
-                      .thenComparing(server -> server.id().equals(successors.get(part)))
-                      .thenComparingDouble(server -> want(place.volume(), server))
-                      .thenComparingLong(server -> draft.room(server.id())));
-      if (best.isEmpty()) {
-        return Optional.of(noRoom(bytes, place, before));
+      Map<ServerId, Double> wants = new HashMap<>();
+      before.stream()
+          .filter(server -> draft.fits(place, server.id()))
+          .forEach(server -> wants.put(server.id(), want(place.volume(), server)));
+      if (wants.isEmpty()) {
+        stuck.add(place);
+        continue;
       }
-      draft.move(place, best.get().id());
+      List<ServerId> byShare = new ArrayList<>(wants.keySet());
+      byShare.sort(
+          Comparator.<ServerId, Boolean>comparing(id -> !id.equals(successors.get(part)))
+              .thenComparingDouble(id -> -wants.getOrDefault(id, 0.0))
+              .thenComparingLong(id -> -draft.room(id))
+              .thenComparing(Comparator.naturalOrder()));
+      Comparator<ServerId> byClass =
+          Comparator.<ServerId, Boolean>comparing(id -> !draft.hasClass(place, id))
+              .thenComparing(id -> !draft.hasSpareRoom(place, id));
+      ServerId best = draft.rank(place, byShare, byClass).get(0);
+      draft.move(place, best);
       if (isNarrow(place.volume())) {
-        successors.putIfAbsent(part, best.get().id());
+        successors.putIfAbsent(part, best);
       }
+    }
+    if (!stuck.isEmpty()) {
+      return Optional.of(noRoom(bytes, stuck, before));
     }
     leastBytes += bytes;
     return Optional.empty();
@@ -213,11 +220,8 @@ public final class PlanMaker {
 
   /** How many of the volume's partitions a server lacks to reach its share. */
   private double want(int volume, ServerFacts server) {
-    return share(server) * draft.copies(volume).size() - draft.owned(volume, server.id()).size();
-  }
-
-  private double share(ServerFacts server) {
-    return server.weight() / draft.staying().stream().mapToDouble(ServerFacts::weight).sum();
+    return draft.share(server.id()) * draft.copies(volume).size()
+        - draft.owned(volume, server.id()).size();
   }
 
   private String tooFewServers(Place stuck, int left) {
@@ -239,7 +243,8 @@ public final class PlanMaker {
         + "'";
   }
 
-  private String noRoom(long bytes, Place stuck, List<ServerFacts> servers) {
+  private String noRoom(long bytes, List<Place> all, List<ServerFacts> servers) {
+    Place stuck = all.get(0);
     return "the plan doesn't fit: "
         + new ByteSize(bytes)
         + " have to find a place, and "
@@ -258,14 +263,15 @@ public final class PlanMaker {
         + standing.volumes().get(stuck.volume()).name()
         + "' ("
         + new ByteSize(draft.bytes(stuck))
-        + ") any more. Add a server, or delete something";
+        + ") any more. Room is missing for "
+        + new ByteSize(draft.bytesOf(all))
+        + " of copies. Add a server, or delete something";
   }
 
   // ---- Servers that join.
 
   private void addServer(ServerId id) {
-    ServerFacts server = standing.server(id).orElseThrow();
-    double share = share(server);
+    double share = draft.share(id);
     double least = 0;
     long moved = 0;
     double carried = 0;
@@ -326,7 +332,7 @@ public final class PlanMaker {
 
   /**
    * Picks a partition for a joining server. It comes from the server that has most of the volume
-   * for its weight, and is the partition whose size is nearest to {@code ideal}.
+   * for its share, and is the partition whose size is nearest to {@code ideal}.
    */
   private Optional<Place> take(int volume, ServerId to, double ideal, double most) {
     List<ServerFacts> donors =

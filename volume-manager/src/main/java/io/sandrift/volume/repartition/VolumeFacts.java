@@ -3,6 +3,7 @@ package io.sandrift.volume.repartition;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.space.CopySize;
 import java.util.List;
 import java.util.Set;
 
@@ -18,7 +19,8 @@ public record VolumeFacts(
     VolumeId id,
     List<PartitionFacts> partitions,
     String diskClass,
-    Set<ServerId> withoutClass) {
+    Set<ServerId> withoutClass,
+    long sizeBytes) {
 
   public VolumeFacts {
     partitions = List.copyOf(partitions);
@@ -26,6 +28,10 @@ public record VolumeFacts(
 
   /** Creates a volume that takes any class of disk. */
   public VolumeFacts(VolumeName name, VolumeId id, List<PartitionFacts> partitions) {
-    this(name, id, partitions, "", Set.of());
+    this(name, id, partitions, "", Set.of(), 0);
+  }
+
+  CopySize copyOf(PartitionFacts partition) {
+    return new CopySize(partition.usedBytes(), sizeBytes / partitions.size());
   }
 }

@@ -1,24 +1,24 @@
 package io.sandrift.volume.space;
 
-import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.space.Fullness.Level;
-import java.util.Collection;
-import java.util.function.Function;
 
 /**
- * Says whether a copy may go to a disk, by room, class and zone. Every mover asks here. The more
- * urgent its reason, the more a move may cost. Pure.
+ * Says whether a copy may go to a disk, by room and class. Every mover asks here, and {@link
+ * Ranking} for the server. The more urgent its reason, the more a move may cost. Pure.
  */
 public enum Admission {
-  /** A move for speed or for a class. It never makes a disk one that is filling. */
+  /** A move for speed, a class or a zone. It never makes a disk one that is filling. */
   BALANCE(Level.FILLING),
 
   /** A move to an emptier disk. */
-  RELIEF(Level.SCARCE),
+  RELIEF(Level.NEARLY_FULL),
+
+  /** A missing copy. From here on, a copy may leave its class, or take the space of the trash. */
+  REBUILD(Level.NEARLY_FULL),
 
   /**
-   * A rebuild, a drain, or a move that keeps writes from being refused. Only such a copy may leave
-   * its class, or take the space of the trash.
+   * A plan or a drain, the rescue of a last copy from a failing disk, or a move that keeps writes
+   * from being refused.
    */
   NEED(Level.RESERVE);
 
@@ -36,8 +36,12 @@ public enum Admission {
   /** The bytes that may still arrive at a disk. */
   public long room(Fullness disk) {
     long room = disk.roomBelow(fullest);
-    boolean sparesTrash = this != NEED && disk.trashBytes() > 0;
+    boolean sparesTrash = !isNeeded() && disk.trashBytes() > 0;
     return Math.max(0, sparesTrash ? Math.min(room, disk.roomBeforePurge()) : room);
+  }
+
+  private boolean isNeeded() {
+    return this == REBUILD || this == NEED;
   }
 
   /** A disk without room doesn't even take an empty copy, which would grow there. */
@@ -52,7 +56,7 @@ public enum Admission {
    * @param pin the class that its volume asks for; empty for any
    */
   public boolean allowsClass(String pin, String from, String to) {
-    return this == NEED || isInClass(pin, to) || from.equals(to);
+    return isNeeded() || isInClass(pin, to) || from.equals(to);
   }
 
   /**
@@ -60,28 +64,5 @@ public enum Admission {
    */
   public static boolean isInClass(String pin, String diskClass) {
     return pin.isEmpty() || pin.equals(diskClass);
-  }
-
-  /**
-   * Whether a partition is in as many zones after one of its copies has changed its server.
-   *
-   * @param staying the servers of its other copies
-   */
-  public static boolean keepsZones(
-      ServerId from, ServerId to, Collection<ServerId> staying, Function<ServerId, String> zoneOf) {
-    return !sharesZone(to, staying, zoneOf) || sharesZone(from, staying, zoneOf);
-  }
-
-  /**
-   * Whether one of the other servers is known to be in this server's zone.
-   *
-   * @param zoneOf gives the empty name if the zone isn't known
-   */
-  public static boolean sharesZone(
-      ServerId server, Collection<ServerId> others, Function<ServerId, String> zoneOf) {
-    String zone = zoneOf.apply(server);
-    return !zone.isEmpty()
-        && others.stream()
-            .anyMatch(other -> !other.equals(server) && zoneOf.apply(other).equals(zone));
   }
 }

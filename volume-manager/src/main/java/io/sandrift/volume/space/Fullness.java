@@ -14,9 +14,9 @@ public record Fullness(long capacityBytes, long storedBytes, long trashBytes) {
   public enum Level {
     /** A warning opens. The disk gives copies to emptier ones, and gets none for speed. */
     FILLING(85),
-    /** The trash is purged, and the cluster's status names the server. */
+    /** The disk gets no copies unasked. The trash is purged, and the status names the server. */
     NEARLY_FULL(90),
-    /** Snapshots are refused, and the disk gets only copies that have no other place. */
+    /** Snapshots are refused. */
     SCARCE(95),
     /** Writes are about to be refused, so copies leave even their class. */
     FULL(97),

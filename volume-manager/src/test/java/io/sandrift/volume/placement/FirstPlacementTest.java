@@ -11,6 +11,7 @@ import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.space.ClusterSpace;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -28,7 +29,8 @@ class FirstPlacementTest {
 
   @Test
   void allCopiesAreBlankInSyncAndEvenlySpread() {
-    List<PartitionEntry> entries = FirstPlacement.of(volume(1, TIB), 2, equal(3));
+    List<PartitionEntry> entries =
+        FirstPlacement.of(volume(1, TIB), 2, equal(3), ClusterSpace.UNKNOWN);
 
     assertThat(entries).allMatch(entry -> entry.isBlank() && entry.inSync().size() == 2);
     assertThat(copies(entries).values()).allMatch(count -> count >= 42 && count <= 44);
@@ -36,21 +38,26 @@ class FirstPlacementTest {
 
   @Test
   void aSingleServerGetsSingleCopiesThatAreNotBlank() {
-    assertThat(FirstPlacement.of(volume(1, TIB), 3, equal(1)))
+    assertThat(FirstPlacement.of(volume(1, TIB), 3, equal(1), ClusterSpace.UNKNOWN))
         .containsOnly(PartitionEntry.first(List.of(server(0))));
   }
 
   @Test
   void aVolumeUsesSixServersForEachTib() {
-    assertThat(copies(FirstPlacement.of(volume(1, TIB), 3, equal(100)))).hasSize(6);
-    assertThat(copies(FirstPlacement.of(volume(1, TIB + (1 << 20)), 2, equal(100)))).hasSize(12);
+    assertThat(copies(FirstPlacement.of(volume(1, TIB), 3, equal(100), ClusterSpace.UNKNOWN)))
+        .hasSize(6);
+    assertThat(
+            copies(
+                FirstPlacement.of(volume(1, TIB + (1 << 20)), 2, equal(100), ClusterSpace.UNKNOWN)))
+        .hasSize(12);
   }
 
   @Test
   void copiesAreInDifferentZonesEvenIfOneZoneHasNearlyAllServers() {
     Map<ServerId, Topology.Site> sites = sites(30, i -> new Topology.Site(i < 2 ? "x" : "y", 1));
     for (int seed = 0; seed < 50; seed++) {
-      List<PartitionEntry> entries = FirstPlacement.of(volume(seed, TIB), 2, sites);
+      List<PartitionEntry> entries =
+          FirstPlacement.of(volume(seed, TIB), 2, sites, ClusterSpace.UNKNOWN);
 
       assertThat(entries)
           .allMatch(
@@ -64,7 +71,8 @@ class FirstPlacementTest {
   void inALargeClusterEachServerHasOnePartnerInAnotherZone() {
     Map<ServerId, Topology.Site> sites = sites(100, i -> new Topology.Site("rack-" + i % 10, 1));
     for (int seed = 0; seed < 20; seed++) {
-      List<PartitionEntry> entries = FirstPlacement.of(volume(seed, TIB), 2, sites);
+      List<PartitionEntry> entries =
+          FirstPlacement.of(volume(seed, TIB), 2, sites, ClusterSpace.UNKNOWN);
 
       assertThat(entries.stream().map(entry -> Set.copyOf(entry.replicas())).distinct())
           .hasSize(3)
@@ -76,19 +84,22 @@ class FirstPlacementTest {
   void aRebuildKeepsAVolumeNarrow() {
     Map<ServerId, Topology.Site> sites = equal(100);
     LineageSpec volume = volume(1, TIB);
-    PartitionMap map = new PartitionMap(volume.id(), 0, FirstPlacement.of(volume, 2, sites));
+    PartitionMap map =
+        new PartitionMap(volume.id(), 0, FirstPlacement.of(volume, 2, sites, ClusterSpace.UNKNOWN));
     ServerId lost = map.entry(0).primary();
     sites.remove(lost);
-    Shares shares = new Shares(map, 2, new Topology(sites, Set.of(lost), Set.of(), Set.of()));
+    Shares shares =
+        new Shares(
+            map, 2, new Topology(sites, Set.of(lost), Set.of(), Set.of()), ClusterSpace.UNKNOWN);
 
     Set<ServerId> chosen = new HashSet<>();
     for (int partition = 0; partition < map.size(); partition++) {
-      chosen.add(shares.ranking(partition).get(0));
+      chosen.add(shares.order(partition).get(0));
     }
 
     chosen.removeAll(map.servers());
     assertThat(chosen).hasSize(1);
-    assertThat(shares.ranking(0)).hasSize(99);
+    assertThat(shares.order(0)).hasSize(99);
   }
 
   @Test
@@ -96,7 +107,7 @@ class FirstPlacementTest {
     Map<ServerId, Topology.Site> sites = sites(20, i -> new Topology.Site("", i < 10 ? 1 : 3));
     Map<ServerId, Integer> all = new HashMap<>();
     for (int seed = 0; seed < 2000; seed++) {
-      copies(FirstPlacement.of(volume(seed, TIB), 2, sites))
+      copies(FirstPlacement.of(volume(seed, TIB), 2, sites, ClusterSpace.UNKNOWN))
           .forEach((server, count) -> all.merge(server, count, Integer::sum));
     }
 

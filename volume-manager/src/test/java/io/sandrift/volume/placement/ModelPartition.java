@@ -8,6 +8,7 @@ import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.repartition.Move;
+import io.sandrift.volume.space.ClusterSpace;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -69,7 +70,12 @@ final class ModelPartition {
         ReplicaPolicy.next(
             new Situation(0, entry, wanted, overdue, isSteady, moves),
             servers(),
-            new Shares(new PartitionMap(VOLUME, 0, List.of(entry)), wanted, servers()));
+            new Shares(
+                new PartitionMap(VOLUME, 0, List.of(entry)),
+                wanted,
+                servers(),
+                ClusterSpace.UNKNOWN),
+            servers().ranking(ClusterSpace.UNKNOWN));
     if (step instanceof PlacementStep.HandOver handOver) {
       assertThat(entry.inSync()).contains(handOver.to());
       entry =

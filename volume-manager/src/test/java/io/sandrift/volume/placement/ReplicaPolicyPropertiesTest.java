@@ -8,6 +8,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.space.ClusterSpace;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -82,11 +83,13 @@ class ReplicaPolicyPropertiesTest {
     PartitionMap map =
         new PartitionMap(
             volume, 0, copies.stream().map(List::of).map(PartitionEntry::first).toList());
-    Shares shares = new Shares(map, 2, servers);
+    Shares shares = new Shares(map, 2, servers, ClusterSpace.UNKNOWN);
     for (int p = 0; p < map.size(); p++) {
       Situation situation = new Situation(p, map.entry(p), 2, Set.of(), true, List.of());
       copies.add(
-          ((PlacementStep.Build) ReplicaPolicy.next(situation, servers, shares))
+          ((PlacementStep.Build)
+                  ReplicaPolicy.next(
+                      situation, servers, shares, servers.ranking(ClusterSpace.UNKNOWN)))
               .candidates()
               .get(0));
     }

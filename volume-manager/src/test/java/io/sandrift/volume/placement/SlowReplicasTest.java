@@ -6,6 +6,8 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.space.ClusterSpace;
+import io.sandrift.volume.space.CopySize;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -40,8 +42,13 @@ class SlowReplicasTest {
     Topology.Site site = new Topology.Site("", 1);
     Topology servers = new Topology(Map.of(A, site, B, site), Set.of(), Set.of(), Set.of());
     return ReplicaPolicy.next(
-        new Situation(0, entry, 2, Set.of(), true, List.of(), slow, Set.of()),
+        new Situation(0, entry, 2, Set.of(), true, List.of(), slow, Set.of(), CopySize.EMPTY),
         servers,
-        new Shares(new PartitionMap(VolumeId.random(), 0, List.of(entry)), 2, servers));
+        new Shares(
+            new PartitionMap(VolumeId.random(), 0, List.of(entry)),
+            2,
+            servers,
+            ClusterSpace.UNKNOWN),
+        servers.ranking(ClusterSpace.UNKNOWN));
   }
 }

@@ -4,6 +4,7 @@ import static io.sandrift.volume.redundancy.Scene.id;
 import static io.sandrift.volume.redundancy.Scene.ids;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.load.membership.ServerId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -60,8 +61,34 @@ class RemovalWordsTest {
   void aRemovalThatWasOrderedIsNotAdvisedAgain() {
     Redundancy volume = new Scene(2, 1).partition("ac", "a").away("c").judged();
 
-    assertThat(RedundancyWords.advice(volume, Duration.ofMinutes(15), id("c")::equals))
+    assertThat(
+            RedundancyWords.advice(
+                volume,
+                new RedundancyWords.Rebuilds(
+                    Duration.ofMinutes(15), id("c")::equals, List.of(), List.of())))
         .contains("copies are made in turn, at servers that have room and aren't drained");
+  }
+
+  @Test
+  void noRebuildIsPromisedDuringAnOutage() {
+    assertThat(advice(ids("cd"), List.of()))
+        .contains("nothing is rebuilt while c and d are all down")
+        .endsWith("'sandrift server remove c'");
+  }
+
+  @Test
+  void aRemovalThatWouldBeRefusedIsAdvisedWithWhatComesFirst() {
+    Redundancy stranded = new Scene(1, 1).partition("c", "c").away("c").judged();
+    assertThat(advice(List.of(), List.of(stranded)))
+        .endsWith("'sandrift server remove c', once you have recovered or deleted db");
+  }
+
+  private static String advice(List<ServerId> outage, List<Redundancy> unreachable) {
+    return RedundancyWords.advice(
+            new Scene(2, 1).partition("ac", "a").away("c").judged(),
+            new RedundancyWords.Rebuilds(
+                Duration.ofMinutes(15), server -> false, outage, unreachable))
+        .orElseThrow();
   }
 
   private static RemovalWords removal(Scene scene) {

@@ -36,7 +36,8 @@ class ClassRoomTest {
                     new VolumeId(new UUID(1, 1)),
                     Collections.nCopies(16, new PartitionFacts(A, GIB, 0, List.of(A), List.of())),
                     pin,
-                    Set.of())));
+                    Set.of(),
+                    0)));
 
     Planning planning = PlanMaker.plan(standing, PlanRequest.rebalancing(Rebalance.CAPACITY), 0);
 

@@ -39,7 +39,7 @@ class PlanExamplesTest {
     assertThat(refusal(PlanRequest.removing(A), List.of(idle(A), full), on(A, 11)))
         .isEqualTo(
             "the plan doesn't fit: 11GiB have to find a place, and b has room for 10GiB of 100GiB;"
-                + " none could take partition 0 of volume 'v0' (11GiB) any more. Add a server, or"
+                + " none could take partition 0 of volume 'v0' (11GiB) any more. Room is missing for 11GiB of copies. Add a server, or"
                 + " delete something");
   }
 
@@ -205,7 +205,8 @@ class PlanExamplesTest {
   @Tag("D3")
   void aPinnedVolumeGoesToAServerWithoutItsClassOnlyIfItMust() {
     VolumeFacts any = volume(0, A, A, A, A, A, A);
-    VolumeFacts pinned = new VolumeFacts(any.name(), any.id(), any.partitions(), "ssd", Set.of(B));
+    VolumeFacts pinned =
+        new VolumeFacts(any.name(), any.id(), any.partitions(), "ssd", Set.of(B), 0);
     List<ServerFacts> servers = List.of(idle(A), idle(B), idle(C));
 
     assertThat(plan(PlanRequest.adding(B), servers, pinned).moves()).isEmpty();

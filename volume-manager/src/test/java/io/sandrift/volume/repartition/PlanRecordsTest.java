@@ -86,10 +86,10 @@ class PlanRecordsTest {
   @Test
   void aReportLastsAsLongAsItsServersSession() {
     PlanRecord begun = begun(plan(VolumeId.random(), 1));
-    MoveReport report = new MoveReport(A, "partition 0 of v to b", 5, 10, 2.5);
+    MoveReport report = new MoveReport(A, "partition 0 of v to b", 5, 10, 2.5, true);
     try (CuratorFramework elsewhere = ENSEMBLE.client();
         PlanRecords others = new PlanRecords(elsewhere, () -> NOW)) {
-      others.report(begun.id(), new MoveReport(A, "beginning", 0, 10, 0));
+      others.report(begun.id(), new MoveReport(A, "beginning", 0, 10, 0, false));
       others.report(begun.id(), report);
       assertThat(records.reports(begun.id())).containsExactly(report);
     }

@@ -15,7 +15,8 @@ class AdmissionTest {
   @ParameterizedTest
   @CsvSource({
     "BALANCE,500,0,350",
-    "RELIEF,500,0,450",
+    "RELIEF,500,0,400",
+    "REBUILD,800,700,800",
     "NEED,500,0,480",
     "BALANCE,800,700,100",
     "RELIEF,800,1,100",

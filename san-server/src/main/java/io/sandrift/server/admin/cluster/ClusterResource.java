@@ -307,7 +307,7 @@ public final class ClusterResource implements AdminResource {
   }
 
   /** Risks that may be deliberate. They don't affect the health status. */
-  private static List<String> notes(List<Redundancy> volumes) {
+  private List<String> notes(List<Redundancy> volumes) {
     List<String> notes = new ArrayList<>();
     List<VolumeName> single = Redundancy.names(volumes, each -> each.wanted() == 1);
     if (!single.isEmpty()) {
@@ -318,10 +318,16 @@ public final class ClusterResource implements AdminResource {
     }
     List<VolumeName> sharing = Redundancy.names(volumes, each -> each.sharingAZone() > 0);
     if (!sharing.isEmpty()) {
+      Set<String> full =
+          redundancies.zonesWithoutRoom(
+              volumes.stream().filter(each -> each.sharingAZone() > 0).toList());
       notes.add(
           "copies share a zone, and may fail together: "
               + Words.listed(sharing)
-              + "; see the setting server.zone");
+              + (full.isEmpty()
+                  ? "; see the setting server.zone"
+                  : "; zone %s lacks room for them and their growth; they spread once you add space there"
+                      .formatted(Words.listed(full))));
     }
     return notes;
   }

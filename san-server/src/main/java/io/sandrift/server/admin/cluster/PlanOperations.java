@@ -70,6 +70,12 @@ final class PlanOperations implements OperationSource {
       text.append(": ").append(made(repartitioner, plan)).append(" of ");
       text.append(plan.plan().moves().size()).append(" partitions have moved");
     }
+    if (plan.state().isMoving()) {
+      repartitioner
+          .progress(plan.id())
+          .flatMap(Progress::obstacle)
+          .ifPresent(words -> text.append("; ").append(words));
+    }
     return plan.note().isEmpty() ? text.toString() : text + "; " + plan.note();
   }
 

@@ -146,6 +146,7 @@ public final class RepartitionResource implements AdminResource {
           .put("totalBytes", report.totalBytes())
           .put("bytesPerSecond", Math.round(report.bytesPerSecond()));
     }
+    progress.obstacle().ifPresent(words -> view.put("obstacle", words));
     view.set("plan", PlanJson.encode(progress.record().plan()));
     exchange.answer(view);
   }

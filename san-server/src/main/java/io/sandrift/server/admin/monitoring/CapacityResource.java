@@ -15,6 +15,8 @@ import io.sandrift.server.monitoring.trend.Capacity;
 import io.sandrift.server.monitoring.trend.DiskSpaces;
 import io.sandrift.server.monitoring.trend.Forecast;
 import io.sandrift.server.monitoring.trend.Space;
+import io.sandrift.server.monitoring.trend.WritableSpace;
+import io.sandrift.volume.space.Headroom;
 import io.sandrift.volume.text.Words;
 import java.time.Duration;
 import java.util.List;
@@ -30,6 +32,7 @@ public final class CapacityResource implements AdminResource {
 
   private final Capacity capacity;
   private final DiskSpaces disks;
+  private final WritableSpace writable;
   private final Supplier<List<ServerId>> forecasters;
   private final PeerQuestions peers;
 
@@ -39,10 +42,12 @@ public final class CapacityResource implements AdminResource {
   public CapacityResource(
       Capacity capacity,
       DiskSpaces disks,
+      WritableSpace writable,
       Supplier<List<ServerId>> forecasters,
       PeerQuestions peers) {
     this.capacity = capacity;
     this.disks = disks;
+    this.writable = writable;
     this.forecasters = forecasters;
     this.peers = peers;
     peers.serve(TOPIC, (from, question) -> ownForecast());
@@ -81,6 +86,18 @@ public final class CapacityResource implements AdminResource {
             missing.addObject().put("server", id.value()).put("reason", reply.missing());
           }
         });
+    ArrayNode headrooms = answer.putArray("writable");
+    for (Headroom headroom : writable.headroom()) {
+      ObjectNode view =
+          headrooms
+              .addObject()
+              .put("copies", headroom.copies())
+              .put("bytes", headroom.bytes())
+              .put("anyZoneBytes", headroom.anyZoneBytes());
+      headroom
+          .safeBytes()
+          .ifPresent(safe -> view.put("safeBytes", Math.max(0, Math.min(safe, headroom.bytes()))));
+    }
     capacity.warnings(moreBytes).forEach(answer.putArray("warnings")::add);
     exchange.answer(answer);
   }

@@ -29,6 +29,7 @@ import java.util.stream.Stream;
 public final class SilencesResource implements AdminResource {
   private static final String PATH = "/v1/notifications/silences";
   private static final Duration LONGEST = Duration.ofDays(90);
+  private static final Duration LONGEST_OF_ONE_ALERT = Duration.ofDays(36_500);
   private static final int MOST = 200;
   private static final int MOST_REASON_CHARACTERS = 200;
 
@@ -82,9 +83,12 @@ public final class SilencesResource implements AdminResource {
 
   private static Silence silence(RequestBody body, String user, Instant now) {
     long seconds = body.integer("seconds");
-    if (seconds < 1 || seconds > LONGEST.toSeconds()) {
+    String alert = alertName(body.text("alert", ""));
+    if (seconds < 1 || seconds > (alert.isEmpty() ? LONGEST : LONGEST_OF_ONE_ALERT).toSeconds()) {
       throw new IllegalArgumentException(
-          "a silence of " + seconds + " s is out of range; expected 1s to 90d");
+          "a silence of "
+              + seconds
+              + " s is out of range; expected 1s to 90d, or longer for one alert");
     }
     String server = body.text("server", "");
     String volume = body.text("volume", "").toLowerCase(Locale.ROOT);
@@ -95,7 +99,7 @@ public final class SilencesResource implements AdminResource {
     }
     return new Silence(
         UUID.randomUUID().toString().substring(0, 8),
-        alertName(body.text("alert", "")),
+        alert,
         server.isEmpty() ? "" : new ServerId(server).value(),
         volume.isEmpty() ? "" : new VolumeName(volume).value(),
         now.plusSeconds(seconds).truncatedTo(ChronoUnit.MILLIS),

@@ -11,18 +11,23 @@ import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.net.peer.Feature;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.FixedProperties;
+import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.PackedMap;
 import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.placement.Topology;
 import io.sandrift.volume.redundancy.Assessments;
 import io.sandrift.volume.redundancy.MaintenanceEffect;
 import io.sandrift.volume.redundancy.PartitionCopies;
 import io.sandrift.volume.redundancy.Redundancy;
 import io.sandrift.volume.redundancy.RedundancyWords;
 import io.sandrift.volume.redundancy.Report;
+import io.sandrift.volume.space.ClusterSpace;
+import io.sandrift.volume.space.CopySize;
+import io.sandrift.volume.space.Ranking;
 import io.sandrift.volume.text.Words;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -52,12 +58,15 @@ public final class RedundancyQuery {
    *
    * @param isBehindFault whether a server's machine runs, behind a faulty link
    * @param unconfirmed the advice for a lineage that waits until ZooKeeper is known to be current
+   * @param servers as the reconciler sees them
    */
   public record Causes(
       Predicate<ServerId> isRemoved,
       Supplier<Map<ServerId, Instant>> maintenanceEnds,
       Predicate<ServerId> isBehindFault,
-      Function<VolumeId, Optional<String>> unconfirmed) {}
+      Function<VolumeId, Optional<String>> unconfirmed,
+      Supplier<Topology> servers,
+      Supplier<ClusterSpace> space) {}
 
   private static final String TOPIC = "admin.replicas";
   private static final Duration PATIENCE = Duration.ofSeconds(2);
@@ -134,7 +143,33 @@ public final class RedundancyQuery {
         .filter(words -> !volume.isComplete())
         .or(() -> maintenance().advice(volume))
         .or(() -> volume.failed().isEmpty() ? linkAdvice(volume.outOfSync()) : Optional.empty())
-        .or(() -> RedundancyWords.advice(volume, rebuildAfter, causes.isRemoved));
+        .or(() -> RedundancyWords.advice(volume, rebuilds()));
+  }
+
+  private RedundancyWords.Rebuilds rebuilds() {
+    Topology servers = causes.servers.get();
+    return new RedundancyWords.Rebuilds(
+        rebuildAfter,
+        causes.isRemoved,
+        servers.isOutage() ? servers.missing() : List.of(),
+        assessments.unreachable());
+  }
+
+  /** The zones that have no room for the copies of these volumes that share another. */
+  public Set<String> zonesWithoutRoom(List<Redundancy> sharing) {
+    Topology servers = causes.servers.get();
+    ClusterSpace space = causes.space.get();
+    Ranking ranking = servers.ranking(space);
+    Set<String> full = new TreeSet<>();
+    for (Redundancy volume : sharing) {
+      Set<String> zones = volume.unusedZones();
+      CopySize size = space.usual(LineageSpec.of(volume.volume()).copyOf(0).fullBytes());
+      servers.present().keySet().stream()
+          .filter(id -> servers.isAvailable(id) && ranking.isRoomy(id, size))
+          .forEach(id -> zones.remove(servers.zone(id)));
+      full.addAll(zones);
+    }
+    return full;
   }
 
   public MaintenanceEffect maintenance() {

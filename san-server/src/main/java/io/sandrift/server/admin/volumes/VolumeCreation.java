@@ -14,6 +14,7 @@ import io.sandrift.server.net.peer.Feature;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.catalog.CacheMode;
 import io.sandrift.volume.catalog.DiskClass;
+import io.sandrift.volume.catalog.FixedProperties;
 import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.SideRecords;
 import io.sandrift.volume.catalog.TransactionalCatalog;
@@ -130,7 +131,12 @@ public final class VolumeCreation {
             JsonNodeFactory.instance
                 .objectNode()
                 .put(CacheMode.FIELD, defaults.cacheMode().ofEmpty().word())
-                .put("locality", defaults.locality()));
+                .put("locality", defaults.locality())
+                .put(
+                    "partitions",
+                    FixedProperties.partitionsFor(
+                        body.object().path("sizeBytes").asLong(),
+                        FixedProperties.USUAL_PARTITION_BYTES)));
     Optional<Boolean> isOpen =
         body.has("open") ? Optional.of(body.bool("open", false)) : Optional.empty();
     VolumeCatalog.Creation creation =

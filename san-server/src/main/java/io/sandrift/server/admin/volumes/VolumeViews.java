@@ -48,7 +48,7 @@ public final class VolumeViews {
   private final ServiceClasses classes;
   private final MoreFields more;
   private final VolumePlaces places;
-  private final Supplier<List<String>> warnings;
+  private final Function<Volume, List<String>> warnings;
 
   /**
    * @param warnings for the answers to requests that promise more space
@@ -61,7 +61,7 @@ public final class VolumeViews {
       ServiceClasses classes,
       MoreFields more,
       VolumePlaces places,
-      Supplier<List<String>> warnings) {
+      Function<Volume, List<String>> warnings) {
     this.served = served;
     this.usageQuery = usageQuery;
     this.redundancies = redundancies;
@@ -111,8 +111,9 @@ public final class VolumeViews {
     }
   }
 
-  ObjectNode warned(ObjectNode view) {
-    warnings.get().forEach(warning -> view.withArray("warnings").add(warning));
+  ObjectNode warned(Volume volume) {
+    ObjectNode view = view(volume);
+    warnings.apply(volume).forEach(warning -> view.withArray("warnings").add(warning));
     return view;
   }
 

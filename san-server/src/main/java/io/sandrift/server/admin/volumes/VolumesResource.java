@@ -125,8 +125,7 @@ public final class VolumesResource implements AdminResource {
     views.settle(volume);
     if (volume.isBeingCopied()) {
       exchange.accepted(
-          Clones.operationOf(volume),
-          views.warnedOfClass(views.warned(views.view(volume)), volume, body));
+          Clones.operationOf(volume), views.warnedOfClass(views.warned(volume), volume, body));
       return;
     }
     if (creation.created()
@@ -137,8 +136,7 @@ public final class VolumesResource implements AdminResource {
     }
     exchange.context().header("Location", "/v1/volumes/" + volume.name());
     exchange.answer(
-        creation.created() ? 201 : 200,
-        views.warnedOfClass(views.warned(views.view(volume)), volume, body));
+        creation.created() ? 201 : 200, views.warnedOfClass(views.warned(volume), volume, body));
   }
 
   private void show(Exchange exchange) {
@@ -178,7 +176,7 @@ public final class VolumesResource implements AdminResource {
     views.settle(volume);
     exchange.answer(
         views.warnedOfClass(
-            promisesMore ? views.warned(views.view(volume)) : views.view(volume), volume, body));
+            promisesMore ? views.warned(volume) : views.view(volume), volume, body));
   }
 
   private void admitChange(Caller caller, Volume before, Volume after) {

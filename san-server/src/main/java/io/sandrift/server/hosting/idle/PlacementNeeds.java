@@ -12,10 +12,14 @@ import io.sandrift.volume.placement.Shares;
 import io.sandrift.volume.placement.Situation;
 import io.sandrift.volume.placement.Topology;
 import io.sandrift.volume.repartition.Move;
+import io.sandrift.volume.space.ClusterSpace;
+import io.sandrift.volume.space.CopySize;
+import io.sandrift.volume.space.Ranking;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /**
  * Decides whether a volume's replicas would change if it were open. An absent server stays in the
@@ -31,25 +35,39 @@ final class PlacementNeeds {
 
   private final ReconcileInputs outlook;
   private final Topology servers;
-  private final Map<Question, Boolean> answers = new HashMap<>();
+  private final Ranking ranking;
+  private final Map<Question, PlacementStep> answers = new HashMap<>();
 
   PlacementNeeds(ReconcileInputs outlook) {
     this.outlook = outlook;
     this.servers = outlook.servers();
+    this.ranking = servers.ranking(outlook.space());
   }
 
-  boolean needsWork(PackedMap map, int wanted) {
+  /**
+   * @param size of its smallest partition here; asked only if a copy could change its zone
+   */
+  boolean needsWork(PackedMap map, int wanted, Supplier<CopySize> size) {
     if (answers.size() > MOST_ANSWERS) {
       answers.clear();
     }
     return hasPendingMove(map)
         || ((wanted > 1 || map.isReplicated())
             && map.distinctEntries().stream()
-                .anyMatch(
+                .map(
                     entry ->
                         answers.computeIfAbsent(
                             new Question(entry.replicas(), entry.inSync(), wanted),
-                            first -> hasStep(map.volume(), entry, wanted))));
+                            first -> step(map.volume(), entry, wanted)))
+                .anyMatch(step -> isWork(step, size)));
+  }
+
+  private boolean isWork(PlacementStep step, Supplier<CopySize> size) {
+    if (step instanceof PlacementStep.Build build && build.cause() == PlacementStep.Cause.ZONE) {
+      CopySize copy = size.get();
+      return build.candidates().stream().anyMatch(server -> ranking.isRoomy(server, copy));
+    }
+    return !(step instanceof PlacementStep.Rest || step instanceof PlacementStep.Wait);
   }
 
   private boolean hasPendingMove(PackedMap packed) {
@@ -61,13 +79,13 @@ final class PlacementNeeds {
     return moves.stream().anyMatch(move -> move.isPending(map.entry(move.partition())));
   }
 
-  private boolean hasStep(VolumeId volume, PartitionEntry entry, int wanted) {
+  private PlacementStep step(VolumeId volume, PartitionEntry entry, int wanted) {
     List<ServerId> members = entry.inSync().stream().filter(servers::isPresent).toList();
     if (members.isEmpty()) {
-      return false; // no replica could be primary
+      return new PlacementStep.Wait(); // no replica could be primary
     }
     if (entry.replicas().stream().filter(servers::isPresent).count() > members.size()) {
-      return true; // a join
+      return new PlacementStep.Arrange(entry.replicas()); // stands for a join
     }
     // It doesn't matter which replica is a closed volume's primary, so a drain opens no
     // volume. A hand-over must not hide the next step either.
@@ -77,11 +95,11 @@ final class PlacementNeeds {
                 .filter(members::contains)
                 .sorted(Comparator.comparing(server -> !servers.isAvailable(server)))
                 .toList());
-    PlacementStep step =
-        ReplicaPolicy.next(
-            new Situation(0, led, wanted, outlook.overdue(), true, List.of()),
-            servers,
-            new Shares(new PartitionMap(volume, 0, List.of(led)), wanted, servers));
-    return !(step instanceof PlacementStep.Rest || step instanceof PlacementStep.Wait);
+    return ReplicaPolicy.next(
+        new Situation(0, led, wanted, outlook.overdue(), true, List.of()),
+        servers,
+        new Shares(
+            new PartitionMap(volume, 0, List.of(led)), wanted, servers, ClusterSpace.UNKNOWN),
+        ranking);
   }
 }

@@ -8,6 +8,8 @@ import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PackedMap;
 import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.space.CopySize;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -119,6 +121,12 @@ final class WorkBacklog {
     return due.size() + blank.size();
   }
 
+  private static CopySize smallestCopy(KnownLineage volume) {
+    long[] bytes =
+        volume.extents().map(its -> its.bytesByPartition(volume.layout())).orElse(new long[0]);
+    return volume.spec().copyOf(Arrays.stream(bytes).filter(size -> size > 0).min().orElse(0));
+  }
+
   private boolean hasData(VolumeId id) {
     return volumes
         .known()
@@ -149,7 +157,8 @@ final class WorkBacklog {
         copies.examine(map, isOpen, outlook.servers()::isPresent, hasDiskFailed);
     volumes.setUsable(id, found.isUsable());
     keep(onLostDisk, id, found.mustLeaveASet());
-    boolean isMisplaced = isHolder && placement.needsWork(map, volume.spec().replicas());
+    boolean isMisplaced =
+        isHolder && placement.needsWork(map, volume.spec().replicas(), () -> smallestCopy(volume));
     keep(unplaced, id, isMisplaced && unplaced.contains(id));
     boolean needsNoOpening =
         isMisplaced && !isOpen && !unplaced.contains(id) && isBlankWithAbsentServer(map);

@@ -29,6 +29,7 @@ public enum AlertType {
   BLOCKS_DAMAGED("BlocksDamaged", "critical", Duration.ofSeconds(30)),
   COPIES_DIFFERED("CopiesDiffered", "critical", Duration.ZERO),
   OVERCOMMITTED("Overcommitted", "warning", Duration.ZERO),
+  SAFE_SPACE_LOW("SafeSpaceLow", "warning", Duration.ofSeconds(10)),
   STORE_FULL_SOON("StoreFullSoon", "warning", Duration.ZERO),
   STORE_FILLING("StoreFilling", "warning", Duration.ZERO),
   STORE_FULL("StoreFull", "critical", Duration.ZERO),

@@ -21,6 +21,7 @@ public final class ProvisionedSpace implements VolumeListener {
   private final Map<VolumeId, Promise> byLineage = new HashMap<>();
   private final Map<ServerId, Long> byServer = new HashMap<>();
   private final Map<Pinned, Long> byClass = new HashMap<>();
+  private final Map<Integer, Long> byCopies = new HashMap<>();
   private long totalBytes;
 
   private record Pinned(ServerId server, String diskClass) {}
@@ -41,6 +42,11 @@ public final class ProvisionedSpace implements VolumeListener {
    */
   public synchronized long totalBytes() {
     return totalBytes;
+  }
+
+  /** The numbers of copies that volumes ask for. */
+  synchronized Set<Integer> copiesInUse() {
+    return Set.copyOf(byCopies.keySet());
   }
 
   /** A server's share, by the partitions that it holds. */
@@ -91,6 +97,8 @@ public final class ProvisionedSpace implements VolumeListener {
       return;
     }
     totalBytes += moreBytes * volume.live().replicas();
+    byCopies.merge(volume.live().replicas(), moreBytes, Long::sum);
+    byCopies.remove(volume.live().replicas(), 0L);
     Promise before = byLineage.get(volume.lineage());
     replace(
         volume.lineage(),

@@ -5,13 +5,17 @@ import io.sandrift.server.monitoring.alert.Alert;
 import io.sandrift.server.monitoring.alert.AlertType;
 import io.sandrift.server.monitoring.alert.Finding;
 import io.sandrift.volume.catalog.ByteSize;
+import io.sandrift.volume.space.ClusterSpace;
 import io.sandrift.volume.space.Fullness;
 import io.sandrift.volume.space.Fullness.Level;
+import io.sandrift.volume.space.Headroom;
 import io.sandrift.volume.text.Words;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** Decides when to warn about space, and words the warnings. Pure. */
 final class SpaceRules {
@@ -107,6 +111,30 @@ final class SpaceRules {
                         new ByteSize(space.promisedBytes()),
                         Math.ceil(space.promisedPercent()))))
         : Optional.empty();
+  }
+
+  /** Warns once nine tenths of the safe space are written. */
+  static Optional<Finding> unsafe(Headroom headroom, long writtenBytes, ClusterSpace space) {
+    long safe = headroom.safeBytes().orElse(Long.MAX_VALUE);
+    if (safe >= writtenBytes / 9) {
+      return Optional.empty();
+    }
+    ServerId largest =
+        Collections.max(
+                new TreeMap<>(space.servers()).entrySet(),
+                Comparator.comparingLong(each -> each.getValue().fullness().capacityBytes()))
+            .getKey();
+    return Optional.of(
+        new Finding(
+            AlertType.SAFE_SPACE_LOW,
+            ("%s the other servers lack the room to rebuild the copies of server %s; add space or free some."
+                    + " 'sandrift cluster capacity --without %s' shows what its loss would do")
+                .formatted(
+                    safe > 0
+                        ? "once hosts have written " + new ByteSize(safe) + " more,"
+                        : "already",
+                    largest,
+                    largest)));
   }
 
   static Finding noSpace(ServerId server) {

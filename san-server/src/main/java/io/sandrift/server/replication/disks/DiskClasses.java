@@ -6,7 +6,9 @@ import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.peer.Topic;
+import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.catalog.DiskClass;
+import io.sandrift.volume.catalog.FixedProperties;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.placement.ClassSpace;
@@ -14,6 +16,7 @@ import io.sandrift.volume.space.Admission;
 import io.sandrift.volume.space.Fullness.Level;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -36,7 +39,10 @@ public final class DiskClasses implements AutoCloseable {
 
   private static final Duration REFRESH = Duration.ofSeconds(10);
 
-  private record Free(Map<String, Long> byClass) {}
+  /**
+   * @param largestDiskBytes 0 from a server of 0.5
+   */
+  private record Free(Map<String, Long> byClass, long largestDiskBytes) {}
 
   private final ServerId self;
   private final Supplier<Collection<ServerId>> members;
@@ -108,6 +114,46 @@ public final class DiskClasses implements AutoCloseable {
     return servers;
   }
 
+  /** Warns if a volume's partitions can grow beyond the disks. May wait for the other servers. */
+  public Optional<String> outgrowing(LineageSpec volume) {
+    long bytes = volume.copyOf(0).fullBytes();
+    if (bytes > largestDisk(volume.replicas())) {
+      ask(members.get()).join();
+    }
+    long disk = largestDisk(volume.replicas());
+    return disk == 0 || bytes <= disk
+        ? Optional.empty()
+        : Optional.of(
+            "each partition of volume '%s' may grow to %s, which fits no disk that can take it (%s at most); writes fail then. %s"
+                .formatted(
+                    volume.name(), new ByteSize(bytes), new ByteSize(disk), wayOut(volume, disk)));
+  }
+
+  /** What to do about partitions that outgrow disks of this size. */
+  public static String wayOut(LineageSpec volume, long diskBytes) {
+    long partitions = FixedProperties.partitionsFor(volume.sizeBytes(), diskBytes / 4);
+    return "A partition can't span disks: add larger ones"
+        + (partitions <= volume.partitions()
+            ? ""
+            : ", or go on with a copy that has more partitions: 'sandrift volume create NEW --from %s --independent --partitions %d'"
+                .formatted(volume.name(), partitions));
+  }
+
+  /** The size of disk that so many servers have; 0 if that isn't known. */
+  private long largestDisk(int servers) {
+    List<Long> sizes =
+        members.get().stream()
+            .flatMap(id -> heardFrom(id).stream())
+            .map(Free::largestDiskBytes)
+            .sorted(Comparator.reverseOrder())
+            .toList();
+    return sizes.isEmpty() ? 0 : sizes.get(Math.min(servers, sizes.size()) - 1);
+  }
+
+  private Optional<Free> heardFrom(ServerId id) {
+    return id.equals(self) ? Optional.of(free()) : heard.getOrDefault(id, Optional.empty());
+  }
+
   private boolean lacks(ServerId server, String diskClass) {
     return server.equals(self)
         ? disks.takingCopies().stream().map(this::classOf).noneMatch(diskClass::equals)
@@ -129,9 +175,7 @@ public final class DiskClasses implements AutoCloseable {
   private ClassSpace known(Collection<ServerId> servers) {
     Map<ServerId, Map<String, Long>> space = new HashMap<>();
     for (ServerId id : servers) {
-      Optional<Free> answer =
-          id.equals(self) ? Optional.of(free()) : heard.getOrDefault(id, Optional.empty());
-      answer.ifPresent(its -> space.put(id, its.byClass()));
+      heardFrom(id).ifPresent(its -> space.put(id, its.byClass()));
     }
     return new ClassSpace(space);
   }
@@ -139,7 +183,11 @@ public final class DiskClasses implements AutoCloseable {
   private Free free() {
     return new Free(
         disks.takingCopies().stream()
-            .collect(Collectors.toMap(this::classOf, this::room, Long::sum)));
+            .collect(Collectors.toMap(this::classOf, this::room, Long::sum)),
+        disks.takingCopies().stream()
+            .mapToLong(disk -> disks.fullness(disk).capacityBytes())
+            .max()
+            .orElse(0));
   }
 
   /** Spares the trash where another disk of the class has room. */
@@ -195,6 +243,6 @@ public final class DiskClasses implements AutoCloseable {
   }
 
   private long room(Disk disk) {
-    return Math.max(0, disks.fullness(disk).roomBelow(Level.SCARCE));
+    return Math.max(0, disks.fullness(disk).roomBelow(Level.NEARLY_FULL));
   }
 }

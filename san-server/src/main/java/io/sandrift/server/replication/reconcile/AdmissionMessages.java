@@ -2,17 +2,24 @@ package io.sandrift.server.replication.reconcile;
 
 import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.net.peer.Topic;
+import io.sandrift.volume.space.Admission;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 
-/** The messages between a primary and a server that is to get a new replica. */
+/**
+ * The messages between a primary and a server that is to get a new replica. Servers of 0.5 ignore
+ * the terms at the end of a request, and are sent no room for rebuilds in an answer.
+ */
 final class AdmissionMessages {
 
   static final Topic<byte[], byte[]> TOPIC = Topic.binary("replicas.admit").since(Feature.REPLICAS);
 
-  private static final int TRANSFER_BYTES = Long.BYTES + 2;
+  private static final int TRANSFER_BYTES = 2 * Long.BYTES + 3;
+  private static final List<Admission> TERMS =
+      List.of(Admission.BALANCE, Admission.REBUILD, Admission.NEED);
 
   private AdmissionMessages() {}
 
@@ -20,12 +27,16 @@ final class AdmissionMessages {
    * All current and desired transfers from one primary to one server. Replaces the primary's
    * previous request.
    */
-  record Request(List<Transfer> underWay, List<Transfer> wished) {
+  record Request(List<Transfer> underWay, List<Transfer> wished, boolean hasTerms) {
+
+    Request(List<Transfer> underWay, List<Transfer> wished) {
+      this(underWay, wished, true);
+    }
 
     byte[] encode() {
       ByteBuffer out =
           ByteBuffer.allocate(
-              2 * Integer.BYTES + (underWay.size() + wished.size()) * TRANSFER_BYTES);
+              2 * Integer.BYTES + 1 + (underWay.size() + wished.size()) * TRANSFER_BYTES);
       for (List<Transfer> transfers : List.of(underWay, wished)) {
         out.putInt(transfers.size());
         transfers.forEach(
@@ -34,12 +45,31 @@ final class AdmissionMessages {
                     .put((byte) (each.isUrgent() ? 1 : 0))
                     .put((byte) (each.isSmall() ? 1 : 0)));
       }
+      out.put((byte) 1); // so that even an empty request shows that it has terms
+      for (List<Transfer> transfers : List.of(underWay, wished)) {
+        transfers.forEach(
+            each -> out.put((byte) TERMS.indexOf(each.terms())).putLong(each.fullBytes()));
+      }
       return out.array();
     }
 
     static Request decode(byte[] bytes) {
       ByteBuffer in = ByteBuffer.wrap(bytes);
-      return new Request(transfers(in), transfers(in));
+      Request request =
+          new Request(transfers(in), transfers(in), in.hasRemaining() && in.get() == 1);
+      for (List<Transfer> transfers : List.of(request.underWay, request.wished)) {
+        if (request.hasTerms) {
+          transfers.replaceAll(
+              each ->
+                  new Transfer(
+                      each.bytes(),
+                      each.isUrgent(),
+                      each.isSmall(),
+                      TERMS.get(in.get()),
+                      in.getLong()));
+        }
+      }
+      return request;
     }
 
     private static List<Transfer> transfers(ByteBuffer in) {
@@ -55,18 +85,32 @@ final class AdmissionMessages {
    * The desired transfers that may begin.
    *
    * @param roomBytes the server's free space beyond its reserve
+   * @param rebuildBytes the part of that which rebuilds may take
    * @param admitted by their index in the request
    */
-  record Answer(long roomBytes, BitSet admitted) {
+  record Answer(long roomBytes, long rebuildBytes, BitSet admitted) {
 
-    byte[] encode() {
-      byte[] bits = admitted.toByteArray();
-      return ByteBuffer.allocate(Long.BYTES + bits.length).putLong(roomBytes).put(bits).array();
+    long room(Admission terms) {
+      return terms == Admission.NEED ? roomBytes : rebuildBytes;
     }
 
-    static Answer decode(byte[] bytes) {
+    byte[] encode(Request request) {
+      byte[] bits = Arrays.copyOf(admitted.toByteArray(), bitBytes(request));
+      ByteBuffer out = ByteBuffer.allocate((request.hasTerms ? 2 : 1) * Long.BYTES + bits.length);
+      out.putLong(roomBytes).put(bits);
+      return (request.hasTerms ? out.putLong(rebuildBytes) : out).array();
+    }
+
+    static Answer decode(byte[] bytes, Request request) {
       ByteBuffer in = ByteBuffer.wrap(bytes);
-      return new Answer(in.getLong(), BitSet.valueOf(in));
+      long room = in.getLong();
+      byte[] bits = new byte[Math.min(in.remaining(), bitBytes(request))];
+      in.get(bits);
+      return new Answer(room, in.hasRemaining() ? in.getLong() : room, BitSet.valueOf(bits));
+    }
+
+    private static int bitBytes(Request request) {
+      return (request.wished.size() + Byte.SIZE - 1) / Byte.SIZE;
     }
   }
 }

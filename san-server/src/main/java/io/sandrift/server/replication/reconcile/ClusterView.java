@@ -4,6 +4,7 @@ import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.balance.Standings;
 import io.sandrift.volume.catalog.LineageSpec;
+import io.sandrift.volume.space.ClusterSpace;
 import java.util.List;
 import java.util.Set;
 
@@ -27,6 +28,15 @@ public interface ClusterView {
   /** The servers that lack the class of disk that a volume is on. */
   default Set<ServerId> withoutClass(LineageSpec volume) {
     return Set.of();
+  }
+
+  default ClusterSpace space() {
+    return ClusterSpace.UNKNOWN;
+  }
+
+  /** Whether the drive beneath a disk of this server is about to fail. */
+  default boolean isFailing(int disk) {
+    return false;
   }
 
   default Standings standings() {

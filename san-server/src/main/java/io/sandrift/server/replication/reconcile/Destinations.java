@@ -39,7 +39,7 @@ final class Destinations {
    * @param hasAnswered false if it was silent; it then counts as having no room
    */
   private record Heard(
-      boolean hasAnswered, long roomBytes, int held, boolean isBusy, long at, long validNanos) {}
+      boolean hasAnswered, Answer answer, int held, boolean isBusy, long at, long validNanos) {}
 
   private final PeerRpc calls;
   private final LongSupplier nanoTime;
@@ -51,23 +51,24 @@ final class Destinations {
   }
 
   /** Returns false if the server has recently reported too little room, or has failed to answer. */
-  boolean mayHaveRoom(ServerId server, long bytes) {
+  boolean mayHaveRoom(ServerId server, Transfer transfer) {
     Heard last = heard.get(server);
-    return last == null || NewReplicaAdmission.fits(bytes, last.roomBytes());
+    return last == null
+        || NewReplicaAdmission.fits(transfer.bytes(), last.answer().room(transfer.terms()));
   }
 
   /**
    * Whether the server has recently reported too little room. Silence, as from a starting server,
    * doesn't count.
    */
-  boolean lacksRoom(ServerId server, long bytes) {
+  boolean lacksRoom(ServerId server, Transfer transfer) {
     Heard last = heard.get(server);
-    return last != null && last.hasAnswered() && !mayHaveRoom(server, bytes);
+    return last != null && last.hasAnswered() && !mayHaveRoom(server, transfer);
   }
 
   /**
-   * A server's free space; 0 if it doesn't answer. Asks and waits, unless the server has answered
-   * lately.
+   * A server's room for rebuilds; 0 if it doesn't answer. Asks and waits, unless the server has
+   * answered lately.
    *
    * @param underWay as for {@link #ask}
    */
@@ -77,7 +78,7 @@ final class Destinations {
       Map<ServerId, List<Transfer>> noWishes = Map.of(server, List.of());
       ask(underWay, noWishes);
     }
-    return Objects.requireNonNull(heard.get(server)).roomBytes();
+    return Objects.requireNonNull(heard.get(server)).answer().rebuildBytes();
   }
 
   /** Whether it has lately left a question unanswered. */
@@ -89,7 +90,7 @@ final class Destinations {
   /** Whether it has lately said that it uses its reserve. */
   boolean isOverfull(ServerId server) {
     Heard last = heard.get(server);
-    return last != null && last.roomBytes() < 0;
+    return last != null && last.answer().roomBytes() < 0;
   }
 
   /**
@@ -125,17 +126,17 @@ final class Destinations {
     Map<ServerId, BitSet> admitted = new HashMap<>();
     for (Call call : made) {
       Optional<Answer> given = call.answer().join();
-      Answer answer = given.orElseGet(() -> new Answer(0, new BitSet()));
+      Answer answer = given.orElseGet(() -> new Answer(0, 0, new BitSet()));
       int taken = answer.admitted().cardinality();
       long now = nanoTime.getAsLong();
       // A restarting or full server is soon asked again. A hung server is asked seldom,
       // because all builds wait for it.
-      long valid = answer.roomBytes() <= 0 ? BUSY_NANOS + 2 * (now - began) : ROOM_KNOWN_NANOS;
+      long valid = answer.rebuildBytes() <= 0 ? BUSY_NANOS + 2 * (now - began) : ROOM_KNOWN_NANOS;
       heard.put(
           call.server(),
           new Heard(
               given.isPresent(),
-              answer.roomBytes(),
+              answer,
               call.request().underWay().size() + taken,
               taken < call.request().wished().size(),
               now,
@@ -156,7 +157,7 @@ final class Destinations {
   private CompletableFuture<Optional<Answer>> call(ServerId server, Request request) {
     return calls
         .ask(server, AdmissionMessages.TOPIC, request.encode(), ANSWER_LIMIT)
-        .thenApply(Answer::decode)
+        .thenApply(bytes -> Answer.decode(bytes, request))
         .thenApply(Optional::of)
         .exceptionally(
             failure -> {

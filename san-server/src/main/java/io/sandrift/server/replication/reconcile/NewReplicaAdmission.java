@@ -3,6 +3,8 @@ package io.sandrift.server.replication.reconcile;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.replication.reconcile.AdmissionMessages.Answer;
 import io.sandrift.server.replication.reconcile.AdmissionMessages.Request;
+import io.sandrift.volume.space.Admission;
+import io.sandrift.volume.space.CopySize;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -28,7 +30,6 @@ final class NewReplicaAdmission {
    * that the primary turns to another server.
    */
   Answer admit(ServerId primary, Request request, Room room, long now) {
-    long roomBytes = Math.min(room.unreservedBytes(), room.oneDiskBytes());
     held.values().removeIf(old -> now - old.since() >= LAPSE_NANOS);
     List<Transfer> own = new ArrayList<>(request.underWay());
     held.put(primary, new Held(own, now));
@@ -37,14 +38,23 @@ final class NewReplicaAdmission {
       Transfer wish = request.wished().get(i);
       List<Transfer> all =
           held.values().stream().flatMap(each -> each.transfers().stream()).toList();
-      long promised = all.stream().mapToLong(Transfer::bytes).sum();
-      if (fits(wish.bytes(), roomBytes - promised) && wish.mayArriveBeside(all, room.disks())) {
+      CopySize arriving = all.stream().map(Transfer::size).reduce(wish.size(), CopySize::plus);
+      if (fits(arriving.bytes(), room.oneDiskBytes(wish.terms()))
+          && (wish.terms() != Admission.BALANCE || room.isRoomy().test(arriving))
+          && wish.mayArriveBeside(all, room.disks().size())) {
         own.add(wish);
         admitted.set(i);
       }
     }
-    boolean isTooLarge = request.wished().stream().anyMatch(wish -> wish.bytes() > roomBytes);
-    return new Answer(isTooLarge ? roomBytes : room.unreservedBytes(), admitted);
+    return new Answer(
+        room(request, room, Admission.NEED), room(request, room, Admission.REBUILD), admitted);
+  }
+
+  private static long room(Request request, Room room, Admission terms) {
+    long oneDisk = room.oneDiskBytes(terms);
+    return request.wished().stream().anyMatch(wish -> wish.bytes() > oneDisk)
+        ? oneDisk
+        : room.bytes(terms);
   }
 
   /** Without any room not even an empty partition is taken. */

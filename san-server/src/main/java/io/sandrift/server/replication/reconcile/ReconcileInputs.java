@@ -4,6 +4,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.placement.Topology;
 import io.sandrift.volume.repartition.Move;
+import io.sandrift.volume.space.ClusterSpace;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -13,11 +14,16 @@ import java.util.Set;
  *
  * @param overdue the servers that have been absent for too long
  * @param moves of the running plans, by lineage
+ * @param space as it was lately; unknown where it couldn't change any zone
  */
 public record ReconcileInputs(
-    Topology servers, Set<ServerId> overdue, Map<VolumeId, List<Move>> moves) {
+    Topology servers, Set<ServerId> overdue, Map<VolumeId, List<Move>> moves, ClusterSpace space) {
 
   /** The inputs until the servers are known, with which nothing can be done. */
   public static final ReconcileInputs NONE =
-      new ReconcileInputs(new Topology(Map.of(), Set.of(), Set.of(), Set.of()), Set.of(), Map.of());
+      new ReconcileInputs(
+          new Topology(Map.of(), Set.of(), Set.of(), Set.of()),
+          Set.of(),
+          Map.of(),
+          ClusterSpace.UNKNOWN);
 }

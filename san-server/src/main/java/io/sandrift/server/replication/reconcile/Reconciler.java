@@ -99,6 +99,11 @@ public final class Reconciler implements AutoCloseable {
     volumes.known().watch(id -> call());
   }
 
+  /** The servers as the last poll saw them. */
+  public Topology servers() {
+    return reconciliation.outlook().servers();
+  }
+
   /** Takes new replicas from now on. Others ask as soon as this server is a member. */
   public void listen() {
     resyncs.listen();
@@ -132,7 +137,7 @@ public final class Reconciler implements AutoCloseable {
 
   private byte[] admit(ServerId from, byte[] bytes) {
     AdmissionMessages.Request request = AdmissionMessages.Request.decode(bytes);
-    return admission.admit(from, request, room.get(), System.nanoTime()).encode();
+    return admission.admit(from, request, room.get(), System.nanoTime()).encode(request);
   }
 
   private void run() {

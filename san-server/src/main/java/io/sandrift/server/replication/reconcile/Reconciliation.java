@@ -17,6 +17,10 @@ import io.sandrift.volume.placement.Shares;
 import io.sandrift.volume.placement.Situation;
 import io.sandrift.volume.placement.Topology;
 import io.sandrift.volume.repartition.Move;
+import io.sandrift.volume.space.Admission;
+import io.sandrift.volume.space.ClusterSpace;
+import io.sandrift.volume.space.CopySize;
+import io.sandrift.volume.space.Ranking;
 import io.sandrift.volume.text.Words;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,7 +33,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -40,9 +43,17 @@ final class Reconciliation {
 
   private static final Logger LOG = LoggerFactory.getLogger(Reconciliation.class);
 
+  /** Each new figure of space has all closed volumes looked at again. */
+  private static final long SPACE_KEPT_NANOS = Duration.ofSeconds(15).toNanos();
+
   /** What one poll gathers. */
-  private static final class Round {
+  private final class Round {
     final long now;
+    final ClusterSpace space = cluster.space();
+
+    /** Counts each wish as on its way to its best candidate. */
+    final Ranking ranking = servers.ranking(space);
+
     final Set<LedPartition> watched = new HashSet<>();
     final List<ReplicaBuilder.Wish> wishes = new ArrayList<>();
     final Map<Move, MoveStatus> statuses = new HashMap<>();
@@ -81,6 +92,7 @@ final class Reconciliation {
   private OptionalLong copiedAt = OptionalLong.empty();
 
   private long standingsVersion;
+  private long spaceAt;
   private boolean hasWarnedOfRoom;
   private boolean isAtRest;
   private volatile ReconcileInputs outlook = ReconcileInputs.NONE;
@@ -133,7 +145,7 @@ final class Reconciliation {
     }
     Set<ServerId> overdue = new HashSet<>(absences.overdueAmong(absent, now));
     overdue.removeAll(inMaintenance);
-    outlook = new ReconcileInputs(servers, overdue, orders.all());
+    outlook = new ReconcileInputs(servers, overdue, orders.all(), spaceForZones(now));
     Round round = new Round(now);
     known.values().forEach(volume -> lookAt(volume, round));
     orders.tell(round.statuses);
@@ -153,6 +165,19 @@ final class Reconciliation {
     round.wishes.sort(
         Comparator.comparingInt(wish -> orders.turn(wish.volume().id(), wish.partition())));
     return builds.begin(round.wishes, round.watched, servers) || round.hasActed;
+  }
+
+  private ClusterSpace spaceForZones(long now) {
+    if (now - spaceAt < SPACE_KEPT_NANOS && servers.equals(outlook.servers())) {
+      return outlook.space();
+    }
+    spaceAt = now;
+    long zones = servers.present().keySet().stream().map(servers::zone).distinct().count();
+    ClusterSpace space =
+        zones > 1 && zones < servers.present().size() ? cluster.space() : ClusterSpace.UNKNOWN;
+    return space.servers().isEmpty() || space.differsFrom(outlook.space())
+        ? space
+        : outlook.space();
   }
 
   private void followVolumes() {
@@ -190,7 +215,14 @@ final class Reconciliation {
             .collect(Collectors.toSet());
     Set<ServerId> removed =
         draining.stream().filter(cluster::isRemoved).collect(Collectors.toSet());
-    Topology current = new Topology(present, away, draining, removed);
+    Set<ServerId> rebuilt = new HashSet<>(away);
+    if (!away.isEmpty()) {
+      rebuilt.removeAll(volumes.known().replicaHolders());
+      known.values().stream()
+          .filter(volume -> volume.wanted() > 1)
+          .forEach(volume -> rebuilt.removeAll(volume.holders()));
+    }
+    Topology current = new Topology(present, away, draining, removed, rebuilt);
     if (current.equals(servers)) {
       return;
     }
@@ -198,7 +230,7 @@ final class Reconciliation {
       LOG.warn(
           "a quarter of the servers is away, so no replicas are rebuilt: {}; start them, or"
               + " 'sandrift server remove' those that are gone for good",
-          new TreeSet<>(away));
+          current.missing());
     }
     servers = current;
     known.values().forEach(WatchedLineage::unsettle);
@@ -212,7 +244,7 @@ final class Reconciliation {
     PartitionMap map = volume.map();
     Map<Integer, ReplicaStatus> standings = new HashMap<>();
     control.standings(map.volume()).forEach(each -> standings.put(each.partition(), each));
-    Shares shares = new Shares(map, volume.wanted(), servers);
+    Shares shares = new Shares(map, volume.wanted(), servers, round.space);
     Set<ServerId> withoutClass = cluster.withoutClass(volume.spec());
     unsettled.forEach(
         (partition, led) -> {
@@ -263,6 +295,13 @@ final class Reconciliation {
         overdue.add(server); // once it has left the set, it is replaced without a wait
       }
     }
+    // Sizes cost a pass over the volume, so only partitions that may get a replica ask for theirs.
+    boolean mayBuild =
+        !moves.isEmpty()
+            || entry.inSync().size() < Math.max(volume.wanted(), entry.replicas().size())
+            || entry.replicas().stream()
+                .anyMatch(id -> round.ranking.sharesZone(id, entry.replicas()) && hasOtherZone(id));
+    CopySize size = volume.spec().copyOf(mayBuild ? volume.bytes(partition, round.now) : 0);
     Situation situation =
         new Situation(
             partition,
@@ -272,11 +311,12 @@ final class Reconciliation {
             led.isSteady(),
             isBrokenOff ? List.of() : moves,
             slow,
-            withoutClass);
+            withoutClass,
+            size);
     PlacementStep step =
         led.isChanging()
             ? new PlacementStep.Wait()
-            : ReplicaPolicy.next(situation, servers, shares);
+            : ReplicaPolicy.next(situation, servers, shares, round.ranking);
     if (mayDropACopy(step, slow.isEmpty() ? entry.inSync() : entry.replicas())
         && cluster.isRepairing()) {
       // A resync may just have copied the damage, and that copy be the only good one.
@@ -295,13 +335,15 @@ final class Reconciliation {
       int copies = (int) entry.replicas().stream().filter(id -> !led.isStuck(id, servers)).count();
       Transfer transfer =
           Transfer.of(
-              volume.bytes(partition, round.now),
+              size,
               build.cause().isUrgent(),
+              terms(build.cause(), volume, partition, entry),
               orders.rate(volume.map().volume()));
       ReplicaBuilder.Wish wish =
           new ReplicaBuilder.Wish(
               volume.spec(), partition, led, build, transfer, copies, slow.contains(self));
       round.wishes.add(wish);
+      builds.destination(wish).ifPresent(server -> round.ranking.add(server, size));
       hasNoRoom = builds.destination(wish).isEmpty();
       if (builds.fitsNowhere(wish) && build.cause().isUrgent()) {
         noteWithoutRoom(volume.spec().id(), build.candidates(), round);
@@ -314,10 +356,29 @@ final class Reconciliation {
     }
   }
 
+  private boolean hasOtherZone(ServerId server) {
+    return servers.present().keySet().stream()
+        .anyMatch(id -> !servers.zone(id).equals(servers.zone(server)));
+  }
+
+  private Admission terms(
+      PlacementStep.Cause cause, WatchedLineage volume, int partition, PartitionEntry entry) {
+    return switch (cause) {
+      case ZONE -> Admission.BALANCE;
+      case PLAN -> Admission.NEED;
+      case REBUILD, GROWTH ->
+          entry.inSync().size() == 1
+                  && cluster.isFailing(control.diskOf(volume.spec().id(), partition))
+              ? Admission.NEED
+              : Admission.REBUILD;
+    };
+  }
+
+  /** Every partition that is rescued from a failing disk is a gain, so those are left alone. */
   private void dropWhatCannotFit(Round round) {
     List<MissingCopies> missing = new ArrayList<>();
     round.wishes.stream()
-        .filter(wish -> wish.step().cause().isUrgent())
+        .filter(wish -> wish.transfer().terms() == Admission.REBUILD)
         .collect(Collectors.groupingBy(wish -> wish.volume().id()))
         .forEach(
             (id, wishes) ->
@@ -330,7 +391,8 @@ final class Reconciliation {
       noteWithoutRoom(volume.volume(), volume.candidates(), round);
     }
     round.wishes.removeIf(
-        wish -> wish.step().cause().isUrgent() && refused.contains(wish.volume().id()));
+        wish ->
+            wish.transfer().terms() == Admission.REBUILD && refused.contains(wish.volume().id()));
   }
 
   private void noteWithoutRoom(VolumeId volume, Collection<ServerId> candidates, Round round) {

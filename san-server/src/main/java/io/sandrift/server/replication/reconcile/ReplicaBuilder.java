@@ -77,14 +77,14 @@ final class ReplicaBuilder {
   /** The best candidate that isn't known to lack room. */
   Optional<ServerId> destination(Wish wish) {
     return wish.step().candidates().stream()
-        .filter(server -> destinations.mayHaveRoom(server, wish.transfer().bytes()))
+        .filter(server -> destinations.mayHaveRoom(server, wish.transfer()))
         .findFirst();
   }
 
   /** Whether every candidate has answered that it lacks room. */
   boolean fitsNowhere(Wish wish) {
     return wish.step().candidates().stream()
-        .allMatch(server -> destinations.lacksRoom(server, wish.transfer().bytes()));
+        .allMatch(server -> destinations.lacksRoom(server, wish.transfer()));
   }
 
   boolean haveAnswered(Collection<ServerId> candidates) {

@@ -1,18 +1,36 @@
 package io.sandrift.server.replication.reconcile;
 
+import io.sandrift.volume.space.Admission;
+import io.sandrift.volume.space.CopySize;
+import io.sandrift.volume.space.Fullness;
+import java.util.List;
+import java.util.function.Predicate;
+
 /**
  * The space that this server has for replicas. The trash counts as free.
  *
- * @param freeBytes on all disks together
- * @param unreservedBytes what new replicas may take of that; negative if the reserve is in use
- * @param oneDiskBytes the most that one disk has free, and so the limit for one partition
- * @param disks how many disks take copies
+ * @param disks those that take copies
+ * @param isRoomy the ranking's verdict on so much more, by this server's own figures
  */
-public record Room(long freeBytes, long unreservedBytes, long oneDiskBytes, int disks) {
-  public static final Room NONE = new Room(0, 0, 0, 0);
+public record Room(List<Fullness> disks, Predicate<CopySize> isRoomy) {
 
-  /** The room of a server that has one disk, and keeps no reserve. */
-  public static Room of(long bytes) {
-    return new Room(bytes, bytes, bytes, 1);
+  public static final Room NONE = new Room(List.of(), size -> false);
+
+  long freeBytes() {
+    return disks.stream().mapToLong(Fullness::freeBytes).sum();
+  }
+
+  /** What a plan may take; negative if the hosts' reserve is in use. */
+  long unreservedBytes() {
+    return disks.stream().mapToLong(disk -> disk.roomBelow(Fullness.Level.RESERVE)).sum();
+  }
+
+  long bytes(Admission terms) {
+    return Math.min(unreservedBytes(), disks.stream().mapToLong(terms::room).sum());
+  }
+
+  /** The limit for one partition. */
+  long oneDiskBytes(Admission terms) {
+    return Math.min(unreservedBytes(), disks.stream().mapToLong(terms::room).max().orElse(0));
   }
 }

@@ -1,5 +1,7 @@
 package io.sandrift.server.replication.reconcile;
 
+import io.sandrift.volume.space.Admission;
+import io.sandrift.volume.space.CopySize;
 import java.util.List;
 
 /**
@@ -9,8 +11,10 @@ import java.util.List;
  * @param isUrgent whether the partition lacks a replica until the transfer ends
  * @param isSmall whether the protocol steps take longer than the copying, so that many transfers
  *     should run together
+ * @param terms how full the destination may get
+ * @param fullBytes see {@link CopySize}
  */
-record Transfer(long bytes, boolean isUrgent, boolean isSmall) {
+record Transfer(long bytes, boolean isUrgent, boolean isSmall, Admission terms, long fullBytes) {
 
   /** The limit on a disk's outgoing repairs, and separately on its incoming ones. */
   static final int AT_ONCE = 2;
@@ -24,14 +28,28 @@ record Transfer(long bytes, boolean isUrgent, boolean isSmall) {
   private static final long SMALL_BYTES = 4 << 20;
   private static final long SMALL_MOVE_BYTES = 32 << 20;
 
+  /** A transfer of a server of 0.5, which names no terms. */
+  Transfer(long bytes, boolean isUrgent, boolean isSmall) {
+    this(bytes, isUrgent, isSmall, isUrgent ? Admission.REBUILD : Admission.NEED, 0);
+  }
+
   /**
    * @param rate of the volume's plan, in bytes a second, which may make few bytes take long; 0 for
    *     none
    */
-  static Transfer of(long bytes, boolean isUrgent, double rate) {
+  static Transfer of(CopySize size, boolean isUrgent, Admission terms, double rate) {
+    long bytes = size.bytes();
     boolean isQuick = rate == 0 || bytes <= rate / SMALL_MOVES_AT_ONCE;
     return new Transfer(
-        bytes, isUrgent, isUrgent ? bytes <= SMALL_BYTES : bytes <= SMALL_MOVE_BYTES && isQuick);
+        bytes,
+        isUrgent,
+        isUrgent ? bytes <= SMALL_BYTES : bytes <= SMALL_MOVE_BYTES && isQuick,
+        terms,
+        size.fullBytes());
+  }
+
+  CopySize size() {
+    return new CopySize(bytes, fullBytes);
   }
 
   /**

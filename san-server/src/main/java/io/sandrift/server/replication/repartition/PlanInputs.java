@@ -147,7 +147,8 @@ final class PlanInputs implements AutoCloseable {
               volume.id(),
               partitions,
               volume.diskClass(),
-              cluster.withoutClass().apply(volume.diskClass())));
+              cluster.withoutClass().apply(volume.diskClass()),
+              volume.sizeBytes()));
     }
     return new ClusterFacts(servers, standings);
   }

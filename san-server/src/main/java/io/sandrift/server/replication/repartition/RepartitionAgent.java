@@ -269,6 +269,7 @@ public final class RepartitionAgent implements AutoCloseable {
     }
     String reason = obstacle.get().orElse(waiting.getOrDefault(plan.id(), ""));
     return Optional.of(
-        new MoveReport(self, reason.isEmpty() ? "nothing to do now" : reason, 0, 0, 0));
+        new MoveReport(
+            self, reason.isEmpty() ? "nothing to do now" : reason, 0, 0, 0, !reason.isEmpty()));
   }
 }

@@ -87,7 +87,13 @@ public final class Repartitioner implements PlannerMoves, AutoCloseable {
       int movesMade,
       long bytesMoved,
       double bytesPerSecond,
-      List<MoveReport> reports) {}
+      List<MoveReport> reports) {
+
+    /** Why some move waits. */
+    public Optional<String> obstacle() {
+      return reports.stream().filter(MoveReport::waits).map(MoveReport::activity).findFirst();
+    }
+  }
 
   private final VolumeCatalog catalog;
   private final PartitionMaps maps;

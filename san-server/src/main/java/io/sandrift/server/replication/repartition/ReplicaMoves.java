@@ -116,6 +116,7 @@ final class ReplicaMoves {
             copied.size() == 1 ? activity : activity + ", and " + (copied.size() - 1) + " more",
             copied.values().stream().mapToLong(Long::longValue).sum(),
             copied.keySet().stream().mapToLong(Move::bytes).sum(),
-            pace.movedPerSecond()));
+            pace.movedPerSecond(),
+            false));
   }
 }

@@ -22,6 +22,7 @@ import io.sandrift.server.admin.volumes.VolumePlaces;
 import io.sandrift.server.admin.volumes.VolumeViews;
 import io.sandrift.server.admin.volumes.VolumesResource;
 import io.sandrift.server.iscsi.access.AccessLists;
+import io.sandrift.server.replication.reconcile.ReconcileInputs;
 import io.sandrift.volume.balance.Standings;
 import io.sandrift.volume.catalog.CacheMode;
 import io.sandrift.volume.catalog.CatalogRefusedException;
@@ -29,6 +30,7 @@ import io.sandrift.volume.catalog.DamagedCatalogException;
 import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.lineage.Lineage;
 import io.sandrift.volume.mirror.CatalogMirror;
+import io.sandrift.volume.space.ClusterSpace;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -558,7 +560,12 @@ class AdminServerTest {
             volumes,
             asked -> Map.of(),
             new RedundancyQuery.Causes(
-                server -> false, Map::of, server -> false, lineage -> Optional.empty()),
+                server -> false,
+                Map::of,
+                server -> false,
+                lineage -> Optional.empty(),
+                ReconcileInputs.NONE::servers,
+                () -> ClusterSpace.UNKNOWN),
             new PeerQuestions(peers),
             Duration.ofMinutes(15));
     LineageLookup lineages = new LineageLookup(volumes, Lineage::plain, List::of);
@@ -580,7 +587,7 @@ class AdminServerTest {
                     id -> Optional.empty(),
                     Standings.NORMAL,
                     new PeerQuestions(peers)),
-                List::of),
+                volume -> List.of()),
             new VolumeCreation(
                 volumes,
                 admission,

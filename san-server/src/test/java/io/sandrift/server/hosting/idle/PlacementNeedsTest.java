@@ -11,6 +11,8 @@ import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.placement.Topology;
 import io.sandrift.volume.repartition.Move;
+import io.sandrift.volume.space.ClusterSpace;
+import io.sandrift.volume.space.CopySize;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -53,9 +55,11 @@ class PlacementNeedsTest {
       String draining,
       boolean needsWork) {
     ReconcileInputs outlook =
-        new ReconcileInputs(servers(present, draining), Set.copyOf(ids(overdue)), Map.of());
+        new ReconcileInputs(
+            servers(present, draining), Set.copyOf(ids(overdue)), Map.of(), ClusterSpace.UNKNOWN);
 
-    assertThat(new PlacementNeeds(outlook).needsWork(map(replicas, set), wanted))
+    assertThat(
+            new PlacementNeeds(outlook).needsWork(map(replicas, set), wanted, () -> CopySize.EMPTY))
         .isEqualTo(needsWork);
   }
 
@@ -64,10 +68,11 @@ class PlacementNeedsTest {
     Move move = new Move(new VolumeName("db"), VOLUME, 0, new ServerId("a"), new ServerId("b"), 0);
     PlacementNeeds needs =
         new PlacementNeeds(
-            new ReconcileInputs(servers("abc", ""), Set.of(), Map.of(VOLUME, List.of(move))));
+            new ReconcileInputs(
+                servers("abc", ""), Set.of(), Map.of(VOLUME, List.of(move)), ClusterSpace.UNKNOWN));
 
-    assertThat(needs.needsWork(map("a", "a"), 1)).isTrue();
-    assertThat(needs.needsWork(map("b", "b"), 1)).isFalse();
+    assertThat(needs.needsWork(map("a", "a"), 1, () -> CopySize.EMPTY)).isTrue();
+    assertThat(needs.needsWork(map("b", "b"), 1, () -> CopySize.EMPTY)).isFalse();
   }
 
   private static Topology servers(String present, String draining) {

@@ -19,6 +19,7 @@ import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.repartition.Move;
+import io.sandrift.volume.space.Fullness;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -56,6 +57,7 @@ final class ModelPrimary implements ReplicaControl, ClusterView, PeerCalls {
   Map<VolumeId, Set<ServerId>> withoutRoom = Map.of();
   boolean isUpgraded = true;
   boolean isRepairing;
+  boolean isFailing;
   Set<ServerId> inMaintenance = Set.of();
   Set<ServerId> withoutClass = Set.of();
   Standings standings = Standings.NORMAL;
@@ -235,19 +237,27 @@ final class ModelPrimary implements ReplicaControl, ClusterView, PeerCalls {
       return CompletableFuture.failedFuture(new TimeoutException());
     }
     long room = full.contains(to) ? 0 : roomBytes;
+    var decoded = AdmissionMessages.Request.decode(request);
     return CompletableFuture.completedFuture(
         admissions
             .computeIfAbsent(to, id -> new NewReplicaAdmission())
-            .admit(
-                id('a'),
-                AdmissionMessages.Request.decode(request),
-                new Room(room, room, room, disksOfOthers),
-                now)
-            .encode());
+            .admit(id('a'), decoded, room(room, disksOfOthers), now)
+            .encode(decoded));
+  }
+
+  /** Empty disks, each of which takes so much of a rebuild. */
+  static Room room(long bytes, int disks) {
+    return new Room(
+        Collections.nCopies(disks, new Fullness((bytes * 10 + 8) / 9, 0)), size -> true);
   }
 
   @Override
   public void serve(String topic, PeerCalls.Handler handler) {}
+
+  @Override
+  public boolean isFailing(int disk) {
+    return isFailing;
+  }
 
   @Override
   public boolean isRepairing() {

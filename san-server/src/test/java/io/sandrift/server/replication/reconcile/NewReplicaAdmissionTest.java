@@ -3,6 +3,8 @@ package io.sandrift.server.replication.reconcile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.space.Admission;
+import io.sandrift.volume.space.CopySize;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -11,8 +13,10 @@ import org.junit.jupiter.api.Test;
 class NewReplicaAdmissionTest {
 
   private static final long GIB = 1L << 30;
-  private static final Transfer REPAIR = Transfer.of(GIB, true, 0);
-  private static final Transfer MOVE = Transfer.of(GIB, false, 0);
+  private static final Transfer REPAIR =
+      Transfer.of(new CopySize(GIB, GIB), true, Admission.REBUILD, 0);
+  private static final Transfer MOVE =
+      Transfer.of(new CopySize(GIB, GIB), false, Admission.NEED, 0);
 
   private final NewReplicaAdmission admission = new NewReplicaAdmission();
   private long room = 100 * GIB;
@@ -55,7 +59,7 @@ class NewReplicaAdmissionTest {
   void aPartitionMustFitOnOneDiskAndThePrimaryLearnsThatItDoesNot() {
     var request = new AdmissionMessages.Request(List.of(), List.of(REPAIR));
 
-    var answer = admission.admit(new ServerId("a"), request, new Room(room, room, GIB / 2, 1), now);
+    var answer = admission.admit(new ServerId("a"), request, ModelPrimary.room(GIB / 2, 200), now);
 
     assertThat(answer.admitted().cardinality()).isZero();
     assertThat(NewReplicaAdmission.fits(GIB, answer.roomBytes())).isFalse();
@@ -65,15 +69,25 @@ class NewReplicaAdmissionTest {
   void aServerOffersTheRoomOfAllItsDisksWhilePartitionsFit() {
     var request = new AdmissionMessages.Request(List.of(), List.of(REPAIR));
 
-    var answer = admission.admit(new ServerId("a"), request, new Room(room, room, GIB, 1), now);
+    var answer = admission.admit(new ServerId("a"), request, ModelPrimary.room(9 * GIB, 10), now);
 
-    assertThat(answer.roomBytes()).isEqualTo(room);
+    assertThat(answer.rebuildBytes()).isEqualTo(90 * GIB);
+  }
+
+  @Test
+  void aCopyForTheSakeOfItsZoneNeedsARoomyServerWithAllThatArrives() {
+    Transfer spread = Transfer.of(new CopySize(0, GIB), false, Admission.BALANCE, 0);
+    var request = new AdmissionMessages.Request(List.of(spread), List.of(spread, spread, spread));
+    Room three = new Room(ModelPrimary.room(room, 1).disks(), size -> size.fullBytes() <= 3 * GIB);
+
+    assertThat(admission.admit(new ServerId("a"), request, three, now).admitted().cardinality())
+        .isEqualTo(2);
   }
 
   private int admitted(String primary, Transfer... wished) {
     var request = new AdmissionMessages.Request(List.of(), List.of(wished));
     return admission
-        .admit(new ServerId(primary), request, new Room(room, room, room, disks), now)
+        .admit(new ServerId(primary), request, ModelPrimary.room(room, disks), now)
         .admitted()
         .cardinality();
   }

@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A volume's missing copies are begun only if they all fit. */
 @Tag("S12")
@@ -28,6 +30,15 @@ class RoomForCopiesTest {
     ModelPrimary primary = new ModelPrimary(3, 5, "ab/ab", "ba/ba");
     primary.roomBytes = 9 << 20;
     assertThat(primary.after(10)).containsExactly("ab", "ba");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false,1", "true,2"})
+  void onlyTheLastCopyOnAFailingDiskTakesAServerBeyondNineTenths(boolean isFailing, int copies) {
+    ModelPrimary primary = new ModelPrimary(2, 50, "a/a");
+    primary.roomBytes = 49 << 20;
+    primary.isFailing = isFailing;
+    assertThat(primary.after(10).get(0)).hasSize(copies);
   }
 
   @Test

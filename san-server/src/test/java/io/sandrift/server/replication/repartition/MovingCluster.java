@@ -30,6 +30,7 @@ import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.PartitionMaps;
 import io.sandrift.volume.repartition.PlanRecords;
+import io.sandrift.volume.space.Fullness;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -186,7 +187,10 @@ final class MovingCluster implements ClusterView, AutoCloseable {
           new Reconciler(
               new Reconciler.Local(
                   id,
-                  () -> new Room(freeBytes(), freeBytes() - capacityBytes / 50, freeBytes(), 1),
+                  () ->
+                      new Room(
+                          List.of(new Fullness(capacityBytes, capacityBytes - freeBytes())),
+                          size -> true),
                   inputs -> {}),
               this,
               cluster,

@@ -4,13 +4,19 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.CommandFailure;
+import io.sandrift.volume.cli.ExitCode;
+import io.sandrift.volume.cli.OutputFormat;
 import io.sandrift.volume.cli.Silent;
 import io.sandrift.volume.cli.SizeConverter;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.cli.Warnings;
+import io.sandrift.volume.text.Visible;
 import io.sandrift.volume.text.Words;
 import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -19,11 +25,16 @@ import picocli.CommandLine.Option;
 @Command(
     name = "capacity",
     description = {
-      "Show the space that is used, free and promised, and how long until a disk is full.",
+      "Show the space that is used, free and promised, how much hosts can still write, and how long until a disk is full.",
       "",
       "PROMISED is what the thin volumes and their copies take once they are full; snapshots come on top. The forecast needs three minutes of history, and uses up to a week."
     },
-    footer = {"  sandrift cluster capacity", "  sandrift cluster capacity --add 2TiB"})
+    footer = {
+      "  sandrift cluster capacity",
+      "  sandrift cluster capacity --add 2TiB",
+      "  sandrift cluster capacity --without server-2",
+      "  sandrift cluster capacity --without server-2:d1"
+    })
 final class ClusterCapacityCommand implements Runnable {
   @Option(
       names = "--add",
@@ -32,15 +43,40 @@ final class ClusterCapacityCommand implements Runnable {
       description = "As if this much more were promised: a planned volume's size times its copies.")
   private ByteSize more = new ByteSize(0);
 
+  @Option(
+      names = "--without",
+      paramLabel = "SERVER|DISK|ZONE",
+      description =
+          "Show what its loss would do: which volumes stop, how much is copied, and how full each server ends. Changes nothing.")
+  private @Nullable String without;
+
   @Mixin private AdminMixin shared = new AdminMixin();
 
   @Override
   public void run() {
+    if (without != null && more.bytes() > 0) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "--without goes by the data that are there; leave out --add");
+    }
     AdminClient server = shared.connect();
+    if (without != null) {
+      JsonNode loss = server.get("/v1/capacity/without/" + ApiPaths.encoded(without));
+      shared.print(loss, () -> LossViews.servers(loss));
+      tell(LossViews.effects(loss));
+      return;
+    }
     JsonNode capacity = server.get("/v1/capacity?addBytes=" + more.bytes());
     shared.print(capacity, () -> withClasses(table(capacity), server));
+    tell(LossViews.writable(capacity));
     Warnings.tell(capacity, shared.format(), shared.out());
     Silent.tell(capacity, shared.err());
+  }
+
+  private void tell(List<String> lines) {
+    if (shared.format() == OutputFormat.table) {
+      lines.forEach(line -> shared.out().println(Visible.line(line)));
+      shared.out().flush();
+    }
   }
 
   private static TextTable table(JsonNode capacity) {

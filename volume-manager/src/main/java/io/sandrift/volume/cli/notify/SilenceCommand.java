@@ -3,6 +3,7 @@ package io.sandrift.volume.cli.notify;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.volume.cli.AdminMixin;
+import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -18,15 +19,17 @@ import picocli.CommandLine.Option;
     },
     footer = {
       "  sandrift notify silence --for 2h --server server-2 --reason 'new disks'",
-      "  sandrift notify silence --for 7d --alert Overcommitted"
+      "  sandrift notify silence --for 7d --alert Overcommitted",
+      "  sandrift notify silence --for forever --alert SafeSpaceLow"
     })
 final class SilenceCommand implements Runnable {
+  private static final Duration FOREVER = Duration.ofDays(36_500);
 
   @Option(
       names = "--for",
       required = true,
       paramLabel = "TIME",
-      description = "How long, up to 90d.")
+      description = "How long, up to 90d. With --alert it may be longer, or 'forever'.")
   private String length = "";
 
   @Option(
@@ -57,7 +60,11 @@ final class SilenceCommand implements Runnable {
     JsonNode body =
         JsonNodeFactory.instance
             .objectNode()
-            .put("seconds", NotifyCommand.seconds("--for", length))
+            .put(
+                "seconds",
+                length.strip().equalsIgnoreCase("forever")
+                    ? FOREVER.toSeconds()
+                    : NotifyCommand.seconds("--for", length))
             .put("alert", alert)
             .put("server", server)
             .put("volume", volume)

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.Terminal;
+import io.sandrift.volume.text.Visible;
 import java.io.PrintWriter;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -58,6 +59,9 @@ final class PlanWatch {
             .append("/s");
     if (plan.has("secondsLeft")) {
       line.append(", ").append(plan.path("secondsLeft").asText()).append(" s left");
+    }
+    if (plan.has("obstacle")) {
+      line.append("; ").append(Visible.line(plan.path("obstacle").asText()));
     }
     if (isTerminal) {
       err.print("\r" + line + "\u001b[K");

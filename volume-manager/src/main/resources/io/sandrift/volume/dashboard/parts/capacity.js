@@ -23,12 +23,21 @@ function forecastNote({ growthBytesPerDay, fullInSeconds, basisSeconds, fullFirs
   return `${growth}by the last ${duration(basisSeconds)}`;
 }
 
+/** For `figures`: what hosts can still write with the usual two copies, or with those that volumes have. */
+function writableFigures({ writable }) {
+  const its = writable?.find(({ copies }) => copies === 2) ?? writable?.at(-1);
+  if (!its) return [];
+  const safe = its.safeBytes == null ? "" : `; ${size(its.safeBytes)} leave room for a rebuild`;
+  return [["Hosts can write", size(its.bytes), `with ${its.copies === 1 ? "1 copy" : `${its.copies} copies`}${safe}`]];
+}
+
 /** For `figures`. */
 export function capacityFigures(space) {
   if (!space?.capacityBytes) return ["Used", "Promised", "Time until full"].map((name) => [name, "–"]);
   const promised = space.promisedBytes / space.capacityBytes;
   return [
     ["Used", size(space.usedBytes), `${size(space.freeBytes)} free`, usedGauge(space)],
+    ...writableFigures(space),
     [
       "Promised",
       size(space.promisedBytes),

@@ -1,0 +1,220 @@
+package io.sandrift.server.admin.monitoring;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.admin.http.AdminResource;
+import io.sandrift.server.admin.http.AdminRoutes;
+import io.sandrift.server.admin.http.Exchange;
+import io.sandrift.server.admin.http.Problem;
+import io.sandrift.server.admin.http.Role;
+import io.sandrift.server.admin.query.PeerQuestions;
+import io.sandrift.server.admin.query.Views;
+import io.sandrift.server.disks.DiskList;
+import io.sandrift.server.disks.DiskService;
+import io.sandrift.server.disks.DiskStatus;
+import io.sandrift.volume.catalog.LineageSpec;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.mirror.CatalogMirror;
+import io.sandrift.volume.placement.LossForecast;
+import io.sandrift.volume.placement.Topology;
+import io.sandrift.volume.repartition.ClusterFacts;
+import io.sandrift.volume.repartition.PartitionFacts;
+import io.sandrift.volume.repartition.ServerFacts;
+import io.sandrift.volume.repartition.VolumeFacts;
+import io.sandrift.volume.space.ClusterSpace;
+import io.sandrift.volume.space.Fullness;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+
+/** {@code /v1/capacity/without/{part}}: what the loss of a server, a disk or a zone would do. */
+public final class LossResource implements AdminResource {
+  private static final String TOPIC = "admin.disk-contents";
+  private static final Duration PATIENCE = Duration.ofSeconds(10);
+
+  private final Supplier<ClusterFacts> survey;
+  private final Supplier<Topology> topology;
+  private final CatalogMirror mirror;
+  private final DiskService disks;
+  private final PeerQuestions peers;
+
+  /**
+   * @param topology as the reconciler sees the servers
+   */
+  public LossResource(
+      Supplier<ClusterFacts> survey,
+      Supplier<Topology> topology,
+      CatalogMirror mirror,
+      DiskService disks,
+      PeerQuestions peers) {
+    this.survey = survey;
+    this.topology = topology;
+    this.mirror = mirror;
+    this.disks = disks;
+    this.peers = peers;
+    peers.serve(TOPIC, (from, question) -> contents(question.path("disk").asText()));
+  }
+
+  @Override
+  public void routes(AdminRoutes routes) {
+    routes.get("/v1/capacity/without/{part}", Role.VIEWER, this::show);
+  }
+
+  private void show(Exchange exchange) {
+    String part = exchange.path("part").strip();
+    Topology before = topology.get();
+    String[] names = part.split(":", 2);
+    boolean isDisk = names.length == 2 && knows(before, names[0]);
+    // A server stops without its data directory.
+    ServerId diskless =
+        isDisk && !names[1].equals(DiskList.DATA_DIRECTORY) ? new ServerId(names[0]) : null;
+    JsonNode disk =
+        diskless == null ? JsonNodeFactory.instance.objectNode() : ask(diskless, names[1]);
+    Set<ServerId> lost = diskless == null ? named(before, isDisk ? names[0] : part) : Set.of();
+
+    ClusterFacts facts = survey.get();
+    Topology after = before.without(lost);
+    List<ServerFacts> left =
+        facts.servers().stream().filter(its -> after.isPresent(its.id())).toList();
+    ClusterSpace space = facts.spaceOf(left);
+    ClusterSpace.Server its = diskless == null ? null : space.servers().get(diskless);
+    if (diskless != null && its != null) {
+      Fullness gone =
+          new Fullness(-disk.path("capacityBytes").asLong(), -disk.path("usedBytes").asLong());
+      space =
+          space.with(
+              diskless, new ClusterSpace.Server(its.fullness().and(gone), its.promisedBytes()));
+    }
+
+    List<LossForecast.Stored> stored = new ArrayList<>();
+    for (VolumeFacts volume : facts.volumes()) {
+      Map<Integer, ServerId> onDisk = new HashMap<>();
+      disk.path("partitions")
+          .path(volume.id().toString())
+          .forEach(p -> onDisk.put(p.asInt(), diskless));
+      List<Long> bytes = volume.partitions().stream().map(PartitionFacts::usedBytes).toList();
+      var members = mirror.volumesOf(volume.id());
+      mirror
+          .map(volume.id())
+          .filter(map -> !members.isEmpty() && !LineageSpec.of(members).isInTrash())
+          .ifPresent(
+              map ->
+                  stored.add(
+                      new LossForecast.Stored(
+                          LineageSpec.of(members), map.unpack(), bytes, onDisk)));
+    }
+    ObjectNode answer = view(new LossForecast(stored, after, space), space);
+    answer.put("without", part).put("waitsForRemoval", after.isOutage());
+    exchange.answer(answer.set("lostServers", Views.names(new TreeSet<>(after.away()))));
+  }
+
+  private static boolean knows(Topology servers, String name) {
+    return servers.all().stream().anyMatch(id -> id.value().equals(name));
+  }
+
+  /** A server, or else the servers of a zone. */
+  private static Set<ServerId> named(Topology servers, String name) {
+    if (knows(servers, name)) {
+      return Set.of(new ServerId(name));
+    }
+    Set<ServerId> zone = new HashSet<>(servers.present().keySet());
+    zone.removeIf(id -> !servers.zone(id).equalsIgnoreCase(name));
+    if (zone.isEmpty()) {
+      throw new Problem(
+          404,
+          "there is no server or zone '%s'; 'sandrift server list' shows them, and a disk is named like a:d1"
+              .formatted(Exchange.shortened(name)));
+    }
+    return zone;
+  }
+
+  private JsonNode ask(ServerId server, String disk) {
+    PeerQuestions.Reply reply =
+        peers
+            .askAll(
+                List.of(server),
+                TOPIC,
+                JsonNodeFactory.instance.objectNode().put("disk", disk),
+                PATIENCE)
+            .get(server);
+    JsonNode view = reply == null ? null : reply.view();
+    if (view == null) {
+      throw new Problem(
+          503,
+          "server " + server + " doesn't say what is on its disks; is it running, and upgraded?");
+    }
+    if (!view.has("partitions")) {
+      throw new Problem(
+          404,
+          "server %s has no disk '%s'; 'sandrift disk list' shows them"
+              .formatted(server, Exchange.shortened(disk)));
+    }
+    return view;
+  }
+
+  /** Empty if this server has no such disk. */
+  private JsonNode contents(String name) {
+    ObjectNode view = JsonNodeFactory.instance.objectNode();
+    for (DiskStatus disk : disks.statuses()) {
+      if (disk.name().equals(name)) {
+        long used = disk.fullness().usedBytes();
+        view.put("usedBytes", used)
+            .put(
+                "capacityBytes", disk.state() == DiskStatus.State.OK ? disk.capacityBytes() : used);
+        ObjectNode partitions = view.putObject("partitions");
+        for (LineageSpec lineage : LineageSpec.allOf(mirror.volumes())) {
+          disks.sharesOf(lineage.id()).stream()
+              .filter(share -> share.disk().equals(name))
+              .forEach(
+                  share ->
+                      share
+                          .partitions()
+                          .forEach(partitions.putArray(lineage.id().toString())::add));
+        }
+      }
+    }
+    return view;
+  }
+
+  private ObjectNode view(LossForecast forecast, ClusterSpace space) {
+    ObjectNode view = JsonNodeFactory.instance.objectNode();
+    view.set("stopped", names(forecast.stopped));
+    view.set("writesWait", names(forecast.waiting));
+    view.set("notRebuilt", names(forecast.unmended));
+    view.put("copiedBytes", forecast.arriving.values().stream().mapToLong(Long::longValue).sum());
+    ArrayNode servers = view.putArray("servers");
+    new TreeMap<>(space.servers())
+        .forEach(
+            (id, server) ->
+                servers
+                    .addObject()
+                    .put("id", id.value())
+                    .put("capacityBytes", server.fullness().capacityBytes())
+                    .put("usedBytes", server.fullness().usedBytes())
+                    .put(
+                        "usedBytesAfter",
+                        server.fullness().usedBytes() + forecast.arriving.getOrDefault(id, 0L)));
+    return view;
+  }
+
+  /** A lineage's clones share its fate. */
+  private JsonNode names(Set<VolumeId> lineages) {
+    return Views.names(
+        lineages.stream()
+            .flatMap(id -> mirror.volumesOf(id).stream())
+            .filter(volume -> !volume.isDeleted())
+            .map(volume -> volume.name())
+            .sorted()
+            .toList());
+  }
+}

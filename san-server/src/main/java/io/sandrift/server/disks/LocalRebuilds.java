@@ -1,0 +1,55 @@
+package io.sandrift.server.disks;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.replication.protocol.PartitionId;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionMap;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+
+/**
+ * Lets the copies of a dead disk be rebuilt on this server's other disks only while those have
+ * room. The primaries rebuild the rest at other servers. Used by one thread.
+ */
+final class LocalRebuilds {
+  private final ServerId self;
+  private final Function<VolumeId, Optional<PartitionMap>> maps;
+  private final LongSupplier roomBytes;
+
+  /** The sizes of the admitted copies that aren't in sync yet. */
+  private final Map<PartitionId, Long> arriving = new HashMap<>();
+
+  LocalRebuilds(
+      ServerId self, Function<VolumeId, Optional<PartitionMap>> maps, LongSupplier roomBytes) {
+    this.self = self;
+    this.maps = maps;
+    this.roomBytes = roomBytes;
+  }
+
+  /** Sets room aside for all these copies, or for none. */
+  boolean admits(VolumeId id, Set<Integer> partitions, long bytesEach) {
+    arriving
+        .keySet()
+        .removeIf(
+            its ->
+                maps.apply(its.volume())
+                    .filter(map -> isBehind(map.entry(its.number())))
+                    .isEmpty());
+    partitions.forEach(partition -> arriving.remove(new PartitionId(id, partition)));
+    long owed = arriving.values().stream().mapToLong(Long::longValue).sum();
+    if (owed + partitions.size() * bytesEach > roomBytes.getAsLong()) {
+      return false;
+    }
+    partitions.forEach(partition -> arriving.put(new PartitionId(id, partition), bytesEach));
+    return true;
+  }
+
+  private boolean isBehind(PartitionEntry entry) {
+    return entry.replicas().contains(self) && !entry.inSync().contains(self);
+  }
+}

@@ -1,0 +1,103 @@
+package io.sandrift.server.monitoring.trend;
+
+import io.sandrift.load.membership.Member;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.monitoring.alert.Finding;
+import io.sandrift.volume.space.ClusterSpace;
+import io.sandrift.volume.space.Headroom;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+
+/** How much hosts can still write, and how much of that is safe. Safe for threads that may wait. */
+public final class WritableSpace {
+  private static final long SHARES_KNOWN_NANOS = Duration.ofMinutes(1).toNanos();
+
+  private final Supplier<ClusterSpace> space;
+  private final Supplier<List<Member>> members;
+  private final ProvisionedSpace promises;
+  private final Supplier<Map<Integer, Long>> storedByCopies;
+
+  // Guarded by this.
+  private Map<Integer, Long> shares = Map.of();
+  private long askedAt;
+
+  /**
+   * @param storedByCopies asks all servers what they store, by the volumes' number of copies
+   */
+  public WritableSpace(
+      Supplier<ClusterSpace> space,
+      Supplier<List<Member>> members,
+      ProvisionedSpace promises,
+      Supplier<Map<Integer, Long>> storedByCopies) {
+    this.space = space;
+    this.members = members;
+    this.promises = promises;
+    this.storedByCopies = storedByCopies;
+  }
+
+  /** For each number of copies that volumes have; for two if there are none yet. */
+  public List<Headroom> headroom() {
+    ClusterSpace now = space.get();
+    return headroom(now, data(now));
+  }
+
+  private List<Headroom> headroom(ClusterSpace now, Map<Integer, Long> data) {
+    Map<ServerId, String> zones = new HashMap<>();
+    members.get().forEach(member -> zones.put(member.id(), member.zone()));
+    Set<Integer> inUse = new TreeSet<>(promises.copiesInUse());
+    if (inUse.isEmpty()) {
+      inUse.add(now.servers().size() > 1 ? 2 : 1);
+    }
+    return inUse.stream()
+        .map(copies -> Headroom.of(copies, now, id -> zones.getOrDefault(id, ""), data))
+        .toList();
+  }
+
+  /** Empty while a server with copies is away, which has an alert of its own. */
+  public Optional<Finding> shortage() {
+    ClusterSpace now = space.get();
+    if (promises.bytesBeside(now.servers().keySet()) > 0) {
+      return Optional.empty();
+    }
+    Map<Integer, Long> data = data(now);
+    long written = data.values().stream().mapToLong(Long::longValue).sum();
+    return headroom(now, data).stream()
+        .flatMap(headroom -> SpaceRules.unsafe(headroom, written, now).stream())
+        .findFirst();
+  }
+
+  /** What hosts have written, by its number of copies. */
+  private Map<Integer, Long> data(ClusterSpace now) {
+    long stored =
+        now.servers().values().stream().mapToLong(its -> its.fullness().usedBytes()).sum();
+    Map<Integer, Long> known = shares();
+    double sum = Math.max(1, known.values().stream().mapToLong(Long::longValue).sum());
+    Map<Integer, Long> data = new HashMap<>();
+    known.forEach(
+        (copies, share) -> {
+          int made = Math.max(1, Math.min(copies, now.servers().size()));
+          data.put(copies, (long) (stored * (share / sum) / made));
+        });
+    return data;
+  }
+
+  private synchronized Map<Integer, Long> shares() {
+    Set<Integer> inUse = promises.copiesInUse();
+    if (inUse.size() == 1) {
+      return Map.of(inUse.iterator().next(), 1L);
+    }
+    if (!shares.keySet().equals(inUse) || System.nanoTime() - askedAt > SHARES_KNOWN_NANOS) {
+      Map<Integer, Long> stored = inUse.isEmpty() ? Map.of() : storedByCopies.get();
+      shares = new HashMap<>();
+      inUse.forEach(copies -> shares.put(copies, stored.getOrDefault(copies, 1L)));
+      askedAt = System.nanoTime();
+    }
+    return shares;
+  }
+}

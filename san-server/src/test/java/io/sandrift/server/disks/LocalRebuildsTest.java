@@ -1,0 +1,32 @@
+package io.sandrift.server.disks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("D3")
+class LocalRebuildsTest {
+  private static final ServerId SELF = new ServerId("a");
+  private static final ServerId OTHER = new ServerId("b");
+
+  private PartitionEntry entry = new PartitionEntry(1, List.of(OTHER, SELF), List.of(OTHER));
+  private final LocalRebuilds rebuilds =
+      new LocalRebuilds(
+          SELF, id -> Optional.of(new PartitionMap(id, 0, List.of(entry, entry))), () -> 100);
+
+  @Test
+  void roomIsTakenUntilTheCopiesAreInSync() {
+    assertThat(rebuilds.admits(VolumeId.random(), Set.of(0, 1), 40)).isTrue();
+    assertThat(rebuilds.admits(VolumeId.random(), Set.of(0), 21)).isFalse();
+    entry = entry.with(SELF);
+    assertThat(rebuilds.admits(VolumeId.random(), Set.of(0), 21)).isTrue();
+  }
+}

@@ -1,0 +1,93 @@
+package io.sandrift.volume.cli.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.catalog.ByteSize;
+import io.sandrift.volume.cli.TextTable;
+import io.sandrift.volume.text.Words;
+import java.util.ArrayList;
+import java.util.List;
+
+/** What {@code cluster capacity} says of the space that is left, and of a loss. */
+final class LossViews {
+
+  private LossViews() {}
+
+  /** A line for each number of copies; none from a server of 0.5. */
+  static List<String> writable(JsonNode capacity) {
+    List<String> lines = new ArrayList<>();
+    for (JsonNode its : capacity.path("writable")) {
+      long more = its.path("anyZoneBytes").asLong() - its.path("bytes").asLong();
+      lines.add(
+          "With %s, hosts can still write %s"
+                  .formatted(
+                      Words.counted(its.path("copies").asInt(), "copy", "copies"),
+                      size(its, "bytes"))
+              + (its.has("safeBytes")
+                  ? "; " + size(its, "safeBytes") + " of that leave room to rebuild any one server."
+                  : ".")
+              + (more > 0
+                  ? " Another " + new ByteSize(more) + " fit if copies share a zone."
+                  : ""));
+    }
+    return lines;
+  }
+
+  static TextTable servers(JsonNode loss) {
+    TextTable table = TextTable.headed("SERVER", "CAPACITY", "USED NOW", "USED AFTERWARDS");
+    for (JsonNode server : loss.path("servers")) {
+      table.row(
+          server.path("id").asText(),
+          size(server, "capacityBytes"),
+          used(server, "usedBytes"),
+          used(server, "usedBytesAfter"));
+    }
+    return table;
+  }
+
+  static List<String> effects(JsonNode loss) {
+    List<String> lines = new ArrayList<>();
+    lines.add(
+        "Without %s, %s."
+            .formatted(
+                loss.path("without").asText(),
+                loss.path("stopped").isEmpty()
+                    ? "no volume stops"
+                    : "these volumes stop: " + names(loss, "stopped")));
+    if (!loss.path("writesWait").isEmpty()) {
+      lines.add("Writes wait for a rebuild in: " + names(loss, "writesWait") + ".");
+    }
+    lines.add(
+        size(loss, "copiedBytes")
+            + " are copied"
+            + (loss.path("waitsForRemoval").asBoolean()
+                ? ", but only after 'sandrift server remove' of "
+                    + names(loss, "lostServers")
+                    + ": so many servers count as an outage."
+                : "."));
+    if (!loss.path("notRebuilt").isEmpty()) {
+      lines.add(
+          "These keep too few copies, for lack of room or of servers: "
+              + names(loss, "notRebuilt")
+              + ".");
+    }
+    return lines;
+  }
+
+  private static String names(JsonNode loss, String field) {
+    List<String> names = new ArrayList<>();
+    loss.path(field).forEach(name -> names.add(name.asText()));
+    return Words.listed(names);
+  }
+
+  private static String used(JsonNode server, String field) {
+    return "%s (%d %%)"
+        .formatted(
+            size(server, field),
+            Math.round(
+                100 * server.path(field).asDouble() / server.path("capacityBytes").asDouble()));
+  }
+
+  private static String size(JsonNode view, String field) {
+    return new ByteSize(view.path(field).asLong()).toString();
+  }
+}

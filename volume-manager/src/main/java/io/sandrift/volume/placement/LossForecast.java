@@ -1,0 +1,153 @@
+package io.sandrift.volume.placement;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.catalog.LineageSpec;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.space.Admission;
+import io.sandrift.volume.space.ClusterSpace;
+import io.sandrift.volume.space.CopySize;
+import io.sandrift.volume.space.Ranking;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * What follows if servers or a disk are lost for good. It lets the real {@link ReplicaPolicy}
+ * rebuild every partition on paper. Pure.
+ */
+public final class LossForecast {
+
+  /**
+   * A lineage as it is now.
+   *
+   * @param bytes of each partition
+   * @param onLostDisk the server of the lost disk, for each partition that has a copy on it
+   */
+  public record Stored(
+      LineageSpec spec, PartitionMap map, List<Long> bytes, Map<Integer, ServerId> onLostDisk) {}
+
+  /** The lineages of which some data would be nowhere. */
+  public final Set<VolumeId> stopped = new HashSet<>();
+
+  /** The lineages whose writes would wait for a rebuild. */
+  public final Set<VolumeId> waiting = new HashSet<>();
+
+  /** The lineages whose copies can't be rebuilt, for lack of room or of servers. */
+  public final Set<VolumeId> unmended = new HashSet<>();
+
+  /** The bytes that would be copied to each server. */
+  public final Map<ServerId, Long> arriving = new HashMap<>();
+
+  private record Arrival(ServerId server, CopySize copy) {}
+
+  private final Topology servers;
+  private final ClusterSpace space;
+  private final Ranking ranking;
+
+  /**
+   * @param servers after the loss
+   * @param space after the loss
+   */
+  public LossForecast(List<Stored> volumes, Topology servers, ClusterSpace space) {
+    this.servers = servers.withAwayRemoved();
+    this.space = space;
+    this.ranking = servers.ranking(space);
+    // As in a real rebuild, the volumes that are soonest whole go first.
+    volumes.stream()
+        .sorted(
+            Comparator.comparingLong(
+                volume -> volume.bytes.stream().mapToLong(Long::longValue).sum()))
+        .forEach(this::rebuild);
+  }
+
+  /** A volume gets no new copies unless all of them fit. */
+  private void rebuild(Stored volume) {
+    List<PartitionEntry> entries = new ArrayList<>(volume.map.entries());
+    List<Arrival> arrivals = new ArrayList<>();
+    boolean fits = true;
+    for (int partition = 0; partition < entries.size(); partition++) {
+      ServerId diskless = volume.onLostDisk.get(partition);
+      List<ServerId> left =
+          entries.get(partition).inSync().stream()
+              .filter(server -> servers.isPresent(server) && !server.equals(diskless))
+              .toList();
+      if (left.isEmpty()) {
+        stopped.add(volume.spec.id());
+        continue;
+      }
+      if (left.size() < volume.spec.minInSync()) {
+        waiting.add(volume.spec.id());
+      }
+      entries.set(partition, entries.get(partition).next(left));
+      fits &= rebuild(volume, partition, entries, arrivals);
+    }
+    for (Arrival arrival : arrivals) {
+      if (fits) {
+        arriving.merge(arrival.server, arrival.copy.bytes(), Long::sum);
+      } else {
+        ranking.add(arrival.server, arrival.copy.negated());
+      }
+    }
+    if (entries.stream().anyMatch(entry -> lacksCopies(entry, volume)) || !fits) {
+      unmended.add(volume.spec.id());
+    }
+  }
+
+  private boolean lacksCopies(PartitionEntry entry, Stored volume) {
+    long copies = entry.inSync().stream().filter(servers::isPresent).count();
+    return copies > 0 && copies < volume.spec.replicas();
+  }
+
+  /** Returns false if servers could take a copy, but none has room. */
+  private boolean rebuild(
+      Stored volume, int partition, List<PartitionEntry> entries, List<Arrival> arrivals) {
+    int wanted = volume.spec.replicas();
+    CopySize copy = volume.spec.copyOf(volume.bytes.get(partition));
+    PartitionEntry entry = entries.get(partition);
+    ServerId diskless = volume.onLostDisk.get(partition);
+    for (ServerId server : entry.replicas()) {
+      if (server.equals(diskless) && ranking.admits(server, copy, Admission.REBUILD)) {
+        arrive(new Arrival(server, new CopySize(copy.bytes(), 0)), arrivals);
+        entry = entry.with(server);
+      } else if (servers.isPresent(server)
+          && !server.equals(diskless)
+          && !entry.inSync().contains(server)) {
+        entry = entry.with(server); // it is catching up
+      }
+    }
+    Set<ServerId> overdue = diskless == null ? Set.of() : Set.of(diskless);
+    entries.set(partition, entry);
+    while (entry.inSync().size() < wanted) {
+      Shares shares =
+          new Shares(new PartitionMap(volume.map.volume(), 0, entries), wanted, servers, space);
+      Situation situation =
+          new Situation(
+              partition, entry, wanted, overdue, false, List.of(), Set.of(), Set.of(), copy);
+      Optional<PlacementStep.Build> build =
+          ReplicaPolicy.repair(situation, servers, shares, ranking);
+      if (build.isEmpty()) {
+        break;
+      }
+      ServerId to = build.get().candidates().get(0);
+      if (!ranking.admits(to, copy, Admission.REBUILD)) {
+        return false;
+      }
+      arrive(new Arrival(to, copy), arrivals);
+      entry = entry.placedAt(build.get().replicas(entry, to)).with(to);
+      entries.set(partition, entry);
+    }
+    return true;
+  }
+
+  private void arrive(Arrival arrival, List<Arrival> arrivals) {
+    arrivals.add(arrival);
+    ranking.add(arrival.server, arrival.copy);
+  }
+}

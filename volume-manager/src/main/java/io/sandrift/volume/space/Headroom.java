@@ -1,0 +1,76 @@
+package io.sandrift.volume.space;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.space.Fullness.Level;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.function.Function;
+
+/**
+ * How much hosts can still write to volumes with some number of copies, before a server is 90 %
+ * full. Pure.
+ *
+ * @param bytes with the copies in different zones, if there are enough zones
+ * @param anyZoneBytes with the copies on different servers
+ * @param safeBytes until the loss of the largest server could no longer be mended; negative beyond
+ *     that, and empty unless there are more servers than copies
+ */
+public record Headroom(int copies, long bytes, long anyZoneBytes, OptionalLong safeBytes) {
+
+  /**
+   * @param data what hosts have written, by the number of copies that it has
+   */
+  public static Headroom of(
+      int copies, ClusterSpace space, Function<ServerId, String> zones, Map<Integer, Long> data) {
+    Map<Object, Long> byZone = new HashMap<>();
+    Map<ServerId, Long> byServer = new HashMap<>();
+    space
+        .servers()
+        .forEach(
+            (id, server) -> {
+              long room = Admission.REBUILD.room(server.fullness());
+              byServer.put(id, room);
+              byZone.merge(zones.apply(id).isEmpty() ? id : zones.apply(id), room, Long::sum);
+            });
+    long anyZone = most(copies, byServer.values(), Map.of());
+    List<Long> withoutLargest =
+        space.servers().values().stream()
+            .map(server -> server.fullness().capacityBytes())
+            .sorted(Comparator.reverseOrder())
+            .skip(1)
+            .map(capacity -> capacity - Level.NEARLY_FULL.headroom(capacity))
+            .toList();
+    return new Headroom(
+        copies,
+        byZone.size() < copies ? anyZone : most(copies, byZone.values(), Map.of()),
+        anyZone,
+        copies > 1 && withoutLargest.size() >= copies
+            ? OptionalLong.of(most(copies, withoutLargest, data))
+            : OptionalLong.empty());
+  }
+
+  /**
+   * The most new data that fit into some places beside the old. No place takes two copies of a
+   * block, so for each k, the copies that the k largest places can't take must fit into the rest.
+   */
+  private static long most(int copies, Collection<Long> sizes, Map<Integer, Long> data) {
+    List<Long> places = sizes.stream().sorted(Comparator.reverseOrder()).toList();
+    int placed = Math.min(copies, places.size());
+    long most = places.isEmpty() ? 0 : Long.MAX_VALUE;
+    long rest = places.stream().mapToLong(Long::longValue).sum();
+    for (int k = 0; k < places.size(); rest -= places.get(k++)) {
+      long free = rest;
+      for (Map.Entry<Integer, Long> old : data.entrySet()) {
+        free -= old.getValue() * Math.max(0, Math.min(old.getKey(), places.size()) - k);
+      }
+      if (k < placed || free < 0) {
+        most = Math.min(most, free / Math.max(1, placed - k));
+      }
+    }
+    return most;
+  }
+}

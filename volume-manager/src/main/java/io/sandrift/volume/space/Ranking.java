@@ -1,0 +1,132 @@
+package io.sandrift.volume.space;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.space.Fullness.Level;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+
+/**
+ * The one rule for which server gets a copy. New volumes, rebuilds, plans and the planner all ask
+ * it, so that none undoes the work of another. Its order is:
+ *
+ * <ol>
+ *   <li>The server stays under 90 %. The copy's {@link Admission} says whether it may go further.
+ *   <li>The copy lies in another zone than the partition's other copies, if a server there is
+ *       {@linkplain #isRoomy roomy}.
+ *   <li>The caller's preference: the class of disk, and the speed.
+ *   <li>The server is roomy.
+ *   <li>Evenness.
+ * </ol>
+ *
+ * <p>A zone is taken up to 85 %, and given up only above 90 %, so no copy goes back and forth. Pure
+ * but for the copies that it is {@linkplain #add told of}; used by one thread.
+ */
+public final class Ranking {
+
+  /** A roomy server that can't hold its volumes in full fills at most this much faster than all. */
+  private static final int MOST_AHEAD = 2;
+
+  private final Map<ServerId, ClusterSpace.Server> servers;
+  private final Function<ServerId, String> zones;
+
+  /** The share of its capacity that may be promised at a roomy server. */
+  private final double mostPromised;
+
+  /**
+   * @param zones gives the empty name for a server whose zone isn't known
+   */
+  public Ranking(ClusterSpace space, Function<ServerId, String> zones) {
+    this.servers = new HashMap<>(space.servers());
+    this.zones = zones;
+    this.mostPromised =
+        Math.max(
+            Level.NEARLY_FULL.share(),
+            MOST_AHEAD * (space.promisedBytes() / Math.max(1, space.capacities().getSum())));
+  }
+
+  /**
+   * Orders servers for one more copy of a partition, the best first.
+   *
+   * @param candidates those that lack most of their share first
+   * @param staying the servers of the partition's other copies
+   */
+  public List<ServerId> rank(
+      List<ServerId> candidates,
+      CopySize copy,
+      Collection<ServerId> staying,
+      Comparator<ServerId> preference) {
+    record Place(ServerId server, int excess, boolean sharesZone, boolean isRoomy) {}
+    List<Place> places = new ArrayList<>();
+    for (ServerId server : candidates) {
+      int excess =
+          admits(server, copy, Admission.REBUILD)
+              ? 0
+              : admits(server, copy, Admission.NEED) ? 1 : 2;
+      places.add(new Place(server, excess, sharesZone(server, staying), isRoomy(server, copy)));
+    }
+    places.sort(
+        Comparator.comparingInt(Place::excess)
+            .thenComparing(Place::sharesZone)
+            .thenComparing(Place::server, preference)
+            .thenComparing(place -> !place.isRoomy));
+    if (places.stream().noneMatch(place -> place.isRoomy && !place.sharesZone)) {
+      places.stream()
+          .filter(Place::sharesZone)
+          .findFirst()
+          .filter(Place::isRoomy)
+          .ifPresent(best -> places.sort(Comparator.comparing(place -> !place.equals(best))));
+    }
+    return places.stream().map(Place::server).toList();
+  }
+
+  /**
+   * Whether a server stays under 85 % with a copy, and has room for the growth of thin volumes. For
+   * example, if a cluster has promised 100 % of its space, a small server takes copies until it has
+   * promised 200 % of its own.
+   */
+  public boolean isRoomy(ServerId id, CopySize copy) {
+    ClusterSpace.Server server = servers.get(id);
+    return server == null
+        || (Admission.BALANCE.hasRoom(server.fullness(), copy.bytes())
+            && server.promisedBytes() + copy.fullBytes()
+                <= mostPromised * server.fullness().capacityBytes());
+  }
+
+  public boolean admits(ServerId id, CopySize copy, Admission terms) {
+    ClusterSpace.Server server = servers.get(id);
+    return server == null || terms.hasRoom(server.fullness(), copy.bytes());
+  }
+
+  /**
+   * Whether a copy may move for space, speed or evenness. That costs the partition no zone, unless
+   * the copy leaves a server above 90 % for a roomy one.
+   */
+  public boolean allowsMove(
+      ServerId from, ServerId to, CopySize copy, Collection<ServerId> staying) {
+    return keepsZones(from, to, staying)
+        || (!admits(from, CopySize.EMPTY, Admission.REBUILD) && isRoomy(to, copy));
+  }
+
+  /** Whether a partition is in as many zones after one of its copies has changed its server. */
+  public boolean keepsZones(ServerId from, ServerId to, Collection<ServerId> staying) {
+    return !sharesZone(to, staying) || sharesZone(from, staying);
+  }
+
+  /** Whether one of the other servers is known to be in this server's zone. */
+  public boolean sharesZone(ServerId server, Collection<ServerId> others) {
+    String zone = zones.apply(server);
+    return !zone.isEmpty()
+        && others.stream()
+            .anyMatch(other -> !other.equals(server) && zones.apply(other).equals(zone));
+  }
+
+  /** Counts a copy that is on its way to a server; a negated one is taken back. */
+  public void add(ServerId id, CopySize copy) {
+    servers.computeIfPresent(id, (same, server) -> server.plus(copy));
+  }
+}

@@ -1,0 +1,402 @@
+package io.sandrift.volume.placement.uneven;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.balance.BalanceState;
+import io.sandrift.volume.balance.DataPlanner;
+import io.sandrift.volume.balance.Mode;
+import io.sandrift.volume.balance.Part;
+import io.sandrift.volume.balance.ServerReport;
+import io.sandrift.volume.balance.ServerReport.Activity;
+import io.sandrift.volume.balance.ServerReport.CopyLoad;
+import io.sandrift.volume.balance.ServerReport.DiskLoad;
+import io.sandrift.volume.balance.Shift;
+import io.sandrift.volume.balance.Survey;
+import io.sandrift.volume.catalog.LineageSpec;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.placement.Candidates;
+import io.sandrift.volume.placement.ClassSpace;
+import io.sandrift.volume.placement.PlacementStep;
+import io.sandrift.volume.placement.ReplicaPolicy;
+import io.sandrift.volume.placement.Shares;
+import io.sandrift.volume.placement.Situation;
+import io.sandrift.volume.placement.Topology;
+import io.sandrift.volume.repartition.ClusterFacts;
+import io.sandrift.volume.repartition.Move;
+import io.sandrift.volume.repartition.PartitionFacts;
+import io.sandrift.volume.repartition.PlanMaker;
+import io.sandrift.volume.repartition.PlanRequest;
+import io.sandrift.volume.repartition.Planning;
+import io.sandrift.volume.repartition.ServerFacts;
+import io.sandrift.volume.repartition.VolumeFacts;
+import io.sandrift.volume.space.Admission;
+import io.sandrift.volume.space.ClusterSpace;
+import io.sandrift.volume.space.CopySize;
+import io.sandrift.volume.space.Ranking;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Servers with one disk each, whose copies go where the real ranking, policy, plans and planner
+ * say. Copying takes no time, but the primaries choose by the figures of a round's beginning.
+ */
+final class Site {
+  static final int PARTITIONS = 16;
+  private static final int ROUND_SECONDS = 40;
+  private static final int QUIET_ROUNDS = 4;
+
+  record Server(String zone, long capacity) {}
+
+  static final class Lineage {
+    final LineageSpec spec;
+    final List<PartitionEntry> entries;
+    final Map<Integer, Move> moves = new HashMap<>();
+
+    /** Of each partition. */
+    long bytes;
+
+    Lineage(LineageSpec spec, List<PartitionEntry> entries) {
+      this.spec = spec;
+      this.entries = new ArrayList<>(entries);
+    }
+
+    PartitionMap map() {
+      return new PartitionMap(spec.id(), 0, entries);
+    }
+
+    @Override
+    public String toString() {
+      return spec.name()
+          + " of "
+          + bytes
+          + " at "
+          + entries.stream().map(PartitionEntry::inSync).toList();
+    }
+
+    boolean isWhole() {
+      return entries.stream().allMatch(entry -> entry.inSync().size() >= spec.replicas());
+    }
+  }
+
+  final Map<ServerId, Server> servers = new TreeMap<>();
+  final List<Lineage> volumes = new ArrayList<>();
+  long copiedBytes;
+
+  private final Set<ServerId> leaving = new HashSet<>();
+  private final DataPlanner planner = new DataPlanner();
+  private DataPlanner.Outcome outcome =
+      new DataPlanner.Outcome(BalanceState.EMPTY, Set.of(), List.of(), List.of(), false);
+  private long now;
+
+  // ---- What the product is told.
+
+  long used(ServerId server) {
+    long used = 0;
+    for (Lineage volume : volumes) {
+      used += copiesAt(server, volume) * volume.bytes;
+    }
+    return used;
+  }
+
+  private static int copiesAt(ServerId server, Lineage volume) {
+    int copies = 0;
+    for (PartitionEntry entry : volume.entries) {
+      copies += entry.replicas().contains(server) ? 1 : 0;
+    }
+    return copies;
+  }
+
+  ClusterSpace space() {
+    ClusterFacts facts = facts();
+    List<ServerFacts> staying = facts.servers().stream().filter(its -> !its.isDraining()).toList();
+    Map<ServerId, ClusterSpace.Server> all = facts.spaceOf(staying).servers();
+    return new ClusterSpace(
+        all, volumes.stream().mapToLong(its -> its.spec.sizeBytes() * its.spec.replicas()).sum());
+  }
+
+  ClusterFacts facts() {
+    List<ServerFacts> all = new ArrayList<>();
+    servers.forEach(
+        (id, its) ->
+            all.add(
+                new ServerFacts(
+                    id,
+                    1,
+                    its.capacity,
+                    its.capacity - used(id),
+                    0,
+                    leaving.contains(id),
+                    its.zone)));
+    return new ClusterFacts(
+        all,
+        volumes.stream()
+            .map(
+                volume ->
+                    new VolumeFacts(
+                        volume.spec.name(),
+                        volume.spec.id(),
+                        volume.entries.stream()
+                            .map(
+                                entry ->
+                                    PartitionFacts.of(
+                                        entry, volume.spec.replicas(), volume.bytes, 0))
+                            .toList(),
+                        "",
+                        Set.of(),
+                        volume.spec.sizeBytes()))
+            .toList());
+  }
+
+  /** Absent servers have been removed. */
+  Topology topology() {
+    Map<ServerId, Topology.Site> present = new HashMap<>();
+    servers.forEach((id, its) -> present.put(id, new Topology.Site(its.zone, 1)));
+    Set<ServerId> away = new HashSet<>();
+    volumes.forEach(volume -> away.addAll(volume.map().servers()));
+    away.removeAll(present.keySet());
+    Set<ServerId> draining = new HashSet<>(leaving);
+    draining.addAll(away);
+    return new Topology(present, away, draining, away);
+  }
+
+  // ---- Events.
+
+  Lineage create(LineageSpec spec) {
+    Map<ServerId, Double> weights = new HashMap<>();
+    Map<ServerId, String> zones = new HashMap<>();
+    servers.forEach(
+        (id, its) -> {
+          weights.put(id, 1.0);
+          zones.put(id, its.zone);
+        });
+    Lineage volume =
+        new Lineage(
+            spec,
+            Candidates.of(weights, false, Set.of(), ClassSpace.UNKNOWN, space())
+                .place(spec, spec.replicas(), zones));
+    volumes.add(volume);
+    return volume;
+  }
+
+  /** Volumes that lose data are deleted, and returned. */
+  List<Lineage> lose(Set<ServerId> lost) {
+    servers.keySet().removeAll(lost);
+    List<Lineage> stopped =
+        volumes.stream()
+            .filter(
+                volume ->
+                    volume.entries.stream().anyMatch(entry -> lost.containsAll(entry.inSync())))
+            .toList();
+    volumes.removeAll(stopped);
+    volumes.forEach(volume -> volume.entries.replaceAll(entry -> entry.without(lost)));
+    return stopped;
+  }
+
+  /** Returns false if the plan is refused. */
+  boolean remove(ServerId server) {
+    if (!(PlanMaker.plan(facts(), PlanRequest.removing(server), 0)
+        instanceof Planning.Planned planned)) {
+      return false;
+    }
+    leaving.add(server);
+    planned
+        .plan()
+        .moves()
+        .forEach(move -> volume(move.volumeId()).moves.put(move.partition(), move));
+    rebuild();
+    assertThat(volumes)
+        .as("a plan that was accepted ends")
+        .allMatch(its -> copiesAt(server, its) == 0);
+    leaving.clear();
+    servers.remove(server);
+    return true;
+  }
+
+  private Lineage volume(VolumeId id) {
+    return volumes.stream().filter(volume -> volume.spec.id().equals(id)).findAny().orElseThrow();
+  }
+
+  // ---- What follows by itself.
+
+  /** Lets the primaries and the planner work until nothing has moved for some minutes. */
+  void settle() {
+    rebuild();
+    for (int rounds = 0, quiet = 0; quiet < QUIET_ROUNDS; rounds++) {
+      assertThat(rounds).as("rounds until rest").isLessThan(300);
+      quiet = plan() && rebuild() ? 0 : quiet + 1;
+    }
+  }
+
+  void pass(Duration time) {
+    now += time.toSeconds();
+  }
+
+  /** Lets the primaries work alone. Returns whether they have changed anything. */
+  boolean rebuild() {
+    int rounds = 0;
+    while (reconcile()) {
+      assertThat(++rounds).as("the primaries' rounds").isLessThan(200);
+    }
+    volumes.forEach(volume -> volume.moves.clear());
+    return rounds > 0;
+  }
+
+  private boolean reconcile() {
+    Topology topology = topology();
+    ClusterSpace space = space();
+    Ranking exact = topology.ranking(space);
+    Map<ServerId, Ranking> ofPrimaries = new HashMap<>();
+    Map<ServerId, Integer> begun = new HashMap<>();
+    boolean hasChanged = false;
+    for (Lineage volume :
+        volumes.stream().sorted(Comparator.comparingLong(its -> its.bytes)).toList()) {
+      Shares shares = new Shares(volume.map(), volume.spec.replicas(), topology, space);
+      CopySize size = volume.spec.copyOf(volume.bytes);
+      for (int partition = 0; partition < PARTITIONS; partition++) {
+        PartitionEntry entry = volume.entries.get(partition);
+        Ranking ranking =
+            ofPrimaries.computeIfAbsent(entry.primary(), first -> topology.ranking(space));
+        Situation situation =
+            new Situation(
+                partition,
+                entry,
+                volume.spec.replicas(),
+                Set.of(),
+                true,
+                Stream.ofNullable(volume.moves.get(partition)).toList(),
+                Set.of(),
+                Set.of(),
+                size);
+        PlacementStep step = ReplicaPolicy.next(situation, topology, shares, ranking);
+        PartitionEntry next = entry;
+        if (step instanceof PlacementStep.HandOver handOver) {
+          next =
+              entry.next(
+                  Stream.concat(Stream.of(handOver.to()), entry.inSync().stream())
+                      .distinct()
+                      .toList());
+        } else if (step instanceof PlacementStep.Arrange arrange) {
+          next = entry.placedAt(arrange.replicas());
+        } else if (step instanceof PlacementStep.Build build
+            && begun.getOrDefault(entry.primary(), 0) < 8) {
+          ServerId to =
+              build.candidates().stream()
+                  .filter(id -> admits(exact, id, size, build))
+                  .findFirst()
+                  .orElse(null);
+          if (to != null) {
+            begun.merge(entry.primary(), 1, Integer::sum);
+            ranking.add(to, size);
+            exact.add(to, size);
+            copiedBytes += volume.bytes;
+            next = entry.placedAt(build.replicas(entry, to)).with(to);
+          }
+        }
+        hasChanged |= !next.equals(entry);
+        volume.entries.set(partition, next);
+      }
+    }
+    return hasChanged;
+  }
+
+  /** The destination's own verdict. */
+  private static boolean admits(
+      Ranking exact, ServerId to, CopySize size, PlacementStep.Build build) {
+    return switch (build.cause()) {
+      case ZONE -> exact.isRoomy(to, size);
+      case PLAN -> exact.admits(to, size, Admission.NEED);
+      case REBUILD, GROWTH -> exact.admits(to, size, Admission.REBUILD);
+    };
+  }
+
+  private boolean plan() {
+    now += ROUND_SECONDS;
+    outcome =
+        planner.plan(
+            Mode.FULL,
+            outcome.state(),
+            survey(),
+            Instant.ofEpochSecond(now),
+            Duration.ofSeconds(now));
+    for (Shift shift : outcome.shifts()) {
+      CopyLoad copy = shift.copy();
+      ServerId from = shift.from().server();
+      ServerId to = shift.to().server();
+      Lineage volume = volume(copy.lineage());
+      volume.moves.put(
+          copy.partition(),
+          new Move(copy.volume(), copy.lineage(), copy.partition(), from, to, copy.bytes()));
+    }
+    return !outcome.shifts().isEmpty();
+  }
+
+  private Survey survey() {
+    Map<ServerId, Survey.Site> sites = new HashMap<>();
+    List<ServerReport> reports = new ArrayList<>();
+    boolean lacksCopies = !volumes.stream().allMatch(Lineage::isWhole);
+    servers.forEach(
+        (id, server) -> {
+          List<CopyLoad> copies = new ArrayList<>();
+          for (Lineage volume : outcome.wantsCopies() ? volumes : List.<Lineage>of()) {
+            for (int partition = 0; partition < PARTITIONS; partition++) {
+              PartitionEntry entry = volume.entries.get(partition);
+              if (entry.replicas().contains(id)) {
+                copies.add(
+                    new CopyLoad(
+                        volume.spec.id(),
+                        volume.spec.name(),
+                        partition,
+                        volume.bytes,
+                        0,
+                        0,
+                        entry.replicas(),
+                        entry.inSync().size() == volume.spec.replicas(),
+                        "",
+                        volume.spec.copyOf(0).fullBytes()));
+              }
+            }
+          }
+          DiskLoad disk =
+              new DiskLoad(
+                  new Part(id, 1, "d1"),
+                  "ssd",
+                  true,
+                  true,
+                  server.capacity,
+                  used(id),
+                  Activity.NONE,
+                  null,
+                  copies);
+          sites.put(id, new Survey.Site(server.zone, 1, false));
+          reports.add(new ServerReport(id, List.of(disk), List.of(), null, List.of(), lacksCopies));
+        });
+    return new Survey(reports, sites, Set.of(), false);
+  }
+
+  @Override
+  public String toString() {
+    return servers.entrySet().stream()
+        .map(
+            its ->
+                "%s in %s: %d %% of %d"
+                    .formatted(
+                        its.getKey(),
+                        its.getValue().zone,
+                        100 * used(its.getKey()) / its.getValue().capacity,
+                        its.getValue().capacity >> 30))
+        .collect(Collectors.joining("; "));
+  }
+}
