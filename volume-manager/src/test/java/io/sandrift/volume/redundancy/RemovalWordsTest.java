@@ -72,7 +72,7 @@ class RemovalWordsTest {
   @Test
   void noRebuildIsPromisedDuringAnOutage() {
     assertThat(advice(ids("cd"), List.of()))
-        .contains("nothing is rebuilt while c and d are all down")
+        .contains("nothing is rebuilt while c, d are all down")
         .endsWith("'sandrift server remove c'");
   }
 

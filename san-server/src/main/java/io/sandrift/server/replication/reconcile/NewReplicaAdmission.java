@@ -21,15 +21,25 @@ final class NewReplicaAdmission {
 
   static final long LAPSE_NANOS = Duration.ofSeconds(5).toNanos();
 
+  /** A server that has just joined is about to get its disks, and to drain its data directory. */
+  static final long SETTLING_NANOS = Duration.ofSeconds(5).toNanos();
+
   private record Held(List<Transfer> transfers, long since) {}
 
   private final Map<ServerId, Held> held = new HashMap<>();
+  private int disks = -1;
+  private long disksSince;
 
   /**
    * Answers a primary. If a partition fits on no disk, the answer gives only one disk's room, so
    * that the primary turns to another server.
    */
   Answer admit(ServerId primary, Request request, Room room, long now) {
+    if (room.disks().size() != disks) {
+      disks = room.disks().size();
+      disksSince = now;
+    }
+    boolean isSettled = now - disksSince >= SETTLING_NANOS;
     held.values().removeIf(old -> now - old.since() >= LAPSE_NANOS);
     List<Transfer> own = new ArrayList<>(request.underWay());
     held.put(primary, new Held(own, now));
@@ -40,8 +50,8 @@ final class NewReplicaAdmission {
           held.values().stream().flatMap(each -> each.transfers().stream()).toList();
       CopySize arriving = all.stream().map(Transfer::size).reduce(wish.size(), CopySize::plus);
       if (fits(arriving.bytes(), room.oneDiskBytes(wish.terms()))
-          && (wish.terms() != Admission.BALANCE || room.isRoomy().test(arriving))
-          && wish.mayArriveBeside(all, room.disks().size())) {
+          && (wish.terms() != Admission.BALANCE || (isSettled && room.isRoomy().test(arriving)))
+          && wish.mayArriveBeside(all, disks)) {
         own.add(wish);
         admitted.set(i);
       }

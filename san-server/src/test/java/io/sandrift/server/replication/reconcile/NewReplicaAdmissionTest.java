@@ -75,11 +75,14 @@ class NewReplicaAdmissionTest {
   }
 
   @Test
-  void aCopyForTheSakeOfItsZoneNeedsARoomyServerWithAllThatArrives() {
+  void aCopyForTheSakeOfItsZoneNeedsASettledServerThatIsRoomyWithAllThatArrives() {
     Transfer spread = Transfer.of(new CopySize(0, GIB), false, Admission.BALANCE, 0);
     var request = new AdmissionMessages.Request(List.of(spread), List.of(spread, spread, spread));
     Room three = new Room(ModelPrimary.room(room, 1).disks(), size -> size.fullBytes() <= 3 * GIB);
 
+    assertThat(admission.admit(new ServerId("a"), request, three, now).admitted().isEmpty())
+        .isTrue();
+    now += NewReplicaAdmission.SETTLING_NANOS;
     assertThat(admission.admit(new ServerId("a"), request, three, now).admitted().cardinality())
         .isEqualTo(2);
   }
