@@ -1,8 +1,6 @@
 package io.sandrift.server.store;
 
 import io.sandrift.server.store.checksum.CheckedFiles;
-import io.sandrift.server.store.checksum.SealedSector;
-import io.sandrift.server.store.file.BadSectors;
 import io.sandrift.server.store.file.DirectoryLock;
 import io.sandrift.server.store.file.FileLayer;
 import io.sandrift.server.store.file.Journal;
@@ -37,8 +35,6 @@ final class StoreOpener {
   private static final Pattern EXTENT_FILE = Pattern.compile("extents-\\d+k-\\d+");
 
   private static final Pattern CACHED_FILE = Pattern.compile("(extents|sums|marks)-.*|write-log");
-
-  private static final Pattern SMALL_RECORD = Pattern.compile("marks-.*|run");
 
   private final Path directory;
   private final StoreOptions options;
@@ -99,7 +95,6 @@ final class StoreOpener {
               new IndexDatabase(
                   directory.resolve("index"), directory.resolve("synced"), layer, listeners));
       RunRecord run = new RunRecord(layer, directory.resolve("run"));
-      emptyUnreadableRecords();
       boolean hasLostPower = hasLostPower(run) && hasIndex;
       if (run.followsFailedSync()) {
         dropCachedPages();
@@ -165,19 +160,6 @@ final class StoreOpener {
       return !run.hasKeptAllWrites();
     } catch (IOException e) {
       throw unreadable(directory.resolve("run"), e);
-    }
-  }
-
-  /** A start assumes the worst of a run record or marks that are empty, and writes them anew. */
-  private void emptyUnreadableRecords() throws StoreException {
-    for (Path path : files(SMALL_RECORD)) {
-      try (FileLayer.ExtentFile file = layer.open(path)) {
-        if (!new BadSectors(layer, directory).attempt(() -> SealedSector.read(file))) {
-          layer.empty(path);
-        }
-      } catch (IOException e) {
-        throw unreadable(path, e);
-      }
     }
   }
 

@@ -1,5 +1,6 @@
 package io.sandrift.server.store.checksum;
 
+import io.sandrift.server.store.file.BadSectors;
 import io.sandrift.server.store.file.FileLayer;
 import io.sandrift.server.store.file.FileLayer.ExtentFile;
 import java.io.Closeable;
@@ -45,9 +46,9 @@ public final class StaleChecksumMap implements Closeable {
 
   /** The file's contents. */
   record Saved(BitSet marked, BitSet damaged) {
-    static Saved read(ExtentFile file) throws IOException {
-      ByteBuffer sector = SealedSector.read(file);
-      if (sector == null) {
+    static Saved read(ExtentFile file, BadSectors badSectors) throws IOException {
+      ByteBuffer sector = badSectors.readOrEmpty(file, SealedSector.empty()).clear();
+      if (!SealedSector.isWhole(sector)) {
         BitSet all = new BitSet();
         all.set(0, REGIONS);
         return new Saved(all, all);
@@ -59,6 +60,7 @@ public final class StaleChecksumMap implements Closeable {
   }
 
   private final ExtentFile file;
+  private final BadSectors badSectors;
   private final Runnable onUpkeep;
   private final AtomicIntegerArray states = new AtomicIntegerArray(REGIONS);
 
@@ -67,7 +69,8 @@ public final class StaleChecksumMap implements Closeable {
   private int width = 1;
   private long lastMarkNanos = System.nanoTime() - BURST_NANOS;
 
-  StaleChecksumMap(ExtentFile file, Runnable onUpkeep) {
+  StaleChecksumMap(ExtentFile file, BadSectors badSectors, Runnable onUpkeep) {
+    this.badSectors = badSectors;
     this.file = file;
     this.onUpkeep = onUpkeep;
   }
@@ -83,7 +86,7 @@ public final class StaleChecksumMap implements Closeable {
 
   /** Loads the marks of the previous run. */
   public synchronized void load() throws IOException {
-    Saved saved = Saved.read(file);
+    Saved saved = Saved.read(file, badSectors);
     damaged = saved.damaged();
     saved.marked().stream().forEach(region -> states.set(region, IDLE));
     // A process that was killed may have left marks that are not durable yet.

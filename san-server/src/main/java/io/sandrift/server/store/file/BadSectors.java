@@ -40,6 +40,19 @@ public record BadSectors(FileLayer layer, Path directory) {
     return false;
   }
 
+  /**
+   * Reads a file of one sector. If that is bad, the file is emptied, so that it can be written
+   * anew, and the buffer gets zeros.
+   */
+  public ByteBuffer readOrEmpty(FileLayer.ExtentFile file, ByteBuffer sector) throws IOException {
+    if (!attempt(() -> file.read(sector.clear(), 0))) {
+      file.truncate(0);
+      file.sync();
+      file.read(sector.clear(), 0);
+    }
+    return sector;
+  }
+
   private void requireWorkingDisk() throws IOException {
     try (FileLayer.ExtentFile file = layer.open(directory.resolve("probe"))) {
       // Not zeros, which a file system may turn into a hole.

@@ -33,6 +33,7 @@ public final class RunRecord {
 
   private final FileLayer layer;
   private final Path path;
+  private final Path directory;
   private final String bootId;
   private final String mountId;
 
@@ -47,7 +48,8 @@ public final class RunRecord {
     this.layer = layer;
     this.path = path;
     this.bootId = layer.bootId();
-    this.mountId = layer.mountId(Objects.requireNonNull(path.toAbsolutePath().getParent()));
+    this.directory = Objects.requireNonNull(path.toAbsolutePath().getParent());
+    this.mountId = layer.mountId(directory);
   }
 
   /** Whether all that the last run wrote is still there, synced or not. To be called first. */
@@ -130,7 +132,7 @@ public final class RunRecord {
     }
     ByteBuffer found = ByteBuffer.allocate(SECTOR_BYTES);
     try (ExtentFile file = layer.open(path)) {
-      file.read(found, 0);
+      new BadSectors(layer, directory).readOrEmpty(file, found);
     }
     return new String(found.array(), StandardCharsets.UTF_8).lines().toList();
   }
