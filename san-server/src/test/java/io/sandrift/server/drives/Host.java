@@ -106,6 +106,9 @@ final class Host {
     return () -> {
       IoStatus status = await(answer);
       story.tell("%s %d: %s", command, write, status);
+      if (status == IoStatus.WRITES_LOST) {
+        expected.lossReported();
+      }
       if (command.kind == Kind.READ) {
         if (status == IoStatus.OK) {
           expected.check("a read", bytes, command.first, excusesRot);
