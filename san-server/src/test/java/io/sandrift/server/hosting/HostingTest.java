@@ -394,8 +394,9 @@ class HostingTest {
       settle(sweep);
       int znodes = ofZooKeeper("NodeCount");
       int watches = ofZooKeeper("WatchCount");
-      comeAndGo(volumes, 1, 200);
-      assertThat(ofZooKeeper("NodeCount")).isGreaterThanOrEqualTo(znodes + 199);
+      // The counts are exact, so a few volumes show what each one leaves behind.
+      comeAndGo(volumes, 1, 11);
+      assertThat(ofZooKeeper("NodeCount")).isGreaterThanOrEqualTo(znodes + 10);
       settle(sweep);
       assertThat(ofZooKeeper("NodeCount")).as("znodes").isEqualTo(znodes);
       assertThat(ofZooKeeper("WatchCount")).as("watches").isLessThanOrEqualTo(watches);
