@@ -65,7 +65,9 @@ final class Narrator {
   synchronized void say(String format, Object... values) throws IOException {
     String sentence = String.format(Locale.ROOT, format, values);
     detail(sentence);
-    steps.get(step - 1).withArrayProperty("lines").add(sentence.replaceAll("\\s+", " "));
+    // The dashboard has no columns, so a table's figures would run into each other.
+    String line = sentence.replaceAll("(?<=\\w) {2,}", " · ").replaceAll("\\s+", " ");
+    steps.get(step - 1).withArrayProperty("lines").add(line);
     publish();
   }
 

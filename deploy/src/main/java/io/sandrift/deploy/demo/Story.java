@@ -46,7 +46,10 @@ final class Story {
   private static final double LEAST_GAIN = 1.3;
   private static final Duration GLANCE = Duration.ofSeconds(1);
   private static final Duration MEASURING = Duration.ofSeconds(4);
-  private static final Duration READING = Duration.ofSeconds(3);
+
+  /** With the measuring before it, longer than the servers take to tell the Overview the gain. */
+  private static final Duration READING = Duration.ofSeconds(5);
+
   private static final Duration SETTLING_LIMIT = Duration.ofSeconds(12);
   private static final Duration ABSENCE = Duration.ofSeconds(3);
   private static final Duration STEP_LIMIT = Duration.ofMinutes(2);

@@ -2,12 +2,21 @@
 import { currentLoad } from "./load.js";
 import { read } from "./queries.js";
 
+const GAIN_DUE_MILLIS = 30000;
+
 export const readCluster = () => read("/v1/cluster?names=10", ["volumes", "maps", "servers", "alerts"]);
 export const awaitsRecovery = () => readCluster()?.awaitsRecovery === true;
 export const readAlerts = () => read("/v1/alerts", ["alerts", "servers"])?.alerts;
 export const readCapacity = () => read("/v1/capacity", ["volumes", "servers"]);
 export const readPolicies = () => read("/v1/policies", ["policies", "servers", "volumes"]);
-export const readAssignments = (limit) => read(`/v1/assignments?limit=${limit}`, ["sessions", "policies"])?.assignments;
+
+/** A move's gain is measured some seconds later, and raises no event. So ask more often while one is due. */
+export function readAssignments(limit) {
+  const every = (seconds) => read(`/v1/assignments?limit=${limit}`, ["sessions", "policies"], { seconds })?.assignments;
+  const isDue = ({ kind, at, gain }) => kind === "move" && !gain && Date.now() - Date.parse(at) < GAIN_DUE_MILLIS;
+  const all = every();
+  return all?.some(isDue) ? every(1) : all;
+}
 
 function stateOf(member, load) {
   if (member.health === "gone" || load?.liveness === "dead") return "gone";

@@ -5,7 +5,8 @@ import { read, refreshAll } from "../data/queries.js";
 import { make } from "../ui/dom.js";
 import { badge, button, notice, panel, row, soft } from "../ui/widgets.js";
 
-const MOST_LINES = 6;
+/** Enough for the story's whole summary. */
+const MOST_LINES = 7;
 const OUTCOMES = { playing: "info", passed: "good", failed: "bad" };
 
 let refusal = null;
@@ -31,7 +32,7 @@ export function demoPanel() {
       "li",
       { class: toneOf(i + 1), "aria-current": i + 1 === step && "step" },
       make("b", {}, `${i + 1}. ${title}`),
-      lines.slice(-MOST_LINES).map((line) => make("p", {}, line.replaceAll(" %", "\u00a0%"))),
+      lines.slice(-MOST_LINES).map((line) => make("p", {}, line.replace(/(\d) (%|s\b|Mbit)/g, "$1\u00a0$2"))),
     );
   return panel(
     "Demo",
