@@ -15,6 +15,7 @@ import io.sandrift.server.replication.disks.Locations;
 import io.sandrift.server.replication.protocol.LocationChoice.Verdict;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.balance.Mode;
+import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
@@ -280,9 +281,14 @@ final class DiskMover {
         copies.stream()
             .filter(each -> stale.contains(each.number()) && each.survivesLossOf(setup.server()))
             .collect(Collectors.toMap(PartitionCopies::number, PartitionCopies::entry));
-    if (!served.isEmpty() && rebuilds.admits(id, served.keySet(), copies.get(0).meanBytes())) {
-      release(id, disk, served.keySet(), served::containsValue);
+    long bytes = served.isEmpty() ? 0 : copies.get(0).meanBytes();
+    if (!rebuilds.admits(id, served.keySet(), bytes)) {
+      throw new StoreException(
+          "the other disks lack room for "
+              + new ByteSize(served.size() * bytes)
+              + "; replace this one, or add a disk");
     }
+    release(id, disk, served.keySet(), served::containsValue);
     return Outcome.DONE;
   }
 

@@ -42,7 +42,7 @@ final class LocalRebuilds {
                     .isEmpty());
     partitions.forEach(partition -> arriving.remove(new PartitionId(id, partition)));
     long owed = arriving.values().stream().mapToLong(Long::longValue).sum();
-    if (owed + partitions.size() * bytesEach > roomBytes.getAsLong()) {
+    if (!partitions.isEmpty() && owed + partitions.size() * bytesEach > roomBytes.getAsLong()) {
       return false;
     }
     partitions.forEach(partition -> arriving.put(new PartitionId(id, partition), bytesEach));

@@ -107,6 +107,7 @@ record History(
         new WritableSpace(
             volumes.data().space(),
             cluster.membership()::members,
+            volumes.mirror()::replicaHolders,
             promises,
             () -> storedByCopies(queries.usage(), volumes.mirror()));
     return new History(trends, promises, capacity, disks, writable, alerts, cluster.membership());

@@ -39,7 +39,12 @@ record NodeStoreRoom(Disks disks, LongSupplier trashBytes) implements StoreRoom 
   Room forReplicas(ServerId self, NodeSpace space) {
     List<Fullness> all = disks.takingCopies().stream().map(disks::fullness).toList();
     Fullness sum = all.stream().reduce(Fullness.NONE, Fullness::and);
-    Ranking ranking = new Ranking(space.get().with(self, space.server(self, sum)), server -> "");
+    Ranking ranking =
+        new Ranking(
+            space
+                .get()
+                .with(self, space.server(self, new Fullness(sum.capacityBytes(), sum.usedBytes()))),
+            server -> "");
     return new Room(all, size -> ranking.isRoomy(self, size));
   }
 }

@@ -21,7 +21,7 @@ public record FixedProperties(
     @Described(
             title = "Partitions",
             words =
-                "Into how many parts it can be spread over disks, 1 to 1024; above 8TiB the default is one for each 128GiB",
+                "Into how many parts it can be spread over disks, 1 to 1024; the default doubles until each has at most 128GiB",
             byDefault = "64",
             min = 1,
             max = MAX_PARTITIONS)

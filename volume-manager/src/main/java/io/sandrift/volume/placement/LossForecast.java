@@ -53,10 +53,10 @@ public final class LossForecast {
 
   /**
    * @param servers after the loss
-   * @param space after the loss
+   * @param space after the loss; a server that isn't in it takes nothing
    */
   public LossForecast(List<Stored> volumes, Topology servers, ClusterSpace space) {
-    this.servers = servers.withAwayRemoved();
+    this.servers = servers.afterRemovals(space.servers().keySet());
     this.space = space;
     this.ranking = servers.ranking(space);
     // As in a real rebuild, the volumes that are soonest whole go first.
@@ -113,7 +113,9 @@ public final class LossForecast {
     PartitionEntry entry = entries.get(partition);
     ServerId diskless = volume.onLostDisk.get(partition);
     for (ServerId server : entry.replicas()) {
-      if (server.equals(diskless) && ranking.admits(server, copy, Admission.REBUILD)) {
+      if (server.equals(diskless)
+          && space.servers().containsKey(server)
+          && ranking.admits(server, copy, Admission.REBUILD)) {
         arrive(new Arrival(server, new CopySize(copy.bytes(), 0)), arrivals);
         entry = entry.with(server);
       } else if (servers.isPresent(server)

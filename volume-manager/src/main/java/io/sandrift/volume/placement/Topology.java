@@ -94,11 +94,11 @@ public record Topology(
     return new Topology(running, missed, draining, removed, rebuilt);
   }
 
-  /** As it is once all absent servers have been removed. */
-  Topology withAwayRemoved() {
-    Set<ServerId> all = new HashSet<>(draining);
-    all.addAll(away);
-    return new Topology(present, away, all, away);
+  /** As it is once all absent servers have been removed, and only these take copies. */
+  Topology afterRemovals(Set<ServerId> takers) {
+    Set<ServerId> others = all();
+    others.removeIf(server -> takers.contains(server) && isAvailable(server));
+    return new Topology(present, away, others, away);
   }
 
   public Ranking ranking(ClusterSpace space) {

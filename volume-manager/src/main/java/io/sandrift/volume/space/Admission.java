@@ -7,7 +7,7 @@ import io.sandrift.volume.space.Fullness.Level;
  * Ranking} for the server. The more urgent its reason, the more a move may cost. Pure.
  */
 public enum Admission {
-  /** A move for speed, a class or a zone. It never makes a disk one that is filling. */
+  /** A move for speed or for a class. It never makes a disk one that is filling. */
   BALANCE(Level.FILLING),
 
   /** A move to an emptier disk. */

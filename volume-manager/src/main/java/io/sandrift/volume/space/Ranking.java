@@ -11,8 +11,9 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * The one rule for which server gets a copy. New volumes, rebuilds, plans and the planner all ask
- * it, so that none undoes the work of another. Its order is:
+ * The one rule for which server gets a copy. New volumes, rebuilds and removals have it {@link
+ * #rank} the servers. Moves for evenness or speed choose by their gain among those that it
+ * {@linkplain #allowsMove allows}, so that none undoes the work of another. Its order is:
  *
  * <ol>
  *   <li>The server stays under 90 %. The copy's {@link Admission} says whether it may go further.

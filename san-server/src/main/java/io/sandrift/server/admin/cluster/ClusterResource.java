@@ -318,16 +318,12 @@ public final class ClusterResource implements AdminResource {
     }
     List<VolumeName> sharing = Redundancy.names(volumes, each -> each.sharingAZone() > 0);
     if (!sharing.isEmpty()) {
-      Set<String> full =
-          redundancies.zonesWithoutRoom(
-              volumes.stream().filter(each -> each.sharingAZone() > 0).toList());
       notes.add(
           "copies share a zone, and may fail together: "
               + Words.listed(sharing)
-              + (full.isEmpty()
-                  ? "; see the setting server.zone"
-                  : "; zone %s lacks room for them and their growth; they spread once you add space there"
-                      .formatted(Words.listed(full))));
+              + "; "
+              + redundancies.zoneAdvice(
+                  volumes.stream().filter(each -> each.sharingAZone() > 0).toList()));
     }
     return notes;
   }

@@ -155,21 +155,30 @@ public final class RedundancyQuery {
         assessments.unreachable());
   }
 
-  /** The zones that have no room for the copies of these volumes that share another. */
-  public Set<String> zonesWithoutRoom(List<Redundancy> sharing) {
+  /** What keeps the copies of these volumes in one zone. */
+  public String zoneAdvice(List<Redundancy> sharing) {
     Topology servers = causes.servers.get();
     ClusterSpace space = causes.space.get();
     Ranking ranking = servers.ranking(space);
+    Set<String> unused = new TreeSet<>();
     Set<String> full = new TreeSet<>();
     for (Redundancy volume : sharing) {
       Set<String> zones = volume.unusedZones();
+      unused.addAll(zones);
       CopySize size = space.usual(LineageSpec.of(volume.volume()).copyOf(0).fullBytes());
       servers.present().keySet().stream()
           .filter(id -> servers.isAvailable(id) && ranking.isRoomy(id, size))
           .forEach(id -> zones.remove(servers.zone(id)));
       full.addAll(zones);
     }
-    return full;
+    if (!full.isEmpty()) {
+      return "zone %s lacks room for them and their growth; they spread once you add space there"
+          .formatted(Words.listed(full));
+    }
+    return unused.isEmpty()
+        ? "see the setting server.zone"
+        : "they spread to zone %s as far as it has room for them and their growth"
+            .formatted(Words.listed(unused));
   }
 
   public MaintenanceEffect maintenance() {

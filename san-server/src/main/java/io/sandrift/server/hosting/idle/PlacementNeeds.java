@@ -19,7 +19,9 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /**
  * Decides whether a volume's replicas would change if it were open. An absent server stays in the
@@ -45,29 +47,47 @@ final class PlacementNeeds {
   }
 
   /**
-   * @param size of its smallest partition here; asked only if a copy could change its zone
+   * @param sizes of the partitions here; asked only if a copy could change its zone
    */
-  boolean needsWork(PackedMap map, int wanted, Supplier<CopySize> size) {
+  boolean needsWork(PackedMap map, int wanted, Supplier<IntFunction<CopySize>> sizes) {
     if (answers.size() > MOST_ANSWERS) {
       answers.clear();
     }
-    return hasPendingMove(map)
-        || ((wanted > 1 || map.isReplicated())
-            && map.distinctEntries().stream()
-                .map(
-                    entry ->
-                        answers.computeIfAbsent(
-                            new Question(entry.replicas(), entry.inSync(), wanted),
-                            first -> step(map.volume(), entry, wanted)))
-                .anyMatch(step -> isWork(step, size)));
+    if (hasPendingMove(map)) {
+      return true;
+    }
+    boolean maySpread = false;
+    for (PartitionEntry entry :
+        wanted > 1 || map.isReplicated() ? map.distinctEntries() : List.<PartitionEntry>of()) {
+      PlacementStep step = answer(map, entry, wanted);
+      if (!otherZones(step).isEmpty()) {
+        maySpread = true;
+      } else if (!(step instanceof PlacementStep.Rest || step instanceof PlacementStep.Wait)) {
+        return true;
+      }
+    }
+    return maySpread && fitsAnotherZone(map, wanted, sizes.get());
   }
 
-  private boolean isWork(PlacementStep step, Supplier<CopySize> size) {
-    if (step instanceof PlacementStep.Build build && build.cause() == PlacementStep.Cause.ZONE) {
-      CopySize copy = size.get();
-      return build.candidates().stream().anyMatch(server -> ranking.isRoomy(server, copy));
-    }
-    return !(step instanceof PlacementStep.Rest || step instanceof PlacementStep.Wait);
+  private boolean fitsAnotherZone(PackedMap packed, int wanted, IntFunction<CopySize> sizes) {
+    PartitionMap map = packed.unpack();
+    return IntStream.range(0, map.size())
+        .anyMatch(
+            p ->
+                otherZones(answer(packed, map.entry(p), wanted)).stream()
+                    .anyMatch(server -> ranking.isRoomy(server, sizes.apply(p))));
+  }
+
+  private static List<ServerId> otherZones(PlacementStep step) {
+    return step instanceof PlacementStep.Build build && build.cause() == PlacementStep.Cause.ZONE
+        ? build.candidates()
+        : List.of();
+  }
+
+  private PlacementStep answer(PackedMap map, PartitionEntry entry, int wanted) {
+    return answers.computeIfAbsent(
+        new Question(entry.replicas(), entry.inSync(), wanted),
+        first -> step(map.volume(), entry, wanted));
   }
 
   private boolean hasPendingMove(PackedMap packed) {

@@ -8,12 +8,14 @@ import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PackedMap;
 import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.space.CopySize;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
 
 /**
@@ -121,10 +123,18 @@ final class WorkBacklog {
     return due.size() + blank.size();
   }
 
-  private static CopySize smallestCopy(KnownLineage volume) {
+  /**
+   * A partition that isn't here counts as large as the largest that is; its servers know better.
+   */
+  private IntFunction<CopySize> sizesOf(KnownLineage volume) {
+    PartitionMap map = volume.map().unpack();
     long[] bytes =
-        volume.extents().map(its -> its.bytesByPartition(volume.layout())).orElse(new long[0]);
-    return volume.spec().copyOf(Arrays.stream(bytes).filter(size -> size > 0).min().orElse(0));
+        volume
+            .extents()
+            .map(its -> its.bytesByPartition(volume.layout()))
+            .orElse(new long[map.size()]);
+    long largest = Arrays.stream(bytes).max().orElse(0);
+    return p -> volume.spec().copyOf(map.entry(p).inSync().contains(self) ? bytes[p] : largest);
   }
 
   private boolean hasData(VolumeId id) {
@@ -158,7 +168,7 @@ final class WorkBacklog {
     volumes.setUsable(id, found.isUsable());
     keep(onLostDisk, id, found.mustLeaveASet());
     boolean isMisplaced =
-        isHolder && placement.needsWork(map, volume.spec().replicas(), () -> smallestCopy(volume));
+        isHolder && placement.needsWork(map, volume.spec().replicas(), () -> sizesOf(volume));
     keep(unplaced, id, isMisplaced && unplaced.contains(id));
     boolean needsNoOpening =
         isMisplaced && !isOpen && !unplaced.contains(id) && isBlankWithAbsentServer(map);

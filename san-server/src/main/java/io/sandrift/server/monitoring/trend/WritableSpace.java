@@ -20,6 +20,7 @@ public final class WritableSpace {
 
   private final Supplier<ClusterSpace> space;
   private final Supplier<List<Member>> members;
+  private final Supplier<Set<ServerId>> holders;
   private final ProvisionedSpace promises;
   private final Supplier<Map<Integer, Long>> storedByCopies;
 
@@ -28,15 +29,18 @@ public final class WritableSpace {
   private long askedAt;
 
   /**
+   * @param holders the servers that have copies of which there are several
    * @param storedByCopies asks all servers what they store, by the volumes' number of copies
    */
   public WritableSpace(
       Supplier<ClusterSpace> space,
       Supplier<List<Member>> members,
+      Supplier<Set<ServerId>> holders,
       ProvisionedSpace promises,
       Supplier<Map<Integer, Long>> storedByCopies) {
     this.space = space;
     this.members = members;
+    this.holders = holders;
     this.promises = promises;
     this.storedByCopies = storedByCopies;
   }
@@ -62,7 +66,7 @@ public final class WritableSpace {
   /** Empty while a server with copies is away, which has an alert of its own. */
   public Optional<Finding> shortage() {
     ClusterSpace now = space.get();
-    if (promises.bytesBeside(now.servers().keySet()) > 0) {
+    if (!now.servers().keySet().containsAll(holders.get())) {
       return Optional.empty();
     }
     Map<Integer, Long> data = data(now);

@@ -49,7 +49,8 @@ final class NewReplicaAdmission {
       List<Transfer> all =
           held.values().stream().flatMap(each -> each.transfers().stream()).toList();
       CopySize arriving = all.stream().map(Transfer::size).reduce(wish.size(), CopySize::plus);
-      if (fits(arriving.bytes(), room.oneDiskBytes(wish.terms()))
+      Admission limit = wish.terms() == Admission.NEED ? Admission.NEED : Admission.REBUILD;
+      if (fits(arriving.bytes(), room.oneDiskBytes(limit))
           && (wish.terms() != Admission.BALANCE || (isSettled && room.isRoomy().test(arriving)))
           && wish.mayArriveBeside(all, disks)) {
         own.add(wish);

@@ -11,7 +11,7 @@ import java.util.List;
  * @param isUrgent whether the partition lacks a replica until the transfer ends
  * @param isSmall whether the protocol steps take longer than the copying, so that many transfers
  *     should run together
- * @param terms how full the destination may get
+ * @param terms how full the destination may get; {@code BALANCE} asks for a roomy one
  * @param fullBytes see {@link CopySize}
  */
 record Transfer(long bytes, boolean isUrgent, boolean isSmall, Admission terms, long fullBytes) {
@@ -28,9 +28,9 @@ record Transfer(long bytes, boolean isUrgent, boolean isSmall, Admission terms, 
   private static final long SMALL_BYTES = 4 << 20;
   private static final long SMALL_MOVE_BYTES = 32 << 20;
 
-  /** A transfer of a server of 0.5, which names no terms. */
+  /** A transfer of a server of 0.5, which goes by the room that a plan may take. */
   Transfer(long bytes, boolean isUrgent, boolean isSmall) {
-    this(bytes, isUrgent, isSmall, isUrgent ? Admission.REBUILD : Admission.NEED, 0);
+    this(bytes, isUrgent, isSmall, Admission.NEED, 0);
   }
 
   /**

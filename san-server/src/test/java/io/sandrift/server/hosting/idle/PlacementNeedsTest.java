@@ -13,6 +13,8 @@ import io.sandrift.volume.placement.Topology;
 import io.sandrift.volume.repartition.Move;
 import io.sandrift.volume.space.ClusterSpace;
 import io.sandrift.volume.space.CopySize;
+import io.sandrift.volume.space.Fullness;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -59,7 +61,8 @@ class PlacementNeedsTest {
             servers(present, draining), Set.copyOf(ids(overdue)), Map.of(), ClusterSpace.UNKNOWN);
 
     assertThat(
-            new PlacementNeeds(outlook).needsWork(map(replicas, set), wanted, () -> CopySize.EMPTY))
+            new PlacementNeeds(outlook)
+                .needsWork(map(replicas, set), wanted, () -> p -> CopySize.EMPTY))
         .isEqualTo(needsWork);
   }
 
@@ -71,8 +74,26 @@ class PlacementNeedsTest {
             new ReconcileInputs(
                 servers("abc", ""), Set.of(), Map.of(VOLUME, List.of(move)), ClusterSpace.UNKNOWN));
 
-    assertThat(needs.needsWork(map("a", "a"), 1, () -> CopySize.EMPTY)).isTrue();
-    assertThat(needs.needsWork(map("b", "b"), 1, () -> CopySize.EMPTY)).isFalse();
+    assertThat(needs.needsWork(map("a", "a"), 1, () -> p -> CopySize.EMPTY)).isTrue();
+    assertThat(needs.needsWork(map("b", "b"), 1, () -> p -> CopySize.EMPTY)).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"50,true", "51,false"})
+  void aVolumeIsOpenedForAnotherZoneOnlyIfItsCopyFitsThere(long bytes, boolean needsWork) {
+    Map<ServerId, Topology.Site> sites = new HashMap<>();
+    ids("ab").forEach(id -> sites.put(id, new Topology.Site("old", 1)));
+    ServerId c = ids("c").get(0);
+    sites.put(c, new Topology.Site("new", 1));
+    ClusterSpace space =
+        ClusterSpace.UNKNOWN.with(c, new ClusterSpace.Server(new Fullness(1000, 800), 0));
+    PlacementNeeds needs =
+        new PlacementNeeds(
+            new ReconcileInputs(
+                new Topology(sites, Set.of(), Set.of(), Set.of()), Set.of(), Map.of(), space));
+
+    assertThat(needs.needsWork(map("ab", "ab"), 2, () -> p -> new CopySize(bytes, 0)))
+        .isEqualTo(needsWork);
   }
 
   private static Topology servers(String present, String draining) {
