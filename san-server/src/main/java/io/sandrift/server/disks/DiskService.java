@@ -720,6 +720,8 @@ public final class DiskService implements AutoCloseable {
             default -> State.REMOVING;
           };
     }
+    String why = advice;
+    advice += mover.problem(number).filter(its -> !its.equals(why)).map("; "::concat).orElse("");
     Fullness fullness = disk == null ? Fullness.NONE : disks.fullness(disk);
     DiskStatus.Plain consent =
         entry.allowsPlain() ? DiskStatus.Plain.ALLOWED : DiskStatus.Plain.UNWANTED;
