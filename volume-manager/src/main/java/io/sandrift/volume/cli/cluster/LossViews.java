@@ -59,7 +59,7 @@ final class LossViews {
     lines.add(
         size(loss, "copiedBytes")
             + " are copied"
-            + (loss.path("waitsForRemoval").asBoolean()
+            + (loss.path("waitsForRemoval").asBoolean() && loss.path("copiedBytes").asLong() > 0
                 ? ", but only after 'sandrift server remove' of "
                     + names(loss, "lostServers")
                     + ": so many servers count as an outage."
