@@ -116,6 +116,7 @@ final class Layout {
   final List<Shift> shifts = new ArrayList<>();
   private final Map<ServerId, Survey.Site> sites;
   private final Ranking ranking;
+  private final boolean isWhole;
   private final Map<Partition, List<Disk>> holders = new HashMap<>();
   private final Set<Place> shifted = new HashSet<>();
 
@@ -125,6 +126,7 @@ final class Layout {
 
   Layout(Survey survey, Set<Part> slow) {
     this.sites = survey.sites();
+    this.isWhole = survey.isWhole();
     List<DiskLoad> all =
         survey.disks().stream().filter(disk -> disk.works() && disk.capacityBytes() > 0).toList();
     Map<Partition, Double> reads = new HashMap<>();
@@ -209,8 +211,13 @@ final class Layout {
         && terms.allowsClass(
             copy.load().diskClass(), from.report.diskClass(), to.report.diskClass())
         && (to.server().equals(from.server())
-            || (!replicas.contains(to.server())
-                && ranking.allowsMove(from.server(), to.server(), copy.size(), copy.others(from))));
+            || (!replicas.contains(to.server()) && allowsZones(copy, from, to)));
+  }
+
+  private boolean allowsZones(Copy copy, Disk from, Disk to) {
+    return isWhole
+        ? ranking.allowsMove(from.server(), to.server(), copy.size(), copy.others(from))
+        : ranking.allowsMoveForRepair(from.server(), to.server(), copy.size(), copy.others(from));
   }
 
   boolean keepsZones(Copy copy, Disk from, Disk to) {

@@ -113,6 +113,12 @@ public final class Ranking {
         || (!admits(from, CopySize.EMPTY, Admission.REBUILD) && isRoomy(to, copy));
   }
 
+  /** The same while missing copies wait for room: then any server that isn't roomy makes way. */
+  public boolean allowsMoveForRepair(
+      ServerId from, ServerId to, CopySize copy, Collection<ServerId> staying) {
+    return keepsZones(from, to, staying) || (!isRoomy(from, CopySize.EMPTY) && isRoomy(to, copy));
+  }
+
   /** Whether a partition is in as many zones after one of its copies has changed its server. */
   public boolean keepsZones(ServerId from, ServerId to, Collection<ServerId> staying) {
     return !sharesZone(to, staying) || sharesZone(from, staying);

@@ -56,6 +56,7 @@ import java.util.stream.Stream;
 final class Site {
   static final int PARTITIONS = 16;
   private static final int ROUND_SECONDS = 40;
+  private static final int AT_ONCE = 4;
   private static final int QUIET_ROUNDS = 4;
 
   record Server(String zone, long capacity) {}
@@ -290,15 +291,13 @@ final class Site {
                       .toList());
         } else if (step instanceof PlacementStep.Arrange arrange) {
           next = entry.placedAt(arrange.replicas());
-        } else if (step instanceof PlacementStep.Build build
-            && begun.getOrDefault(entry.primary(), 0) < 8) {
+        } else if (step instanceof PlacementStep.Build build) {
           ServerId to =
               build.candidates().stream()
                   .filter(id -> admits(exact, id, size, build))
                   .findFirst()
                   .orElse(null);
-          if (to != null) {
-            begun.merge(entry.primary(), 1, Integer::sum);
+          if (to != null && begun.merge(to, 1, Integer::sum) <= AT_ONCE) {
             ranking.add(to, size);
             exact.add(to, size);
             copiedBytes += volume.bytes;

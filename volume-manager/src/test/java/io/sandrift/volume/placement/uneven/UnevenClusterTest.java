@@ -113,7 +113,7 @@ class UnevenClusterTest {
               1,
               "",
               Locality.STRIPED));
-      if (!write()) {
+      if (!write(8)) {
         site.volumes.remove(site.volumes.size() - 1);
       }
     }
@@ -122,7 +122,7 @@ class UnevenClusterTest {
       double before = written;
       written = Math.min(1, written * 1.3);
       story.add("grow");
-      if (!write()) {
+      if (!write(15)) {
         written = before;
         site.volumes.forEach(volume -> volume.bytes = wanted(volume));
       }
@@ -133,11 +133,11 @@ class UnevenClusterTest {
     }
 
     /** Hosts write in steps, for as long as a good placement exists. No write may be refused. */
-    private boolean write() {
+    private boolean write(int steps) {
       while (site.volumes.stream().anyMatch(volume -> volume.bytes < wanted(volume))) {
         site.volumes.forEach(
             volume ->
-                volume.bytes = Math.min(wanted(volume), volume.bytes + wanted(volume) / 6 + 1));
+                volume.bytes = Math.min(wanted(volume), volume.bytes + wanted(volume) / steps + 1));
         if (!fits(0.85, false) || !site.volumes.stream().allMatch(Lineage::isWhole)) {
           return false;
         }
