@@ -55,7 +55,6 @@ final class LogReplay {
           if (badSectors == null) {
             redo.run();
           } else if (!badSectors.attempt(redo)) {
-            // For example, the write covers a part of a block whose rest can't be read.
             requireWorkingIndex(store);
             reader.noteLostWrite();
           }

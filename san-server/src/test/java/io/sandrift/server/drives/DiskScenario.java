@@ -158,8 +158,8 @@ final class DiskScenario implements Scenario {
         drive.recover();
       }
     }
-    if (run.store.log().isDamaged() && drive.destroyedBlocks() == 0) {
-      throw new AssertionError("a sound drive has a damaged log");
+    if (run.store.log().isDamaged() && drive.destroyedBlocks() < Short.MAX_VALUE) {
+      throw new AssertionError("the drive has spared the log, but that counts as damaged");
     }
     return !run.store.log().isDamaged();
   }

@@ -481,6 +481,19 @@ class StoreLogTest {
   }
 
   @Test
+  void aReplayIntoPartOfAnUnreadableBlockLosesOnlyThatBlock() throws Exception {
+    assertThat(store.writeDurably(View.PLAIN, 512, filled(512, 2))).isTrue();
+    log(BLOCK, 3);
+    store.files.makeUnreadable(0);
+
+    cutPower();
+
+    assertThat(store.store.log().isDamaged()).isFalse();
+    assertThat(statusOfRead(0)).isEqualTo(IoStatus.MEDIUM_ERROR);
+    assertThat(valueAt(BLOCK)).isEqualTo(3);
+  }
+
+  @Test
   void aPassingErrorInAReplayCostsASnapshotNothing() throws Exception {
     logAroundASnapshot();
     store.files.failWrites(1);

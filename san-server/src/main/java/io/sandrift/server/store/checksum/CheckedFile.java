@@ -600,7 +600,11 @@ public final class CheckedFile implements ExtentFile {
     ByteBuf scratch = PooledByteBufAllocator.DEFAULT.directBuffer(BLOCK_BYTES, BLOCK_BYTES);
     try {
       ByteBuffer block = scratch.nioBuffer(0, BLOCK_BYTES);
-      long damaged = inspect(position - from, block);
+      // A replay can't refuse its write, so there the rest of an unreadable block is lost.
+      long damaged =
+          disk.badSectors() == null
+              ? inspect(position - from, block)
+              : rescueBlock(position - from, block);
       if (BlockChecksum.isDoubted(damaged)) {
         return damaged;
       }
@@ -651,9 +655,13 @@ public final class CheckedFile implements ExtentFile {
       int length = Math.min(BLOCK_BYTES - from, source.remaining());
       ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
       if (length < BLOCK_BYTES) {
-        data.read(block, at);
+        rescueBlock(at, block);
       }
-      block.put(from, source, source.position(), length);
+      if (BlockChecksum.isDamaged(after[i])) {
+        marks.noteDamaged(upkeep::flawedRegions);
+        sums.putDurably(first + i, after[i]); // first, or a crash could make its zeros look sound
+      }
+      block.clear().put(from, source, source.position(), length);
       source.position(source.position() + length);
       if (badSectors.attempt(() -> data.writeDurably(block.clear(), at))) {
         sums.put(first + i, after[i]);

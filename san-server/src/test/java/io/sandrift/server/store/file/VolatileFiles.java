@@ -54,6 +54,7 @@ public final class VolatileFiles implements FileLayer {
 
   private String readFailure;
   private int failingWrites;
+  private long unreadablePage = -1;
   private boolean syncFails;
   private boolean hasWriteFailure;
   private volatile SyncHook syncHook = () -> {};
@@ -116,6 +117,11 @@ public final class VolatileFiles implements FileLayer {
   public synchronized void setFailures(String writing, String reading) {
     writeFailure = writing;
     readFailure = reading;
+  }
+
+  /** Has reads of this page of extents fail, until it is written. */
+  public synchronized void makeUnreadable(long page) {
+    unreadablePage = page;
   }
 
   /** Has the next writes of extents fail. */
@@ -290,6 +296,9 @@ public final class VolatileFiles implements FileLayer {
         while (destination.hasRemaining()) {
           int within = (int) (at % PAGE);
           int length = Math.min(PAGE - within, destination.remaining());
+          if (isExtents && at / PAGE == unreadablePage) {
+            throw new IOException("Input/output error");
+          }
           byte[] page = content.cached.get(at / PAGE);
           if (page == null || at >= content.size) {
             destination.put(new byte[length]);
@@ -319,6 +328,7 @@ public final class VolatileFiles implements FileLayer {
           int length = Math.min(PAGE - within, source.remaining());
           byte[] page = content.cached.computeIfAbsent(at / PAGE, missing -> new byte[PAGE]);
           source.get(page, within, length);
+          unreadablePage = isExtents && at / PAGE == unreadablePage ? -1 : unreadablePage;
           at += length;
         }
         content.size = Math.max(content.size, at);
