@@ -25,6 +25,7 @@ import io.sandrift.volume.text.Words;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -295,12 +296,10 @@ final class Reconciliation {
         overdue.add(server); // once it has left the set, it is replaced without a wait
       }
     }
-    // Sizes cost a pass over the volume, so only partitions that may get a replica ask for theirs.
     boolean mayBuild =
         !moves.isEmpty()
-            || entry.inSync().size() < Math.max(volume.wanted(), entry.replicas().size())
-            || entry.replicas().stream()
-                .anyMatch(id -> round.ranking.sharesZone(id, entry.replicas()) && hasOtherZone(id));
+            || !overdue.isEmpty()
+            || isMisplaced(entry, volume.wanted(), round.ranking);
     CopySize size = volume.spec().copyOf(mayBuild ? volume.bytes(partition, round.now) : 0);
     Situation situation =
         new Situation(
@@ -356,9 +355,16 @@ final class Reconciliation {
     }
   }
 
-  private boolean hasOtherZone(ServerId server) {
-    return servers.present().keySet().stream()
-        .anyMatch(id -> !servers.zone(id).equals(servers.zone(server)));
+  /**
+   * Sizes cost a pass over the volume, so only partitions that may get a replica ask for theirs.
+   */
+  private boolean isMisplaced(PartitionEntry entry, int wanted, Ranking ranking) {
+    List<ServerId> replicas = entry.replicas();
+    return replicas.size() < wanted
+        || !Collections.disjoint(replicas, servers.removed())
+        || (replicas.stream().anyMatch(id -> ranking.sharesZone(id, replicas))
+            && servers.present().keySet().stream()
+                .anyMatch(id -> !replicas.contains(id) && !ranking.sharesZone(id, replicas)));
   }
 
   private Admission terms(
