@@ -20,7 +20,7 @@ final class Mix {
   private static final List<String> FILES =
       List.of(".*", ".*", ".*", "extents.*", "write-log", "(sums|marks).*", "ledger.*");
 
-  /** Rot in both a block and its checksum would pass for good data; docs/checksums.md says so. */
+  /** Damage to both a block and its checksum may pass for good data; docs/checksums.md says so. */
   private static final List<String> ROTTING_FILES =
       List.of("extents.*|write-log", "sums.*|write-log", "marks.*|write-log", "ledger.*");
 
@@ -105,7 +105,10 @@ final class Mix {
             its,
             switch (fault) {
               case FAILS_FOR_A_WHILE -> List.of(".*", "extents.*");
-              case BAD_SECTOR -> List.of("extents.*", "extents.*", "write-log");
+              case BAD_SECTOR ->
+                  rotting.startsWith("sums")
+                      ? List.of("write-log")
+                      : List.of("extents.*", "extents.*", "write-log");
               case UNREADABLE -> List.of("extents.*", "write-log", "run|marks.*");
               case ROT -> List.of(rotting);
               default -> FILES;
