@@ -104,16 +104,6 @@ groups:
           description: "Writes will fail if the volumes fill up. 'sandrift cluster capacity' has the figures; store.overcommit sets the threshold."
           runbook: docs/operating.md#overcommit
 
-      - alert: SandriftSafeSpaceLow
-        expr: max by (job) (sandrift_alerts{alert="SafeSpaceLow"}) > 0
-        for: 2m
-        labels:
-          severity: warning
-        annotations:
-          summary: "the loss of a server could soon not be mended"
-          description: "The other servers would lack the room for its copies. 'sandrift cluster capacity' has the figures."
-          runbook: docs/planning.md#how-much-space
-
       - alert: SandriftStoreFullSoon
         expr: max by (job) (sandrift_alerts{alert="StoreFullSoon"}) > 0
         for: 2m
@@ -236,7 +226,7 @@ groups:
           runbook: docs/operating.md#alerts
 
       - alert: SandriftWarningAlert
-        expr: max by (job, alert) (sandrift_alerts{alert=~"BackupOverdue|BackupFailed|StandbyBehind|CertificateExpiring|ClockWrong|ZooKeeperMemberDown|ServerImpaired|DiskSlow|DiskFailing|DiskWorn|DiskHot|DiskUnencrypted|DiskKeyUnsaved|ServerSlow|MinimumUnmet|HostNeverFlushes|RestartNeeded|TokenExpiring|DiskRestored|CatalogRestored"}) > 0
+        expr: max by (job, alert) (sandrift_alerts{alert=~"BackupOverdue|BackupFailed|StandbyBehind|CertificateExpiring|ClockWrong|ZooKeeperMemberDown|ServerImpaired|DiskSlow|DiskFailing|DiskWorn|DiskHot|DiskUnencrypted|DiskKeyUnsaved|ServerSlow|SafeSpaceLow|MinimumUnmet|HostNeverFlushes|RestartNeeded|TokenExpiring|DiskRestored|CatalogRestored"}) > 0
         for: 1m
         labels:
           severity: warning

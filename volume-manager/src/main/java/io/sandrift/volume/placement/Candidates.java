@@ -48,7 +48,7 @@ public record Candidates(
     Map<ServerId, Double> free = new HashMap<>();
     servers
         .servers()
-        .forEach((id, server) -> free.put(id, Math.max(1.0, server.fullness().freeBytes())));
+        .forEach((id, server) -> free.put(id, (double) Math.max(1, server.fullness().freeBytes())));
     free.keySet().retainAll(weights.keySet());
     if (ClusterSpace.areSet(weights) || free.isEmpty() || (servers.isEven() && !haveAddedDisks)) {
       return new Candidates(weights, false, slow, classes, servers);

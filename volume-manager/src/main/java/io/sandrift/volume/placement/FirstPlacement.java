@@ -215,7 +215,7 @@ public final class FirstPlacement {
     candidates.sort(
         Comparator.comparingDouble(
             server -> -lacking.getOrDefault(server, Double.NEGATIVE_INFINITY)));
-    return ranking.rank(candidates, volume.copyOf(0), replicas, (one, other) -> 0).get(0);
+    return ranking.rank(candidates, volume.copyOf(0), replicas).get(0);
   }
 
   private ServerId take(ServerId server) {

@@ -85,6 +85,12 @@ public final class Ranking {
     return places.stream().map(Place::server).toList();
   }
 
+  /** The same for a caller that has no preference. */
+  public List<ServerId> rank(
+      List<ServerId> candidates, CopySize copy, Collection<ServerId> staying) {
+    return rank(candidates, copy, staying, Comparator.comparingInt(server -> 0));
+  }
+
   /**
    * Whether a server stays under 85 % with a copy, and has room for the growth of thin volumes. For
    * example, if a cluster has promised 100 % of its space, a small server takes copies until it has

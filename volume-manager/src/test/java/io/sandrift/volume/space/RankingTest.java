@@ -83,7 +83,7 @@ class RankingTest {
   }
 
   private static String best(Ranking ranking) {
-    return ranking.rank(List.of(B, C), COPY, List.of(A), (one, other) -> 0).get(0).value();
+    return ranking.rank(List.of(B, C), COPY, List.of(A)).get(0).value();
   }
 
   private Ranking ranking(long atB, long atC) {
