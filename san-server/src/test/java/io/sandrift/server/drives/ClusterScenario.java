@@ -290,17 +290,34 @@ final class ClusterScenario implements Scenario {
     return Mix.pick(random, List.copyOf(snapshots.keySet()));
   }
 
+  /** A request that waits in a process ends with it. */
   private void attempt(String what, Consumer<Snapshots> change) {
-    logIn()
-        .ifPresent(
-            server -> {
+    ServerProcess asked = logIn().orElse(null);
+    if (asked == null) {
+      return;
+    }
+    Thread request =
+        new Thread(
+            () -> {
               try {
-                change.accept(server.server().snapshots);
+                change.accept(asked.server().snapshots);
                 site.story.tell("%s: done", what);
               } catch (RuntimeException e) {
                 site.story.tell("%s: %s", what, e);
               }
             });
+    request.setDaemon(true);
+    request.setUncaughtExceptionHandler((thread, thrown) -> site.fail(thrown));
+    request.start();
+    await(
+        "the end of the " + what,
+        Duration.ofMillis(2),
+        () -> {
+          if (asked.hasEnded()) {
+            request.interrupt();
+          }
+          return !request.isAlive();
+        });
   }
 
   private Lineage lineage() {
@@ -454,13 +471,17 @@ final class ClusterScenario implements Scenario {
   }
 
   private void await(String what, BooleanSupplier condition) {
+    await(what, Duration.ofMillis(200), condition);
+  }
+
+  private void await(String what, Duration pause, BooleanSupplier condition) {
     long deadline = System.nanoTime() + CALM_LIMIT.toNanos();
     while (!condition.getAsBoolean()) {
       site.requireNoFailure();
       if (System.nanoTime() - deadline > 0) {
         throw new AssertionError("still waiting for " + what + " after " + CALM_LIMIT);
       }
-      Machine.pause(Duration.ofMillis(200));
+      Machine.pause(pause);
     }
   }
 }
