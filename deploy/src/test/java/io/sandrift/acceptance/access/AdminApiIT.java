@@ -378,6 +378,7 @@ class AdminApiIT {
                   .replace("{snapshot}", "api:described")
                   .replace("{service}", "standard")
                   .replace("{target}", "nas")
+                  .replace("{part}", "server-2")
                   .replace("api/recovery", "api/recovery?from=server-1")
                   .replace("{kind}", "size?text=1GiB")
                   .replace("{id}", known.getOrDefault(collection, "1"));
