@@ -68,7 +68,8 @@ def volume(name, data, replicas=2):
 
 def is_sealed(name):
     key = b"k" + uuid.UUID(do("GET", "volumes/" + name)["id"]).bytes
-    return any(key in log.read_bytes() for log in Path(tmp).glob("?/store/index/*.log"))
+    holder = do("GET", f"volumes/{name}/map")["partitions"][0]["server"]  # others seal their empty stores
+    return any(key in log.read_bytes() for log in Path(tmp, holder).glob("store/index/*.log"))
 
 
 def rot_before_a_power_cut():
