@@ -35,6 +35,7 @@ public enum ZnodeTree {
   PASS_SALT("pass-salt", Recovery.SAVES),
   POLICIES("policies", Recovery.SAVES),
   SECRET("secret", Recovery.SAVES),
+  ZONES("zones", Recovery.SAVES),
 
   BACKUP_JOBS("backup-jobs", Recovery.DROPS),
   BACKUP_LEDGERS("backup-ledgers", Recovery.DROPS),
@@ -63,6 +64,8 @@ public enum ZnodeTree {
   DESIGNATIONS("designations", Recovery.LEAVES),
   GROUP_PORTALS("group-portals", Recovery.LEAVES),
   PATHS("paths", Recovery.LEAVES),
+  SIDES("sides", Recovery.LEAVES),
+  /** Only servers of 0.5 write here. */
   SPLITS("splits", Recovery.LEAVES),
   ALERTS("alerts", Recovery.LEAVES),
   OUTBOXES("outboxes", Recovery.LEAVES),

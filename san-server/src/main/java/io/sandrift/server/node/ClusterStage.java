@@ -8,6 +8,7 @@ import io.sandrift.server.hosting.VolumeTargets;
 import io.sandrift.server.hosting.lun.ClusterUnits;
 import io.sandrift.server.iscsi.session.Session;
 import io.sandrift.server.net.path.PathWatch;
+import io.sandrift.server.net.zone.Zones;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
@@ -30,6 +31,7 @@ record ClusterStage(
     TargetPortals portals,
     Peers peers,
     PathWatch paths,
+    Zones zones,
     ClusterUnits units,
     ColdResets resets,
     ExecutorService longWork) {
@@ -67,7 +69,16 @@ record ClusterStage(
         parts.add(
             new PathWatch(
                 storage.self(), storage.zookeeper(), settings.get(ServerSettings.PEER_PINGS)));
-    return new ClusterStage(membership, portals, peers, paths, units, resets, longWork);
+    Zones zones =
+        parts.add(
+            new Zones(
+                storage.zookeeper(),
+                membership,
+                host ->
+                    portals.networks().isGroupPortal(host)
+                        ? Optional.of(storage.self())
+                        : HostNetworks.serverAt(host, membership.members())));
+    return new ClusterStage(membership, portals, peers, paths, zones, units, resets, longWork);
   }
 
   /**
