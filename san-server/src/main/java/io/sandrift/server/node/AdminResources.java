@@ -17,6 +17,7 @@ import io.sandrift.server.admin.cluster.ServerRemoval;
 import io.sandrift.server.admin.cluster.ServerResource;
 import io.sandrift.server.admin.cluster.ServersResource;
 import io.sandrift.server.admin.cluster.UsersResource;
+import io.sandrift.server.admin.cluster.ZonesResource;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.OlderServers;
 import io.sandrift.server.admin.monitoring.AlertsResource;
@@ -97,6 +98,7 @@ import io.sandrift.volume.lineage.DamageMarks;
 import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.PackedMap;
 import io.sandrift.volume.partition.PartitionMaps;
+import io.sandrift.volume.space.ClusterSpace;
 import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
@@ -392,6 +394,12 @@ final class AdminResources {
         new CatalogRecoveryResource(new CheckWaiver(volumes.data().guard(), cluster::servers)),
         new ServerResource(status),
         new EnsembleResource(new RosterZnodes(storage.zookeeper()), gone, link),
+        new ZonesResource(
+            cluster.zones(),
+            jobs.queries().zones(),
+            this::freeBytes,
+            () -> Feature.SIDES.lackingAmong(status.members()),
+            link),
         jobs.scrub().resource(status, questions),
         disks,
         new OperationsResource(
@@ -476,6 +484,11 @@ final class AdminResources {
     return Optional.of(storage.catalog().check().identity())
         .filter(known -> !known.equals(ClusterIdentity.NONE))
         .map(ClusterIdentity::id);
+  }
+
+  private long freeBytes(ServerId server) {
+    ClusterSpace.Server space = volumes.data().space().get().servers().get(server);
+    return space == null ? 0 : space.fullness().freeBytes();
   }
 
   private boolean isAside(ServerId server) {

@@ -115,7 +115,8 @@ record BalancingStage(
                 storage.store().health(),
                 () ->
                     cluster.membership().members().size() <= 1
-                        && self.containsAll(volumes.mirror().holders())));
+                        && self.containsAll(volumes.mirror().holders()),
+                () -> cluster.paths().view().flapsAt(storage.self())));
     cluster.onMembersChanged(isolation::wake);
     volumes.mirror().watchMaps(map -> isolation.wake());
     NodeBalance data =

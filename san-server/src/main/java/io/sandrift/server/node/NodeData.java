@@ -4,7 +4,6 @@ import io.sandrift.server.balance.BalanceTable;
 import io.sandrift.server.hosting.OnlineVolumes;
 import io.sandrift.server.hosting.SpaceRequests;
 import io.sandrift.server.hosting.isolation.SplitWatch;
-import io.sandrift.server.hosting.isolation.ZooKeeperRelay;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.versions.ClusterVersions;
 import io.sandrift.server.node.setup.SetupException;
@@ -59,16 +58,17 @@ record NodeData(
     OnlineVolumes online =
         new OnlineVolumes(
             mirror, disks.open(), new SpaceRequests(new PeerRpc(cluster.peers().calls())));
-    ZooKeeperRelay relay = parts.add(new ZooKeeperRelay(storage.self(), storage.zookeeper()));
     SplitWatch splits =
-        new SplitWatch(
-            storage.self(),
-            cluster::servers,
-            cluster.peers().calls(),
-            relay,
-            storage.zookeeper().getZookeeperClient()::isConnected,
-            () -> cluster.paths().view().flapsAt(storage.self()),
-            cluster.paths()::narrowed);
+        parts.add(
+            new SplitWatch(
+                storage.self(),
+                cluster.peers().calls(),
+                storage.zookeeper(),
+                new SplitWatch.Surroundings(
+                    cluster::servers,
+                    online,
+                    cluster.zones(),
+                    () -> cluster.paths().narrowed() > 0)));
     Replication replication =
         new Replication(
             storage.self(),

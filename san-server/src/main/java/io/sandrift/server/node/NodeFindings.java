@@ -2,6 +2,7 @@ package io.sandrift.server.node;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.cluster.TokenFindings;
+import io.sandrift.server.admin.query.ZoneQuery;
 import io.sandrift.server.backup.BackupHealth;
 import io.sandrift.server.balance.DataBalancer;
 import io.sandrift.server.disks.DiskFindings;
@@ -32,6 +33,7 @@ final class NodeFindings {
   private final VolumeStage volumes;
   private final NodeStatus status;
   private final PathWatch paths;
+  private final ZoneQuery zones;
   private final VolumeFindings volumeFindings;
   private final ChecksumFindings checksums = new ChecksumFindings();
   private final BackupHealth backups;
@@ -54,6 +56,7 @@ final class NodeFindings {
     this.volumes = volumes;
     this.status = queries.status();
     this.paths = queries.paths();
+    this.zones = queries.zones();
     this.volumeFindings =
         new VolumeFindings(
             queries.redundancies()::all,
@@ -172,6 +175,7 @@ final class NodeFindings {
     history.writable().shortage().ifPresent(findings::add);
     findings.addAll(NodeBackups.findings(backups));
     findings.addAll(machine.clusterFindings());
+    zones.finding().ifPresent(findings::add);
     Instant now = clock.instant();
     findings.addAll(TokenFindings.of(volumes.access().users().list(), now));
     VolumeFindings.ofSchedules(volumes.upkeep().schedules().failing(now, volumes.mirror()::volume))

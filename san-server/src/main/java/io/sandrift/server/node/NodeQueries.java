@@ -1,9 +1,11 @@
 package io.sandrift.server.node;
 
+import io.sandrift.load.ensemble.roster.RosterZnodes;
 import io.sandrift.server.admin.query.LocalReplicaReports;
 import io.sandrift.server.admin.query.PeerQuestions;
 import io.sandrift.server.admin.query.RedundancyQuery;
 import io.sandrift.server.admin.query.UsageQuery;
+import io.sandrift.server.admin.query.ZoneQuery;
 import io.sandrift.server.admin.snapshots.SnapshotRoom;
 import io.sandrift.server.admin.volumes.ReplicaAdmission;
 import io.sandrift.server.distribution.Distribution;
@@ -24,6 +26,7 @@ record NodeQueries(
     PeerQuestions questions,
     UsageQuery usage,
     RedundancyQuery redundancies,
+    ZoneQuery zones,
     ReplicaAdmission admission,
     SnapshotRoom snapshotRoom) {
 
@@ -78,6 +81,7 @@ record NodeQueries(
                 distribution::isRemoved,
                 distribution.maintenance()::ends,
                 server -> cluster.paths().view().isBehindFault(server),
+                volumes.data().splits()::inWords,
                 volumes.data().guard()::adviceFor,
                 balancing.reconciler()::servers,
                 volumes.data().space()),
@@ -92,6 +96,8 @@ record NodeQueries(
         questions,
         usageQuery,
         redundancies,
+        new ZoneQuery(
+            cluster.zones(), mirror, cluster::servers, new RosterZnodes(storage.zookeeper())::read),
         admission,
         new SnapshotRoom(volumes.data().online(), usageQuery));
   }

@@ -217,8 +217,8 @@ public final class Replication implements ReplicaControl, AutoCloseable {
       LOG.warn(
           isWell ? "The disk answers again" : "The disk doesn't answer; other replicas take over");
     }
-    if (isWell && splits.standsAside()) {
-      context.replicas().handOverAll();
+    if (isWell && splits.yieldsToAny()) {
+      context.replicas().handOverTo(splits::yieldsTo);
     }
     context.replicas().tick(isWell);
   }
@@ -288,8 +288,9 @@ public final class Replication implements ReplicaControl, AutoCloseable {
 
   private void handle(ServerId from, Message message, Consumer<Answer> reply) {
     FaultPoint.reach(context.self(), message);
-    if ((message instanceof Message.Open || message instanceof Message.AskLease)
-        && splits.standsAside()) {
+    if (message instanceof Message.Open opening
+        ? splits.yieldsTo(from, opening.partition().volume())
+        : message instanceof Message.AskLease && splits.yieldsTo(from, null)) {
       // This answer makes the primaries remove this server from their in-sync sets, so flushes no
       // longer need it.
       reply.accept(Answer.Plain.FAILED);

@@ -97,7 +97,7 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
 
   @Override
   public void send(ServerId server, Message message, Consumer<Answer> then) {
-    if (splits.hasYieldedTo(server)) {
+    if (splits.isCutFrom(server)) {
       loop.soon(() -> then.accept(Answer.Plain.LOST));
       return;
     }
@@ -192,7 +192,7 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
           CompletableFuture.allOf(
               from.inSync().stream()
                   .filter(server -> !to.inSync().contains(server))
-                  .map(splits::beforeRemoving)
+                  .map(server -> splits.beforeRemoving(server, partition.volume()))
                   .toArray(CompletableFuture<?>[]::new));
       allowed.thenRun(() -> loop.soon(change));
     }

@@ -1,43 +1,43 @@
 package io.sandrift.server.replication;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.catalog.VolumeId;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
- * What replication needs to know about splits. Two servers are split if they can't reach each
- * other, but a third or ZooKeeper reaches both. One of them then steps aside. Safe for all threads;
- * never blocks.
+ * What replication needs to know about splits. Of servers that run and can't reach each other, one
+ * side goes on, and the others yield. Safe for all threads; never blocks.
  */
 public interface Splits {
-
-  /** For a server that never steps aside. */
-  Splits NONE =
-      new Splits() {
-        @Override
-        public boolean standsAside() {
-          return false;
-        }
-
-        @Override
-        public CompletableFuture<?> beforeRemoving(ServerId server) {
-          return CompletableFuture.completedFuture(null);
-        }
-      };
-
-  /** Whether this server should leave its sets to the others. */
-  boolean standsAside();
+  /** For a server that never yields. */
+  Splits NONE = (server, volume) -> CompletableFuture.completedFuture(null);
 
   /**
-   * Whether this server has stepped aside for that one. Its replicas then send nothing there: over
-   * a link that carries only small messages, their leases would keep the other from taking over.
+   * Completes when this server may take another out of a volume's in-sync sets. On a side that
+   * yields, that lasts until the other side has taken this server out, or the split has ended.
    */
-  default boolean hasYieldedTo(ServerId server) {
+  CompletableFuture<?> beforeRemoving(ServerId server, VolumeId volume);
+
+  /** Whether {@link #yieldsTo} is worth asking. */
+  default boolean yieldsToAny() {
     return false;
   }
 
   /**
-   * Completes when this server may remove another from an in-sync set. If this server is the one
-   * that must step aside, it first gives the other time to remove it instead. Never fails.
+   * Whether this server should leave the sets that it shares with that one.
+   *
+   * @param volume null to ask about all volumes at once
    */
-  CompletableFuture<?> beforeRemoving(ServerId server);
+  default boolean yieldsTo(ServerId server, @Nullable VolumeId volume) {
+    return false;
+  }
+
+  /**
+   * Whether this server's replicas send nothing there. Over a link that carries only small
+   * messages, their leases would keep the other side from taking over.
+   */
+  default boolean isCutFrom(ServerId server) {
+    return false;
+  }
 }

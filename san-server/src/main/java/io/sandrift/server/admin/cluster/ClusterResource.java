@@ -87,6 +87,7 @@ public final class ClusterResource implements AdminResource {
     RedundancyQuery.Survey survey = redundancies.afterHandOvers(begun);
     Optional<String> doubt = coordination.trouble().or(survey::doubt);
     doubt.ifPresent(problems::add);
+    redundancies.split().ifPresent(problems::add);
     ObjectNode answer = JsonNodeFactory.instance.objectNode();
     answer.put("health", "ok").put("answeredBy", status.self().id().value());
     id.get().ifPresent(known -> answer.put("id", known.toString()));

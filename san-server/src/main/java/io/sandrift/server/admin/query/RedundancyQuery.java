@@ -57,6 +57,7 @@ public final class RedundancyQuery {
    * Why copies may be away, which their reports don't show.
    *
    * @param isBehindFault whether a server's machine runs, behind a faulty link
+   * @param split says which side goes on, while the cluster is split
    * @param unconfirmed the advice for a lineage that waits until ZooKeeper is known to be current
    * @param servers as the reconciler sees them
    */
@@ -64,6 +65,7 @@ public final class RedundancyQuery {
       Predicate<ServerId> isRemoved,
       Supplier<Map<ServerId, Instant>> maintenanceEnds,
       Predicate<ServerId> isBehindFault,
+      Supplier<Optional<String>> split,
       Function<VolumeId, Optional<String>> unconfirmed,
       Supplier<Topology> servers,
       Supplier<ClusterSpace> space) {}
@@ -123,6 +125,10 @@ public final class RedundancyQuery {
 
   public boolean isRemoved(ServerId server) {
     return causes.isRemoved.test(server);
+  }
+
+  public Optional<String> split() {
+    return causes.split.get();
   }
 
   /** What to do about these servers, if the network is why they are missed. */

@@ -38,7 +38,7 @@ final class Isolation {
     REACHES_NOBODY,
     /** The others go on without it, and what its sessions have begun at the disk doesn't end. */
     DISK_HANGS,
-    /** This server must yield to one that it can't reach; see {@link SplitRule}. */
+    /** It is on a side that doesn't go on; see {@link SplitRule}. */
     SPLIT,
     /** Its copies have left their sets, and stay out until its link is steady. */
     FLAPS
@@ -82,15 +82,6 @@ final class Isolation {
       return Verdict.SERVES;
     }
     return hasHungForLong ? Verdict.DISK_HANGS : Verdict.LEFT_BEHIND;
-  }
-
-  /**
-   * Whether it gives up a volume for needing a copy that only the other side of a split has. Of a
-   * pair, a server keeps what the other couldn't serve either.
-   */
-  boolean givesUpInSplit(List<PartitionEntry> volume, Set<ServerId> splitFrom, boolean isPair) {
-    return volume.stream().anyMatch(entry -> splitFrom.containsAll(entry.inSync()))
-        && !(isPair && volume.stream().anyMatch(this::leadsAlone));
   }
 
   /** Whether most of this server's copies are out of their sets. */

@@ -7,6 +7,7 @@ import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.hosting.OnlineVolumes;
 import io.sandrift.server.hosting.isolation.Isolation.Heard;
 import io.sandrift.server.hosting.isolation.Isolation.Verdict;
+import io.sandrift.server.hosting.isolation.SplitRule.Standing;
 import io.sandrift.server.iscsi.TargetServer;
 import io.sandrift.server.iscsi.session.Session;
 import io.sandrift.server.store.DiskHealth;
@@ -41,11 +42,13 @@ public final class IsolationWatch implements AutoCloseable {
   private final TargetServer targets;
   private final Worker thread = new Worker("isolation");
   private final Rounds rounds = thread.whileNeeded(Isolation.ROUND, this::round);
+  private final FlapRule flapRule = new FlapRule();
   private final BooleanSupplier isAlone;
+  private final BooleanSupplier flaps;
   private final DiskHealth disk;
   private volatile boolean isStarted;
   private volatile Verdict verdict = Verdict.SERVES;
-  private volatile Set<ServerId> splitFrom = Set.of();
+  private volatile Standing split = Standing.WHOLE;
   private boolean isTurningAway;
 
   /** The sessions that were dropped. The target server lists them until their I/O has ended. */
@@ -55,6 +58,7 @@ public final class IsolationWatch implements AutoCloseable {
    * @param servers that are registered, or were when ZooKeeper went away
    * @param isAlone whether no other server runs or has a partition; {@link #wake} follows each
    *     change
+   * @param flaps whether a link between this server and another keeps going down
    */
   public IsolationWatch(
       ServerId self,
@@ -64,7 +68,9 @@ public final class IsolationWatch implements AutoCloseable {
       TargetServer targets,
       SplitWatch splits,
       DiskHealth disk,
-      BooleanSupplier isAlone) {
+      BooleanSupplier isAlone,
+      BooleanSupplier flaps) {
+    this.flaps = flaps;
     this.disk = disk;
     this.isAlone = isAlone;
     this.rule = new Isolation(self);
@@ -76,8 +82,6 @@ public final class IsolationWatch implements AutoCloseable {
   }
 
   public void start() {
-    probes.answer();
-    splits.answer();
     isStarted = true;
     wake();
   }
@@ -101,7 +105,7 @@ public final class IsolationWatch implements AutoCloseable {
       case REACHES_NOBODY -> Optional.of(advice("neither another server nor ZooKeeper answers"));
       case SPLIT ->
           Optional.of(
-              advice("it can't reach " + Words.listed(splitFrom) + ", although others can"));
+              advice("it can't reach " + Words.listed(split.splitFrom()) + ", whose side goes on"));
       case FLAPS -> Optional.of(advice("its link to another server keeps going down"));
       case DISK_HANGS ->
           Optional.of("its disk doesn't answer: replicated volumes aren't served here; check it");
@@ -124,13 +128,23 @@ public final class IsolationWatch implements AutoCloseable {
     boolean isLoopBlocked = needsOthers && targets.eventLoops().probe();
     boolean hasHungForLong = disk.hasHungForLong() || isLoopBlocked;
     rule.endRound(needsOthers ? probes.nextRound(registered) : Heard.A_SERVER, hasHungForLong);
-    splits.noteCopies(() -> rule.isBehind(partitions()), this::isSpare);
-    followSplits(splits.nextRound(!volumes.allHosted().isEmpty()));
+    boolean staysOut =
+        flapRule.staysOut(
+            flaps.getAsBoolean(),
+            splits.isConnected(),
+            registered.size() == 2,
+            () -> rule.isBehind(partitions()),
+            this::isSpare);
+    splits.setStaysOut(staysOut);
+    if (registered.size() > 1 && !volumes.allHosted().isEmpty()) {
+      splits.wake();
+    }
+    follow(splits.standing());
     Verdict alone = rule.judge(partitions(), registered);
-    Verdict aside = splits.staysOut() ? Verdict.FLAPS : Verdict.SPLIT;
-    transition(alone == Verdict.SERVES && splits.standsAside() ? aside : alone);
+    Verdict aside = staysOut ? Verdict.FLAPS : split.isAside() ? Verdict.SPLIT : Verdict.SERVES;
+    transition(alone == Verdict.SERVES ? aside : alone);
     boolean wasTurningAway = isTurningAway;
-    isTurningAway = standsAside() || !splitFrom.isEmpty();
+    isTurningAway = standsAside() || !split.givenUp().isEmpty();
     if (isTurningAway || wasTurningAway) {
       turnAway();
     }
@@ -168,18 +182,18 @@ public final class IsolationWatch implements AutoCloseable {
     }
   }
 
-  private void followSplits(Set<ServerId> now) {
-    if (!splitFrom.containsAll(now)) {
+  private void follow(Standing now) {
+    if (!split.splitFrom().containsAll(now.splitFrom())) {
       LOG.warn(
-          "This server can't reach {}, although others can; check the network at peer.address",
-          Words.listed(now));
+          "This server is split from {}; check the network at peer.address",
+          Words.listed(now.splitFrom()));
     }
-    splitFrom = now;
+    split = now;
   }
 
   private boolean givesUp(HostedLineage volume) {
-    return (standsAside() && rule.givesUp(entries(volume)))
-        || rule.givesUpInSplit(volume.map().entries(), splitFrom, servers.get().size() == 2);
+    return split.givenUp().contains(volume.spec().id())
+        || (standsAside() && verdict != Verdict.SPLIT && rule.givesUp(entries(volume)));
   }
 
   /**

@@ -7,8 +7,10 @@ import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.peer.Topic;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.curator.framework.CuratorFramework;
@@ -19,9 +21,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Checks whether any other server or ZooKeeper answers. It asks the server that answered last; only
- * if there is none, all servers and ZooKeeper. Leases can't show this: they also end when the disk
- * hangs, or when the few servers that share partitions with this one die. Safe for all threads;
- * never blocks.
+ * if there is none, a few servers and ZooKeeper. Leases can't show this: they also end when the
+ * disk hangs, or when the few servers that share partitions with this one die. Safe for all
+ * threads; never blocks.
  */
 public final class PeerProbes {
 
@@ -42,11 +44,6 @@ public final class PeerProbes {
     this.zookeeper = zookeeper;
   }
 
-  /** Starts answering other servers' probes. */
-  void answer() {
-    peers.serve(PING, (from, request) -> CompletableFuture.completedFuture(NOTHING));
-  }
-
   /** Probes again, and returns the answers since the last call. */
   Heard nextRound(Set<ServerId> servers) {
     ServerId last = answered.getAndSet(null);
@@ -55,7 +52,10 @@ public final class PeerProbes {
       ask(last);
       return Heard.A_SERVER;
     }
-    servers.stream().filter(server -> !server.equals(self)).forEach(this::ask);
+    List<ServerId> others = new ArrayList<>(servers);
+    others.remove(self);
+    Collections.shuffle(others);
+    others.stream().limit(Links.MOST_PINGS).forEach(this::ask);
     askZooKeeper();
     return hasZooKeeper ? Heard.ONLY_ZOOKEEPER : Heard.NOBODY;
   }

@@ -1,126 +1,311 @@
 package io.sandrift.server.hosting.isolation;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.partition.PartitionEntry;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
+import java.util.function.UnaryOperator;
 
 /**
- * Decides which of two split servers steps aside. Both get each other's {@link Standing} through a
- * third server or ZooKeeper, and so reach the same answer. In this order, the one steps aside that
+ * One server's part in settling a split. Nobody can tell a dead server from one behind a cut link,
+ * so both get the same treatment:
  *
  * <ol>
- *   <li>is losing its partitions to the other already, if the cluster has only these two;
- *   <li>doesn't reach ZooKeeper, as it couldn't take over;
- *   <li>stands aside already;
- *   <li>is split from more servers, so that one bad network card costs one server;
- *   <li>has the greater id.
+ *   <li>A server that misses others of its side <i>claims</i> that side: it moves them to the next
+ *       one in the {@link Sides}. ZooKeeper takes only the first of two claims.
+ *   <li>The side that should go on claims sooner; see {@link #patience}.
+ *   <li>A server removes a silent one's copies only as the sides allow.
+ *   <li>A server that finds itself behind says that it runs, and gives up the volumes that it can't
+ *       serve. It rejoins once it misses nobody there.
  * </ol>
  *
- * <p>Time is counted in rounds, as in {@link Isolation}. Pure; for one thread.
+ * <p>Times are in milliseconds. Pure; for one thread.
  */
 final class SplitRule {
-
-  /** A split has ended after so many rounds without a report. */
-  static final int ENDING_ROUNDS = 5;
+  static final long TICK = 100;
 
   /**
-   * What a server says of itself.
-   *
-   * @param splits how many servers it is split from
-   * @param lead in a pair: 1 if it has begun to go on alone, -1 if its copies are behind; else 0
+   * The waits before a claim. Each is a round of pings longer than the one before. The third ends
+   * before a takeover is due, and the last allows a side to find ZooKeeper again.
    */
-  record Standing(boolean hasZooKeeper, boolean isAside, int splits, int lead) {}
+  private static final long[] WAITS = {TICK, 600, 1100, 1600, 7000};
 
-  private static final class Split {
-    Standing other;
-    boolean isConfirmed;
-    int quietRounds;
+  /** Hosts' answers need this long to show whose port drops large frames. */
+  private static final long FOR_NARROW_PORT = 1000;
 
-    Split(Standing other) {
-      this.other = other;
-    }
+  /** Longer than an election, and than the others' wait. */
+  private static final long WITHOUT_ZOOKEEPER = 8000;
+
+  /** By then, a server that lacks ZooKeeper has said so. */
+  private static final long FOR_PROOFS = 3000;
+
+  private static final long BEFORE_REJOINING = 1000;
+
+  /** What a server knows besides its links. */
+  interface Facts {
+    /** The registered servers, as of the last contact with ZooKeeper. */
+    Set<ServerId> servers();
+
+    Sides sides();
+
+    boolean hasZooKeeper();
+
+    /** The partitions of each volume that is open here. */
+    Map<VolumeId, List<PartitionEntry>> volumes();
+
+    boolean isInPreferredZone(ServerId server);
+
+    /** Whether hosts have stopped getting this server's large frames. */
+    boolean hasNarrowPort();
   }
+
+  /**
+   * What a split means for this server.
+   *
+   * @param splitFrom the servers of other sides that run, and to which its link is down
+   * @param ahead the servers to which it leaves its copies
+   * @param kept the volumes that its side serves all the same
+   * @param givenUp the volumes whose hosts must look for another server
+   */
+  record Standing(
+      Set<ServerId> splitFrom,
+      Set<ServerId> ahead,
+      Set<VolumeId> kept,
+      Set<VolumeId> givenUp,
+      boolean isAside) {
+    static final Standing WHOLE = new Standing(Set.of(), Set.of(), Set.of(), Set.of(), false);
+  }
+
+  final Links links = new Links();
 
   private final ServerId self;
-  private final Map<ServerId, Split> splits = new TreeMap<>();
-  private boolean hasZooKeeper = true;
-  private boolean isAside;
-  private int lead;
-  private int otherFaults;
+  private final Facts facts;
+  private long withoutZooKeeper;
+  private long readyToRejoin;
 
-  SplitRule(ServerId self) {
+  SplitRule(ServerId self, Facts facts) {
     this.self = self;
+    this.facts = facts;
   }
 
-  /** This server's standing, counting its split from that server. */
-  Standing standingAgainst(ServerId server) {
-    return new Standing(
-        hasZooKeeper,
-        isAside,
-        splits.size() + (splits.containsKey(server) ? 0 : 1) + otherFaults,
-        lead);
+  void pass(long millis) {
+    Set<ServerId> others = new HashSet<>(facts.servers());
+    others.remove(self);
+    links.pass(millis, others);
+    if (facts.hasZooKeeper() && withoutZooKeeper >= WITHOUT_ZOOKEEPER) {
+      links.forget(); // The others have only now begun to miss this server, and keep their lead.
+    }
+    withoutZooKeeper = facts.hasZooKeeper() ? 0 : withoutZooKeeper + millis;
+    readyToRejoin = sideToRejoin(facts.sides()).isPresent() ? readyToRejoin + millis : 0;
+  }
+
+  /** Whether time must pass in ticks, and not just in rounds of pings. */
+  boolean isTroubled() {
+    return facts.sides().of(self) > 0 || !links.where(links::isDown).isEmpty();
+  }
+
+  /** The change of the sides that is due. It does nothing if this server has been moved since. */
+  Optional<UnaryOperator<Sides>> proposal() {
+    Sides seen = facts.sides();
+    int own = seen.of(self);
+    if (!facts.hasZooKeeper() || !facts.servers().contains(self)) {
+      return Optional.empty();
+    }
+    Set<ServerId> missed = missedOnOwnSide(seen);
+    OptionalInt earlier = sideToRejoin(seen);
+    UnaryOperator<Sides> change;
+    if (earlier.isPresent() && readyToRejoin >= BEFORE_REJOINING) {
+      change = sides -> sides.with(self, earlier.getAsInt());
+    } else if (!missed.isEmpty()
+        && (missed.stream().noneMatch(links::isDown)
+            || links.downFor(missed) >= patience(missed, seen))) {
+      change = sides -> claim(sides, own, missed);
+    } else if (!seen.running().contains(self) && !splitFrom(seen, true).isEmpty()) {
+      change = sides -> sides.withRunning(self);
+    } else {
+      return Optional.empty();
+    }
+    return Optional.of(sides -> sides.of(self) == own ? change.apply(sides) : sides);
+  }
+
+  private static Sides claim(Sides before, int side, Set<ServerId> missed) {
+    Sides after = before;
+    for (ServerId server : missed) {
+      after = before.of(server) == side ? after.with(server, side + 1) : after;
+    }
+    return after;
+  }
+
+  private OptionalInt sideToRejoin(Sides sides) {
+    for (int side = 0; side < sides.of(self); side++) {
+      int earlier = side;
+      if (links.where(each -> sides.of(each) == earlier && links.isDown(each)).isEmpty()) {
+        return OptionalInt.of(side);
+      }
+    }
+    return OptionalInt.empty();
+  }
+
+  /** A server without ZooKeeper can't take over, so a claim doesn't count on it. */
+  private Set<ServerId> missedOnOwnSide(Sides sides) {
+    Predicate<ServerId> isBeside = each -> sides.of(each) == sides.of(self);
+    Set<ServerId> missed = links.where(isBeside.and(links::isDown));
+    if (!links.where(links::isDown).isEmpty()) {
+      missed.addAll(links.where(isBeside.and(links::lacksZooKeeper)));
+    }
+    return missed;
   }
 
   /**
-   * Notes a message that a third server has relayed between this server and one that it can't
-   * reach.
-   *
-   * @param isConfirmed whether the split has lasted; a server that starts or wakes has brief ones
+   * How long this server waits before its claim. One that misses a single server goes first, so a
+   * bad network card costs one server, and a dead server costs no time.
    */
-  void report(ServerId server, Standing standing, boolean isConfirmed) {
-    Split split = splits.computeIfAbsent(server, first -> new Split(standing));
-    split.other = standing;
-    split.isConfirmed |= isConfirmed;
-    split.quietRounds = 0;
-  }
-
-  /**
-   * Notes what tells the two of a pair apart.
-   *
-   * @param otherFaults its faulty paths to hosts, which count like splits
-   */
-  void standInPair(int lead, int otherFaults) {
-    this.lead = lead;
-    this.otherFaults = otherFaults;
-  }
-
-  void endRound(boolean reachesZooKeeper) {
-    hasZooKeeper = reachesZooKeeper;
-    splits.values().forEach(split -> split.quietRounds++);
-    splits.values().removeIf(split -> split.quietRounds > ENDING_ROUNDS);
-    isAside = confirmed().stream().anyMatch(this::yieldsTo);
-  }
-
-  boolean isAside() {
-    return isAside;
-  }
-
-  /** The servers that this one is surely split from. */
-  Set<ServerId> confirmed() {
-    return splits.entrySet().stream()
-        .filter(split -> split.getValue().isConfirmed)
-        .map(Map.Entry::getKey)
-        .collect(Collectors.toSet());
-  }
-
-  /** Whether this server steps aside for that one, if their split lasts. */
-  boolean yieldsTo(ServerId server) {
-    Split split = splits.get(server);
-    if (split != null && lead != split.other.lead()) {
-      return lead < split.other.lead();
+  private long patience(Set<ServerId> missed, Sides sides) {
+    Set<ServerId> heard =
+        links.where(each -> sides.of(each) == sides.of(self) && links.isHeard(each));
+    heard.removeAll(missed);
+    boolean isAlone = heard.isEmpty();
+    heard.add(self);
+    int step;
+    if (isAlone && facts.hasNarrowPort()) {
+      step = 4;
+    } else if (missed.size() == 1) {
+      // Servers that hear both ends are on either side, and so decide nothing.
+      step = isFavoured(Set.of(self), missed, isAlone) ? 1 : 2;
+    } else {
+      step = !isFavoured(heard, missed, true) ? 4 : isAlone ? 1 : 3;
     }
-    if (split == null || !split.other.hasZooKeeper()) {
-      return false;
+    return WAITS[missed.stream().allMatch(links::isClosed) ? step - 1 : step]
+        + (isAlone && missed.stream().anyMatch(links::passesSmallFrames) ? FOR_NARROW_PORT : 0);
+  }
+
+  /** By the volumes that each side has whole, the preferred zone, their sizes, and the first id. */
+  private boolean isFavoured(Set<ServerId> own, Set<ServerId> other, boolean byData) {
+    // In a larger cluster, the two sets are only samples.
+    boolean knowsAll = facts.servers().size() <= Links.MOST_PINGS + 1;
+    long lead = byData && knowsAll ? wholeVolumes(own) - wholeVolumes(other) : 0;
+    if (lead == 0) {
+      lead = Boolean.compare(hasPreferred(own), hasPreferred(other));
     }
-    if (!hasZooKeeper) {
+    if (lead == 0) {
+      lead = (long) own.size() - other.size();
+    }
+    return lead != 0 ? lead > 0 : Collections.min(own).compareTo(Collections.min(other)) < 0;
+  }
+
+  private long wholeVolumes(Set<ServerId> side) {
+    return facts.volumes().values().stream()
+        .filter(volume -> volume.get(0).isReplicated() && Sides.isWhole(volume, side::contains))
+        .count();
+  }
+
+  private boolean hasPreferred(Set<ServerId> side) {
+    return side.stream().anyMatch(facts::isInPreferredZone);
+  }
+
+  /** Whether this server may take another out of a volume's sets. Ping that server first. */
+  boolean mayRemove(ServerId server, List<PartitionEntry> volume) {
+    Set<ServerId> registered = facts.servers();
+    if (!registered.contains(server) || links.works(server)) {
       return true;
     }
-    if (isAside != split.other.isAside()) {
-      return isAside;
+    Sides sides = facts.sides();
+    ToIntFunction<ServerId> rank = sides.ranks(volume, registered);
+    return links.isDown(server)
+        && missedOnOwnSide(sides).isEmpty()
+        && rank.applyAsInt(self) < rank.applyAsInt(server)
+        && (links.isClosed(server)
+            || links.downFor(List.of(server)) >= FOR_PROOFS
+            || canTakeAll(volume, sides, sides.of(server)));
+  }
+
+  /**
+   * Half a takeover stops a volume on both sides. So if the other side has it whole, this side
+   * first shows that it has ZooKeeper for every partition.
+   */
+  private boolean canTakeAll(List<PartitionEntry> volume, Sides sides, int otherSide) {
+    return !Sides.isWhole(volume, each -> sides.of(each) == otherSide)
+        || Sides.isWhole(
+            volume,
+            each -> each.equals(self) || (!links.isDown(each) && links.provesZooKeeper(each)));
+  }
+
+  Standing standing() {
+    boolean isGuess = withoutZooKeeper >= WITHOUT_ZOOKEEPER;
+    Sides sides = isGuess ? worstCase() : facts.sides();
+    Set<ServerId> splitFrom = splitFrom(sides, false);
+    if (splitFrom.isEmpty()) {
+      return Standing.WHOLE;
     }
-    int more = splits.size() + otherFaults - split.other.splits();
-    return more != 0 ? more > 0 : self.compareTo(server) > 0;
+    Set<ServerId> registered = new HashSet<>(facts.servers());
+    registered.add(self);
+    // A volume that no side has whole can be served only by a server that reaches both.
+    boolean mayBeBridged = !isGuess && !links.where(links::isHeard).isEmpty();
+    // A server ahead stays in a set whose other members hear it, and this one can't wait for that.
+    boolean isLate =
+        !isGuess && sides.of(self) > 0 && links.downFor(splitFrom) >= WITHOUT_ZOOKEEPER;
+    Set<VolumeId> kept = new HashSet<>();
+    Set<VolumeId> givenUp = new HashSet<>();
+    facts
+        .volumes()
+        .forEach(
+            (id, volume) -> {
+              OptionalInt serving = sides.serving(volume, registered);
+              if (serving.equals(OptionalInt.of(sides.of(self)))) {
+                kept.add(id);
+                if (isLate && needsAny(volume, splitFrom, each -> 0)) {
+                  givenUp.add(id);
+                }
+              } else if ((serving.isPresent() || mayBeBridged)
+                  && needsAny(volume, splitFrom, sides.ranks(volume, registered))) {
+                givenUp.add(id);
+              }
+            });
+    boolean isBehind = !splitFrom(sides, true).isEmpty();
+    return new Standing(
+        isGuess && givenUp.isEmpty() ? Set.of() : splitFrom,
+        links.where(each -> isBehind && sides.of(each) < sides.of(self)),
+        kept,
+        givenUp,
+        isBehind && (!givenUp.isEmpty() || (kept.isEmpty() && !isGuess)));
+  }
+
+  /** Without ZooKeeper, this server assumes that those it misses run, and have gone on. */
+  private Sides worstCase() {
+    Set<ServerId> behind = links.where(each -> links.lacksZooKeeper(each) && !links.isDown(each));
+    behind.add(self);
+    return claim(Sides.ONE, 0, behind);
+  }
+
+  /** The servers ahead have shown by their claim that they run. */
+  private Set<ServerId> splitFrom(Sides sides, boolean onlyAhead) {
+    int own = sides.of(self);
+    Set<ServerId> servers = new TreeSet<>(links.where(links::isConfirmedDown));
+    servers.removeIf(
+        each ->
+            sides.of(each) == own
+                || (sides.of(each) > own && (onlyAhead || !sides.running().contains(each))));
+    return servers;
+  }
+
+  /** Whether one of these servers keeps its copy of some partition. */
+  private static boolean needsAny(
+      List<PartitionEntry> volume, Set<ServerId> servers, ToIntFunction<ServerId> rank) {
+    return volume.stream()
+        .anyMatch(
+            entry -> {
+              int best = entry.inSync().stream().mapToInt(rank).min().orElseThrow();
+              return entry.inSync().stream()
+                  .anyMatch(each -> servers.contains(each) && rank.applyAsInt(each) == best);
+            });
   }
 }

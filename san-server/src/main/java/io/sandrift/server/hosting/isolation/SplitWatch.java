@@ -2,439 +2,383 @@ package io.sandrift.server.hosting.isolation;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.sandrift.load.ensemble.ZnodeTable;
+import io.sandrift.load.ensemble.ZnodeTree;
+import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.Rounds;
+import io.sandrift.load.task.Worker;
+import io.sandrift.server.block.HostedLineage;
+import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.hosting.isolation.SplitRule.Standing;
 import io.sandrift.server.net.path.PathFault;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerRpc;
-import io.sandrift.server.net.peer.Topic;
+import io.sandrift.server.net.zone.Zones;
 import io.sandrift.server.replication.Splits;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.text.Words;
+import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import org.apache.curator.framework.CuratorFramework;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the servers that this one is split from, for {@link SplitRule}. It pings all others, with
- * frames as large as those of data. If one is silent, it asks a witness to carry a message there
- * and the answer back. The witness is a third server, or for a pair ZooKeeper.
- *
- * <pre>
- *   this server ──RELAY──▶ witness ──REPORT──▶ silent server
- * </pre>
- *
- * <p>Pings and reports are answered by the same thread, so a server that only hangs is never taken
- * for split. Servers of earlier versions carry no reports. Safe for all threads; never blocks.
+ * Runs {@link SplitRule}: pings the other servers, with frames as large as those of data, and keeps
+ * the {@link Sides} in ZooKeeper. The thread {@code splits} owns the state, and {@code splits-zk}
+ * waits for ZooKeeper. The public methods are safe for all threads, and never block.
  */
-public final class SplitWatch implements Splits {
-
+public final class SplitWatch implements Splits, AutoCloseable {
+  private static final int FORMAT = 1;
+  private static final String KEY = "verdict";
+  private static final long ROUND = Isolation.ROUND.toMillis();
   private static final Duration PING_LIMIT = Duration.ofSeconds(2);
-  private static final Duration REPORT_LIMIT = Duration.ofSeconds(1);
 
-  /** How long a failover may wait to hear from a witness. */
-  private static final Duration INQUIRY_LIMIT = Duration.ofMillis(400);
+  /** A ping fills a jumbo frame. Its first byte, and that of its answer, has the flags. */
+  private static final byte[] CALM_PING = new byte[9216];
 
-  /** How long a pair waits for ZooKeeper to take a question. No failover works without it. */
-  private static final Duration OUTAGE_LIMIT = Duration.ofMinutes(1);
-
-  /** Longer than a takeover. */
-  private static final Duration HEAD_START = Duration.ofMillis(2500);
-
-  /** A server that answers a ping within this time needs no witness. */
-  private static final Duration PROMPT_ANSWER = Duration.ofMillis(100);
-
-  /** Copies behind a link that flaps then catch up, since the data lack a copy meanwhile. */
-  private static final Duration LONGEST_STAY_OUT = Duration.ofMinutes(2);
-
-  private static final int WITNESSES = 2;
-  private static final int RECONNECTING_ROUNDS = 25;
-  private static final int REREADING_ROUNDS = 5;
-
-  /** A server that has stepped aside waits for so many head starts, as the other is sure to run. */
-  private static final int HEAD_STARTS = 4;
-
-  /** Fills a jumbo frame. */
-  private static final byte[] PADDING = new byte[9216];
-
-  /** A split is confirmed if a server stays silent while it answers so many inquiries. */
-  private static final int CONFIRMING_REPORTS = 3;
-
-  /**
-   * @param server for RELAY the receiver, for REPORT the sender
-   * @param standing the sender's
-   */
-  record Word(String server, Standing standing, boolean isConfirmed) {}
-
-  private static final Topic<Word, Standing> RELAY =
-      Topic.json("isolation.relay", Word.class, Standing.class);
-  private static final Topic<Word, Standing> REPORT =
-      Topic.json("isolation.report", Word.class, Standing.class);
-
-  /** The witness of two servers that have no third. */
-  interface Relay {
-
-    void serve(PeerRpc.Handler<Word, Standing> handler);
-
-    /**
-     * @param onSent runs once the other server could read the word
-     */
-    CompletableFuture<Standing> ask(Word word, Duration limit, Runnable onSent);
-  }
-
-  /** The time from a ping to the next answer. */
-  private static final class Silence {
-    final CompletableFuture<Void> ended = new CompletableFuture<>();
-
-    final CompletableFuture<Void> pingFailed = new CompletableFuture<>();
-
-    /** Whether it is older than a round. */
-    boolean isSuspicious;
-
-    /** How many inquiries the silent server has answered. */
-    int reports;
-
-    /** Whether this server has begun to remove the silent one. */
-    boolean hasGoneOn;
-
-    /** Whether the last ping without padding was answered. */
-    volatile boolean passesSmallFrames;
-
-    boolean isConfirmed() {
-      return reports >= CONFIRMING_REPORTS && pingFailed.isDone();
-    }
-
-    /** Completes when the first inquiry through witnesses has ended. */
-    @Nullable CompletableFuture<Void> inquiry;
-  }
-
-  private final ServerId self;
-  private final Supplier<Set<ServerId>> servers;
-  private final PeerRpc peers;
-  private final PeerRpc largeFrames;
-  private final Relay relay;
-  private final BooleanSupplier flaps;
-  private final IntSupplier narrowed;
-  private final BooleanSupplier hasZooKeeper;
-
-  /** Guarded by this, like the next three fields. */
-  private final SplitRule rule;
-
-  private final Map<ServerId, Silence> silences = new HashMap<>();
-  private long roundsWithZooKeeper = REREADING_ROUNDS;
-  private long roundsWithoutZooKeeper;
-  private volatile boolean isAside;
-  private volatile boolean staysOut;
-  private volatile long wasInNanos = System.nanoTime();
-  private volatile boolean isBehindInPair;
-  private volatile Set<ServerId> yieldedTo = Set.of();
+  private static final byte[] TROUBLED_PING = Arrays.copyOf(new byte[] {1}, CALM_PING.length);
+  private static final int MISSES_CALLER = 1;
+  private static final int LACKS_ZOOKEEPER = 2;
+  private static final int PROVES_ZOOKEEPER = 4;
 
   /**
    * @param servers that are registered
-   * @param flaps whether a link between this server and another keeps going down
-   * @param narrowed how many hosts have stopped getting its large frames
+   * @param hasNarrowPort whether hosts have stopped getting this server's large frames
    */
-  public SplitWatch(
-      ServerId self,
+  public record Surroundings(
       Supplier<Set<ServerId>> servers,
-      PeerCalls calls,
-      Relay relay,
-      BooleanSupplier hasZooKeeper,
-      BooleanSupplier flaps,
-      IntSupplier narrowed) {
+      HostedLineages volumes,
+      Zones zones,
+      BooleanSupplier hasNarrowPort) {}
+
+  private record Removal(VolumeId volume, ServerId server) {}
+
+  private final ServerId self;
+  private final Surroundings around;
+  private final CuratorFramework zookeeper;
+  private final PeerRpc peers;
+  private final PeerRpc largeFrames;
+  private final ZnodeTable<Sides> table;
+  private final Worker thread = new Worker("splits");
+  private final Worker waiting = new Worker("splits-zk");
+  private final Facts facts = new Facts();
+  private final Rounds ticks = thread.whileNeeded(() -> Duration.ofMillis(this.pause), this::tick);
+  private final SplitRule rule;
+
+  private final Map<Removal, CompletableFuture<Void>> removals = new HashMap<>();
+  private CompletableFuture<?> request = completedFuture(null);
+  private long sinceRequest;
+  private long sinceRound;
+
+  private volatile long pause = ROUND;
+  private volatile boolean isZooKeeperLate;
+  private volatile long provedAtNanos = System.nanoTime() - PING_LIMIT.toNanos();
+  private volatile boolean staysOut;
+  private volatile Set<ServerId> silent = Set.of();
+  private volatile Standing standing = Standing.WHOLE;
+  private volatile Map<ServerId, PathFault> faults = Map.of();
+
+  public SplitWatch(
+      ServerId self, PeerCalls calls, CuratorFramework zookeeper, Surroundings around) {
     this.self = self;
-    this.servers = servers;
+    this.around = around;
+    this.zookeeper = zookeeper;
     this.peers = new PeerRpc(calls);
     this.largeFrames = peers.withLargeFrames();
-    this.relay = relay;
-    this.flaps = flaps;
-    this.narrowed = narrowed;
-    this.hasZooKeeper = hasZooKeeper;
-    this.rule = new SplitRule(self);
+    this.rule = new SplitRule(self, facts);
+    this.table =
+        ZnodeTable.single(
+            zookeeper,
+            ZnodeTree.SIDES.path(),
+            KEY,
+            new ZnodeTable.Format<>(
+                sides -> Json.stored(FORMAT, sides),
+                znode -> decode(znode.getData()),
+                IllegalStateException::new));
+    peers.serve(PeerProbes.PING, (from, ping) -> completedFuture(replyTo(from, ping)));
+    table.onChange(key -> thread.execute(this::act));
+    table.start();
   }
 
-  /** Answers other servers from now on. */
-  void answer() {
-    peers.serve(
-        RELAY,
-        (from, word) ->
-            peers.ask(
-                new ServerId(word.server()),
-                REPORT,
-                new Word(from.value(), word.standing(), word.isConfirmed()),
-                REPORT_LIMIT));
-    peers.serve(
-        REPORT,
-        (witness, word) ->
-            completedFuture(
-                reported(new ServerId(word.server()), word.standing(), word.isConfirmed())));
-    // A call to itself runs on the thread that answers pings.
-    relay.serve(
-        (from, word) ->
-            peers.ask(
-                self,
-                REPORT,
-                new Word(from.value(), word.standing(), word.isConfirmed()),
-                REPORT_LIMIT));
-  }
-
-  /**
-   * Notes how this server's copies stand, before a round. Behind a link that flaps, copies that
-   * have left their sets stay out: each return would stop the hosts once more.
-   *
-   * @param isBehind see {@link Isolation#isBehind}
-   * @param isSpare see {@link Isolation#isSpare}
-   */
-  void noteCopies(BooleanSupplier isBehind, BooleanSupplier isSpare) {
-    // Both of a pair see the link flap, and both may lose ZooKeeper.
-    boolean mayBeBehind = countRoundWithOldMaps() && !isPair();
-    boolean isOut = flaps.getAsBoolean() && (mayBeBehind || isBehind.getAsBoolean());
-    if (!isOut) {
-      wasInNanos = System.nanoTime();
+  /** A verdict that can't be read must not hold up failovers, so the next claim replaces it. */
+  private static @Nullable Sides decode(byte[] stored) {
+    try {
+      return Json.readStored(stored, FORMAT, Sides.class);
+    } catch (IOException e) {
+      return null;
     }
-    staysOut =
-        isOut
-            && System.nanoTime() - wasInNanos < LONGEST_STAY_OUT.toNanos()
-            && isSpare.getAsBoolean();
-    isBehindInPair = isPair() && isBehind.getAsBoolean();
-    renewStanding();
   }
 
-  /**
-   * Returns whether the partition maps may be old. After a flap, the other servers are back seconds
-   * before ZooKeeper is. During a longer outage this server serves on, since nobody could take
-   * over.
-   */
-  private synchronized boolean countRoundWithOldMaps() {
-    boolean isConnected = hasZooKeeper.getAsBoolean();
-    roundsWithZooKeeper = isConnected ? roundsWithZooKeeper + 1 : 0;
-    roundsWithoutZooKeeper = isConnected ? 0 : roundsWithoutZooKeeper + 1;
-    return roundsWithZooKeeper <= REREADING_ROUNDS && roundsWithoutZooKeeper <= RECONNECTING_ROUNDS;
+  /** Keeps the pings going. To be called in each round in which other servers matter. */
+  void wake() {
+    ticks.wake();
   }
 
-  private synchronized void renewStanding() {
-    boolean hasGoneOn = isPair() && silences.values().stream().anyMatch(each -> each.hasGoneOn);
-    rule.standInPair(isBehindInPair ? -1 : hasGoneOn ? 1 : 0, isPair() ? narrowed.getAsInt() : 0);
+  /** See {@link FlapRule}. */
+  void setStaysOut(boolean isOut) {
+    staysOut = isOut;
   }
 
-  private boolean isPair() {
-    return others().size() == 1;
+  Standing standing() {
+    return standing;
   }
 
-  boolean staysOut() {
-    return staysOut;
+  boolean isConnected() {
+    return zookeeper.getZookeeperClient().isConnected();
   }
 
-  /** The servers that this one is split from, and doesn't hear itself. */
-  public synchronized Map<ServerId, PathFault> faults() {
-    Map<ServerId, PathFault> faults = new HashMap<>();
-    Set<ServerId> split = rule.confirmed();
-    silences.forEach(
-        (server, silence) -> {
-          if (silence.isConfirmed() && split.contains(server)) {
-            faults.put(server, silence.passesSmallFrames ? PathFault.LARGE_FRAMES : PathFault.DOWN);
-          }
-        });
+  /** The servers that run, and that this one is split from. */
+  public Map<ServerId, PathFault> faults() {
     return faults;
   }
 
-  /**
-   * Ends a round, and begins the next.
-   *
-   * @param needsOthers whether any volume is open here
-   * @return the servers that this one is split from
-   */
-  synchronized Set<ServerId> nextRound(boolean needsOthers) {
-    // A pair that hears of each other has ZooKeeper.
-    rule.endRound(isPair() || hasZooKeeper.getAsBoolean());
-    isAside = rule.isAside();
-    yieldedTo = rule.confirmed().stream().filter(rule::yieldsTo).collect(Collectors.toSet());
-    List<ServerId> others = others();
+  /** Says who goes on and who stands aside, if the cluster is split. */
+  public Optional<String> inWords() {
+    Sides sides = facts.sides();
+    Set<ServerId> first = new TreeSet<>(facts.servers());
+    Set<ServerId> aside = new TreeSet<>(first);
+    first.removeIf(server -> sides.of(server) > 0);
+    aside.retainAll(sides.running());
+    return aside.isEmpty() || first.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "the cluster is split: it goes on with %s, and without %s; check the link between them"
+                .formatted(named(first), named(aside)));
+  }
 
-    List.copyOf(silences.keySet()).stream()
-        .filter(server -> !needsOthers || !others.contains(server))
-        .forEach(this::endSilence);
-    silences.values().forEach(silence -> silence.isSuspicious = true);
-    Map.copyOf(silences).forEach(this::inquire);
-    silences.forEach(this::pingSmall);
-    if (needsOthers) {
-      others.forEach(this::ping);
-    }
-    return rule.confirmed();
+  private String named(Set<ServerId> servers) {
+    String zone = around.zones().of(servers.iterator().next());
+    return List.copyOf(servers).equals(around.zones().servers().get(zone))
+        ? "zone %s (%s)".formatted(zone, Words.listed(servers))
+        : Words.listed(servers);
   }
 
   @Override
-  public boolean standsAside() {
-    return isAside || staysOut;
+  public boolean yieldsToAny() {
+    return staysOut || !standing.ahead().isEmpty();
   }
 
   @Override
-  public boolean hasYieldedTo(ServerId server) {
-    return yieldedTo.contains(server);
+  public boolean yieldsTo(ServerId server, @Nullable VolumeId volume) {
+    Standing now = standing;
+    return staysOut
+        || (now.ahead().contains(server)
+            && (volume == null ? now.kept().isEmpty() : !now.kept().contains(volume)));
   }
 
   @Override
-  public synchronized CompletableFuture<?> beforeRemoving(ServerId server) {
-    if (isAside) {
-      return afterHeadStart(server, new CompletableFuture<>(), HEAD_STARTS);
-    }
-    if (!servers.get().contains(server)) {
+  public boolean isCutFrom(ServerId server) {
+    Standing now = standing;
+    return now.ahead().contains(server) && now.splitFrom().contains(server);
+  }
+
+  @Override
+  public CompletableFuture<?> beforeRemoving(ServerId server, VolumeId volume) {
+    if (server.equals(self) || !facts.servers().contains(server)) {
       return completedFuture(null);
     }
-    Silence silence = silences.containsKey(server) ? silences.get(server) : ping(server);
-    CompletableFuture<?> inquiry =
-        silence.inquiry != null
-            ? silence.inquiry
-            : silence
-                .pingFailed
-                .copy()
-                .completeOnTimeout(null, PROMPT_ANSWER.toMillis(), TimeUnit.MILLISECONDS)
-                .thenCompose(late -> firstInquiry(server, silence));
-    return CompletableFuture.anyOf(inquiry, silence.ended)
-        .thenCompose(
-            heard ->
-                !goesOnWithout(server, silence)
-                    ? afterHeadStart(server, silence.ended, HEAD_STARTS)
-                    : completedFuture(null));
+    return thread
+        .submit(() -> removals.computeIfAbsent(new Removal(volume, server), this::begin))
+        .thenCompose(allowed -> allowed);
   }
 
-  private CompletableFuture<Void> afterHeadStart(
-      ServerId server, CompletableFuture<Void> orEarlier, int most) {
-    return orEarlier
-        .copy()
-        .completeOnTimeout(null, HEAD_START.toMillis(), TimeUnit.MILLISECONDS)
-        .thenCompose(
-            over ->
-                most > 1 && yieldsTo(server)
-                    ? afterHeadStart(server, orEarlier, most - 1)
-                    : completedFuture(null));
-  }
-
-  private synchronized boolean goesOnWithout(ServerId server, Silence silence) {
-    if (rule.yieldsTo(server)) {
-      return false;
+  private CompletableFuture<Void> begin(Removal removal) {
+    rule.pass(0);
+    if (!rule.links.awaitsAnswer(removal.server())) {
+      rule.links.pinged(removal.server());
+      ping(removal.server());
     }
-    silence.hasGoneOn = true;
-    renewStanding();
-    return true;
+    return new CompletableFuture<>();
   }
 
-  private synchronized boolean yieldsTo(ServerId server) {
-    return rule.yieldsTo(server);
+  @Override
+  public void close() {
+    thread.close();
+    waiting.close();
+    table.close();
   }
 
-  private Silence ping(ServerId server) {
-    Silence silence = silences.computeIfAbsent(server, first -> new Silence());
+  /** A tick counts as its planned pause, so a stall of this server makes no other look silent. */
+  private boolean tick() {
+    rule.pass(pause);
+    sinceRound += pause;
+    sinceRequest = request.isDone() ? 0 : sinceRequest + pause;
+    isZooKeeperLate = sinceRequest > 2 * ROUND;
+    boolean isNeeded =
+        facts.sides().of(self) > 0
+            || !removals.isEmpty()
+            || !around.volumes().allHosted().isEmpty();
+    if (!isNeeded) {
+      rule.links.forget();
+    }
+    act();
+    if (sinceRound >= ROUND || !isNeeded) {
+      sinceRound = 0;
+      publish();
+      if (isNeeded) {
+        rule.links.nextPings().forEach(this::ping);
+      }
+      if (rule.isTroubled()) {
+        askZooKeeper();
+      }
+    }
+    pause = rule.isTroubled() ? SplitRule.TICK : ROUND;
+    return (isNeeded && facts.servers().size() > 1) || !request.isDone() || isZooKeeperLate;
+  }
+
+  private void act() {
+    silent = rule.links.where(rule.links::isSilent);
+    rule.proposal().ifPresent(this::change);
+    removals
+        .entrySet()
+        .removeIf(each -> isAllowed(each.getKey()) && each.getValue().complete(null));
+    if (rule.isTroubled() || !removals.isEmpty()) {
+      ticks.wake();
+    }
+  }
+
+  /** A removal that the other side has overtaken is let through, and fails in ZooKeeper. */
+  private boolean isAllowed(Removal removal) {
+    List<PartitionEntry> entries =
+        around.volumes().mapOf(removal.volume()).map(PartitionMap::entries).orElse(List.of());
+    List<ServerId> both = List.of(self, removal.server());
+    return entries.stream().noneMatch(entry -> entry.inSync().containsAll(both))
+        || rule.mayRemove(removal.server(), entries);
+  }
+
+  private void publish() {
+    standing = rule.standing();
+    faults =
+        standing.splitFrom().stream()
+            .filter(rule.links::isSilent)
+            .collect(
+                Collectors.toMap(
+                    server -> server,
+                    server ->
+                        rule.links.passesSmallFrames(server)
+                            ? PathFault.LARGE_FRAMES
+                            : PathFault.DOWN));
+  }
+
+  /** One request at a time. One that fails is made again by a later tick. */
+  private void change(UnaryOperator<Sides> change) {
+    if (request.isDone()) {
+      // A server whose own answers to pings hang must not take the others for silent.
+      request =
+          peers
+              .ask(self, PeerProbes.PING, new byte[0], PING_LIMIT)
+              .thenCompose(answered -> waiting.submit(() -> store(change)));
+      ticks.wake();
+    }
+  }
+
+  private void store(UnaryOperator<Sides> change) {
+    table.update(
+        KEY,
+        before ->
+            Optional.of(change.apply(before.orElse(Sides.ONE)))
+                .filter(after -> before.isPresent() || !after.equals(Sides.ONE)));
+    provedAtNanos = System.nanoTime();
+  }
+
+  private void ping(ServerId server) {
     largeFrames
-        .ask(server, PeerProbes.PING, PADDING, PING_LIMIT)
-        .whenComplete(
-            (answer, failure) -> {
-              if (failure == null) {
-                endSilence(server);
-              } else {
-                silence.pingFailed.complete(null);
-              }
-            });
-    return silence;
-  }
-
-  private void pingSmall(ServerId server, Silence silence) {
-    peers
-        .ask(server, PeerProbes.PING, new byte[0], PING_LIMIT)
-        .whenComplete((answer, failure) -> silence.passesSmallFrames = failure == null);
-  }
-
-  private void endSilence(ServerId server) {
-    Silence silence;
-    synchronized (this) {
-      silence = silences.remove(server);
-    }
-    if (silence != null) {
-      silence.ended.complete(null);
+        .ask(server, PeerProbes.PING, rule.isTroubled() ? TROUBLED_PING : CALM_PING, PING_LIMIT)
+        .whenCompleteAsync((answer, failure) -> pingEnded(server, answer, failure), thread);
+    if (rule.links.isSilent(server)) {
+      peers
+          .ask(server, PeerProbes.PING, new byte[0], PING_LIMIT)
+          .whenCompleteAsync(
+              (answer, failure) -> rule.links.smallPingEnded(server, failure == null), thread);
     }
   }
 
-  private synchronized CompletableFuture<?> firstInquiry(ServerId server, Silence silence) {
-    if (silence.ended.isDone()) {
-      return silence.ended;
+  private void pingEnded(ServerId server, byte @Nullable [] answer, @Nullable Throwable failure) {
+    if (failure != null && UnresponsiveServers.isSilence(failure)) {
+      rule.links.failed(server);
+    } else {
+      int flags = answer == null || answer.length == 0 ? 0 : answer[0];
+      rule.links.answered(
+          server,
+          new Links.Reply(
+              (flags & MISSES_CALLER) != 0,
+              (flags & LACKS_ZOOKEEPER) != 0,
+              (flags & PROVES_ZOOKEEPER) != 0));
     }
-    return silence.inquiry != null ? silence.inquiry : inquire(server, silence);
-  }
-
-  /**
-   * Completes with the first report, when no witness has one, or after the limit. For a pair, that
-   * counts from when ZooKeeper has the question: after an outage of ZooKeeper, both would otherwise
-   * go on at once.
-   */
-  private CompletableFuture<?> inquire(ServerId server, Silence silence) {
-    List<ServerId> witnesses = others();
-    witnesses.removeIf(other -> other.equals(server) || isSuspicious(other));
-    Collections.shuffle(witnesses);
-    Word word = new Word(server.value(), rule.standingAgainst(server), silence.isConfirmed());
-    int number = silence.reports + 1;
-    CompletableFuture<Void> inquiry =
-        Objects.requireNonNullElseGet(silence.inquiry, CompletableFuture::new);
-    silence.inquiry = inquiry;
-    // A server whose own port is at fault gives the other more time to answer.
-    Duration patience =
-        isPair() && narrowed.getAsInt() > 0 ? HEAD_START.multipliedBy(HEAD_STARTS) : INQUIRY_LIMIT;
-    Runnable beginLimit =
-        () -> inquiry.completeOnTimeout(null, patience.toMillis(), TimeUnit.MILLISECONDS);
-    Consumer<Standing> hear =
-        standing -> {
-          answeredInquiry(server, silence, number, standing);
-          inquiry.complete(null);
-        };
-    Duration limit = REPORT_LIMIT.multipliedBy(2);
-    if (isPair()) {
-      relay.ask(word, limit, beginLimit).thenAccept(hear);
-      return inquiry.completeOnTimeout(null, OUTAGE_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
-    }
-    CompletableFuture<?>[] asked =
-        witnesses.stream()
-            .limit(WITNESSES)
-            .map(witness -> peers.ask(witness, RELAY, word, limit).thenAccept(hear))
-            .toArray(CompletableFuture<?>[]::new);
-    CompletableFuture.allOf(asked).whenComplete((all, failure) -> inquiry.complete(null));
-    beginLimit.run();
-    return inquiry;
-  }
-
-  /**
-   * @param number is the same for inquiries that were under way together, so they count once
-   */
-  private synchronized void answeredInquiry(
-      ServerId server, Silence silence, int number, Standing standing) {
-    if (!silence.ended.isDone()) {
-      silence.reports = Math.max(silence.reports, number);
-      rule.report(server, standing, silence.isConfirmed());
+    if (failure != null || !removals.isEmpty() || !silent.isEmpty()) {
+      act();
     }
   }
 
-  private synchronized Standing reported(ServerId server, Standing standing, boolean isConfirmed) {
-    rule.report(server, standing, isConfirmed);
-    return rule.standingAgainst(server);
+  private byte[] replyTo(ServerId caller, byte[] ping) {
+    boolean isProved = System.nanoTime() - provedAtNanos < 2 * Isolation.ROUND.toNanos();
+    if (ping.length > 0
+        && ping[0] != 0
+        && System.nanoTime() - provedAtNanos > Isolation.ROUND.toNanos() / 2) {
+      thread.execute(this::askZooKeeper);
+    }
+    return new byte[] {
+      (byte)
+          ((silent.contains(caller) ? MISSES_CALLER : 0)
+              | (facts.hasZooKeeper() ? 0 : LACKS_ZOOKEEPER)
+              | (isProved ? PROVES_ZOOKEEPER : 0))
+    };
   }
 
-  private boolean isSuspicious(ServerId server) {
-    Silence silence = silences.get(server);
-    return silence != null && silence.isSuspicious;
+  /** Its client needs seconds to notice a cut. */
+  private void askZooKeeper() {
+    change(UnaryOperator.identity());
   }
 
-  private List<ServerId> others() {
-    List<ServerId> others = new ArrayList<>(servers.get());
-    others.remove(self);
-    return others;
+  private final class Facts implements SplitRule.Facts {
+    @Override
+    public Set<ServerId> servers() {
+      return around.servers().get();
+    }
+
+    @Override
+    public Sides sides() {
+      return table.cached(KEY).orElse(Sides.ONE);
+    }
+
+    @Override
+    public boolean hasZooKeeper() {
+      return !isZooKeeperLate && isConnected();
+    }
+
+    @Override
+    public Map<VolumeId, List<PartitionEntry>> volumes() {
+      Map<VolumeId, List<PartitionEntry>> all = new HashMap<>();
+      for (HostedLineage each : around.volumes().allHosted()) {
+        all.put(each.spec().id(), each.map().entries());
+      }
+      return all;
+    }
+
+    @Override
+    public boolean isInPreferredZone(ServerId server) {
+      String zone = around.zones().of(server);
+      return !zone.isEmpty() && zone.equals(around.zones().preferred());
+    }
+
+    @Override
+    public boolean hasNarrowPort() {
+      return around.hasNarrowPort().getAsBoolean();
+    }
   }
 }

@@ -76,7 +76,7 @@ public final class UnresponsiveServers {
         .handle((answer, failure) -> failure == null || !isSilence(failure));
   }
 
-  private static boolean isSilence(Throwable failure) {
+  static boolean isSilence(Throwable failure) {
     return failure instanceof PeerException call
         ? call.reason() == Reason.UNREACHABLE || call.reason() == Reason.NO_ANSWER
         : failure.getCause() == null || isSilence(failure.getCause());

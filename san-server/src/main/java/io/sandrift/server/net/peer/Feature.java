@@ -70,7 +70,9 @@ public enum Feature {
   DIGESTS_OF_DATA(6),
 
   /** Small writes that a secondary makes durable in its write log. */
-  LOGGED_WRITES(6);
+  LOGGED_WRITES(6),
+  /** One verdict on a split, in ZooKeeper. */
+  SIDES(7);
 
   private final int version;
   private final @Nullable String ability;

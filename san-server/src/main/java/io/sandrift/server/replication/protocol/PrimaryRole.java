@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -644,6 +645,13 @@ public final class PrimaryRole {
     replica.wake();
     becomeQuiet();
     return successor != null || isOver;
+  }
+
+  void handOverToAny(Predicate<ServerId> isWanted) {
+    replica.entry().inSync().stream()
+        .filter(isWanted.and(this::mayLead))
+        .findFirst()
+        .ifPresent(this::handOver);
   }
 
   /** Hands the primary role to the given member, if it is in sync. */

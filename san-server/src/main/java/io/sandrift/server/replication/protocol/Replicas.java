@@ -1,6 +1,7 @@
 package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionEntry;
 import java.time.Duration;
 import java.util.HashMap;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -132,6 +134,16 @@ public final class Replicas {
    */
   public List<Replica> handOverAll() {
     return replicas.values().stream().filter(Replica::handOver).toList();
+  }
+
+  /** Starts a handover of every primary role that one of these members can take. */
+  public void handOverTo(BiPredicate<ServerId, VolumeId> isWanted) {
+    for (Replica replica : List.copyOf(replicas.values())) {
+      PrimaryRole role = replica.leading();
+      if (role != null) {
+        role.handOverToAny(server -> isWanted.test(server, replica.partition().volume()));
+      }
+    }
   }
 
   /**

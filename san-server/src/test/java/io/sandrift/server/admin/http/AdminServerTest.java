@@ -563,6 +563,7 @@ class AdminServerTest {
                 server -> false,
                 Map::of,
                 server -> false,
+                Optional::empty,
                 lineage -> Optional.empty(),
                 ReconcileInputs.NONE::servers,
                 () -> ClusterSpace.UNKNOWN),

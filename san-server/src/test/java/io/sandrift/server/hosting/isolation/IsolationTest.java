@@ -93,18 +93,6 @@ class IsolationTest {
     assertThat(rule.isSpare(entries(volume).toList(), 2, minInSync)).isEqualTo(isSpare);
   }
 
-  @ParameterizedTest
-  @CsvSource({
-    "a/a b/b, false, true",
-    "a/a b/b, true, false",
-    "ab/b, true, true",
-    "ab/ab, true, false"
-  })
-  void splitServerGivesUpOnlyWhatAnotherCanServe(String volume, boolean isPair, boolean isGivenUp) {
-    assertThat(rule.givesUpInSplit(entries(volume).toList(), Set.copyOf(servers("b")), isPair))
-        .isEqualTo(isGivenUp);
-  }
-
   private void hear(Heard heard, int rounds) {
     for (int i = 0; i < rounds; i++) {
       rule.endRound(heard, false);

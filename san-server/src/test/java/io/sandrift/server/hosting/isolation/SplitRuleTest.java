@@ -1,123 +1,195 @@
 package io.sandrift.server.hosting.isolation;
 
+import static io.sandrift.server.hosting.isolation.SplitCluster.ids;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sandrift.load.Seeds;
 import io.sandrift.load.membership.ServerId;
-import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
-import java.util.Random;
+import io.sandrift.volume.catalog.VolumeId;
 import java.util.Set;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
+/** Who goes on, and when. {@link EverySplitTest} checks that somebody does. */
 @Tag("S12")
+@Tag("D6")
 class SplitRuleTest {
+  private static final String ACROSS_ROOMS = "ac ad bc bd";
+  private static final String STRIPED = "ab bc ca";
 
-  private record Split(String one, String other) {}
+  /** A secondary takes over after this time. */
+  private static final long TAKEOVER = 1500;
 
-  private final Map<String, SplitRule> rules = new TreeMap<>();
-  private final List<Split> splits = new ArrayList<>();
-  private final Set<String> withoutZooKeeper = new HashSet<>();
-  private boolean areConfirmed = true;
+  private SplitCluster cluster;
+  private VolumeId volume;
 
-  @Test
-  void ofTwoEqualServersTheSecondStepsAside() {
-    splits.add(new Split("a", "b"));
+  private void start(String servers, String sets) {
+    cluster = new SplitCluster(servers, 1);
+    volume = cluster.addVolume(sets);
+    cluster.run(1000);
+  }
 
-    assertThat(asideAfter(1)).containsExactly("b");
-    assertThat(asideAfter(20)).containsExactly("b");
+  @ParameterizedTest
+  @CsvSource({"ab, a", "ab, c", "ab, w", "cd, a", "cd, c", "cd, w"})
+  void thePreferredRoomGoesOnWhoeverLeadsZooKeeper(String preferred, String leader) {
+    start("abcd", ACROSS_ROOMS);
+    cluster.preferred = Set.copyOf(ids(preferred));
+    cluster.leader = new ServerId(leader);
+
+    cluster.cut("ab", "cd");
+    cluster.run(6500);
+
+    assertThat(String.join("", cluster.serving(volume))).isEqualTo(preferred);
   }
 
   @Test
-  void aBriefSplitMakesOneWaitButNobodyStepAside() {
-    splits.add(new Split("a", "b"));
-    areConfirmed = false;
+  void theRoomWithTheDataGoesOnBeforeThePreferredOne() {
+    start("abcd", "ac d bc bd");
+    cluster.preferred = Set.copyOf(ids("ab"));
 
-    assertThat(asideAfter(20)).isEmpty();
-    assertThat(rule("b").yieldsTo(new ServerId("a"))).isTrue();
-    assertThat(rule("a").yieldsTo(new ServerId("b"))).isFalse();
+    cluster.cut("ab", "cd");
+    cluster.run(4000);
+
+    assertThat(cluster.aside()).containsExactly("a", "b");
   }
 
   @Test
-  void aServerThatIsSplitFromManyStepsAsideAlone() {
-    List.of("b", "c", "d").forEach(other -> splits.add(new Split("a", other)));
+  void theOtherRoomKeepsAVolumeThatOnlyItHasWhole() {
+    start("abcd", ACROSS_ROOMS);
+    VolumeId east = cluster.addVolume("ac ab");
+    VolumeId west = cluster.addVolume("ac cd");
 
-    assertThat(asideAfter(3)).containsExactly("a");
+    cluster.cut("ab", "cd");
+    cluster.run(4000);
+
+    assertThat(cluster.serving(east)).containsExactly("a", "b");
+    assertThat(cluster.serving(west)).containsExactly("c", "d");
+    assertThat(cluster.sets(west)).isEqualTo("c cd");
   }
 
   @Test
-  void aServerWithoutZooKeeperStepsAsideEvenIfTheOtherDidFirst() {
-    splits.add(new Split("a", "b"));
-    asideAfter(3);
+  void theOtherRoomGoesOnWhenThePreferredOneIsLost() {
+    start("abcd", ACROSS_ROOMS);
 
-    withoutZooKeeper.add("a");
+    cluster.stop("ab", false);
+    cluster.run(7500);
 
-    assertThat(asideAfter(3)).containsExactly("a");
+    assertThat(cluster.serving(volume)).containsExactly("c", "d");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "ab, ab, a",
+    "ab, ab, b",
+    "abc, ab bc ca, a",
+    "abc, ab ac, a",
+    "abcd, ac ad bc bd, a"
+  })
+  void theLossOfOneServerCostsNoTimeEvenIfItIsThePreferredZone(
+      String servers, String sets, String lost) {
+    start(servers, sets);
+    cluster.preferred = Set.copyOf(ids(lost));
+
+    cluster.stop(lost, false);
+    cluster.run(TAKEOVER + SplitRule.TICK);
+
+    assertThat(cluster.sets(volume)).doesNotContain(lost);
+    assertThat(cluster.aside()).isEmpty();
   }
 
   @Test
-  void nobodyStepsAsideWhileZooKeeperIsDown() {
-    splits.add(new Split("a", "b"));
-    withoutZooKeeper.addAll(List.of("a", "b"));
+  void nobodyWaitsLongForServersWhosePortsAreClosed() {
+    start("abc", "abc");
 
-    assertThat(asideAfter(3)).isEmpty();
+    cluster.stop("ab", true);
+    cluster.run(TAKEOVER + SplitRule.TICK);
+
+    assertThat(cluster.sets(volume)).isEqualTo("c");
   }
 
   @Test
-  void aServerReturnsWhenTheReportsEnd() {
-    splits.add(new Split("a", "b"));
-    asideAfter(3);
+  void hostsWaitForADeadServerThatHasTheOnlyCopy() {
+    start("abc", "a");
 
-    splits.clear();
+    cluster.stop("a", false);
+    cluster.run(8000);
 
-    assertThat(asideAfter(SplitRule.ENDING_ROUNDS)).isEmpty();
+    assertThat(cluster.server("b").standing).isEqualTo(SplitRule.Standing.WHOLE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aBadNetworkCardCostsOneServer(boolean failsBothWays) {
+    start("abcde", "ab bc cd de ea");
+
+    cluster.block("bc", "a");
+    cluster.block(failsBothWays ? "a" : "", "bc");
+    cluster.run(4000);
+
+    assertThat(cluster.aside()).containsExactly("a");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, b", "true, a"})
+  void ofAPairTheFirstGoesOnUnlessItsPortIsNarrow(boolean isNarrow, String aside) {
+    start("ab", "ab ba");
+    cluster.server("a").hasNarrowPort = isNarrow;
+
+    cluster.cut("a", "b");
+    cluster.run(4000);
+
+    assertThat(cluster.aside()).containsExactly(aside);
   }
 
   @Test
-  void anySplitsEndWithOneSideOfEachAsideAndSomeServerServing() {
-    Seeds.each(
-        200,
-        seed -> {
-          Random random = new Random(seed);
-          rules.clear();
-          splits.clear();
-          for (char one = 'a'; one < 'g'; one++) {
-            for (char other = 'a'; other < one; other++) {
-              if (random.nextInt(3) == 0) {
-                splits.add(new Split(String.valueOf(one), String.valueOf(other)));
-              }
-            }
-          }
+  void aServerThatStallsAgainAndAgainMakesNobodyStepAside() {
+    start("abc", STRIPED);
 
-          List<String> aside = asideAfter(10);
-
-          assertThat(asideAfter(1)).isEqualTo(aside);
-          assertThat(splits)
-              .allMatch(split -> aside.contains(split.one()) || aside.contains(split.other()));
-          assertThat(aside).hasSizeLessThan(Math.max(1, rules.size()));
-        });
-  }
-
-  private List<String> asideAfter(int rounds) {
-    for (int round = 0; round < rounds; round++) {
-      for (Split split : splits) {
-        report(split.one(), split.other());
-        report(split.other(), split.one());
+    for (int stall = 0; stall < 10; stall++) {
+      cluster.stop("a", false);
+      cluster.run(3000);
+      cluster.mend();
+      for (int round = 0; round < 3; round++) {
+        cluster.run(400);
+        assertThat(cluster.aside()).isEmpty();
       }
-      rules.forEach((id, rule) -> rule.endRound(!withoutZooKeeper.contains(id)));
     }
-    return rules.keySet().stream().filter(id -> rule(id).isAside()).toList();
   }
 
-  private void report(String from, String to) {
-    rule(to).report(new ServerId(from), rule(from).standingAgainst(new ServerId(to)), areConfirmed);
+  @Test
+  void serversThatLoseZooKeeperTogetherLetTheirHostsGo() {
+    start("abcd", ACROSS_ROOMS);
+
+    cluster.cut("abw", "cd");
+    cluster.run(10_000);
+
+    assertThat(cluster.server("c").standing.givenUp()).containsExactly(volume);
+    assertThat(cluster.aside()).containsExactly("c", "d");
   }
 
-  private SplitRule rule(String id) {
-    return rules.computeIfAbsent(id, first -> new SplitRule(new ServerId(id)));
+  @Test
+  void whileZooKeeperIsDownForAllADeadServerCostsNoSession() {
+    start("abc", STRIPED);
+
+    cluster.cut("abc", "w");
+    cluster.stop("a", false);
+    cluster.run(30_000);
+
+    assertThat(cluster.server("b").standing.givenUp()).isEmpty();
+    assertThat(cluster.aside()).isEmpty();
+  }
+
+  @Test
+  void aLargeClusterSplitsWithFewPings() {
+    start("abcdefghijklmnopqrstuvxyz01234", "aq br cs p4");
+    cluster.preferred = Set.copyOf(ids("qrstuvxyz01234"));
+
+    cluster.cut("abcdefghijklmnop", "qrstuvxyz01234");
+    cluster.run(10_000);
+
+    assertThat(cluster.sets(volume)).isEqualTo("q r s 4");
+    assertThat(cluster.servers.values()).allMatch(each -> each.mostPings <= Links.MOST_PINGS);
   }
 }

@@ -11,7 +11,8 @@ import picocli.CommandLine.Command;
       ClusterCapacityCommand.class,
       ClusterTrendsCommand.class,
       ClusterAlertsCommand.class,
-      ClusterMembersCommand.class
+      ClusterMembersCommand.class,
+      ClusterZonesCommand.class
     },
     footer = {"  sandrift cluster status", "  sandrift cluster init --address 192.0.2.11"})
 public final class ClusterCommand {}

@@ -16,6 +16,7 @@ import { disksPanel, serverBadges } from "../parts/disks.js";
 import { partsChart } from "../parts/live-charts.js";
 import { membersPanel } from "../parts/members.js";
 import { scrubPanel } from "../parts/scrub.js";
+import { zonesPanel } from "../parts/zones.js";
 import { box, make } from "../ui/dom.js";
 import { ago, count, many, micros, rate, ratio, time } from "../ui/format.js";
 import { isSaturated, PRESSURE_PARTS } from "../ui/pressure.js";
@@ -107,7 +108,7 @@ export function serversPage() {
   const servers = readServers();
   const cards = servers ? box("cards", servers.map(card)) : loading();
   const toDisks = button("Go to the disks", () => document.querySelector('[data-key="Disks"]').scrollIntoView(), { class: "narrow" });
-  return [pageHead("Servers", { actions: toDisks }), cards, disksPanel(), membersPanel(), scrubPanel()];
+  return [pageHead("Servers", { actions: toDisks }), cards, disksPanel(), zonesPanel(), membersPanel(), scrubPanel()];
 }
 
 function stopPanel(id) {

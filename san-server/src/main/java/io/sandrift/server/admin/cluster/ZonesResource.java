@@ -1,0 +1,159 @@
+package io.sandrift.server.admin.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.ensemble.roster.EnsembleState;
+import io.sandrift.load.ensemble.roster.RosterException;
+import io.sandrift.load.json.Json;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.admin.http.AdminResource;
+import io.sandrift.server.admin.http.AdminRoutes;
+import io.sandrift.server.admin.http.Exchange;
+import io.sandrift.server.admin.http.Problem;
+import io.sandrift.server.admin.http.RequestBody;
+import io.sandrift.server.admin.http.Role;
+import io.sandrift.server.admin.http.ZooKeeperStatus;
+import io.sandrift.server.admin.query.Views;
+import io.sandrift.server.admin.query.ZoneQuery;
+import io.sandrift.server.net.zone.Subnet;
+import io.sandrift.server.net.zone.ZoneSettings;
+import io.sandrift.server.net.zone.Zones;
+import io.sandrift.volume.text.Words;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+
+/** {@code /v1/zones}: whether each zone may fail, the preferred one, and the zones of hosts. */
+public final class ZonesResource implements AdminResource {
+  private static final String PATH = "/v1/zones";
+  private static final String PREFERRED = "preferred";
+  private static final String HOSTS = "hosts";
+  private static final int MOST_SUBNETS = 256;
+
+  private final Zones zones;
+  private final ZoneQuery query;
+  private final ToLongFunction<ServerId> freeBytes;
+  private final Supplier<Collection<ServerId>> older;
+  private final ZooKeeperStatus zookeeper;
+
+  /**
+   * @param older the servers that take no part in the verdict on a split
+   */
+  public ZonesResource(
+      Zones zones,
+      ZoneQuery query,
+      ToLongFunction<ServerId> freeBytes,
+      Supplier<Collection<ServerId>> older,
+      ZooKeeperStatus zookeeper) {
+    this.zones = zones;
+    this.query = query;
+    this.freeBytes = freeBytes;
+    this.older = older;
+    this.zookeeper = zookeeper;
+  }
+
+  @Override
+  public void routes(AdminRoutes routes) {
+    routes
+        .link("zones", PATH)
+        .get(PATH, Role.VIEWER, this::show)
+        .put(PATH, Role.OPERATOR, this::set);
+  }
+
+  private void show(Exchange exchange) {
+    Optional<EnsembleState> ensemble = ensemble();
+    ObjectNode answer = JsonNodeFactory.instance.objectNode().put(PREFERRED, zones.preferred());
+    ArrayNode views = answer.putArray("zones");
+    for (ZoneQuery.Zone zone : query.all(ensemble)) {
+      ObjectNode view = views.addObject().put("name", zone.name());
+      view.set("servers", Views.names(zone.servers()));
+      ensemble.ifPresent(known -> view.put("votes", zone.votes()));
+      view.put("freeBytes", zone.servers().stream().mapToLong(freeBytes).sum());
+      view.set(HOSTS, Views.names(zones.settings().hosts().getOrDefault(zone.name(), List.of())));
+      view.put("mayFail", zone.risks().isEmpty()).set("risks", Views.names(zone.risks()));
+    }
+    ArrayNode notes = answer.putArray("notes");
+    if (ensemble.isEmpty() && !views.isEmpty()) {
+      notes.add(
+          "Sandrift doesn't run this ZooKeeper; check that a majority of it outlasts each zone");
+    }
+    Collection<ServerId> lacking = older.get();
+    if (!lacking.isEmpty()) {
+      notes.add("a cut link may stop both sides until you have upgraded " + Words.listed(lacking));
+    }
+    exchange.answer(answer);
+  }
+
+  private void set(Exchange exchange) {
+    RequestBody body = exchange.body(PREFERRED, HOSTS);
+    List<String> known = query.all(ensemble()).stream().map(ZoneQuery.Zone::name).toList();
+    String typed = body.text(PREFERRED, "").strip();
+    String preferred = typed.isEmpty() ? "" : zoneAmong(known, typed);
+    Map<String, List<Subnet>> hosts = hosts(body, known);
+    JsonNode before = Json.MAPPER.valueToTree(zones.settings());
+    zones.change(
+        settings -> {
+          ZoneSettings next = body.has(PREFERRED) ? settings.preferring(preferred) : settings;
+          for (Map.Entry<String, List<Subnet>> each : hosts.entrySet()) {
+            next = next.withHosts(each.getKey(), each.getValue());
+          }
+          return next;
+        });
+    exchange.changed(before, Json.MAPPER.valueToTree(zones.settings()));
+    show(exchange);
+  }
+
+  private static Map<String, List<Subnet>> hosts(RequestBody body, List<String> known) {
+    Map<String, List<Subnet>> hosts = new LinkedHashMap<>();
+    if (!body.has(HOSTS)) {
+      return hosts;
+    }
+    if (!(body.raw(HOSTS) instanceof ObjectNode byZone)) {
+      throw new Problem(
+          422, "hosts must list subnets by zone, as in {\"east\": [\"10.1.0.0/25\"]}");
+    }
+    for (String zone : (Iterable<String>) byZone::fieldNames) {
+      List<String> texts = RequestBody.of(byZone).texts(zone);
+      if (texts.size() > MOST_SUBNETS) {
+        throw new Problem(422, "a zone may have " + MOST_SUBNETS + " subnets; use larger ones");
+      }
+      try {
+        hosts.put(zoneAmong(known, zone), texts.stream().map(Subnet::parse).toList());
+      } catch (IllegalArgumentException e) {
+        throw new Problem(422, Exchange.shortened(String.valueOf(e.getMessage())));
+      }
+    }
+    return hosts;
+  }
+
+  private static String zoneAmong(List<String> known, String typed) {
+    return known.stream()
+        .filter(name -> known.contains(typed) ? name.equals(typed) : name.equalsIgnoreCase(typed))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new Problem(
+                    422,
+                    "there is no zone '%s'; %s"
+                        .formatted(
+                            Exchange.shortened(typed),
+                            known.isEmpty()
+                                ? "a machine gets one by --zone, or by the setting server.zone"
+                                : "there are " + Words.listed(known))));
+  }
+
+  private Optional<EnsembleState> ensemble() {
+    zookeeper.require();
+    try {
+      return query.ensemble();
+    } catch (RosterException e) {
+      throw new Problem(503, "zookeeper-away", String.valueOf(e.getMessage()));
+    }
+  }
+}

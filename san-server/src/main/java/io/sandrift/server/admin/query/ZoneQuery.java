@@ -1,0 +1,110 @@
+package io.sandrift.server.admin.query;
+
+import io.sandrift.load.ensemble.roster.EnsembleState;
+import io.sandrift.load.ensemble.roster.Machine;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.monitoring.alert.AlertType;
+import io.sandrift.server.monitoring.alert.Finding;
+import io.sandrift.server.net.zone.ZoneRisk;
+import io.sandrift.server.net.zone.Zones;
+import io.sandrift.volume.mirror.CatalogMirror;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+
+/** Finds out for each named zone whether it may fail. Safe for all threads that may wait. */
+public final class ZoneQuery {
+
+  /**
+   * @param servers that run
+   * @param risks why it may not fail; empty if it may
+   */
+  public record Zone(String name, List<ServerId> servers, long votes, List<String> risks) {}
+
+  private final Zones zones;
+  private final CatalogMirror mirror;
+  private final Supplier<Set<ServerId>> running;
+  private final Supplier<Optional<EnsembleState>> ensemble;
+
+  /**
+   * @param ensemble empty unless Sandrift runs ZooKeeper
+   */
+  public ZoneQuery(
+      Zones zones,
+      CatalogMirror mirror,
+      Supplier<Set<ServerId>> running,
+      Supplier<Optional<EnsembleState>> ensemble) {
+    this.zones = zones;
+    this.mirror = mirror;
+    this.running = running;
+    this.ensemble = ensemble;
+  }
+
+  public Optional<EnsembleState> ensemble() {
+    return ensemble.get();
+  }
+
+  public List<Zone> all(Optional<EnsembleState> votes) {
+    Map<String, List<ServerId>> servers = zones.servers();
+    List<Machine> machines = votes.map(state -> state.roster().machines()).orElse(List.of());
+    Set<String> names = new TreeSet<>(servers.keySet());
+    names.addAll(zones.settings().hosts().keySet());
+    machines.forEach(machine -> names.add(machine.zone()));
+    names.remove("");
+    List<ZoneRisk.Stored> volumes = names.isEmpty() ? List.of() : volumes();
+    Set<ServerId> all = running.get();
+    List<Zone> found = new ArrayList<>();
+    for (String name : names) {
+      List<ServerId> own = servers.getOrDefault(name, List.of());
+      Set<ServerId> others = new HashSet<>(all);
+      own.forEach(others::remove);
+      List<String> risks = new ArrayList<>();
+      votes.flatMap(state -> ZoneRisk.ofVotes(name, state)).ifPresent(risks::add);
+      risks.addAll(ZoneRisk.ofData(volumes, all, others));
+      long voters =
+          machines.stream()
+              .filter(each -> each.zone().equals(name) && votes.orElseThrow().votes(each))
+              .count();
+      found.add(new Zone(name, own, voters, risks));
+    }
+    return found;
+  }
+
+  /** A cluster in one zone isn't meant to outlast it. */
+  public Optional<Finding> finding() {
+    if (zones.servers().size() < 2) {
+      return Optional.empty();
+    }
+    List<String> words =
+        all(ensemble()).stream()
+            .filter(zone -> !zone.risks().isEmpty())
+            .map(
+                zone ->
+                    "zone %s may not fail: %s"
+                        .formatted(zone.name(), String.join("; ", zone.risks())))
+            .toList();
+    return words.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new Finding(AlertType.ZONE_AT_RISK, String.join("; ", words)));
+  }
+
+  private List<ZoneRisk.Stored> volumes() {
+    return mirror.volumes().stream()
+        .filter(volume -> !volume.isDeleted())
+        .flatMap(
+            volume ->
+                mirror
+                    .map(volume.lineage())
+                    .map(
+                        map ->
+                            new ZoneRisk.Stored(
+                                volume.name(), volume.live().minInSync(), map.distinctEntries()))
+                    .stream())
+        .toList();
+  }
+}

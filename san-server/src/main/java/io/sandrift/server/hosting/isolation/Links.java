@@ -1,0 +1,165 @@
+package io.sandrift.server.hosting.isolation;
+
+import io.sandrift.load.membership.ServerId;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What pings show of this server's links to the others. A link is down if the pings of either end
+ * go unanswered. Times are in milliseconds, and the owner says how they pass. Pure; for one thread.
+ */
+final class Links {
+  /** In a larger cluster, the servers take turns. */
+  static final int MOST_PINGS = 8;
+
+  private static final long SUSPICIOUS = 300;
+
+  /** A server that starts or wakes has shorter silences. */
+  private static final long CONFIRMED = 2000;
+
+  private static final long NEVER = Long.MAX_VALUE;
+
+  /**
+   * The answer to a ping. A server of 0.5 says none of this.
+   *
+   * @param provesZooKeeper whether ZooKeeper has just answered it; a troubled caller has it ask
+   */
+  record Reply(boolean missesCaller, boolean lacksZooKeeper, boolean provesZooKeeper) {}
+
+  private static final class Link {
+    long pingedAt = Long.MIN_VALUE;
+    long silentSince = NEVER;
+    long missedSince = NEVER;
+    boolean isClosed;
+    boolean passesSmallFrames;
+    @Nullable Reply last;
+  }
+
+  private final Map<ServerId, Link> links = new TreeMap<>();
+  private long now;
+
+  void pass(long millis, Set<ServerId> others) {
+    now += millis;
+    links.keySet().retainAll(others);
+    others.forEach(server -> links.computeIfAbsent(server, first -> new Link()));
+  }
+
+  void forget() {
+    links.replaceAll((server, link) -> new Link());
+  }
+
+  /** Chooses the servers to ping in a round. At least half of the places go to links that work. */
+  List<ServerId> nextPings() {
+    List<ServerId> inTurn =
+        links.keySet().stream()
+            .sorted(Comparator.comparingLong(server -> of(server).pingedAt))
+            .toList();
+    List<ServerId> suspects = inTurn.stream().filter(this::isDown).limit(MOST_PINGS / 2).toList();
+    List<ServerId> chosen =
+        Stream.of(suspects.stream(), inTurn.stream().filter(each -> !isDown(each)), inTurn.stream())
+            .flatMap(servers -> servers)
+            .distinct()
+            .limit(MOST_PINGS)
+            .toList();
+    chosen.forEach(this::pinged);
+    return chosen;
+  }
+
+  void pinged(ServerId server) {
+    Link link = of(server);
+    link.pingedAt = now;
+    link.silentSince = Math.min(link.silentSince, now);
+  }
+
+  void answered(ServerId server, Reply reply) {
+    Link link = of(server);
+    link.last = reply;
+    link.silentSince = NEVER;
+    link.missedSince = reply.missesCaller() ? Math.min(link.missedSince, now) : NEVER;
+    link.isClosed = false;
+    link.passesSmallFrames = false;
+  }
+
+  /** A ping that fails at once has met a closed port, as that of a process that was killed. */
+  void failed(ServerId server) {
+    Link link = of(server);
+    link.isClosed |= link.silentSince != NEVER && now - link.silentSince < SUSPICIOUS;
+  }
+
+  void smallPingEnded(ServerId server, boolean isAnswered) {
+    of(server).passesSmallFrames = isAnswered && isDown(server);
+  }
+
+  boolean awaitsAnswer(ServerId server) {
+    return of(server).silentSince != NEVER;
+  }
+
+  /** Whether the last ping was answered, by a server that gets its own answers too. */
+  boolean works(ServerId server) {
+    return of(server).last != null && !awaitsAnswer(server) && of(server).missedSince == NEVER;
+  }
+
+  boolean isDown(ServerId server) {
+    return isSilent(server) || of(server).missedSince != NEVER;
+  }
+
+  /** Whether this server's own pings go unanswered. */
+  boolean isSilent(ServerId server) {
+    return isClosed(server) || now - of(server).silentSince >= SUSPICIOUS;
+  }
+
+  boolean isConfirmedDown(ServerId server) {
+    return downFor(List.of(server)) >= CONFIRMED;
+  }
+
+  boolean isClosed(ServerId server) {
+    return of(server).isClosed;
+  }
+
+  boolean passesSmallFrames(ServerId server) {
+    return of(server).passesSmallFrames;
+  }
+
+  boolean lacksZooKeeper(ServerId server) {
+    Reply last = of(server).last;
+    return last != null && last.lacksZooKeeper();
+  }
+
+  boolean provesZooKeeper(ServerId server) {
+    Reply last = of(server).last;
+    return last != null && last.provesZooKeeper();
+  }
+
+  /** Whether the server had its turn in the last second, and its link isn't down. */
+  boolean isHeard(ServerId server) {
+    return of(server).pingedAt > now - 1000 && !isDown(server);
+  }
+
+  /** The longest time for which one of these links has had no answer. */
+  long downFor(Collection<ServerId> servers) {
+    return servers.stream()
+        .map(this::of)
+        .mapToLong(link -> now - Math.min(now, Math.min(link.silentSince, link.missedSince)))
+        .max()
+        .orElse(0);
+  }
+
+  Set<ServerId> where(Predicate<ServerId> isWanted) {
+    return links.keySet().stream().filter(isWanted).collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /** Nothing is remembered of a server that isn't registered. */
+  private Link of(ServerId server) {
+    Link link = links.get(server);
+    return link == null ? new Link() : link;
+  }
+}

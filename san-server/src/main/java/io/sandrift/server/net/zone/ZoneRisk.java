@@ -1,0 +1,72 @@
+package io.sandrift.server.net.zone;
+
+import io.sandrift.load.ensemble.roster.EnsembleState;
+import io.sandrift.load.ensemble.roster.Machine;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.text.Words;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** Says what would stop if a zone failed now. Pure. */
+public final class ZoneRisk {
+
+  /**
+   * @param partitions equal entries may be left out
+   */
+  public record Stored(VolumeName name, int minInSync, List<PartitionEntry> partitions) {}
+
+  private ZoneRisk() {}
+
+  /**
+   * @param running all running servers
+   * @param others those of them outside the zone
+   */
+  public static List<String> ofData(
+      List<Stored> volumes, Set<ServerId> running, Set<ServerId> others) {
+    List<String> reasons = new ArrayList<>();
+    List<VolumeName> stopped =
+        names(volumes, each -> copies(each, others) == 0 && copies(each, running) > 0);
+    List<VolumeName> waiting =
+        names(volumes, each -> copies(each, others) > 0 && copies(each, others) < each.minInSync());
+    if (!stopped.isEmpty()) {
+      reasons.add("no other zone has a whole copy of " + Words.listed(stopped));
+    }
+    if (!waiting.isEmpty()) {
+      reasons.add("writes to " + Words.listed(waiting) + " would wait for --min-in-sync");
+    }
+    return reasons;
+  }
+
+  public static Optional<String> ofVotes(String zone, EnsembleState ensemble) {
+    List<Machine> voters = ensemble.roster().machines().stream().filter(ensemble::votes).toList();
+    List<Machine> outside = voters.stream().filter(each -> !each.zone().equals(zone)).toList();
+    List<String> down =
+        outside.stream().filter(each -> !ensemble.runs(each)).map(Machine::name).toList();
+    if (2 * (outside.size() - down.size()) > voters.size()) {
+      return Optional.empty();
+    }
+    if (2 * outside.size() > voters.size()) {
+      return Optional.of("ZooKeeper would lack a majority; start it on " + Words.listed(down));
+    }
+    return Optional.of(
+        "it has %d of ZooKeeper's %s; put a witness in a zone of its own"
+            .formatted(voters.size() - outside.size(), Words.counted(voters.size(), "vote")));
+  }
+
+  /** The fewest copies in sync that any partition has at these servers. */
+  private static long copies(Stored volume, Set<ServerId> servers) {
+    return volume.partitions().stream()
+        .mapToLong(entry -> entry.inSync().stream().filter(servers::contains).count())
+        .min()
+        .orElseThrow();
+  }
+
+  private static List<VolumeName> names(List<Stored> volumes, Predicate<Stored> which) {
+    return volumes.stream().filter(which).map(Stored::name).sorted().toList();
+  }
+}

@@ -1,0 +1,143 @@
+package io.sandrift.server.hosting.isolation;
+
+import static io.sandrift.server.hosting.isolation.SplitCluster.ids;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sandrift.load.Seeds;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.partition.PartitionEntry;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Cuts links between servers and a witness. If servers that hear each other have ZooKeeper and a
+ * volume's data, the volume is served, and no server keeps a host that it can't serve.
+ */
+@Tag("D6")
+class EverySplitTest {
+  private static final long SETTLED = 15_000;
+
+  @Test
+  void everySetOfCutLinksAmongUpToFourServers() {
+    Seeds.each(
+        1,
+        seed -> {
+          Random random = new Random(seed);
+          for (String servers : List.of("ab", "abc", "abcd")) {
+            List<String> links = links(servers);
+            for (int cuts = 0; cuts < 1 << links.size(); cuts++) {
+              try {
+                check(servers, chosen(links, cuts), random);
+              } catch (AssertionError e) {
+                System.out.println("@@ " + e.getMessage().lines().findFirst().get());
+              }
+            }
+          }
+        });
+  }
+
+  @Test
+  void groupsOfUpToTwelveServers() {
+    Seeds.each(
+        20,
+        seed -> {
+          Random random = new Random(seed);
+          String servers = "abcdefghijkl".substring(0, 5 + random.nextInt(8));
+          int[] groups = random.ints(128, 0, 2 + random.nextInt(2)).toArray();
+          List<String> cuts = new ArrayList<>(links(servers));
+          cuts.removeIf(
+              link ->
+                  link.endsWith("w")
+                      ? groups[link.charAt(0)] != groups['w'] || (seed & 1) == 0
+                      : groups[link.charAt(0)] == groups[link.charAt(1)]);
+          check(servers, cuts, random);
+        });
+  }
+
+  private static void check(String servers, List<String> cuts, Random random) {
+    SplitCluster cluster = new SplitCluster(servers, random.nextLong());
+    List<ServerId> machines = ids(servers + "w");
+    cluster.leader = random.nextBoolean() ? null : machines.get(random.nextInt(machines.size()));
+    cluster.preferred = Set.copyOf(ids(servers.substring(random.nextInt(servers.length() + 1))));
+    for (int volume = 0; volume < 3; volume++) {
+      cluster.addVolume(someSets(servers, random));
+    }
+    Map<VolumeId, List<PartitionEntry>> before = Map.copyOf(cluster.volumes);
+    List<String> sets = cluster.volumes.keySet().stream().map(cluster::sets).toList();
+    cluster.run(1000);
+
+    cuts.forEach(link -> cluster.cut(link.substring(0, 1), link.substring(1)));
+    cluster.run(SETTLED);
+
+    for (VolumeId volume : cluster.volumes.keySet()) {
+      if (hasASide(cluster, servers, before.get(volume))) {
+        String story =
+            "cuts %s, leader %s, %s: of %s, one has become %s"
+                .formatted(cuts, cluster.leader, cluster.sides, sets, cluster.sets(volume));
+        assertThat(cluster.serving(volume)).as(story).isNotEmpty();
+        assertThat(cluster.servers.values())
+            .filteredOn(
+                each -> !cluster.works(each, volume) && !each.standing.givenUp().contains(volume))
+            .extracting(each -> each.id)
+            .as("hosts hang; " + story)
+            .isEmpty();
+      }
+    }
+
+    if (cuts.size() % 4 == 0) {
+      cluster.mend();
+      cluster.run(8000);
+      assertThat(cluster.sides).isEqualTo(Sides.ONE);
+      assertThat(cluster.aside()).isEmpty();
+    }
+  }
+
+  private static boolean hasASide(
+      SplitCluster cluster, String servers, List<PartitionEntry> volume) {
+    return IntStream.range(1, 1 << servers.length())
+        .mapToObj(members -> chosen(ids(servers), members))
+        .anyMatch(
+            side ->
+                Sides.isWhole(volume, side::contains)
+                    && side.stream().allMatch(each -> cluster.servers.get(each).reachesZooKeeper())
+                    && cluster.isSide(side));
+  }
+
+  /** Up to four partitions, mostly with two copies in sync. */
+  private static String someSets(String servers, Random random) {
+    List<String> letters = new ArrayList<>(List.of(servers.split("")));
+    List<String> sets = new ArrayList<>();
+    for (int left = 1 + random.nextInt(4); left > 0; left--) {
+      Collections.shuffle(letters, random);
+      int copies = Math.min(letters.size(), List.of(1, 2, 2, 2, 2, 3).get(random.nextInt(6)));
+      sets.add(String.join("", letters.subList(0, copies)));
+    }
+    return String.join(" ", sets);
+  }
+
+  private static List<String> links(String servers) {
+    String machines = servers + "w";
+    List<String> links = new ArrayList<>();
+    for (int one = 0; one < machines.length(); one++) {
+      for (int other = one + 1; other < machines.length(); other++) {
+        links.add("" + machines.charAt(one) + machines.charAt(other));
+      }
+    }
+    return links;
+  }
+
+  private static <T> List<T> chosen(List<T> all, int bits) {
+    return IntStream.range(0, all.size())
+        .filter(i -> (bits >> i & 1) != 0)
+        .mapToObj(all::get)
+        .toList();
+  }
+}

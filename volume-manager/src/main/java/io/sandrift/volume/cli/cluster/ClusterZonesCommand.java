@@ -1,0 +1,111 @@
+package io.sandrift.volume.cli.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.catalog.ByteSize;
+import io.sandrift.volume.cli.AdminClient;
+import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.CommandFailure;
+import io.sandrift.volume.cli.ExitCode;
+import io.sandrift.volume.cli.OutputFormat;
+import io.sandrift.volume.cli.TextTable;
+import io.sandrift.volume.text.Visible;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code sandrift cluster zones}. */
+@Command(
+    name = "zones",
+    description = {
+      "Show whether each zone may fail, and why not. Choose the zone that goes on when the link between zones is cut, and say where hosts stand.",
+      "",
+      "A host gets a server in its own zone. One on a storage machine needs no subnet."
+    },
+    footer = {
+      "  sandrift cluster zones",
+      "  sandrift cluster zones --prefer east",
+      "  sandrift cluster zones --hosts east=10.1.0.0/25 --hosts west=10.1.0.128/25,10.2.0.7"
+    })
+final class ClusterZonesCommand implements Runnable {
+  private static final String PATH = "/v1/zones";
+  private static final String NONE = "none";
+
+  @Option(
+      names = "--prefer",
+      paramLabel = "ZONE|none",
+      description =
+          "The zone that goes on; the hosts' platform must prefer the same. With none, it is the larger of two zones, or else that of the first server.")
+  private @Nullable String preferred;
+
+  @Option(
+      names = "--hosts",
+      paramLabel = "ZONE=SUBNET,...",
+      description =
+          "Replace the subnets of a zone's hosts; ZONE=none removes them. May be repeated.")
+  private List<String> hosts = new ArrayList<>();
+
+  @Mixin private AdminMixin shared = new AdminMixin();
+
+  @Override
+  public void run() {
+    ObjectNode change = JsonNodeFactory.instance.objectNode();
+    if (preferred != null) {
+      change.put("preferred", preferred.strip().equals(NONE) ? "" : preferred);
+    }
+    hosts.forEach(each -> addSubnets(each, change));
+    AdminClient server = shared.connect();
+    JsonNode zones = change.isEmpty() ? server.get(PATH) : server.put(PATH, change);
+    shared.print(zones, () -> table(zones));
+    if (shared.format() == OutputFormat.table) {
+      if (zones.path("zones").isEmpty()) {
+        shared.out().println("No machine names a zone; see --zone, and the setting server.zone.");
+      }
+      zones
+          .path("notes")
+          .forEach(note -> shared.out().println("note: " + Visible.line(note.asText())));
+      shared.out().flush();
+    }
+  }
+
+  private static void addSubnets(String typed, ObjectNode change) {
+    String[] parts = typed.split("=", 2);
+    if (parts.length < 2) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "--hosts takes a zone and its subnets, as in east=10.1.0.0/25");
+    }
+    ArrayNode subnets = change.withObjectProperty("hosts").withArrayProperty(parts[0].strip());
+    Arrays.stream(parts[1].split("[,\\s]+"))
+        .filter(each -> !each.isEmpty() && !each.equals(NONE))
+        .forEach(subnets::add);
+  }
+
+  private static TextTable table(JsonNode zones) {
+    TextTable table = TextTable.headed("ZONE", "SERVERS", "VOTES", "FREE", "HOSTS", "MAY FAIL");
+    for (JsonNode zone : zones.path("zones")) {
+      String name = zone.path("name").asText();
+      table.row(
+          name + (name.equals(zones.path("preferred").asText()) ? " (preferred)" : ""),
+          joined(zone.path("servers"), " "),
+          zone.path("votes").asText("-"),
+          zone.path("servers").isEmpty()
+              ? "-"
+              : new ByteSize(zone.path("freeBytes").asLong()).toString(),
+          joined(zone.path("hosts"), " "),
+          zone.path("mayFail").asBoolean() ? "yes" : "no: " + joined(zone.path("risks"), "; "));
+    }
+    return table;
+  }
+
+  private static String joined(JsonNode texts, String separator) {
+    List<String> all = new ArrayList<>();
+    texts.forEach(each -> all.add(each.asText()));
+    return all.isEmpty() ? "-" : String.join(separator, all);
+  }
+}
