@@ -184,7 +184,7 @@ final class SplitRule {
     } else {
       step = !isFavoured(heard, missed, true) ? 4 : isAlone ? 1 : 3;
     }
-    return WAITS[missed.stream().allMatch(links::isClosed) ? step - 1 : step]
+    return WAITS[missed.stream().allMatch(links::isClosed) ? Math.min(step - 1, 2) : step]
         + (isAlone && missed.stream().anyMatch(links::passesSmallFrames) ? FOR_NARROW_PORT : 0);
   }
 
@@ -249,7 +249,7 @@ final class SplitRule {
     Set<ServerId> registered = new HashSet<>(facts.servers());
     registered.add(self);
     // A volume that no side has whole can be served only by a server that reaches both.
-    boolean mayBeBridged = !isGuess && !links.where(links::isHeard).isEmpty();
+    boolean mayBeBridged = !isGuess && registered.size() > 2;
     // A server ahead stays in a set whose other members hear it, and this one can't wait for that.
     boolean isLate =
         !isGuess && sides.of(self) > 0 && links.downFor(splitFrom) >= WITHOUT_ZOOKEEPER;

@@ -34,11 +34,7 @@ class EverySplitTest {
           for (String servers : List.of("ab", "abc", "abcd")) {
             List<String> links = links(servers);
             for (int cuts = 0; cuts < 1 << links.size(); cuts++) {
-              try {
-                check(servers, chosen(links, cuts), random);
-              } catch (AssertionError e) {
-                System.out.println("@@ " + e.getMessage().lines().findFirst().get());
-              }
+              check(servers, chosen(links, cuts), random);
             }
           }
         });
@@ -78,7 +74,7 @@ class EverySplitTest {
     cluster.run(SETTLED);
 
     for (VolumeId volume : cluster.volumes.keySet()) {
-      if (hasASide(cluster, servers, before.get(volume))) {
+      if (hasASide(cluster, servers, cuts, before.get(volume))) {
         String story =
             "cuts %s, leader %s, %s: of %s, one has become %s"
                 .formatted(cuts, cluster.leader, cluster.sides, sets, cluster.sets(volume));
@@ -100,15 +96,31 @@ class EverySplitTest {
     }
   }
 
+  /**
+   * With three or more cut links, groups that hear each other can overlap in several ways. Of
+   * those, only the sides of the verdict count.
+   */
   private static boolean hasASide(
-      SplitCluster cluster, String servers, List<PartitionEntry> volume) {
+      SplitCluster cluster, String servers, List<String> cuts, List<PartitionEntry> volume) {
+    boolean hasFewCuts = cuts.stream().filter(link -> !link.endsWith("w")).count() < 3;
     return IntStream.range(1, 1 << servers.length())
         .mapToObj(members -> chosen(ids(servers), members))
         .anyMatch(
             side ->
                 Sides.isWhole(volume, side::contains)
                     && side.stream().allMatch(each -> cluster.servers.get(each).reachesZooKeeper())
-                    && cluster.isSide(side));
+                    && cluster.isSide(side)
+                    && (hasFewCuts
+                        || isApart(cluster, side)
+                        || side.stream().map(cluster.sides::of).distinct().count() == 1));
+  }
+
+  private static boolean isApart(SplitCluster cluster, List<ServerId> side) {
+    return cluster.servers.keySet().stream()
+        .allMatch(
+            each ->
+                side.contains(each)
+                    || side.stream().noneMatch(member -> cluster.isLinked(member, each)));
   }
 
   /** Up to four partitions, mostly with two copies in sync. */
