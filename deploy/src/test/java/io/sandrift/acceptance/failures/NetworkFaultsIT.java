@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Runs {@code src/test/python/networks.py}, as root. Each fault takes about two minutes. */
+/** Runs {@code networks.py} and {@code rooms.py} in {@code src/test/python}, as root. Each fault takes about two minutes. */
 @Tag("S12")
 @Tag("long")
 class NetworkFaultsIT {
@@ -62,9 +62,30 @@ class NetworkFaultsIT {
   @Timeout(1500)
   @MethodSource("courses")
   void hostsWorkOnAndAnAlertNamesTheLink(String steps) throws Exception {
+    run("networks.py " + steps);
+  }
+
+  /** The sample runs beside other tests, and so can't judge the pauses. */
+  static List<String> roomCourses() {
+    return Proofs.sampleOrAll(
+        List.of("any-pause cuts:w:1"),
+        List.of(
+            "cuts:w:10 west-is-cut-off",
+            "cuts:a:10 zone-fails:west",
+            "guest-migrates cuts:c:10 zone-fails:east"));
+  }
+
+  @Tag("D6")
+  @ParameterizedTest
+  @Timeout(1500)
+  @MethodSource("roomCourses")
+  void oneOfTwoRoomsGoesOn(String steps) throws Exception {
+    run("rooms.py " + steps);
+  }
+
+  private static void run(String script) throws Exception {
     Tool.Result result =
-        Tool.run(
-            Duration.ofMinutes(20), ("python3 -B src/test/python/networks.py " + steps).split(" "));
+        Tool.run(Duration.ofMinutes(20), ("python3 -B src/test/python/" + script).split(" "));
 
     System.out.println(result.output());
     result.expectSuccess();
