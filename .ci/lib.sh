@@ -161,6 +161,11 @@ reports_of() { # CLASS SUFFIX
 }
 
 # Prints a class's failures, and for each seed among them the command that repeats it.
+# A few lines, so that the end of the log has room for every class that has failed.
+sum_up_failure() { # CLASS
+  reports_of "$1" .txt | sed -E '1,4d; /^\s+at |^\| |^$/d' | cut -c1-240 | sed -n 1,8p
+}
+
 explain_failure() { # CLASS OPTION...
   local class=$1 seeds seed option others=()
   shift

@@ -254,7 +254,7 @@ public final class RealSizeBench {
   }
 
   private void deleteSnapshots() throws Exception {
-    long ofSnapshots = usedBytes() - usedWithoutSnapshots;
+    long ofSnapshots = settledUsedBytes() - usedWithoutSnapshots;
     for (int number = 0; number < snapshots; number++) {
       for (String name : snapshotNames(number)) {
         one.call("DELETE", "/v1/snapshots/" + name, null);

@@ -76,7 +76,7 @@ def suffer(fault, net, side, restart=None):
     first, then = m.watch(LONGEST_PAUSE + 5), m.watch(20)
     pause, share = max(first.pause, then.pause), then.rate / sum(host.rate for host in m.hosts)
     m.log(f"RESULT {fault}:{net}:{side}: paused {pause} s, then {share:.2f} of the service; {m.told()}")
-    least_share = 0 if "any-rate" in steps else 0.5 if fault == "lossy" else 0.8
+    least_share = 0.5 if fault == "lossy" else 0.8
     if pause > LONGEST_PAUSE or share < least_share:
         m.wrong(f"the hosts suffer; in sync: {m.in_sync('v1')}")
     if not m.until(lambda: any(words in each for each in link_alerts()), 70):
@@ -140,7 +140,6 @@ def copies_use_their_cable():
 
 
 STEPS = {
-    "any-rate": lambda: None,
     "witness-leads": lambda: m.make_leader("w"),
     "b-leads": lambda: m.make_leader("b"),
     "survivor-reboots": survivor_reboots,

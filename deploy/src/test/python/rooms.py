@@ -39,7 +39,9 @@ def build():
         machine, words = command
         words = words.replace("JOIN_TOKEN", m.token()) if "JOIN_TOKEN" in words else words
         is_new = "--zone" in words
-        said = m.must(machine, f"{words} --name {machine} --address {m.address(machine)}" if is_new else words)
+        said = m.must(
+            machine, f"{words} --name {machine} --address {m.address(machine)}" if is_new else words
+        )
         is_new or m.log(words + "\n" + said)
 
     run(commands[0])
@@ -101,7 +103,9 @@ def zone_fails(zone):
     for machine in ZONES[zone][:2]:
         m.power_off(machine)
     go_on(m.hosts, f"the {zone} lost")
-    if not m.until(lambda: [each["name"] for each in m.api("zones")["zones"] if each["mayFail"]] == [zone], 60):
+    if not m.until(
+        lambda: [each["name"] for each in m.api("zones")["zones"] if each["mayFail"]] == [zone], 60
+    ):
         m.wrong(f"only the lost zone may fail now: {m.api('zones')}")
 
 
@@ -115,7 +119,10 @@ def guest_migrates():
         m.wrong(f"the hosts of {astray} are served in the other zone")
     rules = [rule for x in ZONES["east"] for y in ZONES["west"] for rule in m.between(x, y, "lan")]
     counters = "".join(rule + " counter\n" for rule in rules)
-    m.sh("nft -f -", f"table bridge crossing {{ chain all {{ type filter hook forward priority 1;\n{counters} }}; }}")
+    m.sh(
+        "nft -f -",
+        f"table bridge crossing {{ chain all {{ type filter hook forward priority 1;\n{counters} }}; }}",
+    )
     others = list(m.hosts)
     guest = m.Host(m.create("guest"), "h", rate=100, writes=0, blocks=512)
     guest.fill()

@@ -400,6 +400,8 @@ class AdminApiIT {
 
   /** Each row has a path, its template, the request body, and the expected status. */
   private static void writes(OpenApiCheck check, List<String> wrong) throws Exception {
+    wrong.addAll(exchanged(check, "put", "/v1/zones", "/v1/zones", "{\"preferred\":\"\"}", 200));
+    wrong.addAll(exchanged(check, "put", "/v1/zones", "/v1/zones", "{\"preferred\":\"x\"}", 422));
     String volumes = "/v1/volumes";
     String volume = "{\"name\":\"described\",\"sizeBytes\":8388608}";
     wrong.addAll(exchanged(check, "post", volumes, volumes, volume, 201));

@@ -17,8 +17,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Runs {@code networks.py} and {@code rooms.py} in {@code src/test/python}, as root. Each fault takes about two minutes. */
+/**
+ * Runs {@code networks.py} and {@code rooms.py} in {@code src/test/python}, as root. Each fault
+ * takes about two minutes.
+ */
 @Tag("S12")
+@Tag("D6")
 @Tag("long")
 class NetworkFaultsIT {
 
@@ -43,18 +47,21 @@ class NetworkFaultsIT {
 
   private static final List<String> COURSES =
       List.of(
-          "three large:san:leader silent:lan:holder large:lan:holder flaps:san:other",
-          "three hosts-on-servers large:san:other pulled:lan:other flaps:san:leader lossy:san:holder",
-          "three cut:san:holder large:lan:other:restart silent:lan:other:restart",
-          "pair witness-leads cut:lan:holder large:lan:a b-leads cut:lan:a survivor-reboots all-restart",
-          "direct copies pulled:san:other silent:lan:holder flaps:san:holder lossy:san:other");
+          "networks.py three large:san:leader silent:lan:holder large:lan:holder flaps:san:other",
+          "networks.py three hosts-on-servers large:san:other pulled:lan:other flaps:san:leader lossy:san:holder",
+          "networks.py three cut:san:holder large:lan:other:restart silent:lan:other:restart",
+          "networks.py pair witness-leads cut:lan:holder large:lan:a b-leads cut:lan:a survivor-reboots all-restart",
+          "networks.py direct copies pulled:san:other silent:lan:holder flaps:san:holder lossy:san:other",
+          "rooms.py cuts:w:10 west-is-cut-off",
+          "rooms.py cuts:a:10 zone-fails:west",
+          "rooms.py guest-migrates cuts:c:10 zone-fails:east");
 
-  /** The sample runs beside other tests, and so can't judge the hosts' rate. */
+  /** The sample runs beside other tests, and so can't judge the hosts' pauses. */
   static List<String> courses() {
     List<String> all = new ArrayList<>(COURSES);
     Collections.shuffle(all, new Random(Seeds.one()));
     return Proofs.sampleOrAll(
-        List.of("pair any-rate witness-leads cut:lan:holder"),
+        List.of("rooms.py any-pause cuts:w:1"),
         all.subList(0, Integer.getInteger("sandrift.network.courses", all.size())));
   }
 
@@ -62,30 +69,8 @@ class NetworkFaultsIT {
   @Timeout(1500)
   @MethodSource("courses")
   void hostsWorkOnAndAnAlertNamesTheLink(String steps) throws Exception {
-    run("networks.py " + steps);
-  }
-
-  /** The sample runs beside other tests, and so can't judge the pauses. */
-  static List<String> roomCourses() {
-    return Proofs.sampleOrAll(
-        List.of("any-pause cuts:w:1"),
-        List.of(
-            "cuts:w:10 west-is-cut-off",
-            "cuts:a:10 zone-fails:west",
-            "guest-migrates cuts:c:10 zone-fails:east"));
-  }
-
-  @Tag("D6")
-  @ParameterizedTest
-  @Timeout(1500)
-  @MethodSource("roomCourses")
-  void oneOfTwoRoomsGoesOn(String steps) throws Exception {
-    run("rooms.py " + steps);
-  }
-
-  private static void run(String script) throws Exception {
     Tool.Result result =
-        Tool.run(Duration.ofMinutes(20), ("python3 -B src/test/python/" + script).split(" "));
+        Tool.run(Duration.ofMinutes(20), ("python3 -B src/test/python/" + steps).split(" "));
 
     System.out.println(result.output());
     result.expectSuccess();

@@ -3,7 +3,6 @@ package io.sandrift.server.disks;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.replication.protocol.PartitionId;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
 import java.util.HashMap;
 import java.util.Map;
@@ -38,7 +37,7 @@ final class LocalRebuilds {
         .removeIf(
             its ->
                 maps.apply(its.volume())
-                    .filter(map -> isBehind(map.entry(its.number())))
+                    .filter(map -> map.entry(its.number()).isBehind(self))
                     .isEmpty());
     partitions.forEach(partition -> arriving.remove(new PartitionId(id, partition)));
     long owed = arriving.values().stream().mapToLong(Long::longValue).sum();
@@ -47,9 +46,5 @@ final class LocalRebuilds {
     }
     partitions.forEach(partition -> arriving.put(new PartitionId(id, partition), bytesEach));
     return true;
-  }
-
-  private boolean isBehind(PartitionEntry entry) {
-    return entry.replicas().contains(self) && !entry.inSync().contains(self);
   }
 }

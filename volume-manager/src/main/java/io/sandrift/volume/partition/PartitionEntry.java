@@ -90,6 +90,11 @@ public record PartitionEntry(
     return replicas.size() > 1;
   }
 
+  /** Whether a server is to have a copy, and has none in sync. */
+  public boolean isBehind(ServerId server) {
+    return replicas.contains(server) && !inSync.contains(server);
+  }
+
   /** The next entry, with this set. */
   public PartitionEntry next(List<ServerId> set) {
     return new PartitionEntry(epoch + 1, replicas, set);

@@ -115,6 +115,7 @@ final class PlacementNeeds {
                 .filter(members::contains)
                 .sorted(Comparator.comparing(server -> !servers.isAvailable(server)))
                 .toList());
+    // The copy counts as empty, so that answers can be shared. Zones are checked again with sizes.
     return ReplicaPolicy.next(
         new Situation(0, led, wanted, outlook.overdue(), true, List.of()),
         servers,

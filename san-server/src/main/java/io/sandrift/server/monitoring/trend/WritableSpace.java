@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** How much hosts can still write, and how much of that is safe. Safe for threads that may wait. */
 public final class WritableSpace {
@@ -24,9 +25,8 @@ public final class WritableSpace {
   private final ProvisionedSpace promises;
   private final Supplier<Map<Integer, Long>> storedByCopies;
 
-  // Guarded by this.
-  private Map<Integer, Long> shares = Map.of();
-  private long askedAt;
+  private volatile Map<Integer, Long> shares = Map.of();
+  private volatile long askedAt;
 
   /**
    * @param holders the servers that have copies of which there are several
@@ -91,15 +91,17 @@ public final class WritableSpace {
     return data;
   }
 
-  private synchronized Map<Integer, Long> shares() {
+  private Map<Integer, Long> shares() {
     Set<Integer> inUse = promises.copiesInUse();
     if (inUse.size() == 1) {
       return Map.of(inUse.iterator().next(), 1L);
     }
     if (!shares.keySet().equals(inUse) || System.nanoTime() - askedAt > SHARES_KNOWN_NANOS) {
       Map<Integer, Long> stored = inUse.isEmpty() ? Map.of() : storedByCopies.get();
-      shares = new HashMap<>();
-      inUse.forEach(copies -> shares.put(copies, stored.getOrDefault(copies, 1L)));
+      shares =
+          inUse.stream()
+              .collect(
+                  Collectors.toMap(copies -> copies, copies -> stored.getOrDefault(copies, 1L)));
       askedAt = System.nanoTime();
     }
     return shares;

@@ -143,11 +143,12 @@ public final class DiskClasses implements AutoCloseable {
   private long largestDisk(int servers) {
     List<Long> sizes =
         members.get().stream()
-            .flatMap(id -> heardFrom(id).stream())
-            .map(Free::largestDiskBytes)
+            .map(id -> heardFrom(id).map(Free::largestDiskBytes).orElse(-1L))
             .sorted(Comparator.reverseOrder())
             .toList();
-    return sizes.isEmpty() ? 0 : sizes.get(Math.min(servers, sizes.size()) - 1);
+    return sizes.isEmpty() || sizes.contains(-1L)
+        ? 0
+        : sizes.get(Math.min(servers, sizes.size()) - 1);
   }
 
   private Optional<Free> heardFrom(ServerId id) {

@@ -13,7 +13,6 @@ import io.sandrift.server.replication.ReplicaControl;
 import io.sandrift.server.replication.ReplicaStatus;
 import io.sandrift.server.replication.protocol.PartitionId;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -114,7 +113,7 @@ final class ResyncAdmission implements AutoCloseable {
     boolean isBehind = false;
     for (HostedLineage volume : volumes.allHosted()) {
       PartitionMap map = volume.map();
-      if (map.entries().stream().anyMatch(this::isBehind)) {
+      if (map.entries().stream().anyMatch(entry -> entry.isBehind(self))) {
         isBehind = true;
         asked.add(ask(volume, map));
       }
@@ -122,10 +121,6 @@ final class ResyncAdmission implements AutoCloseable {
     List<Need> needs = asked.stream().map(Supplier::get).filter(need -> need.bytes() > 0).toList();
     control.holdBack(needs.isEmpty() ? Set.of() : withoutRoom(needs, room.get().freeBytes()));
     return isBehind;
-  }
-
-  private boolean isBehind(PartitionEntry entry) {
-    return entry.replicas().contains(self) && !entry.inSync().contains(self);
   }
 
   /**
@@ -137,7 +132,7 @@ final class ResyncAdmission implements AutoCloseable {
         control.standings(map.volume()).stream()
             .filter(status -> status.lastInSync() > 0)
             .map(ReplicaStatus::partition)
-            .filter(partition -> isBehind(map.entry(partition)))
+            .filter(partition -> map.entry(partition).isBehind(self))
             .collect(
                 Collectors.toMap(
                     partition -> partition, partition -> map.entry(partition).primary()));

@@ -97,12 +97,17 @@ class EverySplitTest {
   }
 
   /**
-   * With three or more cut links, groups that hear each other can overlap in several ways. Of
-   * those, only the sides of the verdict count.
+   * With three or more cut links of different servers, groups that hear each other can overlap in
+   * several ways. Then only a group counts that hears nobody else.
    */
   private static boolean hasASide(
       SplitCluster cluster, String servers, List<String> cuts, List<PartitionEntry> volume) {
-    boolean hasFewCuts = cuts.stream().filter(link -> !link.endsWith("w")).count() < 3;
+    List<String> between = cuts.stream().filter(link -> !link.endsWith("w")).toList();
+    boolean isSimple =
+        between.size() < 3
+            || servers
+                .chars()
+                .anyMatch(one -> between.stream().allMatch(link -> link.indexOf(one) >= 0));
     return IntStream.range(1, 1 << servers.length())
         .mapToObj(members -> chosen(ids(servers), members))
         .anyMatch(
@@ -110,9 +115,7 @@ class EverySplitTest {
                 Sides.isWhole(volume, side::contains)
                     && side.stream().allMatch(each -> cluster.servers.get(each).reachesZooKeeper())
                     && cluster.isSide(side)
-                    && (hasFewCuts
-                        || isApart(cluster, side)
-                        || side.stream().map(cluster.sides::of).distinct().count() == 1));
+                    && (isSimple || isApart(cluster, side)));
   }
 
   private static boolean isApart(SplitCluster cluster, List<ServerId> side) {
