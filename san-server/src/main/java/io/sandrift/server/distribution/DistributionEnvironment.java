@@ -25,6 +25,10 @@ public interface DistributionEnvironment extends Nodes {
   /** All servers that are registered now, including this server. */
   List<ServerId> members();
 
+  default List<ServerId> othersAmong(List<ServerId> servers) {
+    return servers.stream().filter(server -> !server.equals(self())).toList();
+  }
+
   /** Whether a host that has come through that portal has no way to those of the server. */
   default boolean isOutOfReach(ServerId server, TargetAddress reached) {
     return false;

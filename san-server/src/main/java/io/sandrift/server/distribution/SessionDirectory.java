@@ -1,17 +1,27 @@
 package io.sandrift.server.distribution;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.iscsi.session.SessionIdentity;
+import io.sandrift.server.net.peer.PeerException;
 import io.sandrift.server.net.peer.PeerRpc;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Asks all servers about their sessions. Safe for all threads. */
+/** Asks all servers about their sessions, and has them end some. Safe for all threads. */
 final class SessionDirectory {
 
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(3);
+
+  /** For each question that a login waits for. */
+  private static final Duration LOGIN_LIMIT = Duration.ofSeconds(1);
+
+  /** A session has ended when none of its I/O is under way, which a hanging disk may keep up. */
+  private static final Duration ENDING_LIMIT = Duration.ofSeconds(4);
 
   private final DistributionEnvironment environment;
   private final PeerRpc rpc;
@@ -58,5 +68,61 @@ final class SessionDirectory {
                     .sorted(Comparator.comparingLong(Assignment::atMillis).reversed())
                     .limit(which.most())
                     .toList());
+  }
+
+  /** See {@link Distribution#end}. */
+  CompletableFuture<List<SessionInfo>> end(List<SessionInfo> sessions, String reason) {
+    List<CompletableFuture<Boolean>> ending =
+        sessions.stream()
+            .map(
+                session ->
+                    rpc.ask(
+                            new ServerId(session.server()),
+                            DistributionMessages.END,
+                            new DistributionMessages.End(session.id(), reason),
+                            ENDING_LIMIT)
+                        .handle((done, failure) -> failure == null && done.ok()))
+            .toList();
+    return CompletableFuture.allOf(ending.toArray(CompletableFuture[]::new))
+        .thenApply(
+            nothing ->
+                IntStream.range(0, sessions.size())
+                    .filter(i -> ending.get(i).join())
+                    .mapToObj(sessions::get)
+                    .toList());
+  }
+
+  /** See {@link Distribution#isAnotherUsers}. */
+  CompletableFuture<Boolean> isAnotherUsers(SessionIdentity identity) {
+    return environment
+        .serverOfLogin(identity)
+        .orTimeout(LOGIN_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+        .handle(
+            (server, unknown) ->
+                environment.othersAmong(
+                    unknown == null ? server.stream().toList() : environment.members()))
+        .thenCompose(servers -> isAnotherUsersAt(servers, identity));
+  }
+
+  private CompletableFuture<Boolean> isAnotherUsersAt(
+      List<ServerId> servers, SessionIdentity identity) {
+    DistributionMessages.Which which = new DistributionMessages.Which(identity.id(), 1);
+    return rpc.askAll(servers, DistributionMessages.SESSIONS, which, LOGIN_LIMIT)
+        .thenApply(
+            answers -> {
+              for (ServerId server : environment.members()) {
+                if (servers.contains(server) && !answers.containsKey(server)) {
+                  throw new PeerException(
+                      PeerException.Reason.NO_ANSWER, server + " doesn't answer");
+                }
+              }
+              return answers.values().stream()
+                  .flatMap(each -> each.sessions().stream())
+                  .anyMatch(
+                      session ->
+                          session.user() != null
+                              && !session.user().equals(identity.user())
+                              && session.isid().equals(identity.isid().toString()));
+            });
   }
 }

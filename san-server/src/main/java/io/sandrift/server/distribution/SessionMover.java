@@ -2,14 +2,19 @@ package io.sandrift.server.distribution;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.net.peer.PeerRpc;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Orders moves of sessions on any server, and carries out the orders that this server receives.
  * Confined to distribution's thread, except for {@link #order}.
  */
 final class SessionMover {
+
+  /** An initiator may log in again before the end of its previous session is reported. */
+  private static final Duration LEAVING_LIMIT = Duration.ofMillis(600);
 
   private final DistributionEnvironment environment;
   private final ServedSessions served;
@@ -103,5 +108,30 @@ final class SessionMover {
       handover.askForLogout(found.session());
     }
     return DistributionMessages.Done.OK;
+  }
+
+  CompletableFuture<DistributionMessages.Done> left(String session) {
+    ServedSessions.Served found = served.find(session);
+    if (found == null) {
+      return CompletableFuture.completedFuture(DistributionMessages.Done.OK);
+    }
+    return found
+        .session()
+        .whenEnded()
+        .thenApply(ended -> DistributionMessages.Done.OK)
+        .completeOnTimeout(
+            new DistributionMessages.Done(false, ""),
+            LEAVING_LIMIT.toMillis(),
+            TimeUnit.MILLISECONDS);
+  }
+
+  CompletableFuture<DistributionMessages.Done> end(DistributionMessages.End which) {
+    ServedSessions.Served found = served.find(which.session());
+    return found == null
+        ? CompletableFuture.completedFuture(DistributionMessages.Done.OK)
+        : found
+            .session()
+            .dropWithNotice(which.reason())
+            .thenApply(ended -> DistributionMessages.Done.OK);
   }
 }

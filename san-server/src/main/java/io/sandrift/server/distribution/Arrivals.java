@@ -1,0 +1,146 @@
+package io.sandrift.server.distribution;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.distribution.policy.BalancingPolicy;
+import io.sandrift.server.distribution.policy.SessionMove;
+import io.sandrift.server.iscsi.PresentedTargets;
+import io.sandrift.server.iscsi.Target;
+import io.sandrift.server.iscsi.access.AttachmentName;
+import io.sandrift.server.iscsi.session.Session;
+import io.sandrift.server.iscsi.session.SessionIdentity;
+import io.sandrift.server.net.Trace;
+import io.sandrift.server.net.peer.PeerRpc;
+import io.sandrift.volume.catalog.VolumeName;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Notes where sessions begin and end, and tells the servers that wait for them. Confined to
+ * distribution's thread.
+ */
+final class Arrivals {
+
+  private static final Duration NEWS_LIMIT = Duration.ofSeconds(1);
+
+  private final DistributionEnvironment environment;
+  private final PresentedTargets targets;
+  private final ServedSessions served;
+  private final SessionLists lists;
+  private final SessionLocator locator;
+  private final Allocator allocator;
+  private final PeerRpc rpc;
+  private final BiConsumer<String, ServerId> onArrival;
+
+  Arrivals(
+      DistributionEnvironment environment,
+      PresentedTargets targets,
+      ServedSessions served,
+      SessionLists lists,
+      SessionLocator locator,
+      Allocator allocator,
+      PeerRpc rpc,
+      BiConsumer<String, ServerId> onArrival) {
+    this.environment = environment;
+    this.targets = targets;
+    this.served = served;
+    this.lists = lists;
+    this.locator = locator;
+    this.allocator = allocator;
+    this.rpc = rpc;
+    this.onArrival = onArrival;
+  }
+
+  /**
+   * @param onLocalHost told the target, if the host is on this machine
+   */
+  void began(Session session, Consumer<String> onLocalHost) {
+    SessionIdentity identity = session.identity();
+    Target target = targets.find(String.valueOf(identity.targetName()));
+    if (target == null || session.whenEnded().isDone()) {
+      return;
+    }
+    @Nullable Assignment why = locator.take(identity.id());
+    served.add(new ServedSessions.Served(session, target, why));
+    lists.changed();
+    if (isOwnHost(session, target)) {
+      onLocalHost.accept(target.name());
+    }
+    DistributionMessages.Arrived news =
+        new DistributionMessages.Arrived(
+            new DistributionMessages.Who(
+                identity.id(),
+                identity.initiatorName(),
+                identity.isid().toString(),
+                target.name(),
+                why == null ? "" : why.trace()),
+            environment.self().value());
+    List<ServerId> waiting = awaitingArrival(identity.id(), why);
+    arrived(news);
+    rpc.askAll(waiting, DistributionMessages.ARRIVED, news, NEWS_LIMIT);
+  }
+
+  void ended(Session session) {
+    if (served.remove(session)) {
+      lists.changed();
+      locator.left(session.identity().id(), environment.self());
+    }
+  }
+
+  DistributionMessages.Done moving(DistributionMessages.Moving news) {
+    locator.moving(news);
+    return DistributionMessages.Done.OK;
+  }
+
+  DistributionMessages.Done arrived(DistributionMessages.Arrived news) {
+    String session = news.who().session();
+    ServerId server = new ServerId(news.server());
+    DistributionMessages.Moving move = locator.arrived(news.who(), server);
+    if (move != null) {
+      remember(move, server);
+    }
+    onArrival.accept(session, server);
+    return DistributionMessages.Done.OK;
+  }
+
+  /**
+   * The next master must also leave the session in place, regardless of what requested the move.
+   */
+  private void remember(DistributionMessages.Moving move, ServerId arrivedAt) {
+    Target target = targets.find(move.who().target());
+    ServerId from = new ServerId(move.from());
+    if (target != null && move.to().equals(arrivedAt.value()) && !from.equals(arrivedAt)) {
+      allocator.moved(
+          target.service(),
+          new SessionMove(move.who().session(), from, arrivedAt, "", Map.of()),
+          true);
+    }
+  }
+
+  /** Sandrift's own client only fills or reads a volume, for hosts that may be anywhere. */
+  private boolean isOwnHost(Session session, Target target) {
+    DistributionMessages.Who who = Handover.who(session, Trace.NONE);
+    return Optional.ofNullable(who.address())
+            .flatMap(environment::serverAt)
+            .equals(Optional.of(environment.self()))
+        && (!who.initiator().startsWith(VolumeName.TARGET_PREFIX)
+            || AttachmentName.idOf(who.initiator()).isPresent())
+        && allocator.policy(target.service()) instanceof BalancingPolicy;
+  }
+
+  /**
+   * The other servers that wait to hear of a session's start. All have heard of a move; of any
+   * other login only the server that the client contacted knows.
+   *
+   * @param why null if the reservation has expired, so that this server is unknown
+   */
+  private List<ServerId> awaitingArrival(String session, @Nullable Assignment why) {
+    return why == null || why.kind() == Assignment.Kind.MOVE || locator.wasAnnounced(session)
+        ? environment.othersAmong(environment.members())
+        : environment.othersAmong(List.of(new ServerId(why.from())));
+  }
+}
