@@ -15,12 +15,14 @@ import io.sandrift.client.Initiator;
 import io.sandrift.client.InitiatorOptions;
 import io.sandrift.iscsi.pdu.LoginStatus;
 import io.sandrift.load.ensemble.TestZooKeeper;
+import io.sandrift.load.task.Worker;
 import io.sandrift.server.settings.ServerSettings;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.curator.test.TestingServer;
 import org.junit.jupiter.api.AfterEach;
@@ -66,6 +68,40 @@ class WithoutZooKeeperIT {
     try (RawLogin login = RawLogin.begun(a.portal, "iqn.2026-11.io.sandrift:db", later)) {
       assertThat(login.status()).isEqualTo(LoginStatus.SERVICE_UNAVAILABLE);
     }
+  }
+
+  @Test
+  void aLoginIsRefusedOnlyAfterTenSeconds() throws Exception {
+    try (RawLogin login = beginLogin()) {
+      zookeeper.stop();
+      long began = System.nanoTime();
+
+      assertThat(login.finish()).isEqualTo(LoginStatus.SERVICE_UNAVAILABLE);
+      assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThan(Duration.ofSeconds(9));
+    }
+  }
+
+  @Test
+  void aLoginWaitsUntilZooKeeperIsBack() throws Exception {
+    try (RawLogin login = beginLogin();
+        Worker host = new Worker("host")) {
+      zookeeper.stop();
+      CompletableFuture<LoginStatus> status = host.submit(login::finish);
+      await()
+          .during(Duration.ofSeconds(Integer.getInteger("away", 2)))
+          .atMost(LIMIT)
+          .until(() -> !status.isDone());
+      zookeeper.restart();
+
+      assertThat(status).succeedsWithin(LIMIT).isEqualTo(LoginStatus.SUCCESS);
+    }
+  }
+
+  /** To a volume that is open. */
+  private RawLogin beginLogin() throws Exception {
+    a.run("volume create db --size 1MiB");
+    a.volume("db").assertHolds(0, 0, MIB);
+    return RawLogin.begun(a.portal, "iqn.2026-11.io.sandrift:db", "iqn.2026-11.com.example:host");
   }
 
   @Test

@@ -112,24 +112,26 @@ public final class Distribution
         new SlaveRole(environment, election, intakes::review, selection, rpc, thread, limits, log);
     MasterRole master = new MasterRole(environment, election, allocator, selection, thread, clock);
     this.handover = new Handover(environment, rpc, thread, limits, log, clock);
+    this.lists = new SessionLists(environment::members, rpc);
+    Multipaths multipaths = new Multipaths(environment, lists, this::takesNoSessions);
     this.moves = new SessionMover(environment, served, allocator, handover, rpc);
     this.balancer = new Balancer(allocator, election, environment, thread, moves::order);
     this.draining =
         new Drainer(
             drains,
             served,
-            new Drainer.Means(environment.self(), allocator, handover, moves, paths),
+            new Drainer.Means(environment.self(), allocator, handover, moves, paths, multipaths),
             links,
             rpc,
+            thread,
             waiting,
             clock);
     this.directory = new SessionDirectory(environment, rpc);
-    this.lists = new SessionLists(environment::members, rpc);
     this.router =
         new LoginRouter(
             environment,
             this::takesNoSessions,
-            new LoginRouter.Means(locator, paths, slave, links, policies),
+            new LoginRouter.Means(locator, paths, slave, links, policies, multipaths),
             rpc,
             thread,
             limits,

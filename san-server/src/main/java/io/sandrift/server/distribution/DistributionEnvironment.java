@@ -73,6 +73,11 @@ public interface DistributionEnvironment extends Nodes {
    */
   CompletableFuture<Optional<ServerId>> serverOfLogin(SessionIdentity login);
 
+  /** Whether the nexus of a session at this server has registered a key for this target port. */
+  default boolean isRegistered(SessionIdentity session) {
+    return false;
+  }
+
   /** Where initiators and relays reach a server; none when it isn't registered. */
   List<TargetAddress> portals(ServerId server);
 

@@ -21,16 +21,23 @@ import org.slf4j.LoggerFactory;
 final class Drainer {
 
   /** The policy name of drain moves in the assignment log. */
-  static final String POLICY = "drain";
+  private static final String POLICY = "drain";
 
   private static final Logger LOG = LoggerFactory.getLogger(Drainer.class);
 
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(3);
   private static final Duration HEARD_LATELY = Duration.ofSeconds(1);
 
+  private static final Duration JUDGING_PAUSE = Duration.ofSeconds(5);
+
   /** How sessions leave this server: where each goes, and the two steps that take it there. */
   record Means(
-      ServerId self, Allocator allocator, Handover handover, SessionMover moves, HostPaths paths) {}
+      ServerId self,
+      Allocator allocator,
+      Handover handover,
+      SessionMover moves,
+      HostPaths paths,
+      Multipaths multipaths) {}
 
   private final ServerId self;
   private final DrainFlags flags;
@@ -39,10 +46,15 @@ final class Drainer {
   private final Handover handover;
   private final SessionMover moves;
   private final HostPaths paths;
+  private final Multipaths multipaths;
   private final ClientLinks links;
   private final PeerRpc rpc;
+  private final Executor thread;
   private final Executor waiting;
   private final Clock clock;
+
+  /** The multipath sessions that were looked at lately. */
+  private final ExpiringMap<Boolean> judged;
 
   /** Allows one request at a time, because ZooKeeper may be unavailable for a long time. */
   private final AtomicBoolean isTelling = new AtomicBoolean();
@@ -56,6 +68,7 @@ final class Drainer {
       Means means,
       ClientLinks links,
       PeerRpc rpc,
+      Executor thread,
       Executor waiting,
       Clock clock) {
     this.self = means.self();
@@ -65,6 +78,9 @@ final class Drainer {
     this.handover = means.handover();
     this.moves = means.moves();
     this.paths = means.paths();
+    this.multipaths = means.multipaths();
+    this.thread = thread;
+    this.judged = new ExpiringMap<>(clock);
     this.links = links;
     this.rpc = rpc;
     this.waiting = waiting;
@@ -93,17 +109,39 @@ final class Drainer {
       if (!handover.hasRoom()) {
         break;
       }
-      if (handover.mayTry(each.id()) && (isEmptied || suffersHere(each))) {
+      if (each.target().multipath()) {
+        if (isEmptied && !judged.contains(each.id())) {
+          leaveToHost(each);
+        }
+      } else if (handover.mayTry(each.id()) && (isEmptied || suffersHere(each))) {
         moveAway(each, reason);
       }
     }
     return isEmptied;
   }
 
-  /** A silent host can't be asked to move, and one with several paths chooses for itself. */
+  /** Ends a multipath session, if its host can do without it. */
+  private void leaveToHost(ServedSessions.Served path) {
+    judged.put(path.id(), true, clock.instant().plus(JUDGING_PAUSE));
+    multipaths
+        .mayEnd(path)
+        .thenAcceptAsync(
+            mayEnd -> {
+              if (mayEnd) {
+                handover.askForLogout(path.session());
+              } else if (flags.find(self) != null) {
+                LOG.info(
+                    "Session {} stays: its host would lose {} or a registration; give it a path to another server",
+                    path.id(),
+                    path.target().alias());
+              }
+            },
+            thread);
+  }
+
+  /** A silent host can't be asked to move. */
   private boolean suffersHere(ServedSessions.Served each) {
-    return !each.target().multipath()
-        && each.session().silence().compareTo(HEARD_LATELY) < 0
+    return each.session().silence().compareTo(HEARD_LATELY) < 0
         && paths.isBadHere(Handover.who(each.session(), Trace.NONE), each.target().service());
   }
 

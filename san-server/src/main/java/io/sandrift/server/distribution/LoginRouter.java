@@ -30,6 +30,7 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  *   login ──▶ expected here (reserved)? ──▶ here
+ *         ──▶ a path to a multipath volume? ──▶ here, or nowhere
  *         ──▶ on its way elsewhere (moving)? ──▶ there
  *         ──▶ the policy, or the master, selects ──▶ reserve there ──▶ redirect or relay
  *                        ▲                              │ refused
@@ -53,7 +54,8 @@ final class LoginRouter {
       HostPaths paths,
       SlaveRole slave,
       ClientLinks links,
-      PolicyTable policies) {}
+      PolicyTable policies,
+      Multipaths multipaths) {}
 
   private final DistributionEnvironment environment;
   private final Predicate<ServerId> takesNoSessions;
@@ -62,6 +64,7 @@ final class LoginRouter {
   private final SlaveRole slave;
   private final ClientLinks links;
   private final PolicyTable policies;
+  private final Multipaths multipaths;
   private final PeerRpc rpc;
   private final Worker thread;
   private final DistributionLimits limits;
@@ -82,6 +85,7 @@ final class LoginRouter {
     this.slave = means.slave();
     this.links = means.links();
     this.policies = means.policies();
+    this.multipaths = means.multipaths();
     this.rpc = rpc;
     this.thread = thread;
     this.limits = limits;
@@ -185,19 +189,23 @@ final class LoginRouter {
     }
     ServerId to = locator.isExpected(id) ? self : locator.destination(id);
     // A host at this server's own portal has reached it, whatever was feared.
+    if (!reached.isGroup() && self.equals(to)) {
+      return CompletableFuture.completedFuture(new LoginRoute.Here(id, who.tracing()));
+    }
+    if (!reached.isGroup() && target.multipath()) {
+      return hereOrNowhere(who, target);
+    }
     boolean mayStay = target.multipath() && !takesNoSessions.test(self);
-    if (reached.isGroup() || !(mayStay || self.equals(to))) {
-      ServerId planned = mayStay ? self : to;
-      if (planned != null && paths.avoidedBy(who, target.service()).contains(planned)) {
-        return decide(who, target, reached);
-      }
+    ServerId planned = mayStay ? self : to;
+    if (planned != null && paths.avoidedBy(who, target.service()).contains(planned)) {
+      return decide(who, target, reached);
     }
     if (self.equals(to)) {
       return CompletableFuture.completedFuture(new LoginRoute.Here(id, who.tracing()));
     }
     if (mayStay) {
       return CompletableFuture.completedFuture(
-          here(who, assignment(who, target, self, "multipath", "the host has chosen this path")));
+          here(who, assignment(who, target, self, "local", self + " has the group portal")));
     }
     if (to != null && environment.isAlive(to)) {
       return (reached.isGroup() ? answers(to, id) : CompletableFuture.completedFuture(true))
@@ -209,6 +217,25 @@ final class LoginRouter {
               thread);
     }
     return decide(who, target, reached);
+  }
+
+  /** See {@link Multipaths}. */
+  private CompletableFuture<LoginRoute> hereOrNowhere(DistributionMessages.Who who, Target target) {
+    ServerId self = environment.self();
+    Assignment why =
+        assignment(who, target, self, Multipaths.POLICY, "the host has chosen this path");
+    if (!takesNoSessions.test(self)) {
+      return CompletableFuture.completedFuture(here(who, why));
+    }
+    return multipaths
+        .hasAnother(who.initiator(), target)
+        .thenApplyAsync(
+            hasAnother ->
+                hasAnother
+                    ? new LoginRoute.Unavailable(
+                        self + " takes no sessions now, and the host has another path")
+                    : here(who, why),
+            thread);
   }
 
   /** A move's destination may have been lost since, and count as alive still. */

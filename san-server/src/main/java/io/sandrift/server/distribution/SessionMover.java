@@ -62,7 +62,12 @@ final class SessionMover {
               "there is no session " + order.session() + " here"));
     }
     if (found.target().multipath()) {
-      return leaveToHost(found, order);
+      return CompletableFuture.completedFuture(
+          Handover.conflict(
+              order.session(),
+              "volume "
+                  + found.target().alias()
+                  + " is multipath: its hosts choose their paths; drain the server to empty it"));
     }
     ServerId to = new ServerId(order.to());
     if (!to.equals(environment.self()) && !environment.isAlive(to)) {
@@ -81,24 +86,6 @@ final class SessionMover {
             .expectedPressure();
     return handover.begin(
         found.session(), found.target().alias(), found.target().service(), order, expected);
-  }
-
-  /**
-   * Ends a multipath session for a drain. The host continues on its other paths, and chooses where
-   * to log in again.
-   */
-  private CompletableFuture<DistributionMessages.Moved> leaveToHost(
-      ServedSessions.Served found, DistributionMessages.Order order) {
-    if (!order.policy().equals(Drainer.POLICY)) {
-      return CompletableFuture.completedFuture(
-          Handover.conflict(
-              order.session(),
-              "volume "
-                  + found.target().alias()
-                  + " is multipath: its hosts choose their paths; drain the server to empty it"));
-    }
-    handover.askForLogout(found.session());
-    return found.session().whenEnded().thenApply(ended -> DistributionMessages.Moved.OK);
   }
 
   /** Makes one of this server's sessions log in again, unless it is being moved. */

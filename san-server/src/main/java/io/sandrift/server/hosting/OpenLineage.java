@@ -10,6 +10,7 @@ import io.sandrift.server.block.NexusGate;
 import io.sandrift.server.block.ReadCounts;
 import io.sandrift.server.block.Route;
 import io.sandrift.server.block.WriteLease;
+import io.sandrift.server.hosting.fencing.LoginZnodes;
 import io.sandrift.server.hosting.fencing.NexusScope;
 import io.sandrift.server.net.Trace;
 import io.sandrift.server.net.peer.NexusLogin;
@@ -45,13 +46,6 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
   private static final Duration FENCING_LIMIT = Duration.ofSeconds(1);
 
   private static final Duration ZOOKEEPER_LIMIT = Duration.ofSeconds(10);
-
-  /**
-   * Timeout for obtaining a login's epoch. Well below the login timeout, so that the initiator is
-   * told to retry. An epoch obtained later is unused; at worst it costs an older login of the same
-   * nexus its next reconnection.
-   */
-  private static final Duration EPOCH_LIMIT = Duration.ofSeconds(5);
 
   /**
    * One login's route to the data of its view.
@@ -262,9 +256,12 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
       Trace trace,
       EventLoop loop,
       Runnable onFenced) {
+    // An epoch that comes too late is unused; at worst it costs an older login of the same nexus
+    // its
+    // next reconnection.
     return epochs
         .take(volume, nexus)
-        .orTimeout(EPOCH_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+        .orTimeout(LoginZnodes.PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
         .thenCompose(epoch -> openHere(nexus, epoch, onFenced))
         .thenApply(
             gate ->

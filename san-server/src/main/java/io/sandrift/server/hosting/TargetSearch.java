@@ -1,8 +1,8 @@
 package io.sandrift.server.hosting;
 
+import io.sandrift.server.hosting.fencing.LoginZnodes;
 import io.sandrift.server.iscsi.access.AccessLists;
 import io.sandrift.volume.catalog.VolumeName;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -15,9 +15,6 @@ import java.util.function.Function;
  * nothing here blocks.
  */
 public final class TargetSearch {
-
-  /** Longer than a presentation may take; initiators give a login 10 to 15 s. */
-  static final Duration LIMIT = Duration.ofSeconds(7);
 
   /**
    * Maximum concurrent searches, as unauthenticated clients can request any name. Further logins
@@ -51,6 +48,6 @@ public final class TargetSearch {
         .apply(volume.get())
         .whenComplete((done, failure) -> places.release())
         .handle((done, failure) -> failure == null)
-        .completeOnTimeout(false, LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+        .completeOnTimeout(false, LoginZnodes.PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
   }
 }

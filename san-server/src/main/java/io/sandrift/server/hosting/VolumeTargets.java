@@ -29,6 +29,7 @@ import io.sandrift.server.scsi.disk.DiskDeviceServer;
 import io.sandrift.server.scsi.spc.DeviceIdentification;
 import io.sandrift.server.scsi.spc.DiskIdentity;
 import io.sandrift.server.scsi.task.AdditionalSense;
+import io.sandrift.server.scsi.task.NexusId;
 import io.sandrift.volume.catalog.CacheMode;
 import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.Volume;
@@ -436,6 +437,14 @@ public final class VolumeTargets implements LunPresenter {
         .map(PublishedLun::disk)
         .map(disk -> lost.serverOf(disk.volume().lineage(), disk.nexuses().name(nexus)))
         .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));
+  }
+
+  /** Whether a nexus that is logged in here has a key that holds at this target port alone. */
+  public boolean isRegistered(String target, NexusId nexus) {
+    return online(target)
+        .flatMap(lun -> unit(lun.disk()))
+        .filter(unit -> unit.disk().isRegistered(nexus))
+        .isPresent();
   }
 
   /** The disks of a volume and of its published snapshots. */

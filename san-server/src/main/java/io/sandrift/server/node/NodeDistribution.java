@@ -91,6 +91,11 @@ final class NodeDistribution implements DistributionEnvironment {
   }
 
   @Override
+  public boolean isRegistered(SessionIdentity session) {
+    return targets.isRegistered(String.valueOf(session.targetName()), session.nexusId());
+  }
+
+  @Override
   public boolean isBadFor(String host, ServerId server) {
     return paths.view().isBadFor(host, server);
   }

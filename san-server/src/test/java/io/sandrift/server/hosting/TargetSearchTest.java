@@ -2,6 +2,7 @@ package io.sandrift.server.hosting;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.server.hosting.fencing.LoginZnodes;
 import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.VolumeName;
 import java.time.Duration;
@@ -40,7 +41,7 @@ class TargetSearchTest {
 
   @Test
   void aSearchOutlastsAPresentationButNotALogin() {
-    assertThat(TargetSearch.LIMIT)
+    assertThat(LoginZnodes.PATIENCE)
         .isGreaterThan(VolumeTargets.UNIT_LIMIT)
         .isLessThan(Duration.ofSeconds(10));
   }

@@ -47,7 +47,6 @@ public final class AbandonedLogins {
   private static final Topic<byte[], byte[]> TOPIC = Topic.binary("logins.shut-out");
   private static final Topic<byte[], byte[]> REVOKE_CLOSED = Topic.binary("logins.revoke-closed");
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(1);
-  private static final Duration LOGIN_LIMIT = Duration.ofSeconds(7);
 
   /** Up to this number of logins, all are read for each new login. */
   static final int FEW = 16;
@@ -159,7 +158,7 @@ public final class AbandonedLogins {
                                 volume,
                                 NexusScope.ofName(nexus),
                                 parent.getStat().getNumChildren())))
-        .orTimeout(LOGIN_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+        .orTimeout(LoginZnodes.PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   private CompletableFuture<Void> end(HostedLineage volume, NexusScope scope, int logins) {
@@ -171,7 +170,7 @@ public final class AbandonedLogins {
         () ->
             LoginZnodes.ask(zookeeper.getChildren(), Membership.SERVERS)
                 .thenCompose(members -> endInCrowd(volume, scope, crowd, members))
-                .orTimeout(LOGIN_LIMIT.toMillis(), TimeUnit.MILLISECONDS));
+                .orTimeout(LoginZnodes.PATIENCE.toMillis(), TimeUnit.MILLISECONDS));
   }
 
   private Crowd newCrowd(TargetId target) {

@@ -134,7 +134,7 @@ public final class CopyLogins {
   public CompletableFuture<Void> endOrphans(VolumeId lineage) {
     return revokeOrphans(lineage)
         .thenCompose(written -> written.isEmpty() ? completedFuture(null) : shutOut(written))
-        .orTimeout(ZOOKEEPER_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+        .orTimeout(LoginZnodes.PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /** The first half of {@link #endOrphans}; completes with the lineages that they wrote to. */

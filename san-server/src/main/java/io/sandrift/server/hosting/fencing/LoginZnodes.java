@@ -2,6 +2,7 @@ package io.sandrift.server.hosting.fencing;
 
 import io.sandrift.server.block.ValidLogins;
 import io.sandrift.volume.catalog.UnavailableException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -28,7 +29,11 @@ import org.apache.zookeeper.OpResult;
  */
 public record LoginZnodes(Map<String, Long> epochs, long lastListChange) implements ValidLogins {
 
+  /** How long a login waits for ZooKeeper: through an election, and less than initiators wait. */
+  public static final Duration PATIENCE = Duration.ofSeconds(10);
+
   private static final int READS_IN_ONE = 1000;
+  private static final int READ_ATTEMPTS = 3;
 
   /**
    * Reads them, avoiding stale data from a lagging ensemble member.
@@ -155,10 +160,26 @@ public record LoginZnodes(Map<String, Long> epochs, long lastListChange) impleme
     List<CompletableFuture<List<ChildData>>> batches = new ArrayList<>();
     for (int from = 0; from < paths.size(); from += READS_IN_ONE) {
       batches.add(
-          readBatch(zookeeper, paths.subList(from, Math.min(paths.size(), from + READS_IN_ONE))));
+          readBatch(
+              zookeeper,
+              paths.subList(from, Math.min(paths.size(), from + READS_IN_ONE)),
+              READ_ATTEMPTS));
     }
     return CompletableFuture.allOf(batches.toArray(CompletableFuture<?>[]::new))
         .thenApply(done -> batches.stream().flatMap(batch -> batch.join().stream()).toList());
+  }
+
+  /** Curator repeats only its own requests; so one of those waits for the next connection. */
+  private static CompletableFuture<List<ChildData>> readBatch(
+      CuratorFramework zookeeper, List<String> paths, int attempts) {
+    return readBatch(zookeeper, paths)
+        .exceptionallyCompose(
+            failure ->
+                attempts > 1
+                        && failure.getCause() instanceof KeeperException.ConnectionLossException
+                    ? ask(zookeeper.sync(), paths.get(0))
+                        .thenCompose(synced -> readBatch(zookeeper, paths, attempts - 1))
+                    : CompletableFuture.failedFuture(failure));
   }
 
   /** One request; not repeated if the connection is lost. */

@@ -8,8 +8,8 @@ import java.util.Set;
  * java.net.InetAddress#getHostAddress} writes them.
  *
  * @param hosts a few of its hosts, for all servers to ping
- * @param reached the hosts and portals to which its paths are sound, each with the bytes of the
- *     large pings that it answers, or 0
+ * @param reached the hosts and portals to which its paths are sound, also for new pings, each with
+ *     the bytes of the large pings that it answers, or 0
  * @param missed those to which its paths are faulty, although another server's are sound
  * @param peers its faulty paths to other servers, by their ids
  * @param isAside whether it has stepped aside

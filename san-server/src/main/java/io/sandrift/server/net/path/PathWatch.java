@@ -90,6 +90,11 @@ public final class PathWatch implements AutoCloseable {
       return Optional.ofNullable(suspiciousRounds >= CONFIRMING_ROUNDS ? fault : null);
     }
 
+    /** Whether the other servers' paths there may be judged by this one. */
+    boolean isModel() {
+      return quality.isSound() && pinger != null && pinger.answersNewcomers();
+    }
+
     int largeBytes() {
       return pinger == null ? Integer.MAX_VALUE : pinger.largeBytes();
     }
@@ -246,7 +251,7 @@ public final class PathWatch implements AutoCloseable {
     for (String address : hostSide) {
       Probe probe = probe(address);
       faultOfHost(address, probe).ifPresent(fault -> missed.put(address, fault));
-      if (probe.quality.isSound()) {
+      if (probe.isModel()) {
         reached.put(address, probe.quality.hasAnsweredLargeLately() ? probe.largeBytes() : 0);
       }
     }

@@ -5,6 +5,7 @@ import io.sandrift.server.scsi.copy.CopyResults;
 import io.sandrift.server.scsi.copy.DiskDirectory;
 import io.sandrift.server.scsi.copy.ThirdPartyCopyPage;
 import io.sandrift.server.scsi.reservation.Access;
+import io.sandrift.server.scsi.reservation.Registrant;
 import io.sandrift.server.scsi.sbc.BlockLimits;
 import io.sandrift.server.scsi.sbc.BlockUnit;
 import io.sandrift.server.scsi.spc.DeviceIdentification;
@@ -168,6 +169,15 @@ public final class DiskDeviceServer implements DeviceServer {
       done.complete(null);
     }
     return done;
+  }
+
+  /** Whether a nexus has registered a key for its own target port. */
+  public boolean isRegistered(NexusId nexus) {
+    return shared
+        .latest()
+        .reservations()
+        .keys()
+        .containsKey(new Registrant(nexus.initiatorPort(), nexus.relativeTargetPort()));
   }
 
   /** Gives up a nexus's way to the bytes, unless others share it. */
