@@ -260,7 +260,8 @@ final class Simulation {
             Set.of(),
             null,
             null,
-            null);
+            null,
+            "");
     ServerId selected =
         decider.allocate(request, view, now()).map(Allocation::server).orElse(reached.id);
     SimulatedServer server = selected.equals(reached.id) ? reached : byId.get(selected);

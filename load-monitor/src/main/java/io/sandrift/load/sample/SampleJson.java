@@ -232,6 +232,9 @@ public final class SampleJson {
     if (load.isHostAtHome()) {
       node.put("hostAtHome", true);
     }
+    if (!load.zone().isEmpty()) {
+      node.put("zone", load.zone());
+    }
     ObjectNode locality = node.putObject("locality");
     load.locality().entrySet().stream()
         .sorted(Map.Entry.<ServerId, Double>comparingByValue().reversed())
@@ -257,7 +260,8 @@ public final class SampleJson {
         number(node, "linkMillis"),
         number(node, "failed"),
         node.has("home") ? new ServerId(text(node, "home")) : null,
-        node.path("hostAtHome").asBoolean());
+        node.path("hostAtHome").asBoolean(),
+        node.path("zone").asText(""));
   }
 
   private static void fill(ArrayNode array, List<ObjectNode> from, int bytes) {

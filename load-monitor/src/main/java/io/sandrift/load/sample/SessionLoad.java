@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param homeServer the server on the host's machine, or else its volume's home server; null if
  *     there is neither
  * @param isHostAtHome whether that is the server on the host's machine
+ * @param zone the host's zone; empty if it has none, or the session is idle or a multipath host's
  */
 public record SessionLoad(
     String session,
@@ -35,7 +36,8 @@ public record SessionLoad(
     double linkMillis,
     double failedShare,
     @Nullable ServerId homeServer,
-    boolean isHostAtHome) {
+    boolean isHostAtHome,
+    String zone) {
 
   public SessionLoad {
     locality = Map.copyOf(locality);
@@ -65,7 +67,8 @@ public record SessionLoad(
         linkMillis,
         failedShare,
         null,
-        false);
+        false,
+        "");
   }
 
   /** Creates the load of a session that neither waits for its link nor fails. */

@@ -51,7 +51,12 @@ class SampleJsonTest {
                   1000,
                   4_096_000,
                   2.5,
-                  Map.of(new ServerId("a"), 0.75, new ServerId("b"), 0.25))));
+                  Map.of(new ServerId("a"), 0.75, new ServerId("b"), 0.25),
+                  0,
+                  0,
+                  null,
+                  false,
+                  "east")));
 
   @Test
   @Tag("M3")

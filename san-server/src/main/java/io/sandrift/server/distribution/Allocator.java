@@ -53,6 +53,9 @@ final class Allocator {
     Held now = held.get(service);
     if (now == null || !now.made().equals(wanted)) {
       now = new Held(wanted, wanted.spec().create(random.split()));
+      if (now.policy() instanceof BalancingPolicy balancing) {
+        balancing.findZonesBy(environment::zoneOf);
+      }
       held.put(service, now);
     }
     return now.policy();
@@ -134,6 +137,7 @@ final class Allocator {
         refused,
         null,
         environment.homeServer(who.target()).orElse(null),
-        Optional.ofNullable(who.address()).flatMap(environment::serverAt).orElse(null));
+        Optional.ofNullable(who.address()).flatMap(environment::serverAt).orElse(null),
+        Optional.ofNullable(who.address()).map(environment::zoneOfHost).orElse(""));
   }
 }

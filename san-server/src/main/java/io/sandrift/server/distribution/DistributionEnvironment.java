@@ -44,6 +44,16 @@ public interface DistributionEnvironment extends Nodes {
     return Optional.empty();
   }
 
+  /** A server's zone; empty if it has none. */
+  default String zoneOf(ServerId server) {
+    return "";
+  }
+
+  /** The zone of the host at an address; empty if it has none. */
+  default String zoneOfHost(String host) {
+    return "";
+  }
+
   /** Tells a listener of each server that registers from now on, on any thread. */
   default void onNewMember(Runnable listener) {}
 

@@ -48,9 +48,7 @@ record BalancingStage(
             new Distribution(
                 new NodeDistribution(
                     storage.self(),
-                    cluster.membership(),
-                    cluster.portals().networks(),
-                    cluster.paths(),
+                    cluster,
                     load,
                     volumes.access().targets(),
                     volumes.data().online()),

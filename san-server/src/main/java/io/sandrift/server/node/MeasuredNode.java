@@ -170,6 +170,9 @@ final class MeasuredNode implements MeasuredServer {
         target != null && isActive
             ? beside.or(() -> targets.homeServerOf(target, volumes)).orElse(null)
             : null,
-        beside.isPresent());
+        beside.isPresent(),
+        isActive && presented != null && !presented.multipath()
+            ? cluster.zones().ofHost(session.clientAddress().getHostAddress())
+            : "");
   }
 }

@@ -16,6 +16,7 @@ import io.sandrift.server.hosting.VolumeTargets;
 import io.sandrift.server.iscsi.portal.PortalGroup;
 import io.sandrift.server.iscsi.session.SessionIdentity;
 import io.sandrift.server.net.path.PathWatch;
+import io.sandrift.server.net.zone.Zones;
 import io.sandrift.server.settings.HostPort;
 import io.sandrift.volume.partition.PartitionMap;
 import java.io.IOException;
@@ -41,22 +42,22 @@ final class NodeDistribution implements DistributionEnvironment {
   private final Membership membership;
   private final HostNetworks networks;
   private final PathWatch paths;
+  private final Zones zones;
   private final NodeLoad load;
   private final VolumeTargets targets;
   private final HostedLineages volumes;
 
   NodeDistribution(
       ServerId self,
-      Membership membership,
-      HostNetworks networks,
-      PathWatch paths,
+      ClusterStage cluster,
       NodeLoad load,
       VolumeTargets targets,
       HostedLineages volumes) {
     this.self = self;
-    this.membership = membership;
-    this.networks = networks;
-    this.paths = paths;
+    this.membership = cluster.membership();
+    this.networks = cluster.portals().networks();
+    this.paths = cluster.paths();
+    this.zones = cluster.zones();
     this.load = load;
     this.targets = targets;
     this.volumes = volumes;
@@ -106,6 +107,16 @@ final class NodeDistribution implements DistributionEnvironment {
     return networks.isGroupPortal(host)
         ? Optional.of(self)
         : HostNetworks.serverAt(host, membership.members());
+  }
+
+  @Override
+  public String zoneOf(ServerId server) {
+    return zones.of(server);
+  }
+
+  @Override
+  public String zoneOfHost(String host) {
+    return zones.ofHost(host);
   }
 
   @Override

@@ -40,6 +40,7 @@ final class Alone implements DistributionEnvironment {
   CompletableFuture<Optional<ServerId>> lastLogin =
       CompletableFuture.completedFuture(Optional.empty());
 
+  boolean isRegistered;
   final List<IntakeClaim> claims = new ArrayList<>();
   private final List<ServerId> others;
 
@@ -62,6 +63,11 @@ final class Alone implements DistributionEnvironment {
   @Override
   public CompletableFuture<Optional<ServerId>> serverOfLogin(SessionIdentity login) {
     return lastLogin;
+  }
+
+  @Override
+  public boolean isRegistered(SessionIdentity session) {
+    return isRegistered;
   }
 
   @Override

@@ -3,9 +3,9 @@ package io.sandrift.server.hosting;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.server.hosting.fencing.LoginZnodes;
+import io.sandrift.server.iscsi.TargetLimits;
 import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.VolumeName;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -43,7 +43,7 @@ class TargetSearchTest {
   void aSearchOutlastsAPresentationButNotALogin() {
     assertThat(LoginZnodes.PATIENCE)
         .isGreaterThan(VolumeTargets.UNIT_LIMIT)
-        .isLessThan(Duration.ofSeconds(10));
+        .isLessThan(TargetLimits.DEFAULT.loginTimeout());
   }
 
   @Test

@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends new clients to servers that have low pressure and hold the clients' blocks. Also moves
  * established sessions to such servers, from servers that stay hotter than the others.
+ *
+ * <p>A host is served on its own machine, or else in its zone, on {@link Homing}'s terms.
  *
  * <p>The policy prefers to do nothing. A server must be hot or cold for several windows in a row,
  * by more than the noise of its samples. A moved session stays for a while. The cluster has a
@@ -69,6 +72,7 @@ final class AdaptivePolicy implements BalancingPolicy {
   private final DataWaits dataWaits = new DataWaits();
   private final MoveHistory history;
   private final Homing homing;
+  private Function<ServerId, String> zones = server -> "";
 
   AdaptivePolicy(AdaptiveRules rules, RandomGenerator random) {
     this.rules = rules;
@@ -82,6 +86,15 @@ final class AdaptivePolicy implements BalancingPolicy {
     return KIND.name();
   }
 
+  @Override
+  public void findZonesBy(Function<ServerId, String> zones) {
+    this.zones = zones;
+  }
+
+  private boolean isIn(String zone, ServerLoad server) {
+    return !zone.isEmpty() && zone.equals(zones.apply(server.server()));
+  }
+
   // ---- new clients ----
 
   @Override
@@ -91,18 +104,59 @@ final class AdaptivePolicy implements BalancingPolicy {
     if (all.isEmpty()) {
       return Optional.empty();
     }
+    Map<String, Double> numbers = new TreeMap<>();
+    ServerLoad anywhere = best(all, request, numbers, now);
+    int looked = numbers.size();
+    List<ServerLoad> inZone =
+        all.stream()
+            .filter(server -> isIn(request.zone(), server) && draws(server, anywhere, request, now))
+            .toList();
+    ServerLoad otherwise = inZone.isEmpty() ? anywhere : best(inZone, request, numbers, now);
+    ServerLoad best =
+        Stream.of(request.ownServer(), request.homeServer())
+            .filter(Objects::nonNull)
+            .map(load::find)
+            .filter(Objects::nonNull)
+            .filter(
+                near ->
+                    inZone.isEmpty()
+                        || near.server().equals(request.ownServer())
+                        || isIn(request.zone(), near))
+            .filter(near -> draws(near, otherwise, request, now))
+            .findFirst()
+            .orElse(otherwise);
+    double predicted = ledger.predicted(best, now);
+    double share = request.locality().getOrDefault(best.server(), 0.0);
+    numbers.put("predicted." + best.server(), predicted);
+    numbers.put("locality." + best.server(), share);
+    ledger.add(best.server(), arriving(best, request), now);
+    // Without String.format, which would cost more than the decision.
+    String reason =
+        best.server()
+            + nearness(
+                    best.server().equals(request.ownServer()),
+                    best.server().equals(request.homeServer()),
+                    isIn(request.zone(), best))
+                .orElse(" is the best of " + looked)
+            + ": predicted pressure "
+            + BigDecimal.valueOf(Math.round(100 * predicted), 2)
+            + ", "
+            + Math.round(100 * share)
+            + "% of the blocks";
+    return Optional.of(new Allocation(best.server(), reason, numbers));
+  }
+
+  /** Compares a few of the servers, and enters their scores into the numbers. */
+  private ServerLoad best(
+      List<ServerLoad> all, AllocationRequest request, Map<String, Double> numbers, Instant now) {
     // Not a set, because hashing a load would hash all its clients.
     List<ServerLoad> looked = new ArrayList<>(Candidates.some(all, rules.choices(), random));
     for (ServerId local : mostLocal(request.locality(), null)) {
-      ServerLoad server = load.find(local);
-      if (server != null
-          && server.admits(request.service())
-          && !request.refused().contains(local)
-          && !looked.contains(server)) {
-        looked.add(server);
-      }
+      all.stream()
+          .filter(server -> server.server().equals(local) && !looked.contains(server))
+          .findFirst()
+          .ifPresent(looked::add);
     }
-    Map<String, Double> numbers = new TreeMap<>();
     ServerLoad best = all.get(0);
     double lowest = Double.POSITIVE_INFINITY;
     for (ServerLoad server : looked) {
@@ -113,34 +167,25 @@ final class AdaptivePolicy implements BalancingPolicy {
         best = server;
       }
     }
-    double elsewhere = ledger.predicted(best, now);
-    best =
-        Stream.of(request.ownServer(), request.homeServer())
-            .filter(Objects::nonNull)
-            .map(load::find)
-            .filter(Objects::nonNull)
-            .filter(near -> Homing.admits(near, request, ledger.predicted(near, now), elsewhere))
-            .findFirst()
-            .orElse(best);
-    double predicted = ledger.predicted(best, now);
-    double share = request.locality().getOrDefault(best.server(), 0.0);
-    numbers.put("predicted." + best.server(), predicted);
-    numbers.put("locality." + best.server(), share);
-    ledger.add(best.server(), arriving(best, request), now);
-    // Without String.format, which would cost more than the decision.
-    String reason =
-        best.server()
-            + (best.server().equals(request.ownServer())
-                ? " is on the host's own machine"
-                : best.server().equals(request.homeServer())
-                    ? " is the volume's home server"
-                    : " is the best of " + looked.size())
-            + ": predicted pressure "
-            + BigDecimal.valueOf(Math.round(100 * predicted), 2)
-            + ", "
-            + Math.round(100 * share)
-            + "% of the blocks";
-    return Optional.of(new Allocation(best.server(), reason, numbers));
+    return best;
+  }
+
+  private boolean draws(
+      ServerLoad near, ServerLoad otherwise, AllocationRequest request, Instant now) {
+    return Homing.admits(
+        near, request, ledger.predicted(near, now), ledger.predicted(otherwise, now));
+  }
+
+  /** Why a session belongs at a server, in words. */
+  private static Optional<String> nearness(boolean isOwn, boolean isHome, boolean isInZone) {
+    if (isOwn) {
+      return Optional.of(" is on the host's own machine");
+    }
+    if (isInZone) {
+      return Optional.of(
+          " is in the host's zone" + (isHome ? ", and the volume's home server" : ""));
+    }
+    return isHome ? Optional.of(" is the volume's home server") : Optional.empty();
   }
 
   private double arriving(ServerLoad server, AllocationRequest request) {
@@ -195,43 +240,82 @@ final class AdaptivePolicy implements BalancingPolicy {
         : moves;
   }
 
-  /** Sends at most one session back to its volume's home server. */
+  /** Sends at most one session back to its home server, or into its host's zone. */
   private Optional<SessionMove> findReturn(String service, List<ServerTrack> servers, Instant now) {
     double lowest = servers.stream().mapToDouble(this::predicted).min().orElse(0);
+    Map<String, ServerTrack> calmest = calmestByZone(servers, service);
     for (ServerTrack from : servers) {
       Sample sample = Objects.requireNonNull(from.load().sample());
       for (SessionLoad session : sample.clients()) {
-        ServerTrack home = session.homeServer() == null ? null : tracks.get(session.homeServer());
-        if (home == null || home == from || home.isImpaired() || !home.load().admits(service)) {
-          continue;
-        }
-        double weight = from.weight(session.session());
-        double elsewhere = Math.max(0, Math.min(lowest, from.belief() - weight));
-        // After a restart, the home server first takes its primary roles back.
-        if ((session.isHostAtHome()
-                || session.locality().getOrDefault(home.load().server(), 0.0) > 0.5)
-            && mayMove(session, service, sample)
-            && history.mayGo(session.session(), from, home, now)
-            && homing.mayReturn(session, weight, predicted(home), elsewhere, now)) {
-          return Optional.of(beginReturn(session, from, home, now));
+        for (ServerTrack home : homes(session, from, calmest.get(session.zone()))) {
+          double weight = from.weight(session.session());
+          double elsewhere = Math.max(0, Math.min(lowest, from.belief() - weight));
+          if (mayMove(session, service, sample)
+              && history.mayGo(session.session(), from, home, now)
+              && homing.mayReturn(session, weight, predicted(home), elsewhere, now)) {
+            return Optional.of(beginReturn(session, from, home, now));
+          }
         }
       }
     }
     return Optional.empty();
   }
 
+  /**
+   * Where a session would rather be, the best first.
+   *
+   * @param inZone the calmest server of its host's zone
+   */
+  private List<ServerTrack> homes(
+      SessionLoad session, ServerTrack from, @Nullable ServerTrack inZone) {
+    List<ServerTrack> homes = new ArrayList<>();
+    boolean isInZone = isIn(session.zone(), from.load());
+    if (inZone != null && !isInZone) {
+      homes.add(inZone);
+    }
+    ServerTrack home = session.homeServer() == null ? null : tracks.get(session.homeServer());
+    if (home == null
+        || home == from
+        || home.isImpaired()
+        || !home.load().admits(session.service())) {
+      return homes;
+    }
+    // After a restart, the home server first takes its primary roles back.
+    boolean hasData = session.locality().getOrDefault(home.load().server(), 0.0) > 0.5;
+    if (session.isHostAtHome() || (hasData && isIn(session.zone(), home.load()))) {
+      homes.add(0, home);
+    } else if (hasData && !isInZone) {
+      homes.add(home);
+    }
+    return homes;
+  }
+
+  /** For each zone, the sound server with the lowest pressure that takes sessions. */
+  private Map<String, ServerTrack> calmestByZone(List<ServerTrack> servers, String service) {
+    Map<String, ServerTrack> calmest = new HashMap<>();
+    for (ServerTrack server : servers) {
+      String zone = zones.apply(server.load().server());
+      if (!zone.isEmpty() && !server.isImpaired() && server.load().admits(service)) {
+        calmest.merge(
+            zone, server, (one, other) -> predicted(other) < predicted(one) ? other : one);
+      }
+    }
+    return calmest;
+  }
+
   private SessionMove beginReturn(
       SessionLoad session, ServerTrack from, ServerTrack home, Instant now) {
     double weight = from.weight(session.session());
+    boolean isHome = home.load().server().equals(session.homeServer());
     SessionMove move =
         new SessionMove(
             session.session(),
             from.load().server(),
             home.load().server(),
             home.load().server()
-                + (session.isHostAtHome()
-                    ? " is on the host's own machine"
-                    : " is the volume's home server")
+                + nearness(
+                        isHome && session.isHostAtHome(), isHome, isIn(session.zone(), home.load()))
+                    .orElse("")
                 + ", and has room for the session",
             Map.of("pressure.from", from.belief(), "pressure.to", home.belief()));
     budget.take();
@@ -435,6 +519,7 @@ final class AdaptivePolicy implements BalancingPolicy {
       return null;
     }
     List<ServerTrack> drawn = draw(servers, from, service, Math.max(mean, mean(servers, true)));
+    ServerTrack calmest = calmestByZone(servers, service).get(zones.apply(from.load().server()));
     Found best = null;
     for (SessionLoad session : sample.clients()) {
       double leaving = from.weight(session.session());
@@ -446,14 +531,23 @@ final class AdaptivePolicy implements BalancingPolicy {
           || dataWaits.explain(session, from.load())) {
         continue;
       }
-      for (ServerTrack to : drawn) {
-        best = better(best, weigh(session, leaving, from, to, mean, now));
-      }
+      List<ServerTrack> destinations = new ArrayList<>(drawn);
       for (ServerId local : mostLocal(session.locality(), from.load().server())) {
         ServerTrack to = tracks.get(local);
         if (to != null && !drawn.contains(to) && isDestination(to, from, service)) {
-          best = better(best, weigh(session, leaving, from, to, mean, now));
+          destinations.add(to);
         }
+      }
+      if (calmest != null
+          && isIn(session.zone(), from.load())
+          && Homing.hasRoom(calmest, predicted(calmest))) {
+        destinations.removeIf(to -> !isIn(session.zone(), to.load()));
+        if (calmest != from && !Homing.hasRoom(from, from.belief())) {
+          destinations.add(calmest); // Even if it counts as hot, beside an idle zone.
+        }
+      }
+      for (ServerTrack to : destinations) {
+        best = better(best, weigh(session, leaving, from, to, mean, now));
       }
     }
     return best;

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  *     reports none
  * @param homeServer of the volume; null if it has none
  * @param ownServer the server on the client's own machine; null if there is none
+ * @param zone the client's zone; empty if it has none
  */
 public record AllocationRequest(
     String session,
@@ -42,7 +43,8 @@ public record AllocationRequest(
     Set<ServerId> refused,
     @Nullable ServerLoad reachedLoad,
     @Nullable ServerId homeServer,
-    @Nullable ServerId ownServer) {
+    @Nullable ServerId ownServer,
+    String zone) {
 
   public AllocationRequest {
     siblings = Set.copyOf(siblings);
@@ -73,7 +75,8 @@ public record AllocationRequest(
         refused,
         ownLoad,
         homeServer,
-        ownServer);
+        ownServer,
+        zone);
   }
 
   /** The next attempt, after {@code server} has refused. */
@@ -93,6 +96,7 @@ public record AllocationRequest(
         all,
         reachedLoad,
         homeServer,
-        ownServer);
+        ownServer,
+        zone);
   }
 }

@@ -1,11 +1,16 @@
 package io.sandrift.server.distribution.policy;
 
+import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.view.SystemLoad;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.Function;
 
 /** An allocation policy that also moves sessions that are established. */
 public interface BalancingPolicy extends AllocationPolicy {
+
+  /** Tells how to find a server's zone, which is empty for none. Until then, no server has one. */
+  default void findZonesBy(Function<ServerId, String> zones) {}
 
   /**
    * Examines the load once in each window, and returns the moves to make now, usually none.

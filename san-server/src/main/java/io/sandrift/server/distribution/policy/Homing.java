@@ -10,8 +10,9 @@ import java.util.Map;
 
 /**
  * Says when a session belongs at its volume's home server. Elsewhere its commands are forwarded,
- * and the home server still works for them. So a session leaves only a home server that is loaded,
- * and returns on stricter terms than it left on. For one thread.
+ * and the home server still works for them. The servers of its host's zone count as homes too. So a
+ * session leaves only a home server that is loaded, and returns on stricter terms than it left on.
+ * For one thread.
  */
 final class Homing {
 
@@ -64,9 +65,12 @@ final class Homing {
 
   /** Whether a session stays at a server, although others have less pressure. */
   static boolean keeps(ServerTrack server, SessionLoad session) {
-    return server.load().server().equals(session.homeServer())
-        && server.belief() < LOADED
-        && !server.isImpaired();
+    return server.load().server().equals(session.homeServer()) && hasRoom(server, server.belief());
+  }
+
+  /** Whether a server at this pressure is neither loaded nor impaired. */
+  static boolean hasRoom(ServerTrack server, double pressure) {
+    return pressure < LOADED && !server.isImpaired();
   }
 
   /**

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param homeServer the server on the host's machine, or else its volume's home server; null if
  *     there is neither, or the session is idle
  * @param isHostAtHome whether that is the server on the host's machine
+ * @param zone the host's zone; empty if it has none, or the session is idle or a multipath host's
  */
 public record MeasuredSession(
     String session,
@@ -35,7 +36,8 @@ public record MeasuredSession(
     Map<ServerId, Long> operationsByOwner,
     ConnectionCounts connection,
     @Nullable ServerId homeServer,
-    boolean isHostAtHome) {
+    boolean isHostAtHome,
+    String zone) {
 
   public MeasuredSession {
     operationsByOwner = Map.copyOf(operationsByOwner);

@@ -120,7 +120,8 @@ final class SessionSampler {
             toward(earlier.linkMillis(), 1000 * wait.linkSeconds(), share),
             toward(earlier.failedShare(), Math.min(1, (double) failed / Math.max(1, ended)), share),
             now.homeServer(),
-            now.isHostAtHome()),
+            now.isHostAtHome(),
+            now.zone()),
         true);
   }
 

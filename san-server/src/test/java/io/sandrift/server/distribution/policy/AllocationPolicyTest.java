@@ -213,7 +213,8 @@ class AllocationPolicyTest {
                     Set.of(),
                     null,
                     null,
-                    null))
+                    null,
+                    ""))
         .hasMessageContaining("expected pressure");
     assertThatThrownBy(() -> request().with(server("b").load()))
         .hasMessageContaining("the load is that of b, reached was a");

@@ -134,7 +134,8 @@ class HomingTest {
             Set.of(),
             null,
             homeServer,
-            ownServer);
+            ownServer,
+            "");
     return policy.allocate(request, load, Loads.NOW).orElseThrow().server().value();
   }
 }

@@ -3,8 +3,11 @@ package io.sandrift.server.distribution.policy;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.pressure.Pressure;
 import io.sandrift.load.pressure.Pressure.Part;
+import io.sandrift.load.sample.Bottleneck;
+import io.sandrift.load.sample.Impairment;
 import io.sandrift.load.sample.Sample;
 import io.sandrift.load.sample.SessionLoad;
+import io.sandrift.load.sample.Waits;
 import io.sandrift.load.view.Liveness;
 import io.sandrift.load.view.ServerLoad;
 import io.sandrift.load.view.SystemLoad;
@@ -39,6 +42,7 @@ final class Loads {
   private double gcPause;
   private Instant at = NOW;
   private boolean sampled = true;
+  private Waits waits;
 
   private Loads(String server) {
     this.server = new ServerId(server);
@@ -85,6 +89,11 @@ final class Loads {
 
   Loads at(Instant value) {
     at = value;
+    return this;
+  }
+
+  Loads impaired() {
+    waits = new Waits(1, 0, 0, 0, 0, 0, 0, new Impairment(Bottleneck.PEERS, 8, 0.25));
     return this;
   }
 
@@ -145,7 +154,7 @@ final class Loads {
             List.of(),
             clients,
             0,
-            null);
+            waits);
     return new ServerLoad(
         server,
         liveness,
@@ -188,6 +197,7 @@ final class Loads {
         Set.of(),
         null,
         null,
-        null);
+        null,
+        "");
   }
 }

@@ -36,6 +36,7 @@ final class VirtualCluster {
     Instant since;
     double measured;
     @Nullable ServerId homeServer;
+    String zone = "";
 
     Session(
         String name,
@@ -177,7 +178,8 @@ final class VirtualCluster {
                   0,
                   0,
                   session.homeServer,
-                  false));
+                  false,
+                  session.zone));
     }
     List<ServerLoad> loads = new ArrayList<>();
     knees.forEach(

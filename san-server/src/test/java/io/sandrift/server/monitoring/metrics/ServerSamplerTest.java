@@ -169,7 +169,8 @@ class ServerSamplerTest {
         owners,
         ConnectionCounts.NONE,
         null,
-        false);
+        false,
+        "");
   }
 
   private static final class FakeServer implements MeasuredServer {

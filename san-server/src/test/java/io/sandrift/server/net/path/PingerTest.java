@@ -22,4 +22,19 @@ class PingerTest {
       Assumptions.abort("this user can't ping " + loopback + ": " + e.getMessage());
     }
   }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"127.0.0.1", "::1"})
+  void theKernelAnswersPingsUnderNewIds(String loopback) {
+    try (Pinger pinger = new Pinger(InetAddress.getByName(loopback), 1500)) {
+      for (int round = 0; round < 10 * Pinger.PATIENCE; round++) {
+        pinger.nextRound();
+      }
+      Awaitility.await()
+          .atMost(Duration.ofSeconds(30))
+          .until(() -> pinger.nextRound().isPresent() && pinger.answersNewcomers());
+    } catch (IOException e) {
+      Assumptions.abort("this user can't ping " + loopback + ": " + e.getMessage());
+    }
+  }
 }
