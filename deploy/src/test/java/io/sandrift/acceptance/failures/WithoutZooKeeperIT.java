@@ -87,10 +87,7 @@ class WithoutZooKeeperIT {
         Worker host = new Worker("host")) {
       zookeeper.stop();
       CompletableFuture<LoginStatus> status = host.submit(login::finish);
-      await()
-          .during(Duration.ofSeconds(Integer.getInteger("away", 2)))
-          .atMost(LIMIT)
-          .until(() -> !status.isDone());
+      await().during(Duration.ofSeconds(2)).atMost(LIMIT).until(() -> !status.isDone());
       zookeeper.restart();
 
       assertThat(status).succeedsWithin(LIMIT).isEqualTo(LoginStatus.SUCCESS);

@@ -138,6 +138,8 @@ final class Allocator {
         null,
         environment.homeServer(who.target()).orElse(null),
         Optional.ofNullable(who.address()).flatMap(environment::serverAt).orElse(null),
-        Optional.ofNullable(who.address()).map(environment::zoneOfHost).orElse(""));
+        Optional.ofNullable(who.address() != null ? who.address() : who.loopback())
+            .map(environment::zoneOfHost)
+            .orElse(""));
   }
 }

@@ -117,6 +117,7 @@ final class DistributionMessages {
    * @param isid of its last login
    * @param trace of the login or the move that this is part of
    * @param address the host's IP address; null if it is that of loopback, or unknown
+   * @param loopback the address if it is that of loopback, which tells only the host's zone
    */
   record Who(
       String session,
@@ -124,10 +125,11 @@ final class DistributionMessages {
       String isid,
       String target,
       @Nullable String trace,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String address) {
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String address,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String loopback) {
 
     Who(String session, String initiator, String isid, String target, @Nullable String trace) {
-      this(session, initiator, isid, target, trace, null);
+      this(session, initiator, isid, target, trace, null, null);
     }
 
     Who at(InetAddress host) {
@@ -137,7 +139,8 @@ final class DistributionMessages {
           isid,
           target,
           trace,
-          host.isLoopbackAddress() ? null : host.getHostAddress());
+          host.isLoopbackAddress() ? null : host.getHostAddress(),
+          host.isLoopbackAddress() ? host.getHostAddress() : null);
     }
 
     Trace tracing() {

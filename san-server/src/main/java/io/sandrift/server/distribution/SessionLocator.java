@@ -120,7 +120,13 @@ final class SessionLocator {
       led = move.who();
     }
     return new DistributionMessages.Who(
-        who.session(), who.initiator(), who.isid(), who.target(), led.trace(), who.address());
+        who.session(),
+        who.initiator(),
+        who.isid(),
+        who.target(),
+        led.trace(),
+        who.address(),
+        who.loopback());
   }
 
   /** Where a session is on its way to, or null. */
@@ -210,6 +216,12 @@ final class SessionLocator {
 
   static DistributionMessages.Who renamed(DistributionMessages.Who who, String session) {
     return new DistributionMessages.Who(
-        session, who.initiator(), who.isid(), who.target(), who.trace(), who.address());
+        session,
+        who.initiator(),
+        who.isid(),
+        who.target(),
+        who.trace(),
+        who.address(),
+        who.loopback());
   }
 }

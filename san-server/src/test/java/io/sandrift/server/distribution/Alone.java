@@ -41,6 +41,7 @@ final class Alone implements DistributionEnvironment {
       CompletableFuture.completedFuture(Optional.empty());
 
   boolean isRegistered;
+  Map<String, String> hostZones = Map.of();
   final List<IntakeClaim> claims = new ArrayList<>();
   private final List<ServerId> others;
 
@@ -68,6 +69,17 @@ final class Alone implements DistributionEnvironment {
   @Override
   public boolean isRegistered(SessionIdentity session) {
     return isRegistered;
+  }
+
+  /** Each server is a zone of its own. */
+  @Override
+  public String zoneOf(ServerId server) {
+    return server.value();
+  }
+
+  @Override
+  public String zoneOfHost(String host) {
+    return hostZones.getOrDefault(host, "");
   }
 
   @Override

@@ -72,6 +72,6 @@ class HostPathsTest {
   }
 
   private static DistributionMessages.Who who(String name, String address) {
-    return new DistributionMessages.Who(name, name, "1", "db", "", address);
+    return new DistributionMessages.Who(name, name, "1", "db", "", address, null);
   }
 }
