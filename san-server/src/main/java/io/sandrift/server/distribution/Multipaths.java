@@ -51,7 +51,10 @@ final class Multipaths {
     Assignment why = path.why();
     // Whoever was sent here, as by a group portal, asks there again and gets another port.
     return why != null && !why.policy().equals(POLICY)
-        ? CompletableFuture.completedFuture(!environment.isRegistered(identity))
+        ? CompletableFuture.completedFuture(
+            !environment.isRegistered(identity)
+                && environment.load().admitting(path.target().service()).stream()
+                    .anyMatch(other -> !takesNoSessions.test(other.server())))
         : hasAnother(identity.initiatorName(), path.target());
   }
 }

@@ -115,17 +115,25 @@ class MultipathsTest {
       addPath();
     }
     environment.isRegistered = isRegistered;
+    assertThat(mayEnd(policy)).isEqualTo(mayEnd);
+  }
+
+  @Test
+  void aSessionFromAGroupPortalStaysIfNoServerWouldTakeIt() {
+    distribution.setAside(Set.of(Alone.SELF, OTHER));
+    assertThat(mayEnd("adaptive")).isFalse();
+  }
+
+  private boolean mayEnd(String policy) {
     Assignment why =
         new Assignment(
             0, Assignment.Kind.ALLOCATION, "", "", "", "", "", "", policy, "", "", Map.of(), "");
-    Multipaths paths =
-        new Multipaths(
+    return new Multipaths(
             environment,
             new SessionLists(environment::members, new PeerRpc(peers)),
-            server -> false);
-
-    assertThat(paths.mayEnd(new ServedSessions.Served(session.session, TARGET, why)).join())
-        .isEqualTo(mayEnd);
+            distribution::takesNoSessions)
+        .mayEnd(new ServedSessions.Served(session.session, TARGET, why))
+        .join();
   }
 
   private void addPath() {
