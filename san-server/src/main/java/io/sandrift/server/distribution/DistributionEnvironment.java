@@ -25,6 +25,10 @@ public interface DistributionEnvironment extends Nodes {
   /** All servers that are registered now, including this server. */
   List<ServerId> members();
 
+  default List<ServerId> othersAmong(List<ServerId> servers) {
+    return servers.stream().filter(server -> !server.equals(self())).toList();
+  }
+
   /** Whether a host that has come through that portal has no way to those of the server. */
   default boolean isOutOfReach(ServerId server, TargetAddress reached) {
     return false;
@@ -38,6 +42,16 @@ public interface DistributionEnvironment extends Nodes {
   /** The server on the machine of the host at an address. */
   default Optional<ServerId> serverAt(String host) {
     return Optional.empty();
+  }
+
+  /** A server's zone; empty if it has none. */
+  default String zoneOf(ServerId server) {
+    return "";
+  }
+
+  /** The zone of the host at an address; empty if it has none. */
+  default String zoneOfHost(String host) {
+    return "";
   }
 
   /** Tells a listener of each server that registers from now on, on any thread. */
@@ -68,6 +82,11 @@ public interface DistributionEnvironment extends Nodes {
    * @return completes on any thread; fails if ZooKeeper can't tell
    */
   CompletableFuture<Optional<ServerId>> serverOfLogin(SessionIdentity login);
+
+  /** Whether the nexus of a session at this server has registered a key for this target port. */
+  default boolean isRegistered(SessionIdentity session) {
+    return false;
+  }
 
   /** Where initiators and relays reach a server; none when it isn't registered. */
   List<TargetAddress> portals(ServerId server);

@@ -40,6 +40,8 @@ final class Alone implements DistributionEnvironment {
   CompletableFuture<Optional<ServerId>> lastLogin =
       CompletableFuture.completedFuture(Optional.empty());
 
+  boolean isRegistered;
+  Map<String, String> hostZones = Map.of();
   final List<IntakeClaim> claims = new ArrayList<>();
   private final List<ServerId> others;
 
@@ -62,6 +64,22 @@ final class Alone implements DistributionEnvironment {
   @Override
   public CompletableFuture<Optional<ServerId>> serverOfLogin(SessionIdentity login) {
     return lastLogin;
+  }
+
+  @Override
+  public boolean isRegistered(SessionIdentity session) {
+    return isRegistered;
+  }
+
+  /** Each server is a zone of its own. */
+  @Override
+  public String zoneOf(ServerId server) {
+    return server.value();
+  }
+
+  @Override
+  public String zoneOfHost(String host) {
+    return hostZones.getOrDefault(host, "");
   }
 
   @Override

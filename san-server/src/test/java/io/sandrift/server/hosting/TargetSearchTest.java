@@ -2,9 +2,10 @@ package io.sandrift.server.hosting;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.server.hosting.fencing.LoginZnodes;
+import io.sandrift.server.iscsi.TargetLimits;
 import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.VolumeName;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -40,9 +41,9 @@ class TargetSearchTest {
 
   @Test
   void aSearchOutlastsAPresentationButNotALogin() {
-    assertThat(TargetSearch.LIMIT)
+    assertThat(LoginZnodes.PATIENCE)
         .isGreaterThan(VolumeTargets.UNIT_LIMIT)
-        .isLessThan(Duration.ofSeconds(10));
+        .isLessThan(TargetLimits.DEFAULT.loginTimeout());
   }
 
   @Test
