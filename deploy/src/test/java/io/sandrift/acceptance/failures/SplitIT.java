@@ -1,6 +1,5 @@
 package io.sandrift.acceptance.failures;
 
-import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.acceptance.RawLogin;
 import io.sandrift.acceptance.RunningCluster;
@@ -52,8 +51,8 @@ class SplitIT {
   @ValueSource(booleans = {true, false})
   void aCutOffServerDropsItsSessionsUntilTheLinkIsBackAndTheOtherServesAll(boolean isSilent)
       throws Exception {
-    try (RawLogin stays = login(cluster.server(1));
-        RawLogin leaves = login(cluster.server(2))) {
+    try (RawLogin first = login(cluster.server(1));
+        RawLogin second = login(cluster.server(2))) {
       long began = System.nanoTime();
       if (isSilent) {
         cluster.stallLink(1, 2);
@@ -61,7 +60,10 @@ class SplitIT {
         cluster.cutLink(1, 2);
       }
 
-      assertThat(leaves.isClosedWithin((int) SOON.toMillis())).isTrue();
+      Awaitility.await()
+          .atMost(SOON)
+          .until(() -> first.isClosedWithin(50) || second.isClosedWithin(50));
+      RawLogin stays = first.isClosedWithin(50) ? second : first;
       Duration untilAside = Duration.ofNanos(System.nanoTime() - began);
       for (int unit = 0; unit < PARTITIONS; unit++) {
         succeed(stays, "2a 00 00 00 %02x 00 00 00 01 00".formatted(unit * 8), new byte[512]);
@@ -75,6 +77,7 @@ class SplitIT {
     }
 
     cluster.awaitWhole("db");
+    login(cluster.server(1)).close();
     login(cluster.server(2)).close();
   }
 

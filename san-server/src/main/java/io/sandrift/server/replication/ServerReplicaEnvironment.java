@@ -194,7 +194,7 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
                   .filter(server -> !to.inSync().contains(server))
                   .map(server -> splits.beforeRemoving(server, partition.volume()))
                   .toArray(CompletableFuture<?>[]::new));
-      allowed.thenRun(() -> loop.soon(change));
+      allowed.whenComplete((done, closing) -> loop.soon(change));
     }
   }
 

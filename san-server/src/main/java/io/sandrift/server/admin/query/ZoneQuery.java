@@ -54,7 +54,7 @@ public final class ZoneQuery {
     List<Machine> machines = votes.map(state -> state.roster().machines()).orElse(List.of());
     Set<String> names = new TreeSet<>(servers.keySet());
     names.addAll(zones.settings().hosts().keySet());
-    machines.forEach(machine -> names.add(machine.zone()));
+    machines.forEach(machine -> names.add(zoneOf(machine)));
     names.remove("");
     List<ZoneRisk.Stored> volumes = names.isEmpty() ? List.of() : volumes();
     Set<ServerId> all = running.get();
@@ -64,15 +64,23 @@ public final class ZoneQuery {
       Set<ServerId> others = new HashSet<>(all);
       own.forEach(others::remove);
       List<String> risks = new ArrayList<>();
-      votes.flatMap(state -> ZoneRisk.ofVotes(name, state)).ifPresent(risks::add);
+      votes
+          .flatMap(state -> ZoneRisk.ofVotes(each -> zoneOf(each).equals(name), state))
+          .ifPresent(risks::add);
       risks.addAll(ZoneRisk.ofData(volumes, all, others));
       long voters =
           machines.stream()
-              .filter(each -> each.zone().equals(name) && votes.orElseThrow().votes(each))
+              .filter(each -> zoneOf(each).equals(name) && votes.orElseThrow().votes(each))
               .count();
       found.add(new Zone(name, own, voters, risks));
     }
     return found;
+  }
+
+  /** The setting server.zone overrides the zone with which a machine has joined. */
+  private String zoneOf(Machine machine) {
+    String ofServer = machine.witness() ? "" : zones.of(new ServerId(machine.name()));
+    return ofServer.isEmpty() ? machine.zone() : ofServer;
   }
 
   /** A cluster in one zone isn't meant to outlast it. */

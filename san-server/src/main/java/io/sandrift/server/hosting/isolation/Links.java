@@ -29,16 +29,19 @@ final class Links {
   private static final long NEVER = Long.MAX_VALUE;
 
   /**
-   * The answer to a ping. A server of 0.5 says none of this.
+   * The answer to a ping.
    *
    * @param provesZooKeeper whether ZooKeeper has just answered it; a troubled caller has it ask
+   * @param isOlder whether it is of 0.5, and so says none of this
    */
-  record Reply(boolean missesCaller, boolean lacksZooKeeper, boolean provesZooKeeper) {}
+  record Reply(
+      boolean missesCaller, boolean lacksZooKeeper, boolean provesZooKeeper, boolean isOlder) {}
 
   private static final class Link {
     long pingedAt = Long.MIN_VALUE;
     long silentSince = NEVER;
     long missedSince = NEVER;
+    long provesSince = NEVER;
     boolean isClosed;
     boolean passesSmallFrames;
     @Nullable Reply last;
@@ -85,6 +88,7 @@ final class Links {
     link.last = reply;
     link.silentSince = NEVER;
     link.missedSince = reply.missesCaller() ? Math.min(link.missedSince, now) : NEVER;
+    link.provesSince = reply.provesZooKeeper() ? Math.min(link.provesSince, now) : NEVER;
     link.isClosed = false;
     link.passesSmallFrames = false;
   }
@@ -134,9 +138,14 @@ final class Links {
     return last != null && last.lacksZooKeeper();
   }
 
-  boolean provesZooKeeper(ServerId server) {
+  /** Whether each of its answers has proved that, for so long. */
+  boolean provesZooKeeper(ServerId server, long millis) {
+    return !isDown(server) && of(server).provesSince <= now - millis;
+  }
+
+  boolean isOlder(ServerId server) {
     Reply last = of(server).last;
-    return last != null && last.provesZooKeeper();
+    return last != null && last.isOlder();
   }
 
   /** Whether the server had its turn in the last second, and its link isn't down. */

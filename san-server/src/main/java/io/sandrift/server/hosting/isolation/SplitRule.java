@@ -48,6 +48,9 @@ final class SplitRule {
   /** By then, a server that lacks ZooKeeper has said so. */
   private static final long FOR_PROOFS = 3000;
 
+  /** After an election, all servers have found ZooKeeper again within this time. */
+  private static final long LONGEST_SEARCH = 5000;
+
   private static final long BEFORE_REJOINING = 1000;
 
   /** What a server knows besides its links. */
@@ -123,8 +126,14 @@ final class SplitRule {
     Set<ServerId> missed = missedOnOwnSide(seen);
     OptionalInt earlier = sideToRejoin(seen);
     UnaryOperator<Sides> change;
-    if (earlier.isPresent() && readyToRejoin >= BEFORE_REJOINING) {
+    // During a split, a rejoin can make another side whole. A takeover should have ended by then.
+    long calm = links.where(links::isDown).isEmpty() ? BEFORE_REJOINING : LONGEST_SEARCH;
+    Set<ServerId> older =
+        links.where(each -> seen.of(each) > own && links.isOlder(each) && links.works(each));
+    if (earlier.isPresent() && readyToRejoin >= calm) {
       change = sides -> sides.with(self, earlier.getAsInt());
+    } else if (!older.isEmpty()) {
+      change = sides -> sides.with(Collections.min(older), own); // it doesn't rejoin by itself
     } else if (!missed.isEmpty()
         && (missed.stream().noneMatch(links::isDown)
             || links.downFor(missed) >= patience(missed, seen))) {
@@ -184,7 +193,10 @@ final class SplitRule {
     } else {
       step = !isFavoured(heard, missed, true) ? 4 : isAlone ? 1 : 3;
     }
-    return WAITS[missed.stream().allMatch(links::isClosed) ? Math.min(step - 1, 2) : step]
+    if (missed.stream().allMatch(links::isClosed)) {
+      step = missed.size() == 1 ? 0 : Math.min(step - 1, 2);
+    }
+    return WAITS[step]
         + (isAlone && missed.stream().anyMatch(links::passesSmallFrames) ? FOR_NARROW_PORT : 0);
   }
 
@@ -234,9 +246,7 @@ final class SplitRule {
    */
   private boolean canTakeAll(List<PartitionEntry> volume, Sides sides, int otherSide) {
     return !Sides.isWhole(volume, each -> sides.of(each) == otherSide)
-        || Sides.isWhole(
-            volume,
-            each -> each.equals(self) || (!links.isDown(each) && links.provesZooKeeper(each)));
+        || Sides.isWhole(volume, each -> each.equals(self) || links.provesZooKeeper(each, 0));
   }
 
   Standing standing() {
@@ -255,33 +265,36 @@ final class SplitRule {
         !isGuess && sides.of(self) > 0 && links.downFor(splitFrom) >= WITHOUT_ZOOKEEPER;
     Set<VolumeId> kept = new HashSet<>();
     Set<VolumeId> givenUp = new HashSet<>();
-    facts
-        .volumes()
-        .forEach(
-            (id, volume) -> {
-              OptionalInt serving = sides.serving(volume, registered);
-              if (serving.equals(OptionalInt.of(sides.of(self)))) {
-                kept.add(id);
-                if (isLate && needsAny(volume, splitFrom, each -> 0)) {
-                  givenUp.add(id);
-                }
-              } else if ((serving.isPresent() || mayBeBridged)
-                  && needsAny(volume, splitFrom, sides.ranks(volume, registered))) {
-                givenUp.add(id);
-              }
-            });
+    boolean isServedElsewhere = false;
+    for (Map.Entry<VolumeId, List<PartitionEntry>> open : facts.volumes().entrySet()) {
+      List<PartitionEntry> volume = open.getValue();
+      OptionalInt serving = sides.serving(volume, registered);
+      if (serving.equals(OptionalInt.of(sides.of(self)))) {
+        kept.add(open.getKey());
+        if (isLate && needsAny(volume, splitFrom, each -> 0)) {
+          givenUp.add(open.getKey());
+        }
+      } else if ((serving.isPresent() || mayBeBridged)
+          && needsAny(volume, splitFrom, sides.ranks(volume, registered))) {
+        givenUp.add(open.getKey());
+        isServedElsewhere |= serving.isPresent();
+      }
+    }
     boolean isBehind = !splitFrom(sides, true).isEmpty();
     return new Standing(
         isGuess && givenUp.isEmpty() ? Set.of() : splitFrom,
         links.where(each -> isBehind && sides.of(each) < sides.of(self)),
         kept,
         givenUp,
-        isBehind && (!givenUp.isEmpty() || (kept.isEmpty() && !isGuess)));
+        kept.isEmpty()
+            ? isServedElsewhere || (isBehind && !isGuess)
+            : isBehind && isServedElsewhere);
   }
 
   /** Without ZooKeeper, this server assumes that those it misses run, and have gone on. */
   private Sides worstCase() {
-    Set<ServerId> behind = links.where(each -> links.lacksZooKeeper(each) && !links.isDown(each));
+    Set<ServerId> behind =
+        links.where(each -> !links.isDown(each) && !links.provesZooKeeper(each, LONGEST_SEARCH));
     behind.add(self);
     return claim(Sides.ONE, 0, behind);
   }

@@ -2,6 +2,7 @@ package io.sandrift.server.hosting.isolation;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.sandrift.load.ensemble.Ensemble;
 import io.sandrift.load.ensemble.ZnodeTable;
 import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.json.Json;
@@ -29,13 +30,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.apache.curator.framework.CuratorFramework;
+import org.apache.zookeeper.KeeperException.Code;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs {@link SplitRule}: pings the other servers, with frames as large as those of data, and keeps
@@ -43,6 +48,8 @@ import org.jspecify.annotations.Nullable;
  * waits for ZooKeeper. The public methods are safe for all threads, and never block.
  */
 public final class SplitWatch implements Splits, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(SplitWatch.class);
+
   private static final int FORMAT = 1;
   private static final String KEY = "verdict";
   private static final long ROUND = Isolation.ROUND.toMillis();
@@ -120,6 +127,7 @@ public final class SplitWatch implements Splits, AutoCloseable {
     try {
       return Json.readStored(stored, FORMAT, Sides.class);
     } catch (IOException e) {
+      LOG.warn("The verdict on splits in ZooKeeper can't be read: {}", e.getMessage());
       return null;
     }
   }
@@ -226,6 +234,7 @@ public final class SplitWatch implements Splits, AutoCloseable {
     if (!isNeeded) {
       rule.links.forget();
     }
+    pause = rule.isTroubled() ? SplitRule.TICK : ROUND;
     act();
     if (sinceRound >= ROUND || !isNeeded) {
       sinceRound = 0;
@@ -237,8 +246,10 @@ public final class SplitWatch implements Splits, AutoCloseable {
         askZooKeeper();
       }
     }
-    pause = rule.isTroubled() ? SplitRule.TICK : ROUND;
-    return (isNeeded && facts.servers().size() > 1) || !request.isDone() || isZooKeeperLate;
+    return (isNeeded && facts.servers().size() > 1)
+        || !request.isDone()
+        || isZooKeeperLate
+        || !standing.equals(Standing.WHOLE);
   }
 
   private void act() {
@@ -275,14 +286,42 @@ public final class SplitWatch implements Splits, AutoCloseable {
                             : PathFault.DOWN));
   }
 
-  /** One request at a time. One that fails is made again by a later tick. */
+  /** A server whose own answers to pings hang must not take the others for silent. */
   private void change(UnaryOperator<Sides> change) {
+    request(
+        () ->
+            peers
+                .ask(self, PeerProbes.PING, new byte[0], PING_LIMIT)
+                .thenCompose(answered -> waiting.submit(() -> store(change))));
+  }
+
+  /** A member that is cut from its leader still answers reads, so this goes to the leader. */
+  private void askZooKeeper() {
+    CompletableFuture<Integer> code = new CompletableFuture<>();
+    Callable<Boolean> ask =
+        () -> {
+          zookeeper
+              .getZookeeperClient()
+              .getZooKeeper()
+              .sync(Ensemble.ROOT, (result, path, context) -> code.complete(result), null);
+          return true;
+        };
+    request(
+        () ->
+            waiting
+                .submit(ask)
+                .thenCompose(asked -> code)
+                .thenAccept(
+                    result ->
+                        provedAtNanos =
+                            result == Code.OK.intValue() ? System.nanoTime() : provedAtNanos));
+  }
+
+  /** One at a time. A request that fails is made again by a later tick. */
+  private void request(Supplier<CompletableFuture<?>> next) {
     if (request.isDone()) {
-      // A server whose own answers to pings hang must not take the others for silent.
-      request =
-          peers
-              .ask(self, PeerProbes.PING, new byte[0], PING_LIMIT)
-              .thenCompose(answered -> waiting.submit(() -> store(change)));
+      sinceRequest = 0;
+      request = next.get();
       ticks.wake();
     }
   }
@@ -293,7 +332,6 @@ public final class SplitWatch implements Splits, AutoCloseable {
         before ->
             Optional.of(change.apply(before.orElse(Sides.ONE)))
                 .filter(after -> before.isPresent() || !after.equals(Sides.ONE)));
-    provedAtNanos = System.nanoTime();
   }
 
   private void ping(ServerId server) {
@@ -310,7 +348,11 @@ public final class SplitWatch implements Splits, AutoCloseable {
 
   private void pingEnded(ServerId server, byte @Nullable [] answer, @Nullable Throwable failure) {
     if (failure != null && UnresponsiveServers.isSilence(failure)) {
+      boolean wasDown = rule.links.isDown(server);
       rule.links.failed(server);
+      if (!wasDown && pause == ROUND) {
+        thread.after(Duration.ofMillis(SplitRule.TICK), () -> hurry(server));
+      }
     } else {
       int flags = answer == null || answer.length == 0 ? 0 : answer[0];
       rule.links.answered(
@@ -318,9 +360,18 @@ public final class SplitWatch implements Splits, AutoCloseable {
           new Links.Reply(
               (flags & MISSES_CALLER) != 0,
               (flags & LACKS_ZOOKEEPER) != 0,
-              (flags & PROVES_ZOOKEEPER) != 0));
+              (flags & PROVES_ZOOKEEPER) != 0,
+              answer != null && answer.length == 0));
     }
     if (failure != null || !removals.isEmpty() || !silent.isEmpty()) {
+      act();
+    }
+  }
+
+  /** A server that was killed need not wait for the next round. */
+  private void hurry(ServerId closed) {
+    if (rule.links.isClosed(closed) && rule.links.downFor(List.of(closed)) == 0) {
+      rule.pass(SplitRule.TICK);
       act();
     }
   }
@@ -338,11 +389,6 @@ public final class SplitWatch implements Splits, AutoCloseable {
               | (facts.hasZooKeeper() ? 0 : LACKS_ZOOKEEPER)
               | (isProved ? PROVES_ZOOKEEPER : 0))
     };
-  }
-
-  /** Its client needs seconds to notice a cut. */
-  private void askZooKeeper() {
-    change(UnaryOperator.identity());
   }
 
   private final class Facts implements SplitRule.Facts {

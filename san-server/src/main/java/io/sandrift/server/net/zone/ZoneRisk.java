@@ -42,9 +42,9 @@ public final class ZoneRisk {
     return reasons;
   }
 
-  public static Optional<String> ofVotes(String zone, EnsembleState ensemble) {
+  public static Optional<String> ofVotes(Predicate<Machine> isInZone, EnsembleState ensemble) {
     List<Machine> voters = ensemble.roster().machines().stream().filter(ensemble::votes).toList();
-    List<Machine> outside = voters.stream().filter(each -> !each.zone().equals(zone)).toList();
+    List<Machine> outside = voters.stream().filter(isInZone.negate()).toList();
     List<String> down =
         outside.stream().filter(each -> !ensemble.runs(each)).map(Machine::name).toList();
     if (2 * (outside.size() - down.size()) > voters.size()) {

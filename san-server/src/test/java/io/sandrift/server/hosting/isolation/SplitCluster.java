@@ -39,6 +39,7 @@ final class SplitCluster {
     boolean isRunning = true;
     boolean isKilled;
     boolean hasNarrowPort;
+    boolean isOlder;
     int mostPings;
 
     /** When it finds ZooKeeper again. */
@@ -233,7 +234,7 @@ final class SplitCluster {
 
   private void tick(Server server) {
     server.rule.pass(SplitRule.TICK);
-    if (server.reachesZooKeeper()) {
+    if (server.reachesZooKeeper() && !server.isOlder) {
       sides = server.rule.proposal().orElse(UnaryOperator.identity()).apply(sides);
     }
     if (now % ROUND == server.phase) {
@@ -255,7 +256,9 @@ final class SplitCluster {
     if (calls(from.id, to.id)) {
       boolean isProved = now - to.provedAt < 2 * ROUND;
       from.rule.links.answered(
-          to.id, new Links.Reply(to.rule.links.isSilent(from.id), !to.hasZooKeeper(), isProved));
+          to.id,
+          new Links.Reply(
+              to.rule.links.isSilent(from.id), !to.hasZooKeeper(), isProved, to.isOlder));
       if (from.rule.isTroubled()) {
         to.askZooKeeper();
       }

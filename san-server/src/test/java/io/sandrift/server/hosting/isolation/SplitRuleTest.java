@@ -3,8 +3,10 @@ package io.sandrift.server.hosting.isolation;
 import static io.sandrift.server.hosting.isolation.SplitCluster.ids;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.VolumeId;
+import java.io.IOException;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -179,6 +181,52 @@ class SplitRuleTest {
 
     assertThat(cluster.server("b").standing.givenUp()).isEmpty();
     assertThat(cluster.aside()).isEmpty();
+  }
+
+  @Test
+  void aServerThatFindsZooKeeperLastAfterAnOutageKeepsItsHosts() {
+    start("abc", STRIPED);
+    cluster.cut("abc", "w");
+    cluster.stop("a", false);
+    cluster.run(9000);
+
+    cluster.mend();
+    cluster.stop("a", false);
+    cluster.server("b").searchesUntil = cluster.now + 4000;
+    cluster.run(3900);
+
+    assertThat(cluster.server("b").standing.givenUp()).isEmpty();
+  }
+
+  @Test
+  void aServerOfTheFormerReleaseIsTakenBackAfterAStall() {
+    start("abc", STRIPED);
+    cluster.server("c").isOlder = true;
+    cluster.stop("c", false);
+    cluster.run(3000);
+
+    cluster.mend();
+    cluster.run(2000);
+
+    assertThat(cluster.sides).isEqualTo(Sides.ONE);
+  }
+
+  @Test
+  void aSideThatGoesOnWithoutAnyDataStandsAside() {
+    start("abc", STRIPED);
+    cluster.cut("a", "bc");
+    cluster.sides = Sides.ONE.with(new ServerId("b"), 1).with(new ServerId("c"), 1);
+
+    cluster.run(4000);
+
+    assertThat(cluster.aside()).containsExactly("a");
+  }
+
+  @Test
+  void sidesAreReadAsTheyWereStored() throws IOException {
+    Sides sides = Sides.ONE.with(new ServerId("b"), 2).withRunning(new ServerId("b"));
+
+    assertThat(Json.readStored(Json.stored(1, sides), 1, Sides.class)).isEqualTo(sides);
   }
 
   @Test

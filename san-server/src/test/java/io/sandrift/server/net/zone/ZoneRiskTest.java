@@ -69,7 +69,8 @@ class ZoneRiskTest {
     EnsembleState ensemble =
         new EnsembleState(new Roster(5, machines, List.of()), seats, 1, present);
 
-    assertThat(ZoneRisk.ofVotes("east", ensemble).orElse("")).isEqualTo(risk);
+    assertThat(ZoneRisk.ofVotes(machine -> machine.zone().equals("east"), ensemble).orElse(""))
+        .isEqualTo(risk);
   }
 
   private static List<ServerId> ids(String letters) {
