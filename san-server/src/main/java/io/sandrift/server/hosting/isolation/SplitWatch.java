@@ -32,6 +32,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -54,6 +56,9 @@ public final class SplitWatch implements Splits, AutoCloseable {
   private static final String KEY = "verdict";
   private static final long ROUND = Isolation.ROUND.toMillis();
   private static final Duration PING_LIMIT = Duration.ofSeconds(2);
+
+  /** The time for a server ahead to take this one out of their sets. */
+  private static final Duration HEAD_START = Duration.ofSeconds(10);
 
   /** A ping fills a jumbo frame. Its first byte, and that of its answer, has the flags. */
   private static final byte[] CALM_PING = new byte[9216];
@@ -200,8 +205,14 @@ public final class SplitWatch implements Splits, AutoCloseable {
     if (server.equals(self) || !facts.servers().contains(server)) {
       return completedFuture(null);
     }
-    return thread
-        .submit(() -> removals.computeIfAbsent(new Removal(volume, server), this::begin))
+    // A server ahead that is only late would otherwise leave this one with the last copy.
+    Executor when =
+        yieldsTo(server, volume) && !staysOut
+            ? CompletableFuture.delayedExecutor(
+                HEAD_START.toMillis(), TimeUnit.MILLISECONDS, thread)
+            : thread;
+    return CompletableFuture.supplyAsync(
+            () -> removals.computeIfAbsent(new Removal(volume, server), this::begin), when)
         .thenCompose(allowed -> allowed);
   }
 
