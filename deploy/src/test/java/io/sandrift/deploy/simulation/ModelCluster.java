@@ -394,7 +394,8 @@ final class ModelCluster {
                     volume.iops < volume.asked ? HOST_DEPTH : 0.5,
                     volume.sessions.isEmpty()
                         ? null
-                        : ServerReport.Mount.at(server, 1, volume.locality, volume.entries())))
+                        : ServerReport.Mount.at(
+                            server, 1, volume.locality, volume.entries(), null)))
         .toList();
   }
 

@@ -21,6 +21,7 @@ import io.sandrift.volume.balance.Part;
 import io.sandrift.volume.balance.ServerReport;
 import io.sandrift.volume.balance.ServerReport.Activity;
 import io.sandrift.volume.balance.ServerReport.DiskLoad;
+import io.sandrift.volume.balance.ServerReport.InZone;
 import io.sandrift.volume.balance.ServerReport.Mount;
 import io.sandrift.volume.balance.ServerReport.VolumeLoad;
 import io.sandrift.volume.balance.Shift;
@@ -90,7 +91,13 @@ public final class BalanceAgent implements SlowCopies, AutoCloseable {
     }
   }
 
+  /** Finds the zone from which a volume is used here; see {@link InZone#at}. */
+  public interface Zoning {
+    @Nullable InZone of(VolumeName volume, List<PartitionEntry> partitions);
+  }
+
   private final Local local;
+  private final Zoning zoning;
   private final BalanceTable table;
   private final LinkGauge link;
   private final Supplier<Set<ServerId>> servers;
@@ -107,7 +114,12 @@ public final class BalanceAgent implements SlowCopies, AutoCloseable {
    * @param servers those that run
    */
   public BalanceAgent(
-      Local local, BalanceTable table, LinkGauge link, Supplier<Set<ServerId>> servers) {
+      Local local,
+      BalanceTable table,
+      LinkGauge link,
+      Supplier<Set<ServerId>> servers,
+      Zoning zoning) {
+    this.zoning = zoning;
     this.local = local;
     this.table = table;
     this.link = link;
@@ -165,7 +177,7 @@ public final class BalanceAgent implements SlowCopies, AutoCloseable {
     CopyLists copies = new CopyLists(local.self, local.disks, local.volumes);
     leaving.removeIf(shift -> !copies.isLeftover(shift));
     copies.discount(leaving);
-    copies.include(orders.wantedLineage());
+    copies.include(orders.listed());
     orders.shifts().stream()
         .filter(shift -> shift.from().server().equals(local.self))
         .forEach(leaving::add);
@@ -219,7 +231,8 @@ public final class BalanceAgent implements SlowCopies, AutoCloseable {
             local.self,
             local.qos.sessionsOf(new VolumeName(load.name())),
             open.spec().locality(),
-            open.map().entries());
+            open.map().entries(),
+            zoning.of(new VolumeName(load.name()), open.map().entries()));
   }
 
   /**

@@ -27,7 +27,6 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Chooses the copies that a report lists for each disk. For one report and one thread. */
 final class CopyLists {
@@ -43,7 +42,7 @@ final class CopyLists {
   private final Map<VolumeId, Optional<PartitionMap>> maps = new HashMap<>();
 
   private List<Shift> leftovers = List.of();
-  private @Nullable VolumeId wanted;
+  private List<VolumeId> wanted = List.of();
 
   CopyLists(ServerId self, Disks disks, HostedLineages volumes) {
     this.self = self;
@@ -86,9 +85,9 @@ final class CopyLists {
     leftovers = List.copyOf(shifts);
   }
 
-  /** Adds all copies of this lineage to the lists. */
-  void include(@Nullable VolumeId lineage) {
-    wanted = lineage;
+  /** Adds all copies of these lineages to the lists. */
+  void include(List<VolumeId> lineages) {
+    wanted = lineages;
   }
 
   long leftoverBytes(int disk, Predicate<VolumeId> lineages) {
@@ -112,8 +111,8 @@ final class CopyLists {
             .forEach(chosen::add);
       }
     }
-    if (wanted != null) {
-      spec(wanted).ifPresent(spec -> partitionsOn(disk, spec).forEach(chosen::add));
+    for (VolumeId lineage : wanted) {
+      spec(lineage).ifPresent(spec -> partitionsOn(disk, spec).forEach(chosen::add));
     }
     List<CopyLoad> copies = new ArrayList<>();
     Map<VolumeId, Long> sizes = new HashMap<>();

@@ -250,7 +250,8 @@ public final class DataBalancer implements AutoCloseable {
             outcome.limits(),
             outcome.wantsCopies(),
             mode == Mode.FULL,
-            now.planner.wantedLineage());
+            now.planner.wantedLineage(),
+            now.planner.followingLineages());
     boolean isIdle =
         !now.shifts.isAnythingMoving()
             && outcome.state().slow().isEmpty()
@@ -338,7 +339,8 @@ public final class DataBalancer implements AutoCloseable {
               all.limits(),
               all.wantsCopies(),
               all.evensSpace(),
-              all.wantedLineage());
+              all.wantedLineage(),
+              all.followingLineages());
       asked.add(
           calls
               .askAll(List.of(server), Orders.TOPIC, its, ANSWER_LIMIT)

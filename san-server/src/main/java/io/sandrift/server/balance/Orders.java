@@ -9,6 +9,7 @@ import io.sandrift.volume.balance.Shift;
 import io.sandrift.volume.catalog.VolumeId;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param shifts those under way that concern this server
  * @param evensSpace whether the planner moves data off filling disks; only servers of 0.3.0 read it
  * @param wantedLineage of which the report is to list all copies
+ * @param followingLineages further such lineages; null from an earlier version
  */
 record Orders(
     Set<Part> tests,
@@ -25,9 +27,18 @@ record Orders(
     List<NeighbourLimit> limits,
     boolean wantsCopies,
     boolean evensSpace,
-    @Nullable VolumeId wantedLineage) {
+    @Nullable VolumeId wantedLineage,
+    @Nullable List<VolumeId> followingLineages) {
 
-  static final Orders NONE = new Orders(Set.of(), List.of(), List.of(), false, false, null);
+  static final Orders NONE = new Orders(Set.of(), List.of(), List.of(), false, false, null, null);
+
+  /** The lineages of which the report is to list all copies. */
+  List<VolumeId> listed() {
+    return Stream.concat(
+            Stream.ofNullable(wantedLineage),
+            Stream.ofNullable(followingLineages).flatMap(List::stream))
+        .toList();
+  }
 
   static final Topic<Orders, Answer> TOPIC =
       Topic.json("balance.orders", Orders.class, Answer.class).since(Feature.BALANCE);

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The planner's shifts that are under way. Those between servers are an ordinary plan, which needs
@@ -68,8 +69,11 @@ final class RunningShifts {
     return restUntil - nanoTime.getAsLong() > 0;
   }
 
+  /** Primary roles may be handed over beside the moves that are under way. */
   void begin(List<Shift> planned) {
-    if (!planned.isEmpty()) {
+    if (planned.stream().allMatch(shift -> shift.goal() == Shift.Goal.LEAD) && isAnythingMoving()) {
+      shifts = Stream.concat(shifts.stream(), planned.stream()).toList();
+    } else if (!planned.isEmpty()) {
       shifts = planned;
       deadline = nanoTime.getAsLong() + STALL_NANOS;
       isPlanDue = true;

@@ -12,7 +12,9 @@ import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.replication.repartition.Repartitioner;
 import io.sandrift.volume.balance.Mode;
 import io.sandrift.volume.balance.Part;
+import io.sandrift.volume.balance.ServerReport.InZone;
 import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.VolumeName;
 import java.time.Clock;
 
 /** Wires the planner: this server's agent, and the balancer that runs while it is the master. */
@@ -65,7 +67,23 @@ record NodeBalance(BalanceAgent agent, DataBalancer balancer) {
             local,
             table,
             new LinkGauge(peers.bulk(), () -> PeerTraffic.of(peers.server(), peers.links())),
-            cluster::servers);
+            cluster::servers,
+            (volume, partitions) ->
+                InZone.at(
+                    storage.self(),
+                    cluster.zones().servers(),
+                    volumes.mirror().volume(volume).stream()
+                        .flatMap(
+                            its ->
+                                cluster
+                                    .portals()
+                                    .server()
+                                    .sessionsOf(VolumeName.TARGET_PREFIX + its.status().target())
+                                    .stream())
+                        .map(session -> session.clientAddress().getHostAddress())
+                        .distinct()
+                        .map(cluster.zones()::ofHost),
+                    partitions));
     parts.add(agent).start(peers.calls());
     data.replication().follow(agent);
     data.disks().service().reportWith(agent::activity, table::state);

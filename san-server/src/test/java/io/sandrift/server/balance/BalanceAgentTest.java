@@ -114,7 +114,8 @@ class BalanceAgentTest {
             new BalanceAgent.Local(A, server.disks, service, server, replicas, qos, () -> false),
             table,
             new LinkGauge(calls, PeerTraffic::new),
-            () -> Set.of(A, B));
+            () -> Set.of(A, B),
+            (volume, partitions) -> null);
     agent.start(calls);
   }
 
@@ -136,7 +137,7 @@ class BalanceAgentTest {
 
   @Test
   void copiesAreListedOnlyOnRequest() {
-    Orders wanting = new Orders(Set.of(), List.of(), List.of(), true, true, null);
+    Orders wanting = new Orders(Set.of(), List.of(), List.of(), true, true, null, null);
 
     assertThat(ask(Orders.NONE).report().disks().get(0).copies()).isEmpty();
     assertThat(ask(wanting).report().disks().get(0).copies()).hasSize(2);
@@ -178,7 +179,7 @@ class BalanceAgentTest {
   @Test
   void aLimitHoldsOnlyWhileOrdersRepeatIt() {
     NeighbourLimit limit = new NeighbourLimit("noisy", 100, "db");
-    ask(new Orders(Set.of(), List.of(), List.of(limit), false, true, null));
+    ask(new Orders(Set.of(), List.of(), List.of(limit), false, true, null, null));
     assertThat(qos.loweredFor("noisy")).contains(limit);
 
     ask(Orders.NONE);
@@ -225,7 +226,7 @@ class BalanceAgentTest {
   }
 
   private Orders.Answer order(Shift shift) {
-    return ask(new Orders(Set.of(), List.of(shift), List.of(), false, true, null));
+    return ask(new Orders(Set.of(), List.of(shift), List.of(), false, true, null, null));
   }
 
   private Orders.Answer ask(Orders orders) {

@@ -6,6 +6,7 @@ import io.sandrift.volume.catalog.VolumeId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -41,6 +42,7 @@ public final class DataPlanner {
 
   private final SlowParts slowParts = new SlowParts();
   private final MoveRounds moves = new MoveRounds();
+  private final ZoneStays zones = new ZoneStays();
   private final Minimums minimums = new Minimums();
 
   /** When each decision's gain is to be measured. */
@@ -58,23 +60,27 @@ public final class DataPlanner {
     Round round = new Round(mode, survey, at, uptime.toMillis() / 1e3);
     List<SlowPart> slow =
         Relief.next(slowParts.judge(state.slow(), round), slowParts.pressing(), state, round);
+    Set<Part> slowOnes = slow.stream().map(SlowPart::part).collect(Collectors.toSet());
     List<Shift> shifts =
-        moves.next(
-            slow.stream().map(SlowPart::part).collect(Collectors.toSet()),
-            slowParts.pressing(),
-            round);
+        new ArrayList<>(moves.next(slowOnes, slowParts.pressing(), zones.note(round), round));
+    shifts.addAll(zones.next(slowOnes, shifts, round));
     List<NeighbourLimit> limits = minimums.next(round);
     return new Outcome(
         state.next(slow, log(state.decisions(), round)),
         slowParts.tests(),
         shifts,
         limits,
-        moves.wantsCopies() || minimums.wantsCopies());
+        moves.wantsCopies() || minimums.wantsCopies() || !zones.wanted().isEmpty());
   }
 
   /** The lineage of which the next survey is to list all copies, as of the last round. */
   public @Nullable VolumeId wantedLineage() {
     return moves.wantedLineage();
+  }
+
+  /** Further such lineages, whose primaries are to follow their sessions into a zone. */
+  public List<VolumeId> followingLineages() {
+    return zones.wanted();
   }
 
   /** The volumes whose minimum cannot be met, as of the last round. */

@@ -115,6 +115,7 @@ final class Layout {
   final List<Disk> disks = new ArrayList<>();
   final List<Shift> shifts = new ArrayList<>();
   private final Map<ServerId, Survey.Site> sites;
+  private final Map<VolumeId, String> usedFrom;
   private final Ranking ranking;
   private final boolean isWhole;
   private final Map<Partition, List<Disk>> holders = new HashMap<>();
@@ -124,7 +125,11 @@ final class Layout {
   private final Set<Partition> withinServers = new HashSet<>();
   private final Set<Partition> betweenServers = new HashSet<>();
 
-  Layout(Survey survey, Set<Part> slow) {
+  /**
+   * @param usedFrom the zone of each lineage that is used from just one
+   */
+  Layout(Survey survey, Set<Part> slow, Map<VolumeId, String> usedFrom) {
+    this.usedFrom = usedFrom;
     this.sites = survey.sites();
     this.isWhole = survey.isWhole();
     List<DiskLoad> all =
@@ -246,7 +251,15 @@ final class Layout {
         .toList();
   }
 
-  private String zone(ServerId server) {
+  /** Whether a primary role may go there, or {@link ZoneStays} would fetch it back. */
+  boolean mayLead(Copy copy, Disk to) {
+    String zone = usedFrom.get(copy.load().lineage());
+    return zone == null
+        || zone.equals(zone(to.server()))
+        || copy.load().replicas().stream().map(this::zone).noneMatch(zone::equals);
+  }
+
+  String zone(ServerId server) {
     Survey.Site site = sites.get(server);
     return site == null ? "" : site.zone();
   }

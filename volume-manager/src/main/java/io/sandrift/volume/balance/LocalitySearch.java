@@ -172,7 +172,11 @@ final class LocalitySearch {
 
   private boolean handOver(List<Held> partition, Predicate<ServerId> isWanted) {
     Optional<Disk> to =
-        partition.stream().map(Held::disk).filter(disk -> isWanted.test(disk.server())).findFirst();
+        partition.stream()
+            .filter(held -> layout.mayLead(held.copy, held.disk))
+            .map(Held::disk)
+            .filter(disk -> isWanted.test(disk.server()))
+            .findFirst();
     to.ifPresent(disk -> shift(partition.get(0), disk, Goal.LEAD));
     return to.isPresent();
   }
@@ -195,6 +199,7 @@ final class LocalitySearch {
     return layout.mayLeave(held.copy, held.disk)
         && to.report.diskClass().equals(held.disk.report.diskClass())
         && to.busy() <= MoveSearch.OVERLOADED
+        && layout.mayLead(held.copy, to)
         && late.allows(held.copy, held.disk, to)
         && search.staysRoomy(held.copy, to)
         && layout.suits(held.copy, held.disk, to, Admission.BALANCE);

@@ -68,9 +68,10 @@ final class MoveRounds {
 
   /**
    * @param pressing the slow parts for which hosts still wait
+   * @param zones the zone of each lineage that is used from just one
    */
-  List<Shift> next(Set<Part> slow, Set<Part> pressing, Round round) {
-    Layout layout = new Layout(round.survey, slow);
+  List<Shift> next(Set<Part> slow, Set<Part> pressing, Map<VolumeId, String> zones, Round round) {
+    Layout layout = new Layout(round.survey, slow, zones);
     late.forgetUntil(round.now);
     stays.note(round);
     growth.note(layout, round.survey.isMoving() || !round.survey.isWhole(), round.now);
@@ -203,7 +204,7 @@ final class MoveRounds {
             .filter(disk -> disk.isSlow)
             .map(disk -> disk.report.part())
             .collect(Collectors.toSet());
-    Layout all = new Layout(round.survey, Set.of());
+    Layout all = new Layout(round.survey, Set.of(), Map.of());
     searchIn(all).makeRoom(disk -> slow.contains(disk.report.part()));
     return all.shifts.isEmpty() ? given : all;
   }
@@ -335,7 +336,7 @@ final class MoveRounds {
     }
   }
 
-  private static String action(Goal goal, List<Shift> shifts) {
+  static String action(Goal goal, List<Shift> shifts) {
     long bytes = shifts.stream().mapToLong(shift -> shift.copy().bytes()).sum();
     String what =
         goal == Goal.LEAD

@@ -299,6 +299,7 @@ final class MoveSearch {
                   to ->
                       to.takesCopies
                           && layout.isFree(copy, from, to)
+                          && layout.mayLead(copy, to)
                           && (to.led + MARGIN * copy.led()) / to.speed < from.led / from.speed)
               .min(Comparator.comparingDouble(to -> to.led / to.speed))
               .ifPresent(to -> layout.shift(copy, from, to, Goal.LEAD));

@@ -8,6 +8,7 @@ import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.placement.HomeServer;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -219,12 +220,22 @@ public record ServerReport(
    * A volume's sessions at the reporting server, and how far its data are from them.
    *
    * @param ledElsewhere how many partitions prefer another server as their primary
+   * @param zone null unless several zones are named, and no host is known to stand in another; also
+   *     from an earlier version
    */
   public record Mount(
-      int sessions, Locality locality, @Nullable ServerId homeServer, int ledElsewhere) {
+      int sessions,
+      Locality locality,
+      @Nullable ServerId homeServer,
+      int ledElsewhere,
+      @Nullable InZone zone) {
 
     public static Mount at(
-        ServerId server, int sessions, Locality locality, List<PartitionEntry> partitions) {
+        ServerId server,
+        int sessions,
+        Locality locality,
+        List<PartitionEntry> partitions,
+        @Nullable InZone zone) {
       Map<ServerId, Integer> leads =
           locality == Locality.STRIPED ? Map.of() : HomeServer.leads(partitions);
       int all = partitions.size();
@@ -232,7 +243,46 @@ public record ServerReport(
           sessions,
           locality,
           HomeServer.of(leads, all).orElse(null),
-          all - leads.getOrDefault(server, 0));
+          all - leads.getOrDefault(server, 0),
+          zone);
+    }
+  }
+
+  /**
+   * The zone from which a volume is used at the reporting server.
+   *
+   * @param ledOutside how many partitions have a copy there, but prefer a primary elsewhere
+   */
+  public record InZone(String name, int ledOutside) {
+
+    /**
+     * @param zones the servers of each named zone
+     * @param hosts the zones of the volume's hosts at that server; empty names for unknown ones
+     */
+    public static @Nullable InZone at(
+        ServerId server,
+        Map<String, List<ServerId>> zones,
+        Stream<String> hosts,
+        List<PartitionEntry> partitions) {
+      String name =
+          zones.entrySet().stream()
+              .filter(zone -> zone.getValue().contains(server))
+              .map(Map.Entry::getKey)
+              .findAny()
+              .orElse("");
+      List<ServerId> near = zones.get(name);
+      if (near == null
+          || zones.size() < 2
+          || hosts.anyMatch(its -> !its.isEmpty() && !its.equals(name))) {
+        return null;
+      }
+      return new InZone(
+          name,
+          (int)
+              partitions.stream()
+                  .filter(entry -> !near.contains(entry.preferredPrimary()))
+                  .filter(entry -> entry.replicas().stream().anyMatch(near::contains))
+                  .count());
     }
   }
 }

@@ -45,6 +45,9 @@ final class SessionStays {
     private boolean isAtHome;
     private int ledElsewhere;
 
+    /** Whether it has had a home, which {@link ZoneStays} may have dissolved since. */
+    private boolean hadHome;
+
     /** Whether data have moved for this stay. */
     private boolean hasBegun;
 
@@ -74,6 +77,7 @@ final class SessionStays {
         }
         ledElsewhere = mount.ledElsewhere();
       }
+      hadHome |= mount.zone() != null && mount.homeServer() != null;
       double patience = patience(mount.homeServer());
       if (iops >= LEAST_IOPS || patience < LONG_STAY) {
         seconds += Math.min(Round.PATIENCE_SECONDS, round.now - seenAt);
@@ -88,7 +92,7 @@ final class SessionStays {
       if (locality == Locality.SHARED) {
         return BEFORE_STRIPING;
       }
-      boolean isFirstHome = server != null && (home == null || home.equals(server));
+      boolean isFirstHome = server != null && (home == null ? !hadHome : home.equals(server));
       return locality == Locality.LOCAL && isFirstHome ? Round.PATIENCE_SECONDS : LONG_STAY;
     }
 

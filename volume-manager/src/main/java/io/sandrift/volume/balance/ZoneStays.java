@@ -1,0 +1,185 @@
+package io.sandrift.volume.balance;
+
+import io.sandrift.volume.balance.Decision.Lever;
+import io.sandrift.volume.balance.Layout.Copy;
+import io.sandrift.volume.balance.Layout.Disk;
+import io.sandrift.volume.balance.Layout.Partition;
+import io.sandrift.volume.balance.ServerReport.InZone;
+import io.sandrift.volume.balance.ServerReport.Mount;
+import io.sandrift.volume.balance.ServerReport.VolumeLoad;
+import io.sandrift.volume.balance.Shift.Goal;
+import io.sandrift.volume.catalog.VolumeId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Hands a lineage's primary roles to its copies in the zone where all its sessions stay. That
+ * copies nothing, so it needn't wait for moves or repairs. Times are in seconds. Used by one
+ * thread.
+ */
+final class ZoneStays {
+
+  private static final double STAY = 60;
+  private static final double REST = 600;
+
+  /** A report lists all its copies of so many lineages, and must fit into one message. */
+  private static final int MOST_AT_ONCE = 6;
+
+  private static final class Stay {
+    String zone = "";
+    double seconds;
+    double seenAt;
+    boolean isMisplaced;
+
+    /** Whether roles have been handed to this zone, and some have yet to follow. */
+    boolean isUnfinished;
+
+    double restsUntil;
+    double adviceAt;
+    double retryAt;
+    double retry;
+
+    void note(InZone use, double now) {
+      isMisplaced = use.ledOutside() > 0;
+      if (!use.name().equals(zone) || !isMisplaced) {
+        isUnfinished = false;
+        retryAt = now;
+        retry = Round.PATIENCE_SECONDS;
+      }
+      seconds =
+          use.name().equals(zone) ? seconds + Math.min(Round.PATIENCE_SECONDS, now - seenAt) : 0;
+      zone = use.name();
+      seenAt = now;
+    }
+
+    boolean isDue(Round round) {
+      return isMisplaced
+          && seconds >= STAY
+          && seenAt >= round.now
+          && retryAt <= round.now
+          && (isUnfinished || restsUntil <= round.now)
+          && (round.allows(Lever.LEAD) || adviceAt <= round.now);
+    }
+
+    /** Roles that can't follow yet are tried ever more rarely. */
+    void searched(double now) {
+      retryAt = now + retry;
+      retry = Math.min(REST, 2 * retry);
+    }
+  }
+
+  private static final InZone NOWHERE = new InZone("", 0);
+
+  private final Map<VolumeId, Stay> stays = new LinkedHashMap<>();
+  private List<VolumeId> wanted = List.of();
+
+  /** The lineages of which the next survey is to list all copies. */
+  List<VolumeId> wanted() {
+    return wanted;
+  }
+
+  /** Returns the zone of each lineage that is used from just one. */
+  Map<VolumeId, String> note(Round round) {
+    Map<VolumeId, InZone> uses = new LinkedHashMap<>();
+    for (ServerReport report : round.survey.reports()) {
+      for (VolumeLoad volume : report.volumes()) {
+        Mount mount = volume.mount();
+        if (mount != null && mount.sessions() > 0) {
+          uses.merge(
+              volume.lineage(),
+              mount.zone() == null ? NOWHERE : mount.zone(),
+              (one, other) -> one.name().equals(other.name()) ? one : NOWHERE);
+        }
+      }
+    }
+    Map<VolumeId, String> zones = new HashMap<>();
+    uses.forEach(
+        (lineage, use) -> {
+          stays.computeIfAbsent(lineage, first -> new Stay()).note(use, round.now);
+          if (!use.equals(NOWHERE)) {
+            zones.put(lineage, use.name());
+          }
+        });
+    stays.values().removeIf(stay -> round.now - stay.seenAt > REST);
+    return zones;
+  }
+
+  /**
+   * @param others the round's other shifts, whose partitions are left alone
+   */
+  List<Shift> next(Set<Part> slow, List<Shift> others, Round round) {
+    List<Shift> shifts = new ArrayList<>();
+    if (!wanted.isEmpty()) {
+      Layout layout = new Layout(round.survey, slow, Map.of());
+      Set<Partition> taken =
+          others.stream().map(shift -> Partition.of(shift.copy())).collect(Collectors.toSet());
+      for (VolumeId lineage : wanted) {
+        Stay stay = stays.get(lineage);
+        if (stay != null && stay.isDue(round)) {
+          shifts.addAll(announce(stay, search(lineage, stay.zone, layout, taken), round));
+        }
+      }
+    }
+    wanted =
+        stays.entrySet().stream()
+            .filter(each -> each.getValue().isDue(round))
+            .sorted(Comparator.comparingDouble(each -> each.getValue().retryAt))
+            .limit(MOST_AT_ONCE)
+            .map(Map.Entry::getKey)
+            .toList();
+    return shifts;
+  }
+
+  /** Deals the roles out, where a partition has several copies in the zone. */
+  private static List<Shift> search(
+      VolumeId lineage, String zone, Layout layout, Set<Partition> taken) {
+    List<Shift> shifts = new ArrayList<>();
+    Map<Disk, Integer> given = new HashMap<>();
+    for (Disk from : layout.disks) {
+      for (Copy copy : from.copies) {
+        if (copy.load().lineage().equals(lineage)
+            && copy.load().settled()
+            && copy.load().replicas().get(0).equals(from.server())
+            && !layout.zone(from.server()).equals(zone)
+            && !taken.contains(Partition.of(copy.load()))) {
+          layout.holders(copy).stream()
+              .filter(to -> to.takesCopies && layout.zone(to.server()).equals(zone))
+              .min(Comparator.comparing(to -> given.getOrDefault(to, 0)))
+              .ifPresent(
+                  to -> {
+                    given.merge(to, 1, Integer::sum);
+                    shifts.add(
+                        new Shift(copy.load(), from.report.part(), to.report.part(), Goal.LEAD));
+                  });
+        }
+      }
+    }
+    return shifts;
+  }
+
+  /** Logs the decision, and returns the shifts if the mode allows them. */
+  private static List<Shift> announce(Stay stay, List<Shift> shifts, Round round) {
+    stay.searched(round.now);
+    if (shifts.isEmpty()) {
+      return shifts;
+    }
+    round.decide(
+        Lever.LEAD,
+        MoveRounds.action(Goal.LEAD, shifts),
+        "all its sessions are in the zone " + stay.zone + ", where its reads then stay",
+        shifts.get(0).copy().volume().value());
+    if (!round.allows(Lever.LEAD)) {
+      stay.adviceAt = round.now + REST;
+      return List.of();
+    }
+    stay.restsUntil = stay.isUnfinished ? stay.restsUntil : round.now + REST;
+    stay.isUnfinished = true;
+    return shifts;
+  }
+}
