@@ -1,6 +1,11 @@
 package io.sandrift.server.block;
 
+import io.sandrift.load.membership.ServerId;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Counts the reads of a lineage that began at this server. Safe for all threads. */
 public final class ReadCounts {
@@ -8,7 +13,7 @@ public final class ReadCounts {
   private final LongAdder local = new LongAdder();
   private final LongAdder forwarded = new LongAdder();
   private final LongAdder localBytes = new LongAdder();
-  private final LongAdder forwardedBytes = new LongAdder();
+  private final Map<ServerId, LongAdder> forwardedBytes = new ConcurrentHashMap<>();
 
   /**
    * How many reads a copy at this server has answered, and how many another server. Versions before
@@ -29,11 +34,23 @@ public final class ReadCounts {
   }
 
   public Reads sum() {
-    return new Reads(local.sum(), forwarded.sum(), localBytes.sum(), forwardedBytes.sum());
+    return new Reads(local.sum(), forwarded.sum(), localBytes.sum(), forwardedBytes(any -> true));
   }
 
-  void count(boolean wasForwarded, int bytes) {
-    (wasForwarded ? forwarded : local).increment();
-    (wasForwarded ? forwardedBytes : localBytes).add(bytes);
+  /** The bytes that these other servers have answered. */
+  public long forwardedBytes(Predicate<ServerId> servers) {
+    return forwardedBytes.entrySet().stream()
+        .filter(each -> servers.test(each.getKey()))
+        .mapToLong(each -> each.getValue().sum())
+        .sum();
+  }
+
+  /**
+   * @param from null if a copy here has answered
+   */
+  void count(@Nullable ServerId from, int bytes) {
+    (from == null ? local : forwarded).increment();
+    (from == null ? localBytes : forwardedBytes.computeIfAbsent(from, first -> new LongAdder()))
+        .add(bytes);
   }
 }

@@ -140,7 +140,7 @@ class RequestRetry implements EndListener {
       return;
     }
     if (request.operation() == Operation.READ && status == IoStatus.OK) {
-      route.countRead(readFrom != null && !request.isAtSecondary(), request.length());
+      route.countRead(request.isAtSecondary() ? null : readFrom, request.length());
     }
     if (readFrom != null && status == IoStatus.OK) {
       if (request.isAtSecondary()) {

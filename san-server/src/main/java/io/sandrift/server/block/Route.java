@@ -20,6 +20,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -275,8 +276,8 @@ public final class Route implements Stage, AutoCloseable {
     local.submit(request);
   }
 
-  void countRead(boolean wasForwarded, int bytes) {
-    reads.count(wasForwarded, bytes);
+  void countRead(@Nullable ServerId from, int bytes) {
+    reads.count(from, bytes);
   }
 
   void countSecondaryRead(ServerId primary) {

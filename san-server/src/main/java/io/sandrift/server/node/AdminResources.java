@@ -42,6 +42,7 @@ import io.sandrift.server.admin.sessions.DisconnectResource;
 import io.sandrift.server.admin.sessions.MoveOperations;
 import io.sandrift.server.admin.sessions.PoliciesResource;
 import io.sandrift.server.admin.sessions.SessionEnding;
+import io.sandrift.server.admin.sessions.SessionZones;
 import io.sandrift.server.admin.sessions.SessionsResource;
 import io.sandrift.server.admin.snapshots.Mounts;
 import io.sandrift.server.admin.snapshots.SchedulesResource;
@@ -360,7 +361,8 @@ final class AdminResources {
             tokens,
             link,
             clock),
-        new SessionsResource(distribution, moves, catalog, status),
+        new SessionsResource(
+            distribution, moves, catalog, status, new SessionZones(cluster.zones(), mirror)),
         new DisconnectResource(distribution, ending),
         new PoliciesResource(distribution, cluster.portals().targets()));
   }

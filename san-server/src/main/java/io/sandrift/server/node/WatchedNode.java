@@ -9,6 +9,7 @@ import io.sandrift.server.iscsi.session.Session;
 import io.sandrift.server.iscsi.session.SessionIdentity;
 import io.sandrift.server.monitoring.diagnosis.PlannerFacts;
 import io.sandrift.server.monitoring.diagnosis.WatchedServer;
+import io.sandrift.server.net.zone.Zones;
 import io.sandrift.server.store.DiskTimes;
 import io.sandrift.volume.catalog.Locality;
 import io.sandrift.volume.catalog.Volume;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Gives diagnosis access to this server's sessions, store and volumes. */
 record WatchedNode(StorageStage storage, ClusterStage cluster, VolumeStage volumes)
@@ -63,6 +65,21 @@ record WatchedNode(StorageStage storage, ClusterStage cluster, VolumeStage volum
         .hosted(lineage)
         .map(open -> open.reads().sum())
         .orElse(new Reads(0, 0, 0, 0));
+  }
+
+  @Override
+  public long bytesFrom(Predicate<ServerId> servers, VolumeId lineage) {
+    return volumes
+        .data()
+        .online()
+        .hosted(lineage)
+        .map(open -> open.reads().forwardedBytes(servers))
+        .orElse(0L);
+  }
+
+  @Override
+  public Zones zones() {
+    return cluster.zones();
   }
 
   @Override

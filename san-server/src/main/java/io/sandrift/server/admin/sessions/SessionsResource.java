@@ -44,13 +44,19 @@ public final class SessionsResource implements AdminResource {
   private final MoveOperations moves;
   private final VolumeCatalog catalog;
   private final ServerStatus status;
+  private final SessionZones zones;
 
   /**
    * @param catalog the volumes that sessions may be asked for by
    * @param status the servers likewise
    */
   public SessionsResource(
-      Distribution distribution, MoveOperations moves, VolumeCatalog catalog, ServerStatus status) {
+      Distribution distribution,
+      MoveOperations moves,
+      VolumeCatalog catalog,
+      ServerStatus status,
+      SessionZones zones) {
+    this.zones = Objects.requireNonNull(zones);
     this.catalog = Objects.requireNonNull(catalog);
     this.status = Objects.requireNonNull(status);
     this.distribution = Objects.requireNonNull(distribution);
@@ -87,8 +93,7 @@ public final class SessionsResource implements AdminResource {
       requireVolume(volume);
       requireServer(server);
     }
-    ObjectNode view =
-        ListRequest.answer("sessions", page.slice(), page.total(), SessionsResource::view);
+    ObjectNode view = ListRequest.answer("sessions", page.slice(), page.total(), this::view);
     tellSilent(view, page.silent());
     exchange.answer(view);
   }
@@ -199,7 +204,7 @@ public final class SessionsResource implements AdminResource {
     exchange.answer(view);
   }
 
-  private static ObjectNode view(SessionInfo session) {
+  private ObjectNode view(SessionInfo session) {
     ObjectNode view =
         JsonNodeFactory.instance
             .objectNode()
@@ -218,7 +223,7 @@ public final class SessionsResource implements AdminResource {
             .put("movingTo", session.movingTo());
     @Nullable Assignment why = session.why();
     view.set("why", why == null ? null : view(why));
-    return view;
+    return zones.addTo(view, session);
   }
 
   private static ObjectNode view(Assignment each) {

@@ -113,6 +113,9 @@ public final class WhyResource implements AdminResource {
           .put("advice", finding.advice());
     }
     view.set("locality", Json.MAPPER.valueToTree(watches.forwarding(volume, seen.observations())));
+    watches
+        .crossing(volume, seen.observations())
+        .ifPresent(zones -> view.set("zones", Json.MAPPER.valueToTree(zones)));
     ArrayNode warnings = view.putArray("warnings");
     diskTroubles.apply(volume).forEach(warnings::add);
     planner.slow().forEach(slow -> warnings.add(slow.inWords()));

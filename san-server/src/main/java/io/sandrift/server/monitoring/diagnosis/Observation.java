@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param hostLink null from a server that is too old to measure it
  * @param reads null from a server that is too old to count them
  * @param nearShare the part of the traffic whose hosts are on this server's machine
+ * @param zone null from a server that is too old to know zones
  */
 public record Observation(
     String server,
@@ -30,7 +31,16 @@ public record Observation(
     Usage work,
     @Nullable HostLink hostLink,
     @Nullable Reads reads,
-    double nearShare) {
+    double nearShare,
+    @Nullable ZoneUse zone) {
+
+  /**
+   * The zones of this server and of the volume's hosts here. An empty name stands for none.
+   *
+   * @param farShare the part of the traffic whose hosts are in another zone
+   * @param fetchedBytes of the {@code reads}, those that servers outside the zone have answered
+   */
+  public record ZoneUse(String name, List<String> hosts, double farShare, long fetchedBytes) {}
 
   /**
    * The network between this server and the volume's hosts.

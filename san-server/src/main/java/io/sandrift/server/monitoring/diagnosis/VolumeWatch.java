@@ -42,6 +42,9 @@ final class VolumeWatch {
   private final String volume;
   private final VolumeId lineage;
   private final Reads readsBefore;
+  private final String zone;
+  private final Predicate<ServerId> isOutside;
+  private final long fetchedBefore;
   private final StoreTally store;
   private final List<PartitionEntry> partitions;
   private final Map<String, ThreadTimes> threadsBefore = ThreadTimes.read();
@@ -57,6 +60,10 @@ final class VolumeWatch {
     this.volume = watched.name().value();
     this.lineage = watched.lineage();
     this.readsBefore = server.readsOf(lineage);
+    this.zone = server.zones().of(server.self());
+    List<ServerId> near = server.zones().servers().get(zone);
+    this.isOutside = peer -> near != null && !near.contains(peer);
+    this.fetchedBefore = server.bytesFrom(isOutside, lineage);
     this.store = store;
     this.partitions = server.partitionsOf(watched.lineage());
     server
@@ -104,7 +111,25 @@ final class VolumeWatch {
         server.sample().map(sample -> hostLink(sample, own)).orElse(null),
         server.readsOf(lineage).since(readsBefore),
         bytes(own.stream().filter(server::isOnThisMachine), done)
-            / Math.max(1, bytes(own.stream(), done)));
+            / Math.max(1, bytes(own.stream(), done)),
+        zoneUse(own, done));
+  }
+
+  private Observation.ZoneUse zoneUse(List<Session> own, Map<Session, Traffic> done) {
+    Map<String, List<Session>> hosts =
+        own.stream()
+            .collect(
+                Collectors.groupingBy(
+                    each -> server.zones().ofHost(each.clientAddress().getHostAddress())));
+    Stream<Session> far =
+        hosts.entrySet().stream()
+            .filter(its -> !zone.isEmpty() && !its.getKey().isEmpty() && !its.getKey().equals(zone))
+            .flatMap(its -> its.getValue().stream());
+    return new Observation.ZoneUse(
+        zone,
+        List.copyOf(hosts.keySet()),
+        bytes(far, done) / Math.max(1, bytes(own.stream(), done)),
+        Math.max(0, server.bytesFrom(isOutside, lineage) - fetchedBefore));
   }
 
   private static Observation.HostLink hostLink(Sample sample, List<Session> own) {

@@ -18,6 +18,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Makes all servers watch a volume at the same time, and does this server's part. Safe for all
@@ -75,6 +77,25 @@ public final class VolumeWatches implements AutoCloseable {
         server.localityOf(volume.lineage()),
         HomeServer.of(server.partitionsOf(volume.lineage())).orElse(null),
         seen);
+  }
+
+  /** Empty unless the servers and the volume's hosts are in several named zones. */
+  public Optional<ZoneCrossing> crossing(Volume volume, List<Observation> seen) {
+    Map<String, Long> primaries =
+        server.partitionsOf(volume.lineage()).stream()
+            .collect(
+                Collectors.groupingBy(
+                    entry -> server.zones().of(entry.primary()),
+                    TreeMap::new,
+                    Collectors.counting()));
+    primaries.remove("");
+    ZoneCrossing found = ZoneCrossing.of(primaries, seen);
+    return Stream.concat(server.zones().servers().keySet().stream(), found.hosts().stream())
+                .distinct()
+                .count()
+            > 1
+        ? Optional.of(found)
+        : Optional.empty();
   }
 
   /** Blocks for the given number of seconds, and a few more if a server doesn't answer. */

@@ -4,6 +4,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.sample.Sample;
 import io.sandrift.server.block.ReadCounts.Reads;
 import io.sandrift.server.iscsi.session.Session;
+import io.sandrift.server.net.zone.Zones;
 import io.sandrift.server.store.DiskTimes;
 import io.sandrift.volume.catalog.Locality;
 import io.sandrift.volume.catalog.Volume;
@@ -13,6 +14,7 @@ import io.sandrift.volume.partition.PartitionEntry;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** The server's state that a watch reads. Answers from memory; safe for all threads. */
 public interface WatchedServer {
@@ -30,6 +32,11 @@ public interface WatchedServer {
 
   /** The reads that began here since the lineage was opened. */
   Reads readsOf(VolumeId lineage);
+
+  /** The bytes of those reads that these servers have answered. */
+  long bytesFrom(Predicate<ServerId> servers, VolumeId lineage);
+
+  Zones zones();
 
   Locality localityOf(VolumeId lineage);
 

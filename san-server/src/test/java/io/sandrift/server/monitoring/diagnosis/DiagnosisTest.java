@@ -255,7 +255,8 @@ class DiagnosisTest {
             serverWork,
             hostLink,
             null,
-            0);
+            0,
+            null);
     return Diagnosis.of("db", limits, planner, List.of(seen)).get(0);
   }
 }

@@ -26,7 +26,8 @@ class ForwardingTest {
             idle,
             null,
             new Reads(9, 1, 9 * 4096, 27 * 4096),
-            1);
+            1,
+            null);
 
     Forwarding found =
         Forwarding.of(new VolumeName("db"), Locality.STRIPED, null, List.of(besideItsHost));

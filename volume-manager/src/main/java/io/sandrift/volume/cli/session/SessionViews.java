@@ -54,6 +54,15 @@ final class SessionViews {
             .row("Commands", session.path("commands").asText())
             .row("Read", new ByteSize(session.path("bytesRead").asLong()).toString())
             .row("Written", new ByteSize(session.path("bytesWritten").asLong()).toString());
+    JsonNode zones = session.path("zones");
+    if (zones.isObject()) {
+      table
+          .row("Host's zone", zone(zones.path("host")))
+          .row("Server's zone", zone(zones.path("server")))
+          .row(
+              "Crossing zones",
+              Math.round(100 * zones.path("crossingShare").asDouble()) + " % of the bytes read");
+    }
     JsonNode why = session.path("why");
     table.row(
         "Why here",
@@ -83,6 +92,10 @@ final class SessionViews {
       numbers(table, decision);
     }
     return table;
+  }
+
+  private static String zone(JsonNode name) {
+    return name.asText().isEmpty() ? "none" : name.asText();
   }
 
   private static String gain(JsonNode gain) {

@@ -67,6 +67,9 @@ final class VolumeWhyCommand implements Runnable {
     if (why.has("locality")) {
       table.row("", "").row("Locality", why.at("/locality/summary").asText());
     }
+    if (why.has("zones")) {
+      table.row("Zones", why.at("/zones/summary").asText());
+    }
     return table;
   }
 }

@@ -5,7 +5,7 @@ import { route } from "../data/route.js";
 import { decisionList } from "../parts/decisions.js";
 import { sessionButtons, sessionTable } from "../parts/sessions.js";
 import { box } from "../ui/dom.js";
-import { ago, count, shortName, size, time } from "../ui/format.js";
+import { ago, count, percent, shortName, size, time } from "../ui/format.js";
 import { asChoices, filter, searchBox } from "../ui/table.js";
 import { facts, link, loading, notFound, pageHead, panel, serverLink, volumeLink } from "../ui/widgets.js";
 
@@ -40,6 +40,9 @@ export function sessionPage(id) {
           Volume: volumeLink(session.volume),
           "Service class": session.serviceClass,
           "Served by": serverLink(session.server),
+          "Host's zone": session.zones && (session.zones.host || "none"),
+          "Server's zone": session.zones && (session.zones.server || "none"),
+          "Crossing zones": session.zones && `${percent(session.zones.crossingShare)} of the bytes read`,
           "Moving to": session.movingTo,
           Since: `${time(session.since)}, ${ago(session.since)}`,
           Commands: count(session.commands),

@@ -6,7 +6,7 @@ import { readCluster } from "../data/cluster.js";
 import { isNotFound, read } from "../data/queries.js";
 import { route } from "../data/route.js";
 import { box, make } from "../ui/dom.js";
-import { shortName, size } from "../ui/format.js";
+import { percent, shortName, size } from "../ui/format.js";
 import { buttonColumn, column, numberColumn, pager, pageWindow, table } from "../ui/table.js";
 import { copyable, empty, moment, serverLink, small, volumeLink } from "../ui/widgets.js";
 
@@ -25,6 +25,11 @@ export function noSessions() {
   );
 }
 
+const zoneCell = ({ host, server, crossingShare }) => [
+  host && host !== server ? `${host} → ${server || "none"}` : server,
+  crossingShare > 0 && small(` ${percent(crossingShare)} of reads cross`),
+];
+
 export function sessionTable({ volume, server }) {
   const { search, sort = "client" } = route().query;
   const list = read(withQuery("/v1/sessions", { volume, server, search, sort, ...pageWindow() }), ["sessions"], {
@@ -40,6 +45,8 @@ export function sessionTable({ volume, server }) {
     column("Server", (session) => [serverLink(session.server), session.movingTo && small(` → ${session.movingTo}`)], {
       sort: "server",
     }),
+    list?.sessions.some((session) => session.zones) &&
+      column("Zone", ({ zones }) => zones && zoneCell(zones), { kind: "wide" }),
     column("Since", (session) => moment(session.since), { sort: "-since", kind: "wide" }),
     numberColumn("Read", (session) => size(session.bytesRead), { sort: "-read", kind: "wide" }),
     numberColumn("Written", (session) => size(session.bytesWritten), { sort: "-written", kind: "wide" }),

@@ -47,7 +47,7 @@ function finding(name, { cause, share, subject, summary, advice }) {
   );
 }
 
-function diagnosis(name, { seconds, use, queueDepth, findings, locality }) {
+function diagnosis(name, { seconds, use, queueDepth, findings, locality, zones }) {
   return [
     soft(
       `Over ${seconds} s: ${count(use.iops)} IOPS, ${rate(use.bytesPerSecond)}, ${micros(use.latencyMicros)} a command, ${queueDepth.toFixed(1)} commands under way.`,
@@ -58,6 +58,7 @@ function diagnosis(name, { seconds, use, queueDepth, findings, locality }) {
       findings.map((each) => finding(name, each)),
     ),
     locality && make("p", { class: "locality" }, make("b", {}, "Locality: "), prose(locality.summary)),
+    zones && make("p", { class: "locality" }, make("b", {}, "Zones: "), zones.summary),
     copyable(commandLine(["volume", "why", name])),
   ];
 }
