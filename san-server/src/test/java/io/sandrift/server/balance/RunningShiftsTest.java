@@ -160,6 +160,19 @@ class RunningShiftsTest {
     assertThat(next.goesTo(OneServer.B::equals)).isFalse();
   }
 
+  @Test
+  @Tag("D6")
+  void aRoleIsHandedOverBesideAMove() {
+    Shift lead = OneServer.shift(DB, 2, OneServer.HERE, OneServer.THERE, Shift.Goal.LEAD);
+    begin(BETWEEN);
+
+    shifts.begin(List.of(lead));
+    assertThat(shifts.all()).containsExactly(BETWEEN, lead);
+
+    answer(2, true, false, BETWEEN);
+    assertThat(shifts.underWay()).containsExactly(BETWEEN);
+  }
+
   private void begin(Shift... planned) {
     shifts.begin(List.of(planned));
     answer(1, true, false, planned);

@@ -1,0 +1,95 @@
+package io.sandrift.acceptance.distribution;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.acceptance.CheckedLoad;
+import io.sandrift.acceptance.RunningCluster;
+import io.sandrift.client.DeviceUrl;
+import io.sandrift.client.Initiator;
+import io.sandrift.client.InitiatorOptions;
+import io.sandrift.load.json.Json;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.partition.PartitionMaps;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.retry.RetryOneTime;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A volume's primaries follow its session into a zone, while a host checks what it reads. */
+@Tag("D6")
+@Tag("long")
+class PrimariesFollowIT {
+
+  private static final Duration PATIENCE = Duration.ofMinutes(4);
+  private static final long BYTES = 12 << 20;
+
+  @Test
+  void readsStayInTheSessionsZoneAndNothingIsCopied(@TempDir Path directory) throws Exception {
+    try (RunningCluster cluster = RunningCluster.empty(directory)) {
+      cluster.launch("server-1", "--server-zone", "east");
+      cluster.launch("server-2", "--server-zone", "east");
+      cluster.launch("server-3", "--server-zone", "west");
+      cluster.awaitReady();
+      // So that the load of the machine moves neither copies nor the session.
+      cluster.sandrift("balance", "set", "roles");
+      cluster.sandrift("policy", "set", "default", "round-robin");
+      cluster.createVolume("db", BYTES);
+      cluster.awaitWhole("db");
+      List<Set<ServerId>> before = copies(cluster);
+
+      Initiator initiator = new Initiator(InitiatorOptions.DEFAULT);
+      try (CheckedLoad load =
+          new CheckedLoad(
+              initiator, initiator.open(DeviceUrl.parse(cluster.server(1).url("db"))), BYTES)) {
+        JsonNode first = get(cluster, "/v1/sessions").at("/sessions/0");
+        String session = first.path("id").asText();
+        if (!first.at("/zones/server").asText().equals("east")) {
+          cluster.sandrift("session", "move", session, "--to", "server-2");
+        }
+        await().atMost(PATIENCE).until(() -> zones(cluster).path("crossingShare").asDouble() > 0);
+
+        await()
+            .atMost(PATIENCE)
+            .until(
+                () -> zones(cluster),
+                zones ->
+                    zones.at("/primaries/east").asInt() == 12
+                        && zones.path("crossingShare").asDouble(1) == 0);
+
+        assertThat(cluster.sandrift("session", "show", session))
+            .containsPattern("Server's zone +east\\s+Crossing zones +0 %");
+        assertThat(copies(cluster)).isEqualTo(before);
+        load.verify();
+      }
+    }
+  }
+
+  private static List<Set<ServerId>> copies(RunningCluster cluster) {
+    try (CuratorFramework zookeeper =
+        CuratorFrameworkFactory.newClient(
+            cluster.zookeeper().getConnectString(), new RetryOneTime(100))) {
+      zookeeper.start();
+      return new PartitionMaps(zookeeper)
+          .find(new VolumeName("db")).orElseThrow().entries().stream()
+              .map(entry -> Set.copyOf(entry.replicas()))
+              .toList();
+    }
+  }
+
+  private static JsonNode zones(RunningCluster cluster) throws Exception {
+    return get(cluster, "/v1/volumes/db/why?seconds=1").path("zones");
+  }
+
+  private static JsonNode get(RunningCluster cluster, String path) throws Exception {
+    return Json.MAPPER.readTree(cluster.get(cluster.server(1), path));
+  }
+}
