@@ -12,6 +12,7 @@ import io.sandrift.client.InitiatorOptions;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMaps;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,7 +45,16 @@ class PrimariesFollowIT {
       cluster.sandrift("policy", "set", "default", "round-robin");
       cluster.createVolume("db", BYTES);
       cluster.awaitWhole("db");
-      List<Set<ServerId>> before = copies(cluster);
+      List<PartitionEntry> before = partitions(cluster);
+      // A server of the east that must read some partition from the west.
+      String server =
+          before.stream()
+              .filter(entry -> entry.preferredPrimary().value().equals("server-3"))
+              .map(
+                  entry ->
+                      entry.replicas().get(1).value().equals("server-1") ? "server-2" : "server-1")
+              .findFirst()
+              .orElseThrow();
 
       Initiator initiator = new Initiator(InitiatorOptions.DEFAULT);
       try (CheckedLoad load =
@@ -52,8 +62,8 @@ class PrimariesFollowIT {
               initiator, initiator.open(DeviceUrl.parse(cluster.server(1).url("db"))), BYTES)) {
         JsonNode first = get(cluster, "/v1/sessions").at("/sessions/0");
         String session = first.path("id").asText();
-        if (!first.at("/zones/server").asText().equals("east")) {
-          cluster.sandrift("session", "move", session, "--to", "server-2");
+        if (!first.path("server").asText().equals(server)) {
+          cluster.sandrift("session", "move", session, "--to", server);
         }
         await().atMost(PATIENCE).until(() -> zones(cluster).path("crossingShare").asDouble() > 0);
 
@@ -67,21 +77,22 @@ class PrimariesFollowIT {
 
         assertThat(cluster.sandrift("session", "show", session))
             .containsPattern("Server's zone +east\\s+Crossing zones +0 %");
-        assertThat(copies(cluster)).isEqualTo(before);
+        assertThat(copies(partitions(cluster))).isEqualTo(copies(before));
         load.verify();
       }
     }
   }
 
-  private static List<Set<ServerId>> copies(RunningCluster cluster) {
+  private static List<Set<ServerId>> copies(List<PartitionEntry> partitions) {
+    return partitions.stream().map(entry -> Set.copyOf(entry.replicas())).toList();
+  }
+
+  private static List<PartitionEntry> partitions(RunningCluster cluster) {
     try (CuratorFramework zookeeper =
         CuratorFrameworkFactory.newClient(
             cluster.zookeeper().getConnectString(), new RetryOneTime(100))) {
       zookeeper.start();
-      return new PartitionMaps(zookeeper)
-          .find(new VolumeName("db")).orElseThrow().entries().stream()
-              .map(entry -> Set.copyOf(entry.replicas()))
-              .toList();
+      return new PartitionMaps(zookeeper).find(new VolumeName("db")).orElseThrow().entries();
     }
   }
 
