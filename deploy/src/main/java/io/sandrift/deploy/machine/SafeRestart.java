@@ -136,7 +136,7 @@ final class SafeRestart {
       obstacles.addAll(check.costs());
     }
     if (!check.isAlone() && check.server().path("sessions").asInt() > 0) {
-      obstacles.add("sessions are moving to other servers");
+      obstacles.add("sessions are moving to other servers, or a multipath host has no other path");
     }
     return obstacles;
   }

@@ -30,7 +30,7 @@ public enum AlertType {
   COPIES_DIFFERED("CopiesDiffered", "critical", Duration.ZERO),
   OVERCOMMITTED("Overcommitted", "warning", Duration.ZERO),
   SAFE_SPACE_LOW("SafeSpaceLow", "warning", Duration.ofSeconds(10)),
-  ZONE_AT_RISK("ZoneAtRisk", "warning", Duration.ofMinutes(1)),
+  ZONE_AT_RISK("ZoneAtRisk", "warning", Duration.ofSeconds(30)),
   STORE_FULL_SOON("StoreFullSoon", "warning", Duration.ZERO),
   STORE_FILLING("StoreFilling", "warning", Duration.ZERO),
   STORE_FULL("StoreFull", "critical", Duration.ZERO),
