@@ -3,7 +3,8 @@
     rooms.py STEP...
 
 The servers a and b and the host h are in the east, c, d and g in the west, and a witness in the office.
-A step is cuts:LEADER:COUNT, such as cuts:w:10, or one of the STEPS below.
+A step is one of the STEPS below, with its arguments: cuts:office:10 cuts the link ten times, while
+ZooKeeper's leader is in the office. The east has the leader only at the start.
 """
 
 import re
@@ -74,14 +75,30 @@ def heal():
         m.wrong("it doesn't heal: " + m.told())
 
 
+def lead_from(zone):
+    """ZooKeeper elects the machine that has joined last, so this stops up to two leaders."""
+    stopped = []
+    while zone_of(leader := m.until(m.leader, 60, "a leader")) != zone:
+        if len(stopped) == 2:
+            m.give_up(f"no leader comes from the {zone}")
+        m.stop(leader, "zookeeper")
+        stopped.append(leader)
+        m.until(lambda: m.leader() not in stopped, 90, "another leader")
+    for machine in stopped:
+        m.start(machine, "zookeeper")
+    if stopped:
+        time.sleep(15)  # ZooKeeper lists a former process until its session has expired
+        heal()
+
+
 def cuts(leader, count):
     for _ in range(int(count)):
-        m.make_leader(leader)
+        lead_from(leader)
         cut(ZONES["east"], ZONES["west"])
-        go_on(hosts_in("east"), f"a cut, with {leader} leading")
+        go_on(hosts_in("east"), f"a cut, with the leader in the {leader}")
         # Under another leader, one room has no ZooKeeper, and the other takes it for lost.
         words = "goes on with zone east (a, b), and without zone west (c, d)"
-        if leader == "w" and not m.until(lambda: words in m.told("a"), 60):
+        if leader == "office" and not m.until(lambda: words in m.told("a"), 60):
             m.wrong("the status doesn't name the link: " + m.told("a"))
         if "volume recover" in (told := m.told("a")):
             m.wrong("the status advises a recovery: " + told)
@@ -90,7 +107,6 @@ def cuts(leader, count):
 
 def west_is_cut_off():
     """Only its servers are, and they lose ZooKeeper. All hosts still reach all servers."""
-    m.make_leader("a")
     cut("abw", "cd")
     go_on(m.hosts, "the west cut off")
     heal()

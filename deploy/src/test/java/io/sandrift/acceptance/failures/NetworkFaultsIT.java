@@ -52,16 +52,16 @@ class NetworkFaultsIT {
           "networks.py three cut:san:holder large:lan:other:restart silent:lan:other:restart",
           "networks.py pair witness-leads cut:lan:holder large:lan:a b-leads cut:lan:a survivor-reboots all-restart",
           "networks.py direct copies pulled:san:other silent:lan:holder flaps:san:holder lossy:san:other",
-          "rooms.py cuts:w:10 west-is-cut-off",
-          "rooms.py cuts:a:10 zone-fails:west",
-          "rooms.py guest-migrates cuts:c:10 zone-fails:east");
+          "rooms.py cuts:office:10 west-is-cut-off",
+          "rooms.py cuts:east:10 zone-fails:west",
+          "rooms.py guest-migrates cuts:west:10 zone-fails:east");
 
   /** The sample runs beside other tests, and so can't judge the hosts' pauses. */
   static List<String> courses() {
     List<String> all = new ArrayList<>(COURSES);
     Collections.shuffle(all, new Random(Seeds.one()));
     return Proofs.sampleOrAll(
-        List.of("rooms.py any-pause cuts:w:1"),
+        List.of("rooms.py any-pause cuts:office:1"),
         all.subList(0, Integer.getInteger("sandrift.network.courses", all.size())));
   }
 
