@@ -137,7 +137,7 @@ def guest_migrates():
     counters = "".join(rule + " counter\n" for rule in rules)
     m.sh(
         "nft -f -",
-        f"table bridge crossing {{ chain all {{ type filter hook forward priority 1;\n{counters} }}; }}",
+        f"table bridge crossing {{ chain counted {{ type filter hook forward priority 1;\n{counters} }}; }}",
     )
     others = list(m.hosts)
     guest = m.Host(m.create("guest"), "h", rate=100, writes=0, blocks=512)
