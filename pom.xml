@@ -58,7 +58,6 @@
 
     <junit.version>5.14.4</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <jqwik.version>1.10.1</jqwik.version>
     <archunit.version>1.5.1</archunit.version>
     <awaitility.version>4.4.1</awaitility.version>
 
@@ -342,11 +341,6 @@
         <version>${assertj.version}</version>
       </dependency>
       <dependency>
-        <groupId>net.jqwik</groupId>
-        <artifactId>jqwik</artifactId>
-        <version>${jqwik.version}</version>
-      </dependency>
-      <dependency>
         <groupId>com.tngtech.archunit</groupId>
         <artifactId>archunit-junit5</artifactId>
         <version>${archunit.version}</version>
@@ -387,11 +381,6 @@
     <dependency>
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>net.jqwik</groupId>
-      <artifactId>jqwik</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -800,14 +789,10 @@
                   <timeoutConstant>4000</timeoutConstant>
                   <timestampedReports>false</timestampedReports>
                   <reportsDirectory>${project.build.directory}/mutation</reportsDirectory>
-                  <!-- A few samples of each property do, and the smallest one that fails needs no search. -->
                   <jvmArgs>
                     <value>-XX:+EnableDynamicAgentLoading</value>
                     <value>-XX:TieredStopAtLevel=1</value>
                     <value>-Djava.net.preferIPv4Stack=true</value>
-                    <value>-Djqwik.tries.default=10</value>
-                    <value>-Djqwik.shrinking.default=OFF</value>
-                    <value>-Djqwik.database=</value>
                   </jvmArgs>
                 </configuration>
               </execution>

@@ -59,8 +59,9 @@
                 <include>io/sandrift/load/Seeds.class</include>
                 <include>io/sandrift/load/Seeds$*</include>
                 <include>io/sandrift/load/Seeded*</include>
+                <include>io/sandrift/load/Draws.class</include>
+                <include>io/sandrift/load/Draws$*</include>
                 <include>failed-seeds.txt</include>
-                <include>junit-platform.properties</include>
                 <include>META-INF/services/*</include>
               </includes>
             </configuration>

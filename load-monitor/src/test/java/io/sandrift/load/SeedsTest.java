@@ -46,7 +46,7 @@ class SeedsTest {
       assertThat(sources.get(line.test() + ".java"))
           .as(line.test())
           .content(UTF_8)
-          .containsPattern("Seeds\\.(each|stream)|@Seeded|@Property|Schedules\\.assert");
+          .containsPattern("Seeds\\.(each|stream)|@Seeded|Draws\\.each|Schedules\\.assert");
     }
   }
 }

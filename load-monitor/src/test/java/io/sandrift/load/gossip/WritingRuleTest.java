@@ -7,9 +7,6 @@ import io.sandrift.load.sample.Samples;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
 
 class WritingRuleTest {
@@ -51,14 +48,15 @@ class WritingRuleTest {
     assertThat(isDue(0.5, 0)).isTrue();
   }
 
-  @Property
-  void receivedTrafficIsBoundedForAnyNumberOfMonitors(
-      @ForAll @IntRange(min = 1, max = 2000) int n) {
-    GossipPace pace = GossipPace.forMonitors(n);
-    double bytesHeardPerSecond = (double) n * pace.maxBytes() * 1000 / pace.shortest().toMillis();
-    assertThat(bytesHeardPerSecond).isLessThanOrEqualTo(512 << 10);
-    assertThat(pace.heartbeat()).isGreaterThanOrEqualTo(pace.shortest());
-    assertThat(pace.patience()).isGreaterThan(pace.heartbeat().multipliedBy(2));
+  @Test
+  void receivedTrafficIsBoundedForAnyNumberOfMonitors() {
+    for (int n = 1; n <= 2000; n++) {
+      GossipPace pace = GossipPace.forMonitors(n);
+      double bytesHeardPerSecond = (double) n * pace.maxBytes() * 1000 / pace.shortest().toMillis();
+      assertThat(bytesHeardPerSecond).isLessThanOrEqualTo(512 << 10);
+      assertThat(pace.heartbeat()).isGreaterThanOrEqualTo(pace.shortest());
+      assertThat(pace.patience()).isGreaterThan(pace.heartbeat().multipliedBy(2));
+    }
   }
 
   private boolean isDue(double pressure, long millis) {

@@ -4,12 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
+import io.sandrift.load.Draws;
 import java.util.List;
 import java.util.Random;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.DoubleRange;
-import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -156,62 +153,80 @@ class LearnedTest {
     return next;
   }
 
-  @Property
-  void fewWindowsNeverMoveTheKnee(
-      @ForAll @IntRange(min = 1, max = 29) int windows,
-      @ForAll @DoubleRange(max = 10_000) double depth,
-      @ForAll @DoubleRange(min = 1, max = 1_000_000) double p50,
-      @ForAll long seed) {
-    Random random = new Random(seed);
-    Learned learned = Learned.NOTHING;
-    for (int i = 0; i < windows; i++) {
-      double micros = p50 * (0.1 + random.nextDouble());
-      learned = learned.after(depth * random.nextDouble(), 100, micros, 3 * micros, 0);
-    }
-    assertThat(learned.knee()).isCloseTo(Learned.FIRST_KNEE, within(1e-6));
+  @Test
+  void fewWindowsNeverMoveTheKnee() {
+    Draws.each(
+        1000,
+        draw -> {
+          int windows = draw.anInt(1, 29);
+          double depth = draw.aDouble(0, 10_000);
+          double p50 = draw.aDouble(1, 1_000_000);
+          long seed = draw.seed();
+          Random random = new Random(seed);
+          Learned learned = Learned.NOTHING;
+          for (int i = 0; i < windows; i++) {
+            double micros = p50 * (0.1 + random.nextDouble());
+            learned = learned.after(depth * random.nextDouble(), 100, micros, 3 * micros, 0);
+          }
+          assertThat(learned.knee()).isCloseTo(Learned.FIRST_KNEE, within(1e-6));
+        });
   }
 
-  @Property
-  void windowsWithBusyNeighboursAreIgnored(
-      @ForAll @IntRange(min = 1, max = 300) int windows,
-      @ForAll @DoubleRange(max = 1_000) double depth,
-      @ForAll @DoubleRange(min = 0.51, max = 1) double othersCpu) {
-    Learned learned = Learned.NOTHING;
-    for (int i = 0; i < windows; i++) {
-      learned = learned.after(depth, 100, 100 + 100 * i, 1000 + 100 * i, othersCpu);
-    }
-    assertThat(learned).isSameAs(Learned.NOTHING);
+  @Test
+  void windowsWithBusyNeighboursAreIgnored() {
+    Draws.each(
+        1000,
+        draw -> {
+          int windows = draw.anInt(1, 300);
+          double depth = draw.aDouble(0, 1_000);
+          double othersCpu = draw.aDouble(0.51, 1);
+          Learned learned = Learned.NOTHING;
+          for (int i = 0; i < windows; i++) {
+            learned = learned.after(depth, 100, 100 + 100 * i, 1000 + 100 * i, othersCpu);
+          }
+          assertThat(learned).isSameAs(Learned.NOTHING);
+        });
   }
 
-  @Property(tries = 100)
-  void aUniformlyFasterServerHasTheSameKnee(
-      @ForAll @DoubleRange(min = 0.01, max = 100) double times, @ForAll long seed) {
-    Random random = new Random(seed);
-    Learned one = Learned.NOTHING;
-    Learned other = Learned.NOTHING;
-    for (int i = 0; i < 300; i++) {
-      double inFlight = 100 * random.nextDouble();
-      double micros = new Hardware(8).medianMicros(inFlight);
-      one = one.after(inFlight, 1000, micros, 3 * micros, 0);
-      other = other.after(inFlight, 1000, micros * times, 3 * micros * times, 0);
-    }
-    assertThat(other.knee()).isCloseTo(one.knee(), withinPercentage(0.1));
+  @Test
+  void aUniformlyFasterServerHasTheSameKnee() {
+    Draws.each(
+        100,
+        draw -> {
+          double times = draw.aDouble(0.01, 100);
+          long seed = draw.seed();
+          Random random = new Random(seed);
+          Learned one = Learned.NOTHING;
+          Learned other = Learned.NOTHING;
+          for (int i = 0; i < 300; i++) {
+            double inFlight = 100 * random.nextDouble();
+            double micros = new Hardware(8).medianMicros(inFlight);
+            one = one.after(inFlight, 1000, micros, 3 * micros, 0);
+            other = other.after(inFlight, 1000, micros * times, 3 * micros * times, 0);
+          }
+          assertThat(other.knee()).isCloseTo(one.knee(), withinPercentage(0.1));
+        });
   }
 
-  @Property
-  void learnedKneeAndLatencyStayInBounds(
-      @ForAll @IntRange(min = 1, max = 60) int windows,
-      @ForAll @DoubleRange(max = 10_000) double depth,
-      @ForAll @DoubleRange(min = 1, max = 1_000_000) double p50,
-      @ForAll long seed) {
-    Learned learned = Learned.NOTHING;
-    Random random = new Random(seed);
-    for (int i = 0; i < windows; i++) {
-      double scale = 0.1 + random.nextDouble();
-      learned = learned.after(depth * random.nextDouble(), 100, p50 * scale, p50 * scale * 3, 0);
-      assertThat(learned.knee()).isBetween(2.0, 8192.0);
-      assertThat(learned.unloadedP99Micros()).isBetween(p50 * 0.29, p50 * 3.4);
-    }
+  @Test
+  void learnedKneeAndLatencyStayInBounds() {
+    Draws.each(
+        1000,
+        draw -> {
+          int windows = draw.anInt(1, 60);
+          double depth = draw.aDouble(0, 10_000);
+          double p50 = draw.aDouble(1, 1_000_000);
+          long seed = draw.seed();
+          Learned learned = Learned.NOTHING;
+          Random random = new Random(seed);
+          for (int i = 0; i < windows; i++) {
+            double scale = 0.1 + random.nextDouble();
+            learned =
+                learned.after(depth * random.nextDouble(), 100, p50 * scale, p50 * scale * 3, 0);
+            assertThat(learned.knee()).isBetween(2.0, 8192.0);
+            assertThat(learned.unloadedP99Micros()).isBetween(p50 * 0.29, p50 * 3.4);
+          }
+        });
   }
 
   private static Learned window(

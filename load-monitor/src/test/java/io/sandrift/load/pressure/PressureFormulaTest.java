@@ -3,12 +3,10 @@ package io.sandrift.load.pressure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import io.sandrift.load.Draws;
 import io.sandrift.load.pressure.Pressure.Part;
 import io.sandrift.load.sample.Sample;
 import io.sandrift.load.sample.Samples;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.DoubleRange;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -63,35 +61,50 @@ class PressureFormulaTest {
         .isEqualTo(Part.STORAGE);
   }
 
-  @Property
-  void raisingAnyMetricNeverLowersThePressure(
-      @ForAll @DoubleRange(max = 200) double inFlight,
-      @ForAll @DoubleRange(min = 1, max = 200) double knee,
-      @ForAll @DoubleRange(max = 100_000) double p99,
-      @ForAll @DoubleRange(max = 1) double share,
-      @ForAll @DoubleRange(min = 1, max = 3) double more) {
-    double less = FORMULA.of(sample(inFlight, knee, p99, share)).value();
-    assertThat(FORMULA.of(sample(inFlight * more, knee, p99, share)).value())
-        .isGreaterThanOrEqualTo(less);
-    assertThat(FORMULA.of(sample(inFlight, knee, p99 * more, share)).value())
-        .isGreaterThanOrEqualTo(less);
-    assertThat(FORMULA.of(sample(inFlight, knee, p99, Math.min(1, share * more))).value())
-        .isGreaterThanOrEqualTo(less);
-    assertThat(FORMULA.of(sample(inFlight, knee * more, p99, share)).value())
-        .isLessThanOrEqualTo(less);
+  @Test
+  void raisingAnyMetricNeverLowersThePressure() {
+    Draws.each(
+        1000,
+        draw -> {
+          double inFlight = draw.aDouble(0, 200);
+          double knee = draw.aDouble(1, 200);
+          double p99 = draw.aDouble(0, 100_000);
+          double share = draw.aDouble(0, 1);
+          double more = draw.aDouble(1, 3);
+          double less = FORMULA.of(sample(inFlight, knee, p99, share)).value();
+          assertThat(FORMULA.of(sample(inFlight * more, knee, p99, share)).value())
+              .isGreaterThanOrEqualTo(less);
+          assertThat(FORMULA.of(sample(inFlight, knee, p99 * more, share)).value())
+              .isGreaterThanOrEqualTo(less);
+          assertThat(FORMULA.of(sample(inFlight, knee, p99, Math.min(1, share * more))).value())
+              .isGreaterThanOrEqualTo(less);
+          assertThat(FORMULA.of(sample(inFlight, knee * more, p99, share)).value())
+              .isLessThanOrEqualTo(less);
+        });
   }
 
-  @Property
-  void thePressureIsItsLargestPartAndNeverNegative(
-      @ForAll double inFlight, @ForAll double p99, @ForAll double cpu, @ForAll double flush) {
-    Sample sample =
-        Samples.with(Samples.of("a", 1, Samples.NOON, inFlight, 32, p99, 100), cpu, 0, 0, flush, 0);
-    Pressure pressure = FORMULA.of(sample);
-    assertThat(pressure.parts().values())
-        .allSatisfy(
-            part ->
-                assertThat(part).isNotNegative().isFinite().isLessThanOrEqualTo(pressure.value()));
-    assertThat(pressure.parts()).containsValue(pressure.value());
+  @Test
+  void thePressureIsItsLargestPartAndNeverNegative() {
+    Draws.each(
+        1000,
+        draw -> {
+          double inFlight = draw.aDouble();
+          double p99 = draw.aDouble();
+          double cpu = draw.aDouble();
+          double flush = draw.aDouble();
+          Sample sample =
+              Samples.with(
+                  Samples.of("a", 1, Samples.NOON, inFlight, 32, p99, 100), cpu, 0, 0, flush, 0);
+          Pressure pressure = FORMULA.of(sample);
+          assertThat(pressure.parts().values())
+              .allSatisfy(
+                  part ->
+                      assertThat(part)
+                          .isNotNegative()
+                          .isFinite()
+                          .isLessThanOrEqualTo(pressure.value()));
+          assertThat(pressure.parts()).containsValue(pressure.value());
+        });
   }
 
   private static Sample sample(double inFlight, double knee, double p99, double share) {

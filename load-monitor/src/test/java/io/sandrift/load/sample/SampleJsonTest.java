@@ -3,15 +3,13 @@ package io.sandrift.load.sample;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sandrift.load.Draws;
 import io.sandrift.load.membership.ServerId;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -94,30 +92,33 @@ class SampleJsonTest {
         .hasMessageContaining("at most");
   }
 
-  @Property(tries = 100)
-  void anEncodedSampleFitsItsLimitAndKeepsTheHeaviestEntries(
-      @ForAll @IntRange(max = 300) int resources,
-      @ForAll @IntRange(max = 300) int clients,
-      @ForAll @IntRange(min = 1024, max = 65_536) int maxBytes)
-      throws SampleFormatException {
-    Sample many =
-        Samples.with(
-            FULL,
-            IntStream.range(0, resources)
-                .mapToObj(i -> new ResourceLoad("volume/" + i, 1000 - i, 1, 1))
-                .toList(),
-            IntStream.range(0, clients)
-                .mapToObj(
-                    i ->
-                        new SessionLoad(
-                            "s" + i, "iqn.c", "gold", Samples.NOON, 1000 - i, 1, 1, Map.of()))
-                .toList());
-    byte[] bytes = SampleJson.encode(many, maxBytes);
-    assertThat(bytes.length).isLessThanOrEqualTo(maxBytes);
-    Sample read = SampleJson.decode(bytes);
-    assertThat(many.resources()).startsWith(read.resources().toArray(ResourceLoad[]::new));
-    assertThat(many.clients()).startsWith(read.clients().toArray(SessionLoad[]::new));
-    assertThat(read.sessions()).isEqualTo(clients);
+  @Test
+  void anEncodedSampleFitsItsLimitAndKeepsTheHeaviestEntries() {
+    Draws.each(
+        100,
+        draw -> {
+          int resources = draw.anInt(0, 300);
+          int clients = draw.anInt(0, 300);
+          int maxBytes = draw.anInt(1024, 65_536);
+          Sample many =
+              Samples.with(
+                  FULL,
+                  IntStream.range(0, resources)
+                      .mapToObj(i -> new ResourceLoad("volume/" + i, 1000 - i, 1, 1))
+                      .toList(),
+                  IntStream.range(0, clients)
+                      .mapToObj(
+                          i ->
+                              new SessionLoad(
+                                  "s" + i, "iqn.c", "gold", Samples.NOON, 1000 - i, 1, 1, Map.of()))
+                      .toList());
+          byte[] bytes = SampleJson.encode(many, maxBytes);
+          assertThat(bytes.length).isLessThanOrEqualTo(maxBytes);
+          Sample read = SampleJson.decode(bytes);
+          assertThat(many.resources()).startsWith(read.resources().toArray(ResourceLoad[]::new));
+          assertThat(many.clients()).startsWith(read.clients().toArray(SessionLoad[]::new));
+          assertThat(read.sessions()).isEqualTo(clients);
+        });
   }
 
   @Test

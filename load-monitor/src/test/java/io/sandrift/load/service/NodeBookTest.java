@@ -3,6 +3,7 @@ package io.sandrift.load.service;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import io.sandrift.load.Draws;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.pressure.PressureFormula;
 import io.sandrift.load.sample.Samples;
@@ -10,13 +11,9 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.DoubleRange;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@net.jqwik.api.Tag("I13")
 class NodeBookTest {
 
   private static final Instant NOON = Samples.NOON;
@@ -188,20 +185,25 @@ class NodeBookTest {
     assertThat(ServiceJson.report(ServiceJson.encode(report))).isEqualTo(report);
   }
 
-  @Property
-  void aNodesLoadLiesBetweenItsLeastAndMostLoadedInstances(
-      @ForAll @DoubleRange(max = 100) double first,
-      @ForAll @DoubleRange(max = 100) double second,
-      @ForAll @DoubleRange(min = 1, max = 1000) double knee) {
-    NodeBook two = new NodeBook("host-1", PressureFormula.DEFAULT);
-    two.heard(message("a", OperationalStatus.SERVING, first, 10), NOON);
-    two.heard(message("b", OperationalStatus.SERVING, second, knee), NOON);
-    NodeReport report = two.report(NOON);
-    double least = Math.min(first / 10, second / knee);
-    double most = Math.max(first / 10, second / knee);
-    assertThat(report.load()).isBetween(least - 1e-9, most + 1e-9);
-    assertThat(report.instances())
-        .allSatisfy(instance -> assertThat(instance.rating()).isBetween(0.0, 1.0));
+  @Test
+  @Tag("I13")
+  void aNodesLoadLiesBetweenItsLeastAndMostLoadedInstances() {
+    Draws.each(
+        1000,
+        draw -> {
+          double first = draw.aDouble(0, 100);
+          double second = draw.aDouble(0, 100);
+          double knee = draw.aDouble(1, 1000);
+          NodeBook two = new NodeBook("host-1", PressureFormula.DEFAULT);
+          two.heard(message("a", OperationalStatus.SERVING, first, 10), NOON);
+          two.heard(message("b", OperationalStatus.SERVING, second, knee), NOON);
+          NodeReport report = two.report(NOON);
+          double least = Math.min(first / 10, second / knee);
+          double most = Math.max(first / 10, second / knee);
+          assertThat(report.load()).isBetween(least - 1e-9, most + 1e-9);
+          assertThat(report.instances())
+              .allSatisfy(instance -> assertThat(instance.rating()).isBetween(0.0, 1.0));
+        });
   }
 
   private boolean hear(String id, OperationalStatus status, double inFlight, double knee) {

@@ -3,6 +3,7 @@ package io.sandrift.load.view;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import io.sandrift.load.Draws;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.pressure.PressureFormula;
 import io.sandrift.load.sample.Sample;
@@ -19,8 +20,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -208,38 +207,43 @@ class SystemLoadTrackerTest {
     assertThat(server(A).liveness()).isEqualTo(Liveness.DEAD);
   }
 
-  @Property(tries = 200)
-  void onlyRegisteredServersAreEverAliveWhateverTheOrder(@ForAll long seed) {
-    Random random = new Random(seed);
-    Set<ServerId> registered = new HashSet<>();
-    SystemLoadTracker any =
-        new SystemLoadTracker(
-            clock, PressureFormula.DEFAULT, Availability.EVERYTHING, () -> PATIENCE);
-    for (int step = 0; step < 60; step++) {
-      ServerId id = new ServerId("s" + random.nextInt(4));
-      switch (random.nextInt(5)) {
-        case 0 -> {
-          any.registered(id);
-          registered.add(id);
-        }
-        case 1 -> {
-          any.gone(id);
-          registered.remove(id);
-        }
-        case 2 -> any.heard(Samples.of(id.value(), step, clock.instant(), 1, 32, 0, 0));
-        case 3 -> clock.advance(Duration.ofSeconds(random.nextInt(10)));
-        default ->
-            any.expect(new Expected("x" + step % 3, id, 0.1, clock.instant().plusSeconds(5)));
-      }
-      SystemLoad load = any.get();
-      load.servers()
-          .forEach(
-              (server, its) ->
-                  assertThat(its.liveness() == Liveness.DEAD)
-                      .as("%s after seed %d", server, seed)
-                      .isEqualTo(!registered.contains(server)));
-      assertThat(load.servers().keySet()).containsAll(registered);
-    }
+  @Test
+  void onlyRegisteredServersAreEverAliveWhateverTheOrder() {
+    Draws.each(
+        200,
+        draw -> {
+          long seed = draw.seed();
+          Random random = new Random(seed);
+          Set<ServerId> registered = new HashSet<>();
+          SystemLoadTracker any =
+              new SystemLoadTracker(
+                  clock, PressureFormula.DEFAULT, Availability.EVERYTHING, () -> PATIENCE);
+          for (int step = 0; step < 60; step++) {
+            ServerId id = new ServerId("s" + random.nextInt(4));
+            switch (random.nextInt(5)) {
+              case 0 -> {
+                any.registered(id);
+                registered.add(id);
+              }
+              case 1 -> {
+                any.gone(id);
+                registered.remove(id);
+              }
+              case 2 -> any.heard(Samples.of(id.value(), step, clock.instant(), 1, 32, 0, 0));
+              case 3 -> clock.advance(Duration.ofSeconds(random.nextInt(10)));
+              default ->
+                  any.expect(new Expected("x" + step % 3, id, 0.1, clock.instant().plusSeconds(5)));
+            }
+            SystemLoad load = any.get();
+            load.servers()
+                .forEach(
+                    (server, its) ->
+                        assertThat(its.liveness() == Liveness.DEAD)
+                            .as("%s after seed %d", server, seed)
+                            .isEqualTo(!registered.contains(server)));
+            assertThat(load.servers().keySet()).containsAll(registered);
+          }
+        });
   }
 
   private void join(ServerId... ids) {

@@ -7,15 +7,12 @@ import io.sandrift.iscsi.pdu.Isid;
 import io.sandrift.iscsi.pdu.Pdu;
 import io.sandrift.iscsi.pdu.Residual;
 import io.sandrift.iscsi.pdu.TargetPdu;
+import io.sandrift.load.Draws;
 import java.lang.reflect.RecordComponent;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.Combinators;
 
 /**
  * Generates PDUs of every type, with any values that their headers can carry. It finds the records
@@ -27,26 +24,16 @@ final class AnyPdu {
 
   private AnyPdu() {}
 
-  static Arbitrary<Pdu> of(PduDecoder.Sender sender) {
-    List<Arbitrary<Pdu>> each = new ArrayList<>();
-    for (Class<?> type : types(sender)) {
-      each.add(ofType(type));
-    }
-    return Arbitraries.oneOf(each);
+  static Pdu of(PduDecoder.Sender sender, Draws draw) {
+    Class<?> type = draw.oneOf(types(sender));
+    RecordComponent[] components = type.getRecordComponents();
+    return create(
+        type, components, Arrays.stream(components).map(each -> valueOf(each, draw)).toList());
   }
 
   static List<Class<?>> types(PduDecoder.Sender sender) {
     Class<?> all = sender == PduDecoder.Sender.INITIATOR ? InitiatorPdu.class : TargetPdu.class;
     return Arrays.asList(all.getPermittedSubclasses());
-  }
-
-  private static Arbitrary<Pdu> ofType(Class<?> type) {
-    RecordComponent[] components = type.getRecordComponents();
-    List<Arbitrary<Object>> values = new ArrayList<>();
-    for (RecordComponent component : components) {
-      values.add(valueOf(component).asGeneric());
-    }
-    return Combinators.combine(values).as(list -> create(type, components, list));
   }
 
   private static Pdu create(Class<?> type, RecordComponent[] components, List<Object> list) {
@@ -72,51 +59,50 @@ final class AnyPdu {
     }
   }
 
-  private static Arbitrary<?> valueOf(RecordComponent component) {
+  private static Object valueOf(RecordComponent component, Draws draw) {
     Class<?> type = component.getType();
     if (type == boolean.class) {
-      return Arbitraries.of(true, false);
+      return draw.aBoolean();
     }
     if (type.isEnum()) {
-      return Arbitraries.of(type.getEnumConstants());
+      return draw.oneOf(type.getEnumConstants());
     }
     if (type == int.class) {
-      return number(component.getName());
+      return number(component.getName(), draw);
     }
     if (type == long.class) {
       return switch (component.getName()) {
-        case "lun" -> Arbitraries.longs();
+        case "lun" -> draw.aLong();
         // This field is only ever received, in an additional header.
-        case "bidirectionalReadLength" -> Arbitraries.just(0L);
-        default -> Arbitraries.longs().between(0, UINT32_MAX);
+        case "bidirectionalReadLength" -> 0L;
+        default -> draw.aLong(0, UINT32_MAX);
       };
     }
     if (type == Isid.class) {
-      return Arbitraries.longs().between(0, (1L << 48) - 1).map(Isid::new);
+      return new Isid(draw.aLong(0, (1L << 48) - 1));
     }
     if (type == Residual.class) {
-      return Combinators.combine(
-              Arbitraries.of(true, false), Arbitraries.longs().between(0, UINT32_MAX))
-          .as((over, count) -> count == 0 ? Residual.NONE : new Residual(over, !over, count));
+      boolean over = draw.aBoolean();
+      long count = draw.aLong(0, UINT32_MAX);
+      return count == 0 ? Residual.NONE : new Residual(over, !over, count);
     }
     if (type == byte[].class) {
-      return Arbitraries.bytes().array(byte[].class).ofSize(16);
+      return draw.bytes(16, 16);
     }
     if (type == ByteBuf.class) {
-      return Arbitraries.bytes().array(byte[].class).ofMaxSize(300).map(Unpooled::wrappedBuffer);
+      return Unpooled.wrappedBuffer(draw.bytes(0, 300));
     }
     throw new AssertionError("no values for " + component);
   }
 
-  private static Arbitrary<Integer> number(String name) {
+  private static int number(String name, Draws draw) {
     return switch (name) {
-      case "type" -> Arbitraries.integers().between(0, 15);
-      case "function" -> Arbitraries.integers().between(0, 127);
+      case "type" -> draw.anInt(0, 15);
+      case "function" -> draw.anInt(0, 127);
       // A Logout's reason shares its byte with the F bit; other PDUs' reasons could have one
       // more bit.
-      case "reason" -> Arbitraries.integers().between(0, 127);
-      case "event", "status", "response", "versionMax", "versionMin" ->
-          Arbitraries.integers().between(0, 255);
+      case "reason" -> draw.anInt(0, 127);
+      case "event", "status", "response", "versionMax", "versionMin" -> draw.anInt(0, 255);
       case "tsih",
           "connectionId",
           "time2Wait",
@@ -124,8 +110,8 @@ final class AnyPdu {
           "parameter1",
           "parameter2",
           "parameter3" ->
-          Arbitraries.integers().between(0, 65535);
-      default -> Arbitraries.integers();
+          draw.anInt(0, 65535);
+      default -> draw.anInt();
     };
   }
 

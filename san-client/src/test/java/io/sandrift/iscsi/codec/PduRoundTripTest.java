@@ -7,13 +7,9 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.sandrift.iscsi.codec.PduDecoder.Sender;
 import io.sandrift.iscsi.pdu.Pdu;
+import io.sandrift.load.Draws;
 import java.util.List;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.Combinators;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
+import org.junit.jupiter.api.Test;
 
 class PduRoundTripTest {
 
@@ -41,71 +37,82 @@ class PduRoundTripTest {
     }
   }
 
-  @Property(tries = 600)
-  void everyPduIsReadAsItWasWritten(
-      @ForAll("streams") Stream stream, @ForAll("digests") Digests digests) {
-    try (DecodingChannel channel =
-        new DecodingChannel(stream.sender(), DecodingChannel.MAX_DATA, digests)) {
-      channel.receive(stream.encode(digests));
-      stream.assertSame(channel.out());
-    }
+  @Test
+  void everyPduIsReadAsItWasWritten() {
+    Draws.each(
+        600,
+        draw -> {
+          Stream stream = stream(draw);
+          Digests digests = digests(draw);
+          try (DecodingChannel channel =
+              new DecodingChannel(stream.sender(), DecodingChannel.MAX_DATA, digests)) {
+            channel.receive(stream.encode(digests));
+            stream.assertSame(channel.out());
+          }
+        });
   }
 
-  @Property(tries = 60)
-  void aStreamMayBeSplitAnywhere(
-      @ForAll("streams") Stream stream, @ForAll("digests") Digests digests) {
-    byte[] bytes = stream.encode(digests);
-    for (int split = 0; split <= bytes.length; split++) {
-      try (DecodingChannel channel =
-          new DecodingChannel(stream.sender(), DecodingChannel.MAX_DATA, digests)) {
-        channel.receive(bytes, 0, split);
-        channel.receive(bytes, split, bytes.length - split);
-        stream.assertSame(channel.out());
-      }
-    }
+  @Test
+  void aStreamMayBeSplitAnywhere() {
+    Draws.each(
+        60,
+        draw -> {
+          Stream stream = stream(draw);
+          Digests digests = digests(draw);
+          byte[] bytes = stream.encode(digests);
+          for (int split = 0; split <= bytes.length; split++) {
+            try (DecodingChannel channel =
+                new DecodingChannel(stream.sender(), DecodingChannel.MAX_DATA, digests)) {
+              channel.receive(bytes, 0, split);
+              channel.receive(bytes, split, bytes.length - split);
+              stream.assertSame(channel.out());
+            }
+          }
+        });
   }
 
-  @Property(tries = 150)
-  void aStreamMayComeByteByByte(
-      @ForAll("streams") Stream stream, @ForAll("digests") Digests digests) {
-    byte[] bytes = stream.encode(digests);
-    try (DecodingChannel channel =
-        new DecodingChannel(stream.sender(), DecodingChannel.MAX_DATA, digests)) {
-      for (int i = 0; i < bytes.length; i++) {
-        channel.receive(bytes, i, 1);
-      }
-      stream.assertSame(channel.out());
-    }
+  @Test
+  void aStreamMayComeByteByByte() {
+    Draws.each(
+        150,
+        draw -> {
+          Stream stream = stream(draw);
+          Digests digests = digests(draw);
+          byte[] bytes = stream.encode(digests);
+          try (DecodingChannel channel =
+              new DecodingChannel(stream.sender(), DecodingChannel.MAX_DATA, digests)) {
+            for (int i = 0; i < bytes.length; i++) {
+              channel.receive(bytes, i, 1);
+            }
+            stream.assertSame(channel.out());
+          }
+        });
   }
 
-  @Property(tries = 100)
-  void aConnectionMayEndAnywhere(
-      @ForAll("streams") Stream stream, @ForAll("digests") Digests digests) {
-    byte[] bytes = stream.encode(digests);
-    for (int end = 0; end < bytes.length; end += 7) {
-      try (DecodingChannel channel =
-          new DecodingChannel(stream.sender(), DecodingChannel.MAX_DATA, digests)) {
-        channel.receive(bytes, 0, end);
-        assertThat(channel.out().size()).isLessThan(stream.pdus().size());
-      }
-    }
+  @Test
+  void aConnectionMayEndAnywhere() {
+    Draws.each(
+        100,
+        draw -> {
+          Stream stream = stream(draw);
+          Digests digests = digests(draw);
+          byte[] bytes = stream.encode(digests);
+          for (int end = 0; end < bytes.length; end += 7) {
+            try (DecodingChannel channel =
+                new DecodingChannel(stream.sender(), DecodingChannel.MAX_DATA, digests)) {
+              channel.receive(bytes, 0, end);
+              assertThat(channel.out().size()).isLessThan(stream.pdus().size());
+            }
+          }
+        });
   }
 
-  @Provide
-  Arbitrary<Stream> streams() {
-    return Arbitraries.of(Sender.values())
-        .flatMap(
-            sender ->
-                AnyPdu.of(sender)
-                    .list()
-                    .ofMinSize(1)
-                    .ofMaxSize(4)
-                    .map(pdus -> new Stream(sender, pdus)));
+  private static Stream stream(Draws draw) {
+    Sender sender = draw.oneOf(Sender.values());
+    return new Stream(sender, draw.list(1, 4, () -> AnyPdu.of(sender, draw)));
   }
 
-  @Provide
-  Arbitrary<Digests> digests() {
-    Arbitrary<Boolean> either = Arbitraries.of(true, false);
-    return Combinators.combine(either, either).as(Digests::new);
+  private static Digests digests(Draws draw) {
+    return new Digests(draw.aBoolean(), draw.aBoolean());
   }
 }

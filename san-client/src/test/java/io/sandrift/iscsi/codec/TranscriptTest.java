@@ -10,13 +10,13 @@ import io.sandrift.iscsi.pdu.LoginRequest;
 import io.sandrift.iscsi.pdu.LoginResponse;
 import io.sandrift.iscsi.pdu.LoginStage;
 import io.sandrift.iscsi.pdu.Pdu;
+import io.sandrift.load.Draws;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.Random;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -86,21 +86,27 @@ class TranscriptTest {
     }
   }
 
-  @Property(tries = 2000)
-  void aMutatedTranscriptIsReadOrRefused(@ForAll Transcript transcript, @ForAll long seed) {
-    Random random = new Random(seed);
-    byte[] bytes = mutate(transcript.bytes(), random);
-    try (DecodingChannel channel = transcript.channel()) {
-      for (int at = 0; at < bytes.length; ) {
-        int length = Math.min(bytes.length - at, 1 + random.nextInt(2000));
-        channel.receive(bytes, at, length);
-        at += length;
-      }
-      channel.releaseAll();
-      assertThat(channel.bytesHeld())
-          .as("bytes held between two reads")
-          .isLessThanOrEqualTo(DecodingChannel.MAX_DATA + 2048);
-    }
+  @Test
+  void aMutatedTranscriptIsReadOrRefused() {
+    Draws.each(
+        2000,
+        draw -> {
+          Transcript transcript = draw.oneOf(Transcript.values());
+          long seed = draw.seed();
+          Random random = new Random(seed);
+          byte[] bytes = mutate(transcript.bytes(), random);
+          try (DecodingChannel channel = transcript.channel()) {
+            for (int at = 0; at < bytes.length; ) {
+              int length = Math.min(bytes.length - at, 1 + random.nextInt(2000));
+              channel.receive(bytes, at, length);
+              at += length;
+            }
+            channel.releaseAll();
+            assertThat(channel.bytesHeld())
+                .as("bytes held between two reads")
+                .isLessThanOrEqualTo(DecodingChannel.MAX_DATA + 2048);
+          }
+        });
   }
 
   /** Flips, inserts, deletes, repeats and truncates bytes. */

@@ -3,9 +3,8 @@ package io.sandrift.iscsi.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sandrift.load.Draws;
 import java.security.SecureRandom;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -126,9 +125,16 @@ class ChapChallengeTest {
         .isInstanceOf(MalformedTextException.class);
   }
 
-  @Property(tries = 200)
-  void binaryValuesSurviveBothForms(@ForAll byte[] bytes) throws Exception {
-    assertThat(BinaryValue.parse("CHAP_C", BinaryValue.toHex(bytes), 10_000)).isEqualTo(bytes);
-    assertThat(BinaryValue.parse("CHAP_C", BinaryValue.toBase64(bytes), 10_000)).isEqualTo(bytes);
+  @Test
+  void binaryValuesSurviveBothForms() {
+    Draws.each(
+        200,
+        draw -> {
+          byte[] bytes = draw.bytes(0, 255);
+          assertThat(BinaryValue.parse("CHAP_C", BinaryValue.toHex(bytes), 10_000))
+              .isEqualTo(bytes);
+          assertThat(BinaryValue.parse("CHAP_C", BinaryValue.toBase64(bytes), 10_000))
+              .isEqualTo(bytes);
+        });
   }
 }

@@ -3,8 +3,7 @@ package io.sandrift.iscsi.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
+import io.sandrift.load.Draws;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -62,16 +61,21 @@ class NamesAndAddressesTest {
         .isEqualTo(new IscsiName("iqn.2001-04.com.example:b\u00fcro"));
   }
 
-  @Property(tries = 500)
-  void everyNameIsAValidPattern(@ForAll String rest) {
-    try {
-      IscsiName name = new IscsiName("iqn." + rest);
-      assertThat(new InitiatorPattern(name.value()).matches("iqn." + rest)).isTrue();
-      assertThat(new InitiatorPattern("IQN.*").matches(name.value())).isTrue();
-    } catch (IllegalArgumentException e) {
-      assertThatThrownBy(() -> new InitiatorPattern("iqn." + rest.replace("*", ",")))
-          .isInstanceOf(IllegalArgumentException.class);
-    }
+  @Test
+  void everyNameIsAValidPattern() {
+    Draws.each(
+        500,
+        draw -> {
+          String rest = draw.text(255);
+          try {
+            IscsiName name = new IscsiName("iqn." + rest);
+            assertThat(new InitiatorPattern(name.value()).matches("iqn." + rest)).isTrue();
+            assertThat(new InitiatorPattern("IQN.*").matches(name.value())).isTrue();
+          } catch (IllegalArgumentException e) {
+            assertThatThrownBy(() -> new InitiatorPattern("iqn." + rest.replace("*", ",")))
+                .isInstanceOf(IllegalArgumentException.class);
+          }
+        });
   }
 
   @Test
@@ -114,12 +118,17 @@ class NamesAndAddressesTest {
     assertThat(TargetAddress.parse(value)).hasToString(value);
   }
 
-  @Property(tries = 500)
-  void anyTextIsAnAddressOrRefused(@ForAll String value) {
-    try {
-      assertThat(TargetAddress.parse(value)).isNotNull();
-    } catch (MalformedTextException e) {
-      assertThat(e.getMessage()).contains("TargetAddress");
-    }
+  @Test
+  void anyTextIsAnAddressOrRefused() {
+    Draws.each(
+        500,
+        draw -> {
+          String value = draw.text(255);
+          try {
+            assertThat(TargetAddress.parse(value)).isNotNull();
+          } catch (MalformedTextException e) {
+            assertThat(e.getMessage()).contains("TargetAddress");
+          }
+        });
   }
 }

@@ -3,14 +3,9 @@ package io.sandrift.iscsi.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sandrift.load.Draws;
+import java.util.Arrays;
 import java.util.List;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.Combinators;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
-import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -174,75 +169,88 @@ class ParameterNegotiationTest {
     assertThat(one.isAnswered()).isTrue();
   }
 
-  @Property(tries = 300)
-  void bothSidesComeToTheSameParameters(
-      @ForAll("proposals") ParameterProposal first, @ForAll("proposals") ParameterProposal second)
-      throws Exception {
-    ParameterNegotiation initiator = new ParameterNegotiation(SessionType.NORMAL, first);
-    ParameterNegotiation responder = new ParameterNegotiation(SessionType.NORMAL, second);
-    TextPairs.Builder offer = TextPairs.builder();
-    initiator.propose(offer);
-    TextPairs.Builder reply = TextPairs.builder();
-    for (TextPair pair : offer.build()) {
-      responder.receive(TextKey.ofWireName(pair.key()), pair.value(), reply);
-    }
-    responder.declare(reply);
-    exchange(initiator, reply.build());
+  @Test
+  void bothSidesComeToTheSameParameters() {
+    Draws.each(
+        300,
+        draw -> {
+          ParameterProposal first = proposal(draw);
+          ParameterProposal second = proposal(draw);
+          ParameterNegotiation initiator = new ParameterNegotiation(SessionType.NORMAL, first);
+          ParameterNegotiation responder = new ParameterNegotiation(SessionType.NORMAL, second);
+          TextPairs.Builder offer = TextPairs.builder();
+          initiator.propose(offer);
+          TextPairs.Builder reply = TextPairs.builder();
+          for (TextPair pair : offer.build()) {
+            responder.receive(TextKey.ofWireName(pair.key()), pair.value(), reply);
+          }
+          responder.declare(reply);
+          exchange(initiator, reply.build());
 
-    SessionParameters ours = initiator.result();
-    SessionParameters theirs = responder.result();
-    assertThat(ours.maxRecvDataSegmentLength()).isEqualTo(theirs.peerMaxRecvDataSegmentLength());
-    assertThat(theirs.maxRecvDataSegmentLength()).isEqualTo(ours.peerMaxRecvDataSegmentLength());
-    assertThat(ours)
-        .usingRecursiveComparison()
-        .ignoringFields("maxRecvDataSegmentLength", "peerMaxRecvDataSegmentLength")
-        .isEqualTo(theirs);
+          SessionParameters ours = initiator.result();
+          SessionParameters theirs = responder.result();
+          assertThat(ours.maxRecvDataSegmentLength())
+              .isEqualTo(theirs.peerMaxRecvDataSegmentLength());
+          assertThat(theirs.maxRecvDataSegmentLength())
+              .isEqualTo(ours.peerMaxRecvDataSegmentLength());
+          assertThat(ours)
+              .usingRecursiveComparison()
+              .ignoringFields("maxRecvDataSegmentLength", "peerMaxRecvDataSegmentLength")
+              .isEqualTo(theirs);
+        });
   }
 
-  @Property(tries = 500)
-  void anyValueIsAnsweredOrRefused(@ForAll("negotiated") TextKey key, @ForAll String value) {
-    ParameterNegotiation side =
-        new ParameterNegotiation(SessionType.NORMAL, ParameterProposal.DEFAULT);
-    try {
-      side.receive(key, value.replace("\0", ""), TextPairs.builder());
-    } catch (MalformedTextException e) {
-      assertThat(e.getMessage()).contains(key.wireName());
-    }
-    assertThat(side.result()).isNotNull();
+  @Test
+  void anyValueIsAnsweredOrRefused() {
+    Draws.each(
+        500,
+        draw -> {
+          TextKey key = negotiated(draw);
+          String value = draw.text(255);
+          ParameterNegotiation side =
+              new ParameterNegotiation(SessionType.NORMAL, ParameterProposal.DEFAULT);
+          try {
+            side.receive(key, value.replace("\0", ""), TextPairs.builder());
+          } catch (MalformedTextException e) {
+            assertThat(e.getMessage()).contains(key.wireName());
+          }
+          assertThat(side.result()).isNotNull();
+        });
   }
 
-  @Provide
-  Arbitrary<TextKey> negotiated() {
-    return Arbitraries.of(TextKey.values()).filter(ParameterNegotiation::handles);
+  private static TextKey negotiated(Draws draw) {
+    return draw.oneOf(
+        Arrays.stream(TextKey.values()).filter(ParameterNegotiation::handles).toList());
   }
 
-  @Provide
-  Arbitrary<ParameterProposal> proposals() {
-    Arbitrary<List<String>> digests =
-        Arbitraries.of(ParameterProposal.PREFER_DIGEST, ParameterProposal.PREFER_NO_DIGEST);
-    Arbitrary<Integer> lengths = Arbitraries.integers().between(512, 0xffffff);
-    Arbitrary<Boolean> flags = Arbitraries.of(true, false);
-    return Combinators.combine(digests, digests, lengths, lengths, lengths, flags, flags)
-        .as(
-            (header, data, segment, oneBurst, otherBurst, r2t, immediate) ->
-                new ParameterProposal(
-                    header,
-                    data,
-                    segment,
-                    Math.max(oneBurst, otherBurst),
-                    Math.min(oneBurst, otherBurst),
-                    r2t,
-                    immediate,
-                    1 + segment % 65535,
-                    oneBurst % 3601,
-                    otherBurst % 3601));
+  private static ParameterProposal proposal(Draws draw) {
+    List<List<String>> digests =
+        List.of(ParameterProposal.PREFER_DIGEST, ParameterProposal.PREFER_NO_DIGEST);
+    int segment = draw.anInt(512, 0xffffff);
+    int oneBurst = draw.anInt(512, 0xffffff);
+    int otherBurst = draw.anInt(512, 0xffffff);
+    return new ParameterProposal(
+        draw.oneOf(digests),
+        draw.oneOf(digests),
+        segment,
+        Math.max(oneBurst, otherBurst),
+        Math.min(oneBurst, otherBurst),
+        draw.aBoolean(),
+        draw.aBoolean(),
+        1 + segment % 65535,
+        oneBurst % 3601,
+        otherBurst % 3601);
   }
 
-  @Property(tries = 200)
-  void numbersAreReadInBothForms(@ForAll @IntRange(min = 512, max = 0xffffff) int number)
-      throws Exception {
-    assertThat(TextKey.MAX_BURST_LENGTH.parseNumber("0x" + Integer.toHexString(number)))
-        .isEqualTo(TextKey.MAX_BURST_LENGTH.parseNumber(Integer.toString(number)))
-        .isEqualTo(number);
+  @Test
+  void numbersAreReadInBothForms() {
+    Draws.each(
+        200,
+        draw -> {
+          int number = draw.anInt(512, 0xffffff);
+          assertThat(TextKey.MAX_BURST_LENGTH.parseNumber("0x" + Integer.toHexString(number)))
+              .isEqualTo(TextKey.MAX_BURST_LENGTH.parseNumber(Integer.toString(number)))
+              .isEqualTo(number);
+        });
   }
 }

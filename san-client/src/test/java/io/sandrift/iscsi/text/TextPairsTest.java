@@ -5,14 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.sandrift.load.Draws;
 import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
 import java.util.Map;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
-import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
 
 class TextPairsTest {
@@ -122,40 +118,55 @@ class TextPairsTest {
     assertThat(new TextPair("CHAP_R", "0x1234").toString()).doesNotContain("1234");
   }
 
-  @Property(tries = 300)
-  void encodedPairsAreReadBack(@ForAll("pairs") Map<String, String> pairs) throws Exception {
-    TextPairs.Builder builder = TextPairs.builder();
-    pairs.forEach(builder::add);
-    TextPairs written = builder.build();
-    assertThat(
-            TextPairs.parse(
-                Unpooled.wrappedBuffer(written.toBytes()), new TextLimits(1 << 20, 1000)))
-        .isEqualTo(written);
+  @Test
+  void encodedPairsAreReadBack() {
+    Draws.each(
+        300,
+        draw -> {
+          Map<String, String> pairs = pairs(draw);
+          TextPairs.Builder builder = TextPairs.builder();
+          pairs.forEach(builder::add);
+          TextPairs written = builder.build();
+          assertThat(
+                  TextPairs.parse(
+                      Unpooled.wrappedBuffer(written.toBytes()), new TextLimits(1 << 20, 1000)))
+              .isEqualTo(written);
+        });
   }
 
-  @Property(tries = 300)
-  void aTextCutAnywhereIsPutTogether(
-      @ForAll("pairs") Map<String, String> pairs, @ForAll @IntRange(max = 10_000) int cut)
-      throws Exception {
-    TextPairs.Builder builder = TextPairs.builder();
-    pairs.forEach(builder::add);
-    TextPairs written = builder.build();
-    byte[] bytes = written.toBytes();
-    int at = cut % (bytes.length + 1);
-    TextAssembly assembly = new TextAssembly(new TextLimits(1 << 20, 1000));
-    assembly.add(Unpooled.wrappedBuffer(bytes, 0, at));
-    assembly.add(Unpooled.wrappedBuffer(bytes, at, bytes.length - at));
-    assertThat(assembly.complete()).isEqualTo(written);
-    assertThat(assembly.isEmpty()).isTrue();
+  @Test
+  void aTextCutAnywhereIsPutTogether() {
+    Draws.each(
+        300,
+        draw -> {
+          Map<String, String> pairs = pairs(draw);
+          int cut = draw.anInt(0, 10_000);
+          TextPairs.Builder builder = TextPairs.builder();
+          pairs.forEach(builder::add);
+          TextPairs written = builder.build();
+          byte[] bytes = written.toBytes();
+          int at = cut % (bytes.length + 1);
+          TextAssembly assembly = new TextAssembly(new TextLimits(1 << 20, 1000));
+          assembly.add(Unpooled.wrappedBuffer(bytes, 0, at));
+          assembly.add(Unpooled.wrappedBuffer(bytes, at, bytes.length - at));
+          assertThat(assembly.complete()).isEqualTo(written);
+          assertThat(assembly.isEmpty()).isTrue();
+        });
   }
 
-  @Property(tries = 1000)
-  void anyBytesAreReadOrRefused(@ForAll byte[] bytes) {
-    try {
-      assertThat(TextPairs.parse(Unpooled.wrappedBuffer(bytes), TextLimits.DEFAULT)).isNotNull();
-    } catch (MalformedTextException e) {
-      assertThat(e).hasMessageMatching("(?s).{5,400}");
-    }
+  @Test
+  void anyBytesAreReadOrRefused() {
+    Draws.each(
+        1000,
+        draw -> {
+          byte[] bytes = draw.bytes(0, 255);
+          try {
+            assertThat(TextPairs.parse(Unpooled.wrappedBuffer(bytes), TextLimits.DEFAULT))
+                .isNotNull();
+          } catch (MalformedTextException e) {
+            assertThat(e).hasMessageMatching("(?s).{5,400}");
+          }
+        });
   }
 
   @Test
@@ -167,16 +178,12 @@ class TextPairsTest {
     assertThat(assembly.complete().get("Key")).isEqualTo("abc");
   }
 
-  @Provide
-  Arbitrary<Map<String, String>> pairs() {
-    Arbitrary<String> keys =
-        Arbitraries.strings()
-            .withChars("ABCxyz019.-+@_")
-            .ofMinLength(1)
-            .ofMaxLength(62)
-            .map(rest -> "K" + rest);
-    Arbitrary<String> values = Arbitraries.strings().withChars("abc=,:~ é中").ofMaxLength(80);
-    return Arbitraries.maps(keys, values).ofMaxSize(20);
+  private static Map<String, String> pairs(Draws draw) {
+    Map<String, String> pairs = new LinkedHashMap<>();
+    for (String key : draw.distinct(0, 20, () -> "K" + draw.text("ABCxyz019.-+@_", 1, 62))) {
+      pairs.put(key, draw.text("abc=,:~ é中", 0, 80));
+    }
+    return pairs;
   }
 
   @Test

@@ -3,9 +3,7 @@ package io.sandrift.volume.catalog;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.LongRange;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -67,9 +65,11 @@ class ByteSizeTest {
     assertThat(new ByteSize(bytes).roundedUpTo(block).bytes()).isEqualTo(rounded);
   }
 
-  @Property
-  void aWholeNumberOfMebibytesReadsBackAsPrinted(@ForAll @LongRange(min = 0, max = 1023) long mib) {
-    ByteSize size = new ByteSize(mib << 20);
-    assertThat(ByteSize.parse(size.toString())).isEqualTo(size);
+  @Test
+  void aWholeNumberOfMebibytesReadsBackAsPrinted() {
+    for (long mib = 0; mib < 1024; mib++) {
+      ByteSize size = new ByteSize(mib << 20);
+      assertThat(ByteSize.parse(size.toString())).isEqualTo(size);
+    }
   }
 }

@@ -3,6 +3,7 @@ package io.sandrift.volume.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sandrift.load.Draws;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.DamagedCatalogException;
 import io.sandrift.volume.catalog.FixedProperties;
@@ -11,12 +12,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.IntStream;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 
 class PartitionMapTest {
@@ -24,13 +21,19 @@ class PartitionMapTest {
   private static final ServerId A = new ServerId("a");
   private static final ServerId B = new ServerId("b");
 
-  @Property(tries = 200)
-  void aMapReadsBackAsItWasWritten(@ForAll("maps") PartitionMap map) {
-    StoredMap placed = StoredMap.beneathName(map);
-    for (StoredMap stored : List.of(placed, placed.migrated().next(map.entries()))) {
-      assertThat(PartitionMapJson.decode(PartitionMapJson.encode(stored), stored.znodeVersion()))
-          .isEqualTo(stored);
-    }
+  @Test
+  void aMapReadsBackAsItWasWritten() {
+    Draws.each(
+        200,
+        draw -> {
+          PartitionMap map = map(draw);
+          StoredMap placed = StoredMap.beneathName(map);
+          for (StoredMap stored : List.of(placed, placed.migrated().next(map.entries()))) {
+            assertThat(
+                    PartitionMapJson.decode(PartitionMapJson.encode(stored), stored.znodeVersion()))
+                .isEqualTo(stored);
+          }
+        });
   }
 
   @Test
@@ -132,33 +135,17 @@ class PartitionMapTest {
         .isInstanceOf(DamagedCatalogException.class);
   }
 
-  @Provide
-  Arbitrary<PartitionMap> maps() {
-    Arbitrary<List<ServerId>> replicas =
-        Arbitraries.integers()
-            .between(0, 40)
-            .map(n -> new ServerId("s" + n))
-            .list()
-            .ofMinSize(1)
-            .ofMaxSize(4)
-            .uniqueElements();
-    Arbitrary<PartitionEntry> entries =
-        replicas.flatMap(
-            all ->
-                Arbitraries.of(all)
-                    .list()
-                    .ofMinSize(1)
-                    .ofMaxSize(all.size())
-                    .uniqueElements()
-                    .flatMap(
-                        set ->
-                            Arbitraries.longs()
-                                .between(1, Long.MAX_VALUE)
-                                .map(epoch -> new PartitionEntry(epoch, all, set))));
-    return entries
-        .list()
-        .ofMinSize(1)
-        .ofMaxSize(70)
-        .map(list -> new PartitionMap(VolumeId.random(), list.size(), list));
+  private static PartitionMap map(Draws draw) {
+    List<ServerId> servers =
+        IntStream.rangeClosed(0, 40).mapToObj(n -> new ServerId("s" + n)).toList();
+    List<PartitionEntry> entries = draw.list(1, 70, () -> entry(servers, draw));
+    return new PartitionMap(
+        new VolumeId(new UUID(draw.aLong(), draw.aLong())), entries.size(), entries);
+  }
+
+  private static PartitionEntry entry(List<ServerId> servers, Draws draw) {
+    List<ServerId> replicas = draw.distinct(1, 4, () -> draw.oneOf(servers));
+    List<ServerId> inSync = draw.distinct(1, replicas.size(), () -> draw.oneOf(replicas));
+    return new PartitionEntry(draw.aLong(1, Long.MAX_VALUE), replicas, inSync);
   }
 }

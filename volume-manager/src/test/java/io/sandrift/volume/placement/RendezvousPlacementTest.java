@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
+import io.sandrift.load.Draws;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.VolumeId;
 import java.util.Arrays;
@@ -13,12 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Tag;
-import net.jqwik.api.constraints.DoubleRange;
-import net.jqwik.api.constraints.IntRange;
-import net.jqwik.api.constraints.Size;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RendezvousPlacementTest {
@@ -26,55 +22,67 @@ class RendezvousPlacementTest {
   /** The tolerance for rounding errors in sums of weights. */
   private static final double ROUNDING = 1e-9;
 
-  @Property(tries = 200)
+  @Test
   @Tag("S1")
   @Tag("S12")
-  void everyServerGetsItsShareByWeightRoundedDownOrUp(
-      @ForAll @Size(min = 1, max = 20) List<@DoubleRange(min = 0.01, max = 100) Double> weights,
-      @ForAll @IntRange(min = 1, max = 200) int partitions,
-      @ForAll long volume) {
-    Map<ServerId, Double> servers = servers(weights);
-    Map<ServerId, Integer> got = count(place(servers, volume, partitions));
-    double all = weights.stream().mapToDouble(Double::doubleValue).sum();
-    servers.forEach(
-        (server, weight) ->
-            assertThat(got.getOrDefault(server, 0))
-                .as("partitions of %s, of weight %s", server, weight)
-                .isBetween(
-                    (int) Math.floor(partitions * weight / all + ROUNDING),
-                    (int) Math.ceil(partitions * weight / all - ROUNDING)));
-    assertThat(got.values().stream().mapToInt(Integer::intValue).sum()).isEqualTo(partitions);
+  void everyServerGetsItsShareByWeightRoundedDownOrUp() {
+    Draws.each(
+        200,
+        draw -> {
+          List<Double> weights = draw.list(1, 20, () -> draw.aDouble(0.01, 100));
+          int partitions = draw.anInt(1, 200);
+          long volume = draw.seed();
+          Map<ServerId, Double> servers = servers(weights);
+          Map<ServerId, Integer> got = count(place(servers, volume, partitions));
+          double all = weights.stream().mapToDouble(Double::doubleValue).sum();
+          servers.forEach(
+              (server, weight) ->
+                  assertThat(got.getOrDefault(server, 0))
+                      .as("partitions of %s, of weight %s", server, weight)
+                      .isBetween(
+                          (int) Math.floor(partitions * weight / all + ROUNDING),
+                          (int) Math.ceil(partitions * weight / all - ROUNDING)));
+          assertThat(got.values().stream().mapToInt(Integer::intValue).sum()).isEqualTo(partitions);
+        });
   }
 
-  @Property(tries = 100)
-  void equalServersDifferByOnePartitionAtMost(
-      @ForAll @IntRange(min = 1, max = 20) int servers,
-      @ForAll @IntRange(min = 1, max = 200) int partitions,
-      @ForAll long volume) {
-    Map<ServerId, Double> equal = servers(Collections.nCopies(servers, 1.0));
-    Map<ServerId, Integer> got = count(place(equal, volume, partitions));
-    assertThat(equal.keySet())
-        .allSatisfy(
-            server ->
-                assertThat(got.getOrDefault(server, 0))
-                    .isBetween(partitions / servers, (partitions + servers - 1) / servers));
+  @Test
+  void equalServersDifferByOnePartitionAtMost() {
+    Draws.each(
+        100,
+        draw -> {
+          int servers = draw.anInt(1, 20);
+          int partitions = draw.anInt(1, 200);
+          long volume = draw.seed();
+          Map<ServerId, Double> equal = servers(Collections.nCopies(servers, 1.0));
+          Map<ServerId, Integer> got = count(place(equal, volume, partitions));
+          assertThat(equal.keySet())
+              .allSatisfy(
+                  server ->
+                      assertThat(got.getOrDefault(server, 0))
+                          .isBetween(partitions / servers, (partitions + servers - 1) / servers));
+        });
   }
 
-  @Property(tries = 10)
+  @Test
   @Tag("S1")
   @Tag("S12")
-  void overManyVolumesTheMeanIsTheShareExactly(
-      @ForAll @DoubleRange(min = 0.5, max = 4) double weight,
-      @ForAll @IntRange(min = 1, max = 8) int partitions) {
-    Map<ServerId, Double> servers = servers(List.of(1.0, weight, 1.0));
-    int volumes = 5_000;
-    ServerId second = new ServerId("s1");
-    long got = 0;
-    for (long volume = 0; volume < volumes; volume++) {
-      got += count(place(servers, volume, partitions)).getOrDefault(second, 0);
-    }
-    assertThat((double) got / volumes)
-        .isCloseTo(partitions * weight / (2 + weight), within(5 * 0.5 / Math.sqrt(volumes)));
+  void overManyVolumesTheMeanIsTheShareExactly() {
+    Draws.each(
+        10,
+        draw -> {
+          double weight = draw.aDouble(0.5, 4);
+          int partitions = draw.anInt(1, 8);
+          Map<ServerId, Double> servers = servers(List.of(1.0, weight, 1.0));
+          int volumes = 5_000;
+          ServerId second = new ServerId("s1");
+          long got = 0;
+          for (long volume = 0; volume < volumes; volume++) {
+            got += count(place(servers, volume, partitions)).getOrDefault(second, 0);
+          }
+          assertThat((double) got / volumes)
+              .isCloseTo(partitions * weight / (2 + weight), within(5 * 0.5 / Math.sqrt(volumes)));
+        });
   }
 
   @Test

@@ -4,6 +4,7 @@ import static io.sandrift.volume.placement.ModelPartition.id;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
+import io.sandrift.load.Draws;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionEntry;
@@ -21,9 +22,8 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Tag;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /**
  * Tests the policy under losses, returns, drains, plans and changed replica counts, in an order
@@ -32,71 +32,87 @@ import net.jqwik.api.Tag;
 @Tag("S12")
 class ReplicaPolicyPropertiesTest {
 
-  @Property(tries = 300)
-  void nothingIsDroppedUnlessAllWantedReplicasAreInSync(@ForAll long seed) {
-    Random random = new Random(seed);
-    ModelPartition partition = anyPartition(random);
-    for (int i = 0; i < 60; i++) {
-      disturb(partition, random);
-      List<ServerId> before = partition.entry.replicas();
-      partition.step();
-      if (!partition.entry.replicas().containsAll(before)) {
-        assertThat(partition.entry.inSync())
-            .hasSize(partition.wanted)
-            .noneMatch(partition.away::contains);
-      }
-    }
+  @Test
+  void nothingIsDroppedUnlessAllWantedReplicasAreInSync() {
+    Draws.each(
+        300,
+        draw -> {
+          long seed = draw.seed();
+          Random random = new Random(seed);
+          ModelPartition partition = anyPartition(random);
+          for (int i = 0; i < 60; i++) {
+            disturb(partition, random);
+            List<ServerId> before = partition.entry.replicas();
+            partition.step();
+            if (!partition.entry.replicas().containsAll(before)) {
+              assertThat(partition.entry.inSync())
+                  .hasSize(partition.wanted)
+                  .noneMatch(partition.away::contains);
+            }
+          }
+        });
   }
 
-  @Property(tries = 300)
-  void placementSettlesInAsManyZonesAsPossibleOnceAllServersAreBack(@ForAll long seed) {
-    Random random = new Random(seed);
-    ModelPartition partition = anyPartition(random);
-    for (int i = 0; i < 60; i++) {
-      disturb(partition, random);
-      partition.step();
-    }
-    partition.settle();
-    Stream.of(partition.away, partition.draining, partition.removed, partition.overdue)
-        .forEach(Set::clear);
-    partition.moves = List.of();
-    partition.settle();
+  @Test
+  void placementSettlesInAsManyZonesAsPossibleOnceAllServersAreBack() {
+    Draws.each(
+        300,
+        draw -> {
+          long seed = draw.seed();
+          Random random = new Random(seed);
+          ModelPartition partition = anyPartition(random);
+          for (int i = 0; i < 60; i++) {
+            disturb(partition, random);
+            partition.step();
+          }
+          partition.settle();
+          Stream.of(partition.away, partition.draining, partition.removed, partition.overdue)
+              .forEach(Set::clear);
+          partition.moves = List.of();
+          partition.settle();
 
-    PartitionEntry entry = partition.entry;
-    assertThat(entry.replicas())
-        .hasSize(Math.min(partition.wanted, partition.sites.size()))
-        .hasSameElementsAs(entry.inSync())
-        .startsWith(entry.primary());
-    assertThat(zones(partition, entry.replicas()))
-        .isEqualTo(Math.min(partition.wanted, zones(partition, partition.sites.keySet())));
+          PartitionEntry entry = partition.entry;
+          assertThat(entry.replicas())
+              .hasSize(Math.min(partition.wanted, partition.sites.size()))
+              .hasSameElementsAs(entry.inSync())
+              .startsWith(entry.primary());
+          assertThat(zones(partition, entry.replicas()))
+              .isEqualTo(Math.min(partition.wanted, zones(partition, partition.sites.keySet())));
+        });
   }
 
-  @Property(tries = 5)
-  void primariesThatChooseAtTheSameTimeKeepNearTheShares(@ForAll long seed) {
-    Map<ServerId, Double> weights = new HashMap<>();
-    Map<ServerId, Topology.Site> sites = new HashMap<>();
-    IntStream.range(0, 6).forEach(i -> weights.put(id('a' + i), 1.0 + i % 2));
-    weights.forEach((server, weight) -> sites.put(server, new Topology.Site("", weight)));
-    Topology servers = new Topology(sites, Set.of(), Set.of(), Set.of());
-    VolumeId volume = new VolumeId(new UUID(seed, 0));
-    List<ServerId> copies = new ArrayList<>(new RendezvousPlacement(weights).place(volume, 2700));
-    PartitionMap map =
-        new PartitionMap(
-            volume, 0, copies.stream().map(List::of).map(PartitionEntry::first).toList());
-    Shares shares = new Shares(map, 2, servers, ClusterSpace.UNKNOWN);
-    for (int p = 0; p < map.size(); p++) {
-      Situation situation = new Situation(p, map.entry(p), 2, Set.of(), true, List.of());
-      copies.add(
-          ((PlacementStep.Build)
-                  ReplicaPolicy.next(
-                      situation, servers, shares, servers.ranking(ClusterSpace.UNKNOWN)))
-              .candidates()
-              .get(0));
-    }
-    weights.forEach(
-        (server, weight) ->
-            assertThat((double) Collections.frequency(copies, server))
-                .isCloseTo(600 * weight, withinPercentage(20)));
+  @Test
+  void primariesThatChooseAtTheSameTimeKeepNearTheShares() {
+    Draws.each(
+        5,
+        draw -> {
+          long seed = draw.seed();
+          Map<ServerId, Double> weights = new HashMap<>();
+          Map<ServerId, Topology.Site> sites = new HashMap<>();
+          IntStream.range(0, 6).forEach(i -> weights.put(id('a' + i), 1.0 + i % 2));
+          weights.forEach((server, weight) -> sites.put(server, new Topology.Site("", weight)));
+          Topology servers = new Topology(sites, Set.of(), Set.of(), Set.of());
+          VolumeId volume = new VolumeId(new UUID(seed, 0));
+          List<ServerId> copies =
+              new ArrayList<>(new RendezvousPlacement(weights).place(volume, 2700));
+          PartitionMap map =
+              new PartitionMap(
+                  volume, 0, copies.stream().map(List::of).map(PartitionEntry::first).toList());
+          Shares shares = new Shares(map, 2, servers, ClusterSpace.UNKNOWN);
+          for (int p = 0; p < map.size(); p++) {
+            Situation situation = new Situation(p, map.entry(p), 2, Set.of(), true, List.of());
+            copies.add(
+                ((PlacementStep.Build)
+                        ReplicaPolicy.next(
+                            situation, servers, shares, servers.ranking(ClusterSpace.UNKNOWN)))
+                    .candidates()
+                    .get(0));
+          }
+          weights.forEach(
+              (server, weight) ->
+                  assertThat((double) Collections.frequency(copies, server))
+                      .isCloseTo(600 * weight, withinPercentage(20)));
+        });
   }
 
   private static long zones(ModelPartition partition, Collection<ServerId> servers) {

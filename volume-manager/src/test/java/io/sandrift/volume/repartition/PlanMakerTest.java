@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.Draws;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
@@ -20,55 +21,65 @@ import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.ToDoubleFunction;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@net.jqwik.api.Tag("S12")
 class PlanMakerTest {
 
   private static final long GIB = 1L << 30;
   private static final ServerId NEW = new ServerId("new");
 
-  @Property(tries = 300)
-  void aServerThatJoinsIsGivenNoMoreThanTheLeastAndNearlyItsShare(@ForAll long seed) {
-    ClusterFacts before = random(seed, 100 * GIB);
-    List<ServerFacts> servers = new ArrayList<>(before.servers());
-    double weight = 0.25 + new Random(seed).nextDouble() * 4;
-    servers.add(new ServerFacts(NEW, weight, 1000 * GIB, 1000 * GIB, 0, false));
-    ClusterFacts standing = new ClusterFacts(servers, before.volumes());
+  @Test
+  @Tag("S12")
+  void aServerThatJoinsIsGivenNoMoreThanTheLeastAndNearlyItsShare() {
+    Draws.each(
+        300,
+        draw -> {
+          long seed = draw.seed();
+          ClusterFacts before = random(seed, 100 * GIB);
+          List<ServerFacts> servers = new ArrayList<>(before.servers());
+          double weight = 0.25 + new Random(seed).nextDouble() * 4;
+          servers.add(new ServerFacts(NEW, weight, 1000 * GIB, 1000 * GIB, 0, false));
+          ClusterFacts standing = new ClusterFacts(servers, before.volumes());
 
-    Plan plan = planned(standing, PlanRequest.adding(NEW));
+          Plan plan = planned(standing, PlanRequest.adding(NEW));
 
-    assertThat(plan.bytes()).as("seed %d", seed).isLessThanOrEqualTo(plan.leastBytes() * 105 / 100);
-    assertThat(plan.moves()).allMatch(move -> move.to().equals(NEW));
-    double share = weight / servers.stream().mapToDouble(ServerFacts::weight).sum();
-    for (VolumeFacts volume : standing.volumes()) {
-      long got = plan.moves().stream().filter(m -> m.volumeId().equals(volume.id())).count();
-      assertThat((double) got)
-          .as("partitions of %s, seed %d", volume.name(), seed)
-          .isLessThan(share * volume.partitions().size() + 1);
-    }
+          assertThat(plan.bytes())
+              .as("seed %d", seed)
+              .isLessThanOrEqualTo(plan.leastBytes() * 105 / 100);
+          assertThat(plan.moves()).allMatch(move -> move.to().equals(NEW));
+          double share = weight / servers.stream().mapToDouble(ServerFacts::weight).sum();
+          for (VolumeFacts volume : standing.volumes()) {
+            long got = plan.moves().stream().filter(m -> m.volumeId().equals(volume.id())).count();
+            assertThat((double) got)
+                .as("partitions of %s, seed %d", volume.name(), seed)
+                .isLessThan(share * volume.partitions().size() + 1);
+          }
+        });
   }
 
-  @Property(tries = 100)
-  void aJoiningServerGetsItsShareOfEqualPartitionsToWithinOne(
-      @ForAll @IntRange(min = 1, max = 12) int servers,
-      @ForAll @IntRange(min = 1, max = 400) int percent) {
-    double weight = percent / 100.0;
-    List<ServerFacts> all = servers(servers, 1000 * GIB);
-    all.add(new ServerFacts(NEW, weight, 1000 * GIB, 1000 * GIB, 0, false));
-    List<PartitionFacts> partitions = new ArrayList<>();
-    for (int p = 0; p < 64; p++) {
-      partitions.add(new PartitionFacts(all.get(p % servers).id(), GIB, 0));
-    }
-    Plan plan =
-        planned(new ClusterFacts(all, List.of(volume("v", partitions))), PlanRequest.adding(NEW));
-    double share = weight / (servers + weight) * 64;
-    assertThat((double) plan.moves().size()).isBetween(share - 1, share + 1e-6);
-    assertThat(plan.bytes()).isLessThanOrEqualTo(plan.leastBytes());
+  @Test
+  @Tag("S12")
+  void aJoiningServerGetsItsShareOfEqualPartitionsToWithinOne() {
+    Draws.each(
+        100,
+        draw -> {
+          int servers = draw.anInt(1, 12);
+          int percent = draw.anInt(1, 400);
+          double weight = percent / 100.0;
+          List<ServerFacts> all = servers(servers, 1000 * GIB);
+          all.add(new ServerFacts(NEW, weight, 1000 * GIB, 1000 * GIB, 0, false));
+          List<PartitionFacts> partitions = new ArrayList<>();
+          for (int p = 0; p < 64; p++) {
+            partitions.add(new PartitionFacts(all.get(p % servers).id(), GIB, 0));
+          }
+          Plan plan =
+              planned(
+                  new ClusterFacts(all, List.of(volume("v", partitions))), PlanRequest.adding(NEW));
+          double share = weight / (servers + weight) * 64;
+          assertThat((double) plan.moves().size()).isBetween(share - 1, share + 1e-6);
+          assertThat(plan.bytes()).isLessThanOrEqualTo(plan.leastBytes());
+        });
   }
 
   @Test
@@ -110,72 +121,99 @@ class PlanMakerTest {
     return volumes;
   }
 
-  @Property(tries = 300)
-  void aServerThatLeavesGivesAwayAllThatItHasAndNothingElseMoves(@ForAll long seed) {
-    ClusterFacts standing = random(seed, 100_000 * GIB);
-    if (standing.servers().size() < 2) {
-      return;
-    }
-    ServerId leaving = standing.servers().get(0).id();
+  @Test
+  @Tag("S12")
+  void aServerThatLeavesGivesAwayAllThatItHasAndNothingElseMoves() {
+    Draws.each(
+        300,
+        draw -> {
+          long seed = draw.seed();
+          ClusterFacts standing = random(seed, 100_000 * GIB);
+          if (standing.servers().size() < 2) {
+            return;
+          }
+          ServerId leaving = standing.servers().get(0).id();
 
-    Plan plan = planned(standing, PlanRequest.removing(leaving));
+          Plan plan = planned(standing, PlanRequest.removing(leaving));
 
-    assertThat(plan.moves()).allMatch(move -> move.from().equals(leaving));
-    assertThat(plan.moves()).hasSize((int) partitionsOf(standing, leaving));
-    assertThat(plan.bytes()).as("seed %d", seed).isEqualTo(plan.leastBytes());
+          assertThat(plan.moves()).allMatch(move -> move.from().equals(leaving));
+          assertThat(plan.moves()).hasSize((int) partitionsOf(standing, leaving));
+          assertThat(plan.bytes()).as("seed %d", seed).isEqualTo(plan.leastBytes());
+        });
   }
 
-  @Property(tries = 300)
-  void noServerIsGivenMoreThanItHasRoomFor(
-      @ForAll long seed, @ForAll @IntRange(min = 0, max = 3) int kind) {
-    ClusterFacts standing = random(seed, 20 * GIB);
-    PlanRequest request =
-        switch (kind) {
-          case 0 -> PlanRequest.adding(standing.servers().get(0).id());
-          case 1 -> PlanRequest.removing(standing.servers().get(0).id());
-          case 2 -> PlanRequest.rebalancing(Rebalance.CAPACITY);
-          default -> PlanRequest.rebalancing(Rebalance.LOAD);
-        };
-    if (!(PlanMaker.plan(standing, request, 1e8) instanceof Planning.Planned planned)) {
-      return;
-    }
-    Map<ServerId, Long> arriving = new HashMap<>();
-    planned.plan().moves().forEach(move -> arriving.merge(move.to(), move.bytes(), Long::sum));
-    arriving.forEach(
-        (server, bytes) ->
-            assertThat(bytes)
-                .as("to %s, seed %d", server, seed)
-                .isLessThanOrEqualTo(standing.server(server).orElseThrow().roomBytes()));
+  @Test
+  @Tag("S12")
+  void noServerIsGivenMoreThanItHasRoomFor() {
+    Draws.each(
+        300,
+        draw -> {
+          long seed = draw.seed();
+          int kind = draw.anInt(0, 3);
+          ClusterFacts standing = random(seed, 20 * GIB);
+          PlanRequest request =
+              switch (kind) {
+                case 0 -> PlanRequest.adding(standing.servers().get(0).id());
+                case 1 -> PlanRequest.removing(standing.servers().get(0).id());
+                case 2 -> PlanRequest.rebalancing(Rebalance.CAPACITY);
+                default -> PlanRequest.rebalancing(Rebalance.LOAD);
+              };
+          if (!(PlanMaker.plan(standing, request, 1e8) instanceof Planning.Planned planned)) {
+            return;
+          }
+          Map<ServerId, Long> arriving = new HashMap<>();
+          planned
+              .plan()
+              .moves()
+              .forEach(move -> arriving.merge(move.to(), move.bytes(), Long::sum));
+          arriving.forEach(
+              (server, bytes) ->
+                  assertThat(bytes)
+                      .as("to %s, seed %d", server, seed)
+                      .isLessThanOrEqualTo(standing.server(server).orElseThrow().roomBytes()));
+        });
   }
 
-  @Property(tries = 200)
-  void rebalancingByCapacityMovesOnlyTheExcessAndLeavesTheFullestServerNoFuller(@ForAll long seed) {
-    ClusterFacts standing = random(seed, 1000 * GIB);
-    Plan plan = planned(standing, PlanRequest.rebalancing(Rebalance.CAPACITY));
-    assertThat(plan.bytes()).isLessThanOrEqualTo(plan.leastBytes());
-    double fullestBefore =
-        plan.effects().stream()
-            .mapToDouble(e -> (double) e.usedBytesBefore() / e.capacityBytes())
-            .max()
-            .orElseThrow();
-    double fullestAfter =
-        plan.effects().stream()
-            .mapToDouble(e -> (double) e.usedBytesAfter() / e.capacityBytes())
-            .max()
-            .orElseThrow();
-    assertThat(fullestAfter).as("seed %d", seed).isLessThanOrEqualTo(fullestBefore + 1e-9);
+  @Test
+  @Tag("S12")
+  void rebalancingByCapacityMovesOnlyTheExcessAndLeavesTheFullestServerNoFuller() {
+    Draws.each(
+        200,
+        draw -> {
+          long seed = draw.seed();
+          ClusterFacts standing = random(seed, 1000 * GIB);
+          Plan plan = planned(standing, PlanRequest.rebalancing(Rebalance.CAPACITY));
+          assertThat(plan.bytes()).isLessThanOrEqualTo(plan.leastBytes());
+          double fullestBefore =
+              plan.effects().stream()
+                  .mapToDouble(e -> (double) e.usedBytesBefore() / e.capacityBytes())
+                  .max()
+                  .orElseThrow();
+          double fullestAfter =
+              plan.effects().stream()
+                  .mapToDouble(e -> (double) e.usedBytesAfter() / e.capacityBytes())
+                  .max()
+                  .orElseThrow();
+          assertThat(fullestAfter).as("seed %d", seed).isLessThanOrEqualTo(fullestBefore + 1e-9);
+        });
   }
 
-  @Property(tries = 200)
-  @net.jqwik.api.Tag("S3")
-  void rebalancingByLoadLeavesTheBusiestServersLessBusy(@ForAll long seed) {
-    ClusterFacts standing = random(seed, 1000 * GIB);
-    Plan plan = planned(standing, PlanRequest.rebalancing(Rebalance.LOAD));
-    double[] before = descending(plan, ServerEffect::pressureBefore);
-    double[] after = descending(plan, ServerEffect::pressureAfter);
-    assertThat(Integer.signum(Arrays.compare(after, before)))
-        .as("the first that differs is less; seed %d", seed)
-        .isEqualTo(plan.moves().isEmpty() ? 0 : -1);
+  @Test
+  @Tag("S12")
+  @Tag("S3")
+  void rebalancingByLoadLeavesTheBusiestServersLessBusy() {
+    Draws.each(
+        200,
+        draw -> {
+          long seed = draw.seed();
+          ClusterFacts standing = random(seed, 1000 * GIB);
+          Plan plan = planned(standing, PlanRequest.rebalancing(Rebalance.LOAD));
+          double[] before = descending(plan, ServerEffect::pressureBefore);
+          double[] after = descending(plan, ServerEffect::pressureAfter);
+          assertThat(Integer.signum(Arrays.compare(after, before)))
+              .as("the first that differs is less; seed %d", seed)
+              .isEqualTo(plan.moves().isEmpty() ? 0 : -1);
+        });
   }
 
   private static double[] descending(Plan plan, ToDoubleFunction<ServerEffect> pressure) {
@@ -186,29 +224,35 @@ class PlanMakerTest {
         .toArray();
   }
 
-  @Property(tries = 100)
-  void aPlanOnceCarriedOutLeavesNothingToBeDone(
-      @ForAll long seed, @ForAll @IntRange(min = 0, max = 2) int kind) {
-    ClusterFacts standing = random(seed, 1000 * GIB);
-    if (standing.servers().size() < 2) {
-      return;
-    }
-    ServerId first = standing.servers().get(0).id();
-    PlanRequest request =
-        switch (kind) {
-          case 0 -> PlanRequest.adding(first);
-          case 1 -> PlanRequest.removing(first);
-          default -> PlanRequest.rebalancing(Rebalance.CAPACITY);
-        };
-    ClusterFacts after = carriedOut(standing, planned(standing, request));
-    Plan again = planned(after, request);
-    if (kind == 0) {
-      // The server took its share of all volumes together. Planning again from there moves
-      // at most one more partition.
-      assertThat(again.bytes()).isLessThanOrEqualTo(again.leastBytes());
-    } else {
-      assertThat(again.moves()).as("seed %d", seed).isEmpty();
-    }
+  @Test
+  @Tag("S12")
+  void aPlanOnceCarriedOutLeavesNothingToBeDone() {
+    Draws.each(
+        100,
+        draw -> {
+          long seed = draw.seed();
+          int kind = draw.anInt(0, 2);
+          ClusterFacts standing = random(seed, 1000 * GIB);
+          if (standing.servers().size() < 2) {
+            return;
+          }
+          ServerId first = standing.servers().get(0).id();
+          PlanRequest request =
+              switch (kind) {
+                case 0 -> PlanRequest.adding(first);
+                case 1 -> PlanRequest.removing(first);
+                default -> PlanRequest.rebalancing(Rebalance.CAPACITY);
+              };
+          ClusterFacts after = carriedOut(standing, planned(standing, request));
+          Plan again = planned(after, request);
+          if (kind == 0) {
+            // The server took its share of all volumes together. Planning again from there moves
+            // at most one more partition.
+            assertThat(again.bytes()).isLessThanOrEqualTo(again.leastBytes());
+          } else {
+            assertThat(again.moves()).as("seed %d", seed).isEmpty();
+          }
+        });
   }
 
   @Test
@@ -375,10 +419,17 @@ class PlanMakerTest {
     assertThat(carriedOut(after, plan.reversed())).isEqualTo(standing);
   }
 
-  @Property(tries = 50)
-  void aPlanIsTheSameAfterItWasWrittenAndRead(@ForAll long seed) {
-    Plan plan = planned(random(seed, 1000 * GIB), PlanRequest.rebalancing(Rebalance.CAPACITY));
-    assertThat(PlanJson.decode(PlanJson.encode(plan))).isEqualTo(plan);
+  @Test
+  @Tag("S12")
+  void aPlanIsTheSameAfterItWasWrittenAndRead() {
+    Draws.each(
+        50,
+        draw -> {
+          long seed = draw.seed();
+          Plan plan =
+              planned(random(seed, 1000 * GIB), PlanRequest.rebalancing(Rebalance.CAPACITY));
+          assertThat(PlanJson.decode(PlanJson.encode(plan))).isEqualTo(plan);
+        });
   }
 
   @Test

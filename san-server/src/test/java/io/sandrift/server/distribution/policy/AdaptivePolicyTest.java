@@ -7,6 +7,7 @@ import static io.sandrift.server.distribution.policy.Loads.server;
 import static io.sandrift.server.distribution.policy.Loads.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.load.Draws;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.sample.SessionLoad;
 import io.sandrift.load.view.ServerLoad;
@@ -21,12 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
-import net.jqwik.api.Example;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.DoubleRange;
-import net.jqwik.api.constraints.IntRange;
-import net.jqwik.api.constraints.Size;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -259,57 +254,66 @@ class AdaptivePolicyTest {
     assertThat(cluster.made).isEmpty();
   }
 
-  @Property(tries = 100)
-  @net.jqwik.api.Tag("S10")
-  void aSingleBusySessionStaysWhereItIs(
-      @ForAll @DoubleRange(min = 1, max = 200) double depth,
-      @ForAll @DoubleRange(min = 4, max = 32) double knee,
-      @ForAll @DoubleRange(min = 0.2, max = 0.46) double share,
-      @ForAll long seed) {
-    VirtualCluster cluster = new VirtualCluster(adaptive(seed), seed);
-    // Only the server that is loaded has learned its knee.
-    cluster.server("a", knee);
-    cluster.server("b", 32);
-    cluster.server("c", 32);
-    cluster.noise = 0.1;
-    Map<ServerId, Double> blocks = Map.of(id("a"), 0.66 - share, id("b"), share, id("c"), 0.34);
-    cluster.sessions.add(
-        new VirtualCluster.Session("lone", "client", id("a"), time -> depth, blocks));
-    cluster.session("idle", "a", time -> 0.01);
-    cluster.run(Duration.ofMinutes(3));
-    assertThat(cluster.made).isEmpty();
+  @Test
+  @Tag("S10")
+  void aSingleBusySessionStaysWhereItIs() {
+    Draws.each(
+        100,
+        draw -> {
+          double depth = draw.aDouble(1, 200);
+          double knee = draw.aDouble(4, 32);
+          double share = draw.aDouble(0.2, 0.46);
+          long seed = draw.seed();
+          VirtualCluster cluster = new VirtualCluster(adaptive(seed), seed);
+          // Only the server that is loaded has learned its knee.
+          cluster.server("a", knee);
+          cluster.server("b", 32);
+          cluster.server("c", 32);
+          cluster.noise = 0.1;
+          Map<ServerId, Double> blocks =
+              Map.of(id("a"), 0.66 - share, id("b"), share, id("c"), 0.34);
+          cluster.sessions.add(
+              new VirtualCluster.Session("lone", "client", id("a"), time -> depth, blocks));
+          cluster.session("idle", "a", time -> 0.01);
+          cluster.run(Duration.ofMinutes(3));
+          assertThat(cluster.made).isEmpty();
+        });
   }
 
-  @Property(tries = 100)
-  @net.jqwik.api.Tag("S10")
-  void eachMoveLowersTheLargerPressureOfItsTwoServersByItsCost(
-      @ForAll @Size(min = 1, max = 40) List<@DoubleRange(min = 0.1, max = 20) Double> depths,
-      @ForAll @IntRange(min = 2, max = 5) int servers,
-      @ForAll long seed) {
-    VirtualCluster cluster = new VirtualCluster(adaptive(seed), seed);
-    for (int i = 0; i < servers; i++) {
-      cluster.server("s" + i, 32);
-    }
-    SplittableRandom random = new SplittableRandom(seed);
-    Map<ServerId, Double> pressure = new HashMap<>();
-    Map<String, Double> weights = new HashMap<>();
-    for (int i = 0; i < depths.size(); i++) {
-      double depth = depths.get(i);
-      String at = "s" + random.nextInt(servers);
-      cluster.session("c" + i, at, time -> depth);
-      weights.put("c" + i, depth / 32);
-      pressure.merge(id(at), depth / 32, Double::sum);
-    }
-    cluster.run(Duration.ofMinutes(2));
-    for (VirtualCluster.Made move : cluster.made) {
-      double weight = weights.get(move.session());
-      double from = pressure.get(move.from());
-      double to = pressure.getOrDefault(move.to(), 0.0);
-      double least = 0.2 / 60; // cost over horizon
-      assertThat(Math.max(from - weight, to + weight)).isLessThan(Math.max(from, to) - least);
-      pressure.put(move.from(), from - weight);
-      pressure.put(move.to(), to + weight);
-    }
+  @Test
+  @Tag("S10")
+  void eachMoveLowersTheLargerPressureOfItsTwoServersByItsCost() {
+    Draws.each(
+        100,
+        draw -> {
+          List<Double> depths = draw.list(1, 40, () -> draw.aDouble(0.1, 20));
+          int servers = draw.anInt(2, 5);
+          long seed = draw.seed();
+          VirtualCluster cluster = new VirtualCluster(adaptive(seed), seed);
+          for (int i = 0; i < servers; i++) {
+            cluster.server("s" + i, 32);
+          }
+          SplittableRandom random = new SplittableRandom(seed);
+          Map<ServerId, Double> pressure = new HashMap<>();
+          Map<String, Double> weights = new HashMap<>();
+          for (int i = 0; i < depths.size(); i++) {
+            double depth = depths.get(i);
+            String at = "s" + random.nextInt(servers);
+            cluster.session("c" + i, at, time -> depth);
+            weights.put("c" + i, depth / 32);
+            pressure.merge(id(at), depth / 32, Double::sum);
+          }
+          cluster.run(Duration.ofMinutes(2));
+          for (VirtualCluster.Made move : cluster.made) {
+            double weight = weights.get(move.session());
+            double from = pressure.get(move.from());
+            double to = pressure.getOrDefault(move.to(), 0.0);
+            double least = 0.2 / 60; // cost over horizon
+            assertThat(Math.max(from - weight, to + weight)).isLessThan(Math.max(from, to) - least);
+            pressure.put(move.from(), from - weight);
+            pressure.put(move.to(), to + weight);
+          }
+        });
   }
 
   @Test
@@ -404,33 +408,45 @@ class AdaptivePolicyTest {
         .allMatch(move -> move.to().equals(id("c")));
   }
 
-  @Property(tries = 200)
-  void nothingIsMovedToOrFromAnUnreliableServer(
-      @ForAll @DoubleRange(min = 0.3, max = 5) double pressure,
-      @ForAll @IntRange(min = 0, max = 2) int how,
-      @ForAll long seed) {
-    BalancingPolicy policy = adaptive(seed);
-    VirtualCluster cluster = new VirtualCluster(policy, seed);
-    Loads a = server("a").pressure(pressure).sessions(10);
-    for (int second = 0; second < 20; second++) {
-      Instant now = NOW.plusSeconds(second);
-      List<SessionLoad> clients = new ArrayList<>();
-      for (int i = 0; i < 10; i++) {
-        clients.add(
-            new SessionLoad(
-                "s" + i, "c" + i, "gold", NOW.minusSeconds(99), 1, 1, pressure * 3.2, Map.of()));
-      }
-      Loads b = server("b").at(now);
-      ServerLoad unfit =
-          (how == 0 ? b.suspect() : how == 1 ? b.draining() : b.serving("archive")).load();
-      SystemLoad load =
-          SystemLoad.of(now, List.of(a.at(now).load(clients), unfit, server("c").at(now).load()));
-      for (SessionMove move : policy.balance("gold", load, now)) {
-        assertThat(move.to()).isEqualTo(id("c"));
-        policy.moved(move, true, now);
-      }
-    }
-    assertThat(cluster.made).isEmpty();
+  @Test
+  void nothingIsMovedToOrFromAnUnreliableServer() {
+    Draws.each(
+        200,
+        draw -> {
+          double pressure = draw.aDouble(0.3, 5);
+          int how = draw.anInt(0, 2);
+          long seed = draw.seed();
+          BalancingPolicy policy = adaptive(seed);
+          VirtualCluster cluster = new VirtualCluster(policy, seed);
+          Loads a = server("a").pressure(pressure).sessions(10);
+          for (int second = 0; second < 20; second++) {
+            Instant now = NOW.plusSeconds(second);
+            List<SessionLoad> clients = new ArrayList<>();
+            for (int i = 0; i < 10; i++) {
+              clients.add(
+                  new SessionLoad(
+                      "s" + i,
+                      "c" + i,
+                      "gold",
+                      NOW.minusSeconds(99),
+                      1,
+                      1,
+                      pressure * 3.2,
+                      Map.of()));
+            }
+            Loads b = server("b").at(now);
+            ServerLoad unfit =
+                (how == 0 ? b.suspect() : how == 1 ? b.draining() : b.serving("archive")).load();
+            SystemLoad load =
+                SystemLoad.of(
+                    now, List.of(a.at(now).load(clients), unfit, server("c").at(now).load()));
+            for (SessionMove move : policy.balance("gold", load, now)) {
+              assertThat(move.to()).isEqualTo(id("c"));
+              policy.moved(move, true, now);
+            }
+          }
+          assertThat(cluster.made).isEmpty();
+        });
   }
 
   // ---- new clients ----
@@ -467,20 +483,25 @@ class AdaptivePolicyTest {
         .hasValueSatisfying(to -> assertThat(to.server()).isEqualTo(id("b")));
   }
 
-  @Property(tries = 100)
-  @net.jqwik.api.Tag("S5")
-  void aBurstOfClientsBetweenTwoSamplesIsSpread(@ForAll long seed) {
-    AllocationPolicy policy = adaptive(seed);
-    SystemLoad load = system(server("a"), server("b"), server("c"), server("d"));
-    int[] given = new int[4];
-    for (int i = 0; i < 400; i++) {
-      ServerId to = policy.allocate(request(), load, NOW).orElseThrow().server();
-      given[to.value().charAt(0) - 'a']++;
-    }
-    assertThat(Arrays.stream(given).boxed()).allMatch(count -> count >= 94 && count <= 106);
+  @Test
+  @Tag("S5")
+  void aBurstOfClientsBetweenTwoSamplesIsSpread() {
+    Draws.each(
+        100,
+        draw -> {
+          long seed = draw.seed();
+          AllocationPolicy policy = adaptive(seed);
+          SystemLoad load = system(server("a"), server("b"), server("c"), server("d"));
+          int[] given = new int[4];
+          for (int i = 0; i < 400; i++) {
+            ServerId to = policy.allocate(request(), load, NOW).orElseThrow().server();
+            given[to.value().charAt(0) - 'a']++;
+          }
+          assertThat(Arrays.stream(given).boxed()).allMatch(count -> count >= 94 && count <= 106);
+        });
   }
 
-  @Example
+  @Test
   void noServerIsSelectedWhenNoneIsEligible() {
     AllocationPolicy policy = adaptive(1);
     SystemLoad load = system(server("a").suspect(), server("b").draining(), server("c").dead());

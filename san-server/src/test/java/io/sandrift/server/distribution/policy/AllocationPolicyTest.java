@@ -9,6 +9,7 @@ import static io.sandrift.server.distribution.policy.Loads.system;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sandrift.load.Draws;
 import io.sandrift.load.view.ServerLoad;
 import io.sandrift.load.view.SystemLoad;
 import java.time.Duration;
@@ -17,21 +18,14 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.From;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
-import net.jqwik.api.Tag;
-import net.jqwik.api.constraints.IntRange;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /** Tests the guarantees that all policies share. */
 class AllocationPolicyTest {
 
-  @Provide
-  Arbitrary<String> policies() {
-    return Arbitraries.of(PolicyCatalog.kinds().stream().map(PolicyKind::name).toList());
+  private static String policyName(Draws draw) {
+    return draw.oneOf(PolicyCatalog.kinds()).name();
   }
 
   private static AllocationPolicy policy(String name, long seed) {
@@ -62,77 +56,97 @@ class AllocationPolicyTest {
     return system(servers);
   }
 
-  @Property(tries = 500)
+  @Test
   @Tag("S4")
   @Tag("S5")
   @Tag("I12")
-  void onlyAServerThatIsAliveAndServesTheServiceIsEverSelected(
-      @ForAll @From("policies") String name,
-      @ForAll @IntRange(min = 0, max = 9) int count,
-      @ForAll long seed) {
-    SystemLoad load = any(count, new Random(seed));
-    AllocationPolicy policy = policy(name, seed);
-    for (int i = 0; i < 20; i++) {
-      var selected = policy.allocate(request(), load, NOW.plusSeconds(i));
-      if (load.admitting(GOLD).isEmpty()) {
-        assertThat(selected).isEmpty();
-      } else {
-        assertThat(load.find(selected.orElseThrow().server()).admits(GOLD)).isTrue();
-        assertThat(selected.get().reason()).isNotBlank();
-      }
-    }
+  void onlyAServerThatIsAliveAndServesTheServiceIsEverSelected() {
+    Draws.each(
+        500,
+        draw -> {
+          String name = policyName(draw);
+          int count = draw.anInt(0, 9);
+          long seed = draw.seed();
+          SystemLoad load = any(count, new Random(seed));
+          AllocationPolicy policy = policy(name, seed);
+          for (int i = 0; i < 20; i++) {
+            var selected = policy.allocate(request(), load, NOW.plusSeconds(i));
+            if (load.admitting(GOLD).isEmpty()) {
+              assertThat(selected).isEmpty();
+            } else {
+              assertThat(load.find(selected.orElseThrow().server()).admits(GOLD)).isTrue();
+              assertThat(selected.get().reason()).isNotBlank();
+            }
+          }
+        });
   }
 
-  @Property(tries = 200)
-  void aServerThatRefusedIsNotSelectedAgain(
-      @ForAll @From("policies") String name,
-      @ForAll @IntRange(min = 1, max = 9) int count,
-      @ForAll long seed) {
-    SystemLoad load = any(count, new Random(seed));
-    AllocationPolicy policy = policy(name, seed);
-    AllocationRequest request = request();
-    for (int attempt = 0; attempt < load.admitting(GOLD).size(); attempt++) {
-      var selected = policy.allocate(request, load, NOW).orElseThrow().server();
-      assertThat(request.refused()).doesNotContain(selected);
-      request = request.refusedBy(selected);
-      assertThat(request.attempt()).isEqualTo(attempt + 1);
-    }
-    assertThat(policy.allocate(request, load, NOW)).isEmpty();
+  @Test
+  void aServerThatRefusedIsNotSelectedAgain() {
+    Draws.each(
+        200,
+        draw -> {
+          String name = policyName(draw);
+          int count = draw.anInt(1, 9);
+          long seed = draw.seed();
+          SystemLoad load = any(count, new Random(seed));
+          AllocationPolicy policy = policy(name, seed);
+          AllocationRequest request = request();
+          for (int attempt = 0; attempt < load.admitting(GOLD).size(); attempt++) {
+            var selected = policy.allocate(request, load, NOW).orElseThrow().server();
+            assertThat(request.refused()).doesNotContain(selected);
+            request = request.refusedBy(selected);
+            assertThat(request.attempt()).isEqualTo(attempt + 1);
+          }
+          assertThat(policy.allocate(request, load, NOW)).isEmpty();
+        });
   }
 
-  @Property(tries = 100)
-  void theSameSeedGivesTheSameDecisions(@ForAll @From("policies") String name, @ForAll long seed) {
-    AllocationPolicy one = policy(name, seed);
-    AllocationPolicy other = policy(name, seed);
-    Random random = new Random(seed);
-    for (int i = 0; i < 20; i++) {
-      SystemLoad load = any(8, random);
-      assertThat(one.allocate(request(), load, NOW.plusSeconds(i)))
-          .isEqualTo(other.allocate(request(), load, NOW.plusSeconds(i)));
-    }
+  @Test
+  void theSameSeedGivesTheSameDecisions() {
+    Draws.each(
+        100,
+        draw -> {
+          String name = policyName(draw);
+          long seed = draw.seed();
+          AllocationPolicy one = policy(name, seed);
+          AllocationPolicy other = policy(name, seed);
+          Random random = new Random(seed);
+          for (int i = 0; i < 20; i++) {
+            SystemLoad load = any(8, random);
+            assertThat(one.allocate(request(), load, NOW.plusSeconds(i)))
+                .isEqualTo(other.allocate(request(), load, NOW.plusSeconds(i)));
+          }
+        });
   }
 
-  @Property(tries = 50)
+  @Test
   @Tag("S6")
-  void roundRobinGivesEachServerTheSameWhateverItsLoad(
-      @ForAll @IntRange(min = 1, max = 12) int count,
-      @ForAll @IntRange(min = 1, max = 10) int rounds,
-      @ForAll long seed) {
-    Random random = new Random(seed);
-    Loads[] servers = new Loads[count];
-    for (int i = 0; i < count; i++) {
-      servers[i] = server("s" + i).pressure(random.nextDouble() * 3);
-    }
-    AllocationPolicy policy = policy("round-robin", seed);
-    Map<Object, Integer> given = new HashMap<>();
-    for (int i = 0; i < count * rounds; i++) {
-      var to = policy.allocate(request(), system(servers), NOW).orElseThrow().server();
-      given.merge(to, 1, Integer::sum);
-    }
-    assertThat(given).hasSize(count).allSatisfy((to, times) -> assertThat(times).isEqualTo(rounds));
+  void roundRobinGivesEachServerTheSameWhateverItsLoad() {
+    Draws.each(
+        50,
+        draw -> {
+          int count = draw.anInt(1, 12);
+          int rounds = draw.anInt(1, 10);
+          long seed = draw.seed();
+          Random random = new Random(seed);
+          Loads[] servers = new Loads[count];
+          for (int i = 0; i < count; i++) {
+            servers[i] = server("s" + i).pressure(random.nextDouble() * 3);
+          }
+          AllocationPolicy policy = policy("round-robin", seed);
+          Map<Object, Integer> given = new HashMap<>();
+          for (int i = 0; i < count * rounds; i++) {
+            var to = policy.allocate(request(), system(servers), NOW).orElseThrow().server();
+            given.merge(to, 1, Integer::sum);
+          }
+          assertThat(given)
+              .hasSize(count)
+              .allSatisfy((to, times) -> assertThat(times).isEqualTo(rounds));
+        });
   }
 
-  @Property(tries = 1)
+  @Test
   @Tag("S6")
   void roundRobinContinuesAfterADepartedServer() {
     AllocationPolicy policy = policy("round-robin", 1);
@@ -144,7 +158,7 @@ class AllocationPolicyTest {
     assertThat(policy.allocate(request(), without, NOW).orElseThrow().server()).isEqualTo(id("a"));
   }
 
-  @Property(tries = 1)
+  @Test
   @Tag("S5")
   void leastLoadedTakesTheLowerOfTwoServersIncludingReservations() {
     SystemLoad load = system(server("a").pressure(0.3).reserved(0.4), server("b").pressure(0.5));
@@ -155,23 +169,30 @@ class AllocationPolicyTest {
         .containsEntry("predicted.b", 0.5);
   }
 
-  @Property(tries = 20)
+  @Test
   @Tag("S5")
-  void leastLoadedSpreadsClientsThatArriveBetweenTwoSamples(@ForAll long seed) {
-    Loads[] servers = new Loads[50];
-    for (int i = 0; i < servers.length; i++) {
-      servers[i] = server("s" + i);
-    }
-    SystemLoad load = system(servers);
-    AllocationPolicy policy = policy("least-loaded", seed);
-    Map<Object, Integer> given = new HashMap<>();
-    for (int i = 0; i < 1000; i++) {
-      given.merge(policy.allocate(request(), load, NOW).orElseThrow().server(), 1, Integer::sum);
-    }
-    assertThat(given.values()).allMatch(times -> times <= 26); // 20 each; by chance it would be 35
+  void leastLoadedSpreadsClientsThatArriveBetweenTwoSamples() {
+    Draws.each(
+        20,
+        draw -> {
+          long seed = draw.seed();
+          Loads[] servers = new Loads[50];
+          for (int i = 0; i < servers.length; i++) {
+            servers[i] = server("s" + i);
+          }
+          SystemLoad load = system(servers);
+          AllocationPolicy policy = policy("least-loaded", seed);
+          Map<Object, Integer> given = new HashMap<>();
+          for (int i = 0; i < 1000; i++) {
+            given.merge(
+                policy.allocate(request(), load, NOW).orElseThrow().server(), 1, Integer::sum);
+          }
+          assertThat(given.values())
+              .allMatch(times -> times <= 26); // 20 each; by chance it would be 35
+        });
   }
 
-  @Property(tries = 1)
+  @Test
   void pendingLoadIsForgottenOnceSamplesShowItOrItExpires() {
     PendingLoad ledger = new PendingLoad();
     ledger.add(id("a"), 0.3, NOW);
@@ -188,7 +209,7 @@ class AllocationPolicyTest {
         .isZero();
   }
 
-  @Property(tries = 1)
+  @Test
   void aReservationIsNotCountedTwice() {
     PendingLoad ledger = new PendingLoad();
     ledger.add(id("a"), 0.3, NOW);
@@ -196,7 +217,7 @@ class AllocationPolicyTest {
     assertThat(ledger.predicted(server("a").reserved(0.5).load(), NOW)).isEqualTo(0.5);
   }
 
-  @Property(tries = 1)
+  @Test
   void anInvalidRequestIsRefused() {
     assertThatThrownBy(
             () ->
@@ -220,7 +241,7 @@ class AllocationPolicyTest {
         .hasMessageContaining("the load is that of b, reached was a");
   }
 
-  @Property(tries = 1)
+  @Test
   void aSampleFromAWrongClockCountsFromItsArrival() {
     var load = server("a").at(NOW.minus(Duration.ofMinutes(5))).load();
     var heard =

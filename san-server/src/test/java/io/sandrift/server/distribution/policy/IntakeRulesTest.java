@@ -6,6 +6,7 @@ import static io.sandrift.server.distribution.policy.Loads.id;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sandrift.load.Draws;
 import io.sandrift.load.membership.ServerId;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,10 +18,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.DoubleRange;
-import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -178,14 +175,18 @@ class IntakeRulesTest {
             });
   }
 
-  @Property(tries = 200)
-  void aBetterRatingNeverHasALongerTimeOut(
-      @ForAll @DoubleRange(min = 0, max = 1) double one,
-      @ForAll @DoubleRange(min = 0, max = 1) double other) {
-    IntakeRules rules = rules(IntakeChoice.TIMEOUT);
-    assertThat(rules.timeout(Math.max(one, other)))
-        .isLessThanOrEqualTo(rules.timeout(Math.min(one, other)))
-        .isBetween(rules.step(), rules.longest());
+  @Test
+  void aBetterRatingNeverHasALongerTimeOut() {
+    Draws.each(
+        200,
+        draw -> {
+          double one = draw.aDouble(0, 1);
+          double other = draw.aDouble(0, 1);
+          IntakeRules rules = rules(IntakeChoice.TIMEOUT);
+          assertThat(rules.timeout(Math.max(one, other)))
+              .isLessThanOrEqualTo(rules.timeout(Math.min(one, other)))
+              .isBetween(rules.step(), rules.longest());
+        });
   }
 
   // ---- I7: taking over ----
@@ -413,66 +414,70 @@ class IntakeRulesTest {
    * Resources get each other's messages late or never, their clocks stop now and then, and they
    * change the designation by compare-and-set.
    */
-  @Property(tries = 60)
-  @net.jqwik.api.Tag("I7")
-  void anEpochNeverHasTwoIntakesAndAnIntakeIsSoonFound(
-      @ForAll @IntRange(min = 2, max = 6) int count,
-      @ForAll @IntRange(min = 0, max = 2) int choice,
-      @ForAll long seed) {
-    Random random = new Random(seed);
-    IntakeRules rules = rules(IntakeChoice.values()[choice]);
-    IntakeState[] stored = {IntakeState.initial(GOLD)};
-    Map<Long, Set<ServerId>> byEpoch = new HashMap<>();
-    List<IntakeState> known = new ArrayList<>();
-    boolean[] stopped = new boolean[count];
-    Instant[] heard = new Instant[count];
-    for (int i = 0; i < count; i++) {
-      known.add(stored[0]);
-      heard[i] = NOW;
-    }
-    Instant now = NOW;
-    int vacantFor = 0;
-    for (int tick = 0; tick < 600; tick++) {
-      now = now.plusMillis(100);
-      if (random.nextInt(100) == 0) {
-        int who = random.nextInt(count);
-        stopped[who] = !stopped[who] && stopped(stopped) < count - 1;
-      }
-      List<IntakeCandidate> candidates = new ArrayList<>();
-      for (int i = 0; i < count; i++) {
-        double load = random.nextDouble();
-        candidates.add(candidate("s" + i, 1 - load, load));
-      }
-      for (int i = 0; i < count; i++) {
-        if (stopped[i]) {
-          continue;
-        }
-        ServerId self = id("s" + i);
-        if (random.nextInt(4) != 0) {
-          known.set(i, stored[0]);
-        }
-        ServerId intake = known.get(i).intake();
-        if (intake != null && !stopped[intake.value().charAt(1) - '0']) {
-          heard[i] = now;
-        }
-        Optional<IntakeChange> change =
-            self.equals(intake)
-                ? rules.asIntake(known.get(i), self, candidates, now)
-                : rules.asOther(known.get(i), self, heard[i], candidates, now);
-        if (change.isPresent() && change.get().before().equals(stored[0])) {
-          stored[0] = change.get().after();
-          ServerId next = stored[0].intake();
-          if (next != null) {
-            byEpoch.computeIfAbsent(stored[0].epoch(), key -> new HashSet<>()).add(next);
+  @Test
+  @Tag("I7")
+  void anEpochNeverHasTwoIntakesAndAnIntakeIsSoonFound() {
+    Draws.each(
+        60,
+        draw -> {
+          int count = draw.anInt(2, 6);
+          int choice = draw.anInt(0, 2);
+          long seed = draw.seed();
+          Random random = new Random(seed);
+          IntakeRules rules = rules(IntakeChoice.values()[choice]);
+          IntakeState[] stored = {IntakeState.initial(GOLD)};
+          Map<Long, Set<ServerId>> byEpoch = new HashMap<>();
+          List<IntakeState> known = new ArrayList<>();
+          boolean[] stopped = new boolean[count];
+          Instant[] heard = new Instant[count];
+          for (int i = 0; i < count; i++) {
+            known.add(stored[0]);
+            heard[i] = NOW;
           }
-        }
-      }
-      ServerId holder = stored[0].intake();
-      boolean served = holder != null && !stopped[holder.value().charAt(1) - '0'];
-      vacantFor = served ? 0 : vacantFor + 1;
-      assertThat(vacantFor).as("ticks without an intake, seed %d", seed).isLessThan(200);
-    }
-    assertThat(byEpoch.values()).allMatch(intakes -> intakes.size() == 1);
+          Instant now = NOW;
+          int vacantFor = 0;
+          for (int tick = 0; tick < 600; tick++) {
+            now = now.plusMillis(100);
+            if (random.nextInt(100) == 0) {
+              int who = random.nextInt(count);
+              stopped[who] = !stopped[who] && stopped(stopped) < count - 1;
+            }
+            List<IntakeCandidate> candidates = new ArrayList<>();
+            for (int i = 0; i < count; i++) {
+              double load = random.nextDouble();
+              candidates.add(candidate("s" + i, 1 - load, load));
+            }
+            for (int i = 0; i < count; i++) {
+              if (stopped[i]) {
+                continue;
+              }
+              ServerId self = id("s" + i);
+              if (random.nextInt(4) != 0) {
+                known.set(i, stored[0]);
+              }
+              ServerId intake = known.get(i).intake();
+              if (intake != null && !stopped[intake.value().charAt(1) - '0']) {
+                heard[i] = now;
+              }
+              Optional<IntakeChange> change =
+                  self.equals(intake)
+                      ? rules.asIntake(known.get(i), self, candidates, now)
+                      : rules.asOther(known.get(i), self, heard[i], candidates, now);
+              if (change.isPresent() && change.get().before().equals(stored[0])) {
+                stored[0] = change.get().after();
+                ServerId next = stored[0].intake();
+                if (next != null) {
+                  byEpoch.computeIfAbsent(stored[0].epoch(), key -> new HashSet<>()).add(next);
+                }
+              }
+            }
+            ServerId holder = stored[0].intake();
+            boolean served = holder != null && !stopped[holder.value().charAt(1) - '0'];
+            vacantFor = served ? 0 : vacantFor + 1;
+            assertThat(vacantFor).as("ticks without an intake, seed %d", seed).isLessThan(200);
+          }
+          assertThat(byEpoch.values()).allMatch(intakes -> intakes.size() == 1);
+        });
   }
 
   private static int stopped(boolean[] all) {

@@ -2,18 +2,14 @@ package io.sandrift.server.scsi.reservation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.load.Draws;
 import io.sandrift.server.scsi.reservation.ReservationOutcome.Accepted;
 import io.sandrift.server.scsi.reservation.ReservationRequest.ServiceAction;
 import io.sandrift.server.scsi.task.NexusId;
 import java.util.List;
 import java.util.Optional;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.Combinators;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
-import net.jqwik.api.Tag;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /** Tests the invariants that hold for any requests in any order. */
 @Tag("S11")
@@ -21,46 +17,67 @@ class ReservationRulesTest {
 
   private record Step(NexusId nexus, ReservationRequest request) {}
 
-  @Property(tries = 500)
-  void aReservationAlwaysHasARegisteredHolder(@ForAll("histories") List<Step> history) {
-    ReservationState state = ReservationState.EMPTY;
-    for (Step step : history) {
-      state = next(state, step);
-      ReservationState now = state;
-      now.reservation().ifPresent(held -> assertThat(now.keys()).containsKey(held.holder()));
-    }
+  @Test
+  void aReservationAlwaysHasARegisteredHolder() {
+    Draws.each(
+        500,
+        draw -> {
+          List<Step> history = history(draw);
+          ReservationState state = ReservationState.EMPTY;
+          for (Step step : history) {
+            state = next(state, step);
+            ReservationState now = state;
+            now.reservation().ifPresent(held -> assertThat(now.keys()).containsKey(held.holder()));
+          }
+        });
   }
 
-  @Property(tries = 500)
-  void theHolderMayDoEverything(@ForAll("histories") List<Step> history) {
-    ReservationState state = ReservationState.EMPTY;
-    for (Step step : history) {
-      state = next(state, step);
-      if (state.registrant(step.nexus()).map(state::isHeldBy).orElse(false)) {
-        assertThat(state.allows(step.nexus(), Access.WRITE)).isTrue();
-        assertThat(state.allows(step.nexus(), Access.READ)).isTrue();
-      }
-    }
+  @Test
+  void theHolderMayDoEverything() {
+    Draws.each(
+        500,
+        draw -> {
+          List<Step> history = history(draw);
+          ReservationState state = ReservationState.EMPTY;
+          for (Step step : history) {
+            state = next(state, step);
+            if (state.registrant(step.nexus()).map(state::isHeldBy).orElse(false)) {
+              assertThat(state.allows(step.nexus(), Access.WRITE)).isTrue();
+              assertThat(state.allows(step.nexus(), Access.READ)).isTrue();
+            }
+          }
+        });
   }
 
-  @Property(tries = 500)
-  void anUnregisteredNexusNeverWritesUnderAReservation(@ForAll("histories") List<Step> history) {
-    NexusId stranger = new NexusId("iqn.stranger,i,0x000000000000", 1);
-    ReservationState state = ReservationState.EMPTY;
-    for (Step step : history) {
-      state = next(state, step);
-      assertThat(state.allows(stranger, Access.WRITE)).isEqualTo(state.reservation().isEmpty());
-    }
+  @Test
+  void anUnregisteredNexusNeverWritesUnderAReservation() {
+    Draws.each(
+        500,
+        draw -> {
+          List<Step> history = history(draw);
+          NexusId stranger = new NexusId("iqn.stranger,i,0x000000000000", 1);
+          ReservationState state = ReservationState.EMPTY;
+          for (Step step : history) {
+            state = next(state, step);
+            assertThat(state.allows(stranger, Access.WRITE))
+                .isEqualTo(state.reservation().isEmpty());
+          }
+        });
   }
 
-  @Property(tries = 500)
-  void theGenerationNeverGoesBack(@ForAll("histories") List<Step> history) {
-    ReservationState state = ReservationState.EMPTY;
-    for (Step step : history) {
-      int before = state.generation();
-      state = next(state, step);
-      assertThat(state.generation()).isBetween(before, before + 1);
-    }
+  @Test
+  void theGenerationNeverGoesBack() {
+    Draws.each(
+        500,
+        draw -> {
+          List<Step> history = history(draw);
+          ReservationState state = ReservationState.EMPTY;
+          for (Step step : history) {
+            int before = state.generation();
+            state = next(state, step);
+            assertThat(state.generation()).isBetween(before, before + 1);
+          }
+        });
   }
 
   private static ReservationState next(ReservationState state, Step step) {
@@ -68,37 +85,23 @@ class ReservationRulesTest {
     return outcome instanceof Accepted accepted ? accepted.state() : state;
   }
 
-  @Provide
-  Arbitrary<List<Step>> histories() {
-    Arbitrary<NexusId> nexuses =
-        Combinators.combine(Arbitraries.of("a", "b", "c"), Arbitraries.of(1, 2))
-            .as((name, port) -> new NexusId("iqn." + name + ",i,0x000000000001", port));
-    Arbitrary<Long> keys = Arbitraries.of(0L, 1L, 2L);
-    Arbitrary<Step> steps =
-        Combinators.combine(
-                nexuses,
-                Arbitraries.of(ServiceAction.class),
-                Arbitraries.of(ReservationType.class),
-                keys,
-                keys,
-                Arbitraries.of(true, false),
-                nexuses,
-                Arbitraries.of(true, false))
-            .as(
-                (nexus, action, type, key, actionKey, everywhere, destination, unregister) ->
-                    new Step(
-                        nexus,
-                        new ReservationRequest(
-                            action,
-                            Optional.of(type),
-                            key,
-                            actionKey,
-                            false,
-                            everywhere,
-                            List.of(),
-                            Optional.of(
-                                new ReservationRequest.Move(
-                                    Registrant.of(destination), unregister)))));
-    return steps.list().ofMaxSize(40);
+  private static List<Step> history(Draws draw) {
+    return draw.list(0, 40, () -> new Step(nexus(draw), request(draw)));
+  }
+
+  private static NexusId nexus(Draws draw) {
+    return new NexusId("iqn." + draw.oneOf("a", "b", "c") + ",i,0x000000000001", draw.oneOf(1, 2));
+  }
+
+  private static ReservationRequest request(Draws draw) {
+    return new ReservationRequest(
+        draw.oneOf(ServiceAction.values()),
+        Optional.of(draw.oneOf(ReservationType.values())),
+        draw.oneOf(0L, 1L, 2L),
+        draw.oneOf(0L, 1L, 2L),
+        false,
+        draw.aBoolean(),
+        List.of(),
+        Optional.of(new ReservationRequest.Move(Registrant.of(nexus(draw)), draw.aBoolean())));
   }
 }
