@@ -125,9 +125,15 @@ def zone_fails(zone):
         m.wrong(f"only the lost zone may fail now: {m.api('zones')}")
 
 
-def crossing_bytes():
-    """Of the connections between the servers, whose counters the switch keeps."""
-    return sum(map(int, re.findall(r"bytes (\d+)", m.sh("nft list table bridge crossing"))))
+def crossing_in(seconds):
+    """The bytes that pass between the rooms."""
+
+    def counted():
+        return sum(map(int, re.findall(r"bytes (\d+)", m.sh("nft list table bridge crossing"))))
+
+    before = counted()
+    time.sleep(seconds)
+    return counted() - before
 
 
 def guest_migrates():
@@ -146,12 +152,14 @@ def guest_migrates():
     copies = [sorted(each["replicas"]) for each in m.partitions("guest")]
     for host in [guest, *others]:
         host.end()
+    pings = crossing_in(10)
     guest = m.Host("guest", "g", rate=100, writes=0, blocks=512, versions=guest.versions)
     time.sleep(110)
-    crossed, done = crossing_bytes(), guest.done
-    time.sleep(10)
-    share = (crossing_bytes() - crossed) / ((guest.done - done) * m.BLOCK)
-    m.log(f"RESULT two minutes after a migration, the link carries {share:.3f} of the bytes that are read")
+    done = guest.done
+    share = (crossing_in(10) - pings) / ((guest.done - done) * m.BLOCK)
+    m.log(
+        f"RESULT two minutes after a migration, {share:.3f} of the reads cross; pings take {pings // 10} B/s"
+    )
     m.log(m.must("a", "volume why guest"))
     if share > 0.05 or copies != [sorted(each["replicas"]) for each in m.partitions("guest")]:
         m.wrong(f"the volume hasn't followed its guest at {guest.at}: {m.in_sync('guest')}")
