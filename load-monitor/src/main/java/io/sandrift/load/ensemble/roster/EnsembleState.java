@@ -1,5 +1,6 @@
 package io.sandrift.load.ensemble.roster;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,6 +32,18 @@ public record EnsembleState(
   public boolean leads(Machine machine) {
     Presence presence = running.get(machine.number());
     return presence != null && presence.leader();
+  }
+
+  /**
+   * The seats in the order in which a server tries them. When its room is cut off from the leader,
+   * each member in the other room would cost it seconds.
+   */
+  public List<Seat> witnessesFirst() {
+    List<Integer> witnesses =
+        roster.machines().stream().filter(Machine::witness).map(Machine::number).toList();
+    return seats.stream()
+        .sorted(Comparator.comparing(seat -> !witnesses.contains(seat.number())))
+        .toList();
   }
 
   /** How many more voters may fail. */

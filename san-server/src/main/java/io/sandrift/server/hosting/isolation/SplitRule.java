@@ -37,13 +37,13 @@ final class SplitRule {
    * The waits before a claim. Each is a round of pings longer than the one before. The third ends
    * before a takeover is due, and the last allows a side to find ZooKeeper again.
    */
-  private static final long[] WAITS = {TICK, 600, 1100, 1600, 7000};
+  private static final long[] WAITS = {TICK, 600, 1100, 1600, 9000};
 
   /** Hosts' answers need this long to show whose port drops large frames. */
   private static final long FOR_NARROW_PORT = 1000;
 
   /** Longer than an election, and than the others' wait. */
-  private static final long WITHOUT_ZOOKEEPER = 8000;
+  private static final long WITHOUT_ZOOKEEPER = 10_000;
 
   /** By then, a server that lacks ZooKeeper has said so. */
   private static final long FOR_PROOFS = 3000;

@@ -106,7 +106,7 @@ final class MemberRounds {
     }
     znodes.announce(
         self.number(), new Presence(isLeader, keys.certificateEnd().toEpochMilli(), keyStep));
-    save(ensemble.seats());
+    save(ensemble.witnessesFirst());
     DiskKeys.follow(zookeeper, directory, self.number());
     if (self.witness()) {
       witness.round(ensemble.votes(self) && ensemble.spareVoters() == 0);

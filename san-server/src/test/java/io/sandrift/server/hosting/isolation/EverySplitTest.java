@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("D6")
 class EverySplitTest {
-  private static final long SETTLED = 15_000;
+  private static final long SETTLED = 19_000;
 
   @Test
   void everySetOfCutLinksAmongUpToFourServers() {

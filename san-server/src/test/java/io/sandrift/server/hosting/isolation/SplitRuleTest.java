@@ -76,7 +76,7 @@ class SplitRuleTest {
     start("abcd", ACROSS_ROOMS);
 
     cluster.stop("ab", false);
-    cluster.run(7500);
+    cluster.run(9500);
 
     assertThat(cluster.serving(volume)).containsExactly("c", "d");
   }
@@ -165,7 +165,7 @@ class SplitRuleTest {
     start("abcd", ACROSS_ROOMS);
 
     cluster.cut("abw", "cd");
-    cluster.run(10_000);
+    cluster.run(12_500);
 
     assertThat(cluster.server("c").standing.givenUp()).containsExactly(volume);
     assertThat(cluster.aside()).containsExactly("c", "d");
@@ -188,7 +188,7 @@ class SplitRuleTest {
     start("abc", STRIPED);
     cluster.cut("abc", "w");
     cluster.stop("a", false);
-    cluster.run(9000);
+    cluster.run(12_000);
 
     cluster.mend();
     cluster.stop("a", false);
