@@ -1,6 +1,5 @@
 package io.sandrift.acceptance.failures;
 
-
 import io.sandrift.acceptance.RawLogin;
 import io.sandrift.acceptance.RunningCluster;
 import io.sandrift.acceptance.RunningCluster.Server;

@@ -42,6 +42,7 @@ final class Links {
     long silentSince = NEVER;
     long missedSince = NEVER;
     long provesSince = NEVER;
+    long lacksSince = NEVER;
     boolean isClosed;
     boolean passesSmallFrames;
     @Nullable Reply last;
@@ -89,6 +90,7 @@ final class Links {
     link.silentSince = NEVER;
     link.missedSince = reply.missesCaller() ? Math.min(link.missedSince, now) : NEVER;
     link.provesSince = reply.provesZooKeeper() ? Math.min(link.provesSince, now) : NEVER;
+    link.lacksSince = reply.lacksZooKeeper() ? Math.min(link.lacksSince, now) : NEVER;
     link.isClosed = false;
     link.passesSmallFrames = false;
   }
@@ -133,9 +135,9 @@ final class Links {
     return of(server).passesSmallFrames;
   }
 
-  boolean lacksZooKeeper(ServerId server) {
-    Reply last = of(server).last;
-    return last != null && last.lacksZooKeeper();
+  /** Whether each of its answers has said so, for so long. */
+  boolean lacksZooKeeper(ServerId server, long millis) {
+    return of(server).lacksSince <= now - millis;
   }
 
   /** Whether each of its answers has proved that, for so long. */

@@ -92,6 +92,7 @@ final class SplitRule {
 
   private final ServerId self;
   private final Facts facts;
+  private long withZooKeeper;
   private long withoutZooKeeper;
   private long readyToRejoin;
 
@@ -107,6 +108,7 @@ final class SplitRule {
     if (facts.hasZooKeeper() && withoutZooKeeper >= WITHOUT_ZOOKEEPER) {
       links.forget(); // The others have only now begun to miss this server, and keep their lead.
     }
+    withZooKeeper = facts.hasZooKeeper() ? withZooKeeper + millis : 0;
     withoutZooKeeper = facts.hasZooKeeper() ? 0 : withoutZooKeeper + millis;
     readyToRejoin = sideToRejoin(facts.sides()).isPresent() ? readyToRejoin + millis : 0;
   }
@@ -134,9 +136,7 @@ final class SplitRule {
       change = sides -> sides.with(self, earlier.getAsInt());
     } else if (!older.isEmpty()) {
       change = sides -> sides.with(Collections.min(older), own); // it doesn't rejoin by itself
-    } else if (!missed.isEmpty()
-        && (missed.stream().noneMatch(links::isDown)
-            || links.downFor(missed) >= patience(missed, seen))) {
+    } else if (!missed.isEmpty() && isClaimDue(missed, seen)) {
       change = sides -> claim(sides, own, missed);
     } else if (!seen.running().contains(self) && !splitFrom(seen, true).isEmpty()) {
       change = sides -> sides.withRunning(self);
@@ -144,6 +144,17 @@ final class SplitRule {
       return Optional.empty();
     }
     return Optional.of(sides -> sides.of(self) == own ? change.apply(sides) : sides);
+  }
+
+  /**
+   * A server that finds ZooKeeper a moment after this one must stay, or its copies would be lost.
+   */
+  private boolean isClaimDue(Set<ServerId> missed, Sides sides) {
+    Predicate<ServerId> hasHadTime =
+        each -> withZooKeeper >= LONGEST_SEARCH && links.lacksZooKeeper(each, LONGEST_SEARCH);
+    return missed.stream().allMatch(hasHadTime.or(links::isDown))
+        && (missed.stream().noneMatch(links::isDown)
+            || links.downFor(missed) >= patience(missed, sides));
   }
 
   private static Sides claim(Sides before, int side, Set<ServerId> missed) {
@@ -169,7 +180,7 @@ final class SplitRule {
     Predicate<ServerId> isBeside = each -> sides.of(each) == sides.of(self);
     Set<ServerId> missed = links.where(isBeside.and(links::isDown));
     if (!links.where(links::isDown).isEmpty()) {
-      missed.addAll(links.where(isBeside.and(links::lacksZooKeeper)));
+      missed.addAll(links.where(isBeside.and(each -> links.lacksZooKeeper(each, 0))));
     }
     return missed;
   }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("D6")
 class EverySplitTest {
-  private static final long SETTLED = 19_000;
+  private static final long SETTLED = 22_000;
 
   @Test
   void everySetOfCutLinksAmongUpToFourServers() {
@@ -97,17 +97,14 @@ class EverySplitTest {
   }
 
   /**
-   * With three or more cut links of different servers, groups that hear each other can overlap in
-   * several ways. Then only a group counts that hears nobody else.
+   * With cut links of different servers, groups that hear each other can overlap in several ways.
+   * Then only a group counts that hears nobody else.
    */
   private static boolean hasASide(
       SplitCluster cluster, String servers, List<String> cuts, List<PartitionEntry> volume) {
     List<String> between = cuts.stream().filter(link -> !link.endsWith("w")).toList();
     boolean isSimple =
-        between.size() < 3
-            || servers
-                .chars()
-                .anyMatch(one -> between.stream().allMatch(link -> link.indexOf(one) >= 0));
+        servers.chars().anyMatch(one -> between.stream().allMatch(link -> link.indexOf(one) >= 0));
     return IntStream.range(1, 1 << servers.length())
         .mapToObj(members -> chosen(ids(servers), members))
         .anyMatch(

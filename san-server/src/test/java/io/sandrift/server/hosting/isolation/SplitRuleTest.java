@@ -58,6 +58,31 @@ class SplitRuleTest {
   }
 
   @Test
+  void aServerThatLacksZooKeeperForAMomentKeepsItsHalfOfATakeover() {
+    start("abcd", ACROSS_ROOMS);
+    cluster.cut("ab", "cd");
+    cluster.sides = Sides.ONE.with(new ServerId("c"), 1).with(new ServerId("d"), 1);
+    cluster.volumes.put(volume, cluster.volumes.remove(cluster.addVolume("ac ad b b")));
+    cluster.server("a").searchesUntil = cluster.now + 4000;
+
+    cluster.run(8000);
+
+    assertThat(cluster.sets(volume)).isEqualTo("a a b b");
+  }
+
+  @Test
+  void twoOfTheLinksBetweenTheRoomsCostOneRoom() {
+    start("abcd", ACROSS_ROOMS);
+    cluster.preferred = Set.copyOf(ids("cd"));
+
+    cluster.cut("a", "c");
+    cluster.cut("b", "d");
+    cluster.run(4000);
+
+    assertThat(cluster.serving(volume)).containsExactly("c", "d");
+  }
+
+  @Test
   void theOtherRoomKeepsAVolumeThatOnlyItHasWhole() {
     start("abcd", ACROSS_ROOMS);
     VolumeId east = cluster.addVolume("ac ab");
