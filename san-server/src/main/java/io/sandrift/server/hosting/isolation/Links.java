@@ -31,17 +31,17 @@ final class Links {
   /**
    * The answer to a ping.
    *
-   * @param provesZooKeeper whether ZooKeeper has just answered it; a troubled caller has it ask
+   * @param isReady whether ZooKeeper has just answered it, and it misses nobody on its side. A
+   *     troubled caller has it ask
    * @param isOlder whether it is of 0.5, and so says none of this
    */
-  record Reply(
-      boolean missesCaller, boolean lacksZooKeeper, boolean provesZooKeeper, boolean isOlder) {}
+  record Reply(boolean missesCaller, boolean lacksZooKeeper, boolean isReady, boolean isOlder) {}
 
   private static final class Link {
     long pingedAt = Long.MIN_VALUE;
     long silentSince = NEVER;
     long missedSince = NEVER;
-    long provesSince = NEVER;
+    long readySince = NEVER;
     long lacksSince = NEVER;
     boolean isClosed;
     boolean passesSmallFrames;
@@ -89,7 +89,7 @@ final class Links {
     link.last = reply;
     link.silentSince = NEVER;
     link.missedSince = reply.missesCaller() ? Math.min(link.missedSince, now) : NEVER;
-    link.provesSince = reply.provesZooKeeper() ? Math.min(link.provesSince, now) : NEVER;
+    link.readySince = reply.isReady() ? Math.min(link.readySince, now) : NEVER;
     link.lacksSince = reply.lacksZooKeeper() ? Math.min(link.lacksSince, now) : NEVER;
     link.isClosed = false;
     link.passesSmallFrames = false;
@@ -140,9 +140,9 @@ final class Links {
     return of(server).lacksSince <= now - millis;
   }
 
-  /** Whether each of its answers has proved that, for so long. */
-  boolean provesZooKeeper(ServerId server, long millis) {
-    return !isDown(server) && of(server).provesSince <= now - millis;
+  /** Whether each of its answers has said that it is ready, for so long. */
+  boolean isReady(ServerId server, long millis) {
+    return !isDown(server) && of(server).readySince <= now - millis;
   }
 
   boolean isOlder(ServerId server) {

@@ -118,6 +118,11 @@ final class SplitRule {
     return facts.sides().of(self) > 0 || !links.where(links::isDown).isEmpty();
   }
 
+  /** Whether this server's side has, for all it knows, only members that can take over together. */
+  boolean isSettled() {
+    return missedOnOwnSide(facts.sides()).isEmpty();
+  }
+
   /** The change of the sides that is due. It does nothing if this server has been moved since. */
   Optional<UnaryOperator<Sides>> proposal() {
     Sides seen = facts.sides();
@@ -244,7 +249,7 @@ final class SplitRule {
     Sides sides = facts.sides();
     ToIntFunction<ServerId> rank = sides.ranks(volume, registered);
     return links.isDown(server)
-        && missedOnOwnSide(sides).isEmpty()
+        && isSettled()
         && rank.applyAsInt(self) < rank.applyAsInt(server)
         && (links.isClosed(server)
             || links.downFor(List.of(server)) >= FOR_PROOFS
@@ -253,11 +258,11 @@ final class SplitRule {
 
   /**
    * Half a takeover stops a volume on both sides. So if the other side has it whole, this side
-   * first shows that it has ZooKeeper for every partition.
+   * first shows that it has a ready server for every partition.
    */
   private boolean canTakeAll(List<PartitionEntry> volume, Sides sides, int otherSide) {
     return !Sides.isWhole(volume, each -> sides.of(each) == otherSide)
-        || Sides.isWhole(volume, each -> each.equals(self) || links.provesZooKeeper(each, 0));
+        || Sides.isWhole(volume, each -> each.equals(self) || links.isReady(each, 0));
   }
 
   Standing standing() {
@@ -305,7 +310,7 @@ final class SplitRule {
   /** Without ZooKeeper, this server assumes that those it misses run, and have gone on. */
   private Sides worstCase() {
     Set<ServerId> behind =
-        links.where(each -> !links.isDown(each) && !links.provesZooKeeper(each, LONGEST_SEARCH));
+        links.where(each -> !links.isDown(each) && !links.isReady(each, LONGEST_SEARCH));
     behind.add(self);
     return claim(Sides.ONE, 0, behind);
   }

@@ -66,7 +66,7 @@ public final class SplitWatch implements Splits, AutoCloseable {
   private static final byte[] TROUBLED_PING = Arrays.copyOf(new byte[] {1}, CALM_PING.length);
   private static final int MISSES_CALLER = 1;
   private static final int LACKS_ZOOKEEPER = 2;
-  private static final int PROVES_ZOOKEEPER = 4;
+  private static final int IS_READY = 4;
 
   /**
    * @param servers that are registered
@@ -100,6 +100,7 @@ public final class SplitWatch implements Splits, AutoCloseable {
   private volatile long pause = ROUND;
   private volatile boolean isZooKeeperLate;
   private volatile long provedAtNanos = System.nanoTime() - PING_LIMIT.toNanos();
+  private volatile boolean isSettled;
   private volatile boolean staysOut;
   private volatile Set<ServerId> silent = Set.of();
   private volatile Standing standing = Standing.WHOLE;
@@ -265,6 +266,7 @@ public final class SplitWatch implements Splits, AutoCloseable {
 
   private void act() {
     silent = rule.links.where(rule.links::isSilent);
+    isSettled = rule.isSettled();
     rule.proposal().ifPresent(this::change);
     removals
         .entrySet()
@@ -371,7 +373,7 @@ public final class SplitWatch implements Splits, AutoCloseable {
           new Links.Reply(
               (flags & MISSES_CALLER) != 0,
               (flags & LACKS_ZOOKEEPER) != 0,
-              (flags & PROVES_ZOOKEEPER) != 0,
+              (flags & IS_READY) != 0,
               answer != null && answer.length == 0));
     }
     if (failure != null || !removals.isEmpty() || !silent.isEmpty()) {
@@ -388,7 +390,8 @@ public final class SplitWatch implements Splits, AutoCloseable {
   }
 
   private byte[] replyTo(ServerId caller, byte[] ping) {
-    boolean isProved = System.nanoTime() - provedAtNanos < 2 * Isolation.ROUND.toNanos();
+    boolean isReady =
+        isSettled && System.nanoTime() - provedAtNanos < 2 * Isolation.ROUND.toNanos();
     if (ping.length > 0
         && ping[0] != 0
         && System.nanoTime() - provedAtNanos > Isolation.ROUND.toNanos() / 2) {
@@ -398,7 +401,7 @@ public final class SplitWatch implements Splits, AutoCloseable {
       (byte)
           ((silent.contains(caller) ? MISSES_CALLER : 0)
               | (facts.hasZooKeeper() ? 0 : LACKS_ZOOKEEPER)
-              | (isProved ? PROVES_ZOOKEEPER : 0))
+              | (isReady ? IS_READY : 0))
     };
   }
 

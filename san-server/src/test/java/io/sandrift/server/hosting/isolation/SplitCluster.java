@@ -254,11 +254,11 @@ final class SplitCluster {
 
   private void ping(Server from, Server to) {
     if (calls(from.id, to.id)) {
-      boolean isProved = now - to.provedAt < 2 * ROUND;
+      boolean isReady = to.rule.isSettled() && now - to.provedAt < 2 * ROUND;
       from.rule.links.answered(
           to.id,
           new Links.Reply(
-              to.rule.links.isSilent(from.id), !to.hasZooKeeper(), isProved, to.isOlder));
+              to.rule.links.isSilent(from.id), !to.hasZooKeeper(), isReady, to.isOlder));
       if (from.rule.isTroubled()) {
         to.askZooKeeper();
       }
