@@ -130,7 +130,7 @@ class ServingHandlerTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1, 1, 1", "1, 2, 2", "2, 2, 2", "1, 9, 6"})
+  @CsvSource({"1, 1, 1", "1, 2, 2", "2, 2, 2", "1, 9, 7"})
   void theHighestVersionThatBothSpeakIsUsed(int oldest, int newest, int used) {
     EmbeddedChannel channel = channel();
     HelloFrame hello = new Handshake(PEER, SECRET, new PeerVersions(oldest, newest)).hello("");
@@ -139,14 +139,14 @@ class ServingHandlerTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"0, 0, version 0", "7, 7, version 7", "7, 9, versions 7 to 9"})
+  @CsvSource({"0, 0, version 0", "8, 8, version 8", "8, 9, versions 8 to 9"})
   void aPeerThatSpeaksNoneOfOursIsRefusedInWords(int oldest, int newest, String words) {
     EmbeddedChannel channel = channel();
     Frames.deliver(
         channel, new Handshake(PEER, SECRET, new PeerVersions(oldest, newest)).hello(""));
     assertRefused(
         channel,
-        "server b speaks versions 1 to 6 of the peer protocol, and server a speaks " + words);
+        "server b speaks versions 1 to 7 of the peer protocol, and server a speaks " + words);
   }
 
   @ParameterizedTest
