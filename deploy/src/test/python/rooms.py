@@ -40,9 +40,7 @@ def build():
         machine, words = command
         words = words.replace("JOIN_TOKEN", m.token()) if "JOIN_TOKEN" in words else words
         is_new = "--zone" in words
-        said = m.must(
-            machine, f"{words} --name {machine} --address {m.address(machine)}" if is_new else words
-        )
+        said = m.must(machine, f"{words} --name {machine}" if is_new else words)
         is_new or m.log(words + "\n" + said)
 
     run(commands[0])
