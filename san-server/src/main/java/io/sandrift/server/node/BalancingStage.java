@@ -113,8 +113,7 @@ record BalancingStage(
                 storage.store().health(),
                 () ->
                     cluster.membership().members().size() <= 1
-                        && self.containsAll(volumes.mirror().holders()),
-                () -> cluster.paths().view().flapsAt(storage.self())));
+                        && self.containsAll(volumes.mirror().holders())));
     cluster.onMembersChanged(isolation::wake);
     volumes.mirror().watchMaps(map -> isolation.wake());
     NodeBalance data =

@@ -68,7 +68,8 @@ record NodeData(
                     cluster::servers,
                     online,
                     cluster.zones(),
-                    () -> cluster.paths().narrowed() > 0)));
+                    () -> cluster.paths().narrowed() > 0,
+                    () -> cluster.paths().view().flapsAt(storage.self()))));
     Replication replication =
         new Replication(
             storage.self(),

@@ -44,7 +44,6 @@ public final class IsolationWatch implements AutoCloseable {
   private final Rounds rounds = thread.whileNeeded(Isolation.ROUND, this::round);
   private final FlapRule flapRule = new FlapRule();
   private final BooleanSupplier isAlone;
-  private final BooleanSupplier flaps;
   private final DiskHealth disk;
   private volatile boolean isStarted;
   private volatile Verdict verdict = Verdict.SERVES;
@@ -58,7 +57,6 @@ public final class IsolationWatch implements AutoCloseable {
    * @param servers that are registered, or were when ZooKeeper went away
    * @param isAlone whether no other server runs or has a partition; {@link #wake} follows each
    *     change
-   * @param flaps whether a link between this server and another keeps going down
    */
   public IsolationWatch(
       ServerId self,
@@ -68,9 +66,7 @@ public final class IsolationWatch implements AutoCloseable {
       TargetServer targets,
       SplitWatch splits,
       DiskHealth disk,
-      BooleanSupplier isAlone,
-      BooleanSupplier flaps) {
-    this.flaps = flaps;
+      BooleanSupplier isAlone) {
     this.disk = disk;
     this.isAlone = isAlone;
     this.rule = new Isolation(self);
@@ -130,7 +126,7 @@ public final class IsolationWatch implements AutoCloseable {
     rule.endRound(needsOthers ? probes.nextRound(registered) : Heard.A_SERVER, hasHungForLong);
     boolean staysOut =
         flapRule.staysOut(
-            flaps.getAsBoolean(),
+            splits.flaps(),
             splits.isConnected(),
             registered.size() == 2,
             () -> rule.isBehind(partitions()),

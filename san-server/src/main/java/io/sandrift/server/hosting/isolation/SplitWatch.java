@@ -71,12 +71,14 @@ public final class SplitWatch implements Splits, AutoCloseable {
   /**
    * @param servers that are registered
    * @param hasNarrowPort whether hosts have stopped getting this server's large frames
+   * @param flaps whether a link between this server and another keeps going down
    */
   public record Surroundings(
       Supplier<Set<ServerId>> servers,
       HostedLineages volumes,
       Zones zones,
-      BooleanSupplier hasNarrowPort) {}
+      BooleanSupplier hasNarrowPort,
+      BooleanSupplier flaps) {}
 
   private record Removal(VolumeId volume, ServerId server) {}
 
@@ -150,6 +152,10 @@ public final class SplitWatch implements Splits, AutoCloseable {
 
   Standing standing() {
     return standing;
+  }
+
+  boolean flaps() {
+    return around.flaps().getAsBoolean();
   }
 
   boolean isConnected() {
