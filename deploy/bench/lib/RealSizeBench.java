@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -174,18 +175,13 @@ public final class RealSizeBench {
   /** Write-back leaves more to repair after a power cut. */
   private void createVolumes() throws Exception {
     for (Volume volume : all()) {
-      one.call(
-          "POST",
-          "/v1/volumes",
-          Map.of(
-              "name",
-              volume.name,
-              "sizeBytes",
-              volume.mib * MIB,
-              "replicas",
-              2,
-              "cacheMode",
-              "write-back"));
+      Map<String, Object> body =
+          new HashMap<>(Map.of("name", volume.name, "sizeBytes", volume.mib * MIB, "replicas", 2));
+      body.put("cacheMode", "write-back");
+      if (System.getenv("PARTITIONS") != null) {
+        body.put("partitions", Integer.parseInt(System.getenv("PARTITIONS")));
+      }
+      one.call("POST", "/v1/volumes", body);
     }
   }
 
