@@ -55,14 +55,18 @@ def build():
     m.until(lambda: m.all_work() and m.is_well(), 120, "working hosts")
 
 
-def go_on(hosts, what):
-    """Waits until these hosts have outlasted a fault that has just begun."""
-    for host in hosts:
+def go_on(what, *sides):
+    """Waits until the hosts of one of these sides have outlasted a fault that has just begun."""
+    for host in m.hosts:
         host.pause = 0
     time.sleep(5)
-    m.until(lambda: all(host.waits() < 1 for host in hosts), 6 * LONGEST_PAUSE)
+
+    def working():
+        return next(hosts for hosts in sides if all(host.waits() < 1 for host in hosts))
+
+    hosts = m.until(working, 6 * LONGEST_PAUSE) or sides[0]
     pauses = [round(max(host.pause, host.waits()), 1) for host in hosts]
-    m.log(f"RESULT {what}: the hosts paused for {pauses} s")
+    m.log(f"RESULT {what}: the hosts on {[host.machine for host in hosts]} paused for {pauses} s")
     if max(pauses) > (6 if "any-pause" in steps else 1) * LONGEST_PAUSE:
         m.wrong("the hosts wait too long: " + m.told())
 
@@ -93,7 +97,9 @@ def cuts(leader, count):
     for _ in range(int(count)):
         lead_from(leader)
         cut(ZONES["east"], ZONES["west"])
-        go_on(hosts_in("east"), f"a cut, with the leader in the {leader}")
+        # The east loses its turn if it is slow to find the west's leader again.
+        rooms = ["east", "west"] if leader == "west" else ["east"]
+        go_on(f"a cut, with the leader in the {leader}", *map(hosts_in, rooms))
         # Under another leader, one room has no ZooKeeper, and the other takes it for lost.
         words = "goes on with zone east (a, b), and without zone west (c, d)"
         if leader == "office" and not m.until(lambda: words in m.told("a"), 60):
@@ -106,7 +112,7 @@ def cuts(leader, count):
 def west_is_cut_off():
     """Only its servers are, and they lose ZooKeeper. All hosts still reach all servers."""
     cut("abw", "cd")
-    go_on(m.hosts, "the west cut off")
+    go_on("the west cut off", m.hosts)
     heal()
 
 
@@ -116,7 +122,7 @@ def zone_fails(zone):
         m.wrong(f"a zone may not fail: {m.api('zones')}")
     for machine in ZONES[zone][:2]:
         m.power_off(machine)
-    go_on(m.hosts, f"the {zone} lost")
+    go_on(f"the {zone} lost", m.hosts)
     if not m.until(
         lambda: [each["name"] for each in m.api("zones")["zones"] if each["mayFail"]] == [zone], 60
     ):
