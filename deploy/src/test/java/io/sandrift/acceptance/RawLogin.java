@@ -297,6 +297,7 @@ public final class RawLogin implements AutoCloseable {
 
   /** Whether the target has ended the connection; waits a moment for it. */
   public boolean isClosedWithin(int millis) throws IOException {
+    int usual = socket.getSoTimeout();
     socket.setSoTimeout(millis);
     try {
       while (socket.getInputStream().read() >= 0) {
@@ -304,6 +305,7 @@ public final class RawLogin implements AutoCloseable {
       }
       return true;
     } catch (java.net.SocketTimeoutException e) {
+      socket.setSoTimeout(usual);
       return false;
     }
   }
