@@ -286,11 +286,18 @@ public final class Replication implements ReplicaControl, AutoCloseable {
     }
   }
 
+  /** A lease covers all volumes, so a server that keeps some refuses only the others' changes. */
+  private boolean isRefusedInASplit(ServerId from, Message message) {
+    return message instanceof Message.Open
+            || message instanceof Message.Write
+            || message instanceof Message.Sync
+        ? splits.yieldsTo(from, ((Message.OfPartition) message).partition().volume())
+        : message instanceof Message.AskLease && splits.yieldsTo(from, null);
+  }
+
   private void handle(ServerId from, Message message, Consumer<Answer> reply) {
     FaultPoint.reach(context.self(), message);
-    if (message instanceof Message.Open opening
-        ? splits.yieldsTo(from, opening.partition().volume())
-        : message instanceof Message.AskLease && splits.yieldsTo(from, null)) {
+    if (splits.yieldsToAny() && isRefusedInASplit(from, message)) {
       // This answer makes the primaries remove this server from their in-sync sets, so flushes no
       // longer need it.
       reply.accept(Answer.Plain.FAILED);

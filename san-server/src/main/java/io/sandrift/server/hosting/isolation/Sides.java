@@ -1,30 +1,32 @@
 package io.sandrift.server.hosting.isolation;
 
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toSet;
+
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.partition.PartitionEntry;
+import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalInt;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.function.ToIntFunction;
-import java.util.stream.IntStream;
 
 /**
  * The verdict on a split: the servers in numbered <i>sides</i>, whose members hear each other. Side
  * 0 goes on. A later side keeps only the volumes that no earlier one can serve. Pure.
  *
  * @param behind the side of each server that isn't on side 0
- * @param running those of them that have shown that they are cut off, and not dead
+ * @param running those of them that have shown that they are cut off, and not dead, with the
+ *     servers that each misses
  */
-record Sides(Map<ServerId, Integer> behind, Set<ServerId> running) {
-  static final Sides ONE = new Sides(Map.of(), Set.of());
+record Sides(Map<ServerId, Integer> behind, Map<ServerId, Set<ServerId>> running) {
+  static final Sides ONE = new Sides(Map.of(), Map.of());
 
   Sides {
     behind = Map.copyOf(behind);
-    running = Set.copyOf(running);
+    running = Map.copyOf(running);
   }
 
   int of(ServerId server) {
@@ -33,34 +35,78 @@ record Sides(Map<ServerId, Integer> behind, Set<ServerId> running) {
 
   Sides with(ServerId server, int side) {
     Map<ServerId, Integer> all = new HashMap<>(behind);
-    Set<ServerId> others = new HashSet<>(running);
+    Map<ServerId, Set<ServerId>> others = new HashMap<>(running);
     all.put(server, side);
     all.remove(server, 0);
     others.remove(server);
     return new Sides(all, others);
   }
 
-  Sides withRunning(ServerId server) {
-    Set<ServerId> all = new HashSet<>(running);
-    all.add(server);
-    all.retainAll(behind.keySet());
+  Sides withRunning(ServerId server, Set<ServerId> missed) {
+    Map<ServerId, Set<ServerId>> all = new HashMap<>(running);
+    all.put(server, Set.copyOf(missed));
+    all.keySet().retainAll(behind.keySet());
     return new Sides(behind, all);
   }
 
-  /** The first side whose registered servers have a copy in sync of each partition. */
-  OptionalInt serving(List<PartitionEntry> volume, Set<ServerId> registered) {
-    return IntStream.concat(IntStream.of(0), behind.values().stream().mapToInt(side -> side))
-        .distinct()
-        .sorted()
-        .filter(side -> isWhole(volume, each -> registered.contains(each) && of(each) == side))
-        .findFirst();
+  /** Orders servers by side, and then by id. */
+  Comparator<ServerId> order() {
+    return Comparator.comparingInt(this::of).thenComparing(Comparator.naturalOrder());
   }
 
-  /** Of two servers that can't reach each other, the one with the lower rank keeps its copy. */
-  ToIntFunction<ServerId> ranks(List<PartitionEntry> volume, Set<ServerId> registered) {
-    int serving = serving(volume, registered).orElse(0);
-    return server ->
-        !registered.contains(server) ? Integer.MAX_VALUE : of(server) == serving ? -1 : of(server);
+  /** Whether the record says that the link between the two is down. */
+  private boolean isCut(ServerId one, ServerId other) {
+    return running.getOrDefault(one, Set.of()).contains(other)
+        || running.getOrDefault(other, Set.of()).contains(one);
+  }
+
+  /** The other servers that one of these misses, or that miss one of these. */
+  Set<ServerId> cutFrom(Set<ServerId> servers, Set<ServerId> registered) {
+    return registered.stream()
+        .filter(
+            one -> !servers.contains(one) && servers.stream().anyMatch(each -> isCut(one, each)))
+        .collect(toSet());
+  }
+
+  /**
+   * The servers that serve a volume: the first side that has a copy in sync of each partition, or
+   * else servers of several sides that hear each other. With a-c and b-d cut, the sides may be ab
+   * and cd, and b and c still serve a volume that only they have whole. Empty if nobody can.
+   */
+  Set<ServerId> serving(List<PartitionEntry> volume, Set<ServerId> registered) {
+    Map<Integer, Set<ServerId>> sides =
+        registered.stream().collect(groupingBy(this::of, TreeMap::new, toSet()));
+    for (Set<ServerId> side : sides.values()) {
+      if (isWhole(volume, side::contains)) {
+        return side;
+      }
+    }
+    // The search can take twice as long for each server that is behind.
+    return running.size() > Links.MOST_PINGS
+        ? Set.of()
+        : withoutCuts(
+            volume,
+            registered.stream()
+                .filter(each -> of(each) == 0 || running.containsKey(each))
+                .sorted(order().reversed())
+                .toList());
+  }
+
+  /** Leaves out one end of each cut link: the earlier one in the list, if the volume allows. */
+  private Set<ServerId> withoutCuts(List<PartitionEntry> volume, List<ServerId> servers) {
+    if (!isWhole(volume, Set.copyOf(servers)::contains)) {
+      return Set.of();
+    }
+    for (ServerId one : servers) {
+      if (of(one) > 0 && servers.stream().anyMatch(each -> isCut(one, each))) {
+        Set<ServerId> without =
+            withoutCuts(volume, servers.stream().filter(each -> !each.equals(one)).toList());
+        return without.isEmpty()
+            ? withoutCuts(volume, servers.stream().filter(each -> !isCut(one, each)).toList())
+            : without;
+      }
+    }
+    return Set.copyOf(servers);
   }
 
   static boolean isWhole(List<PartitionEntry> volume, Predicate<ServerId> servers) {

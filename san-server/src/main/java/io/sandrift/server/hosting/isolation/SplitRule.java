@@ -1,9 +1,11 @@
 package io.sandrift.server.hosting.isolation;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.replication.Splits;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionEntry;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -12,8 +14,10 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One server's part in settling a split. Nobody can tell a dead server from one behind a cut link,
@@ -76,16 +80,36 @@ final class SplitRule {
    *
    * @param splitFrom the servers of other sides that run, and to which its link is down
    * @param ahead the servers to which it leaves its copies
-   * @param kept the volumes that its side serves all the same
+   * @param groups who serves each volume that is open here, if anybody can
    * @param givenUp the volumes whose hosts must look for another server
    */
   record Standing(
       Set<ServerId> splitFrom,
       Set<ServerId> ahead,
-      Set<VolumeId> kept,
+      Map<VolumeId, Group> groups,
       Set<VolumeId> givenUp,
       boolean isAside) {
-    static final Standing WHOLE = new Standing(Set.of(), Set.of(), Set.of(), Set.of(), false);
+    static final Standing WHOLE = new Standing(Set.of(), Set.of(), Map.of(), Set.of(), false);
+
+    /** See {@link Splits#yieldsTo}. */
+    boolean yields(ServerId self, ServerId other, @Nullable VolumeId volume) {
+      if (volume == null) {
+        return ahead.contains(other)
+            && groups.values().stream().noneMatch(group -> group.serving().contains(self));
+      }
+      Group group = groups.getOrDefault(volume, Group.NONE);
+      return (group.leaving().contains(self) && group.serving().contains(other))
+          || (ahead.contains(other) && !group.serving().contains(self));
+    }
+  }
+
+  /**
+   * @param serving the servers that have a volume whole, and hear each other
+   * @param leaving those that one of them misses. They leave even the sets whose members hear them,
+   *     since a host's server must reach every copy
+   */
+  record Group(Set<ServerId> serving, Set<ServerId> leaving) {
+    static final Group NONE = new Group(Set.of(), Set.of());
   }
 
   final Links links = new Links();
@@ -137,14 +161,19 @@ final class SplitRule {
     long calm = links.where(links::isDown).isEmpty() ? BEFORE_REJOINING : LONGEST_SEARCH;
     Set<ServerId> older =
         links.where(each -> seen.of(each) > own && links.isOlder(each) && links.works(each));
+    Set<ServerId> signed =
+        links.where(links::isConfirmedDown).stream()
+            .sorted(seen.order())
+            .limit(Links.MOST_PINGS)
+            .collect(Collectors.toSet());
     if (earlier.isPresent() && readyToRejoin >= calm) {
       change = sides -> sides.with(self, earlier.getAsInt());
     } else if (!older.isEmpty()) {
       change = sides -> sides.with(Collections.min(older), own); // it doesn't rejoin by itself
     } else if (!missed.isEmpty() && isClaimDue(missed, seen)) {
       change = sides -> claim(sides, own, missed);
-    } else if (!seen.running().contains(self) && !splitFrom(seen, true).isEmpty()) {
-      change = sides -> sides.withRunning(self);
+    } else if (own > 0 && !signed.equals(seen.running().getOrDefault(self, Set.of()))) {
+      change = sides -> sides.withRunning(self, signed);
     } else {
       return Optional.empty();
     }
@@ -247,64 +276,70 @@ final class SplitRule {
       return true;
     }
     Sides sides = facts.sides();
-    ToIntFunction<ServerId> rank = sides.ranks(volume, registered);
+    Set<ServerId> serving = sides.serving(volume, registered);
+    boolean goesFirst =
+        serving.isEmpty()
+            ? sides.of(self) < sides.of(server)
+            : serving.contains(self) && !serving.contains(server);
+    // Until the servers behind have said whom they miss, it is open whether any group can serve.
+    long wait =
+        serving.isEmpty()
+            ? LONGEST_SEARCH + FOR_PROOFS
+            : canTakeAll(volume, sides, sides.of(server)) ? 0 : FOR_PROOFS;
     return links.isDown(server)
         && isSettled()
-        && rank.applyAsInt(self) < rank.applyAsInt(server)
-        && (links.isClosed(server)
-            || links.downFor(List.of(server)) >= FOR_PROOFS
-            || canTakeAll(volume, sides, sides.of(server)));
+        && goesFirst
+        && (links.isClosed(server) || links.downFor(List.of(server)) >= wait);
   }
 
   /**
-   * Half a takeover stops a volume on both sides. So if the other side has it whole, this side
-   * first shows that it has a ready server for every partition.
+   * Half a takeover stops a volume on both sides. So this side must have it whole, and if the other
+   * has that too, first shows that it has a ready server for every partition.
    */
   private boolean canTakeAll(List<PartitionEntry> volume, Sides sides, int otherSide) {
-    return !Sides.isWhole(volume, each -> sides.of(each) == otherSide)
-        || Sides.isWhole(volume, each -> each.equals(self) || links.isReady(each, 0));
+    return Sides.isWhole(volume, each -> sides.of(each) == otherSide)
+        ? Sides.isWhole(volume, each -> each.equals(self) || links.isReady(each, 0))
+        : Sides.isWhole(volume, each -> sides.of(each) == sides.of(self));
   }
 
   Standing standing() {
     boolean isGuess = withoutZooKeeper >= WITHOUT_ZOOKEEPER;
     Sides sides = isGuess ? worstCase() : facts.sides();
     Set<ServerId> splitFrom = splitFrom(sides, false);
-    if (splitFrom.isEmpty()) {
+    if (splitFrom.isEmpty() && sides.running().isEmpty()) {
       return Standing.WHOLE;
     }
     Set<ServerId> registered = new HashSet<>(facts.servers());
     registered.add(self);
-    // A volume that no side has whole can be served only by a server that reaches both.
+    // A volume that no group has whole can be served only by a server that reaches all its copies.
     boolean mayBeBridged = !isGuess && registered.size() > 2;
-    // A server ahead stays in a set whose other members hear it, and this one can't wait for that.
-    boolean isLate =
-        !isGuess && sides.of(self) > 0 && links.downFor(splitFrom) >= WITHOUT_ZOOKEEPER;
-    Set<VolumeId> kept = new HashSet<>();
+    Map<VolumeId, Group> groups = new HashMap<>();
     Set<VolumeId> givenUp = new HashSet<>();
-    boolean isServedElsewhere = false;
-    for (Map.Entry<VolumeId, List<PartitionEntry>> open : facts.volumes().entrySet()) {
-      List<PartitionEntry> volume = open.getValue();
-      OptionalInt serving = sides.serving(volume, registered);
-      if (serving.equals(OptionalInt.of(sides.of(self)))) {
-        kept.add(open.getKey());
-        if (isLate && needsAny(volume, splitFrom, each -> 0)) {
-          givenUp.add(open.getKey());
-        }
-      } else if ((serving.isPresent() || mayBeBridged)
-          && needsAny(volume, splitFrom, sides.ranks(volume, registered))) {
-        givenUp.add(open.getKey());
-        isServedElsewhere |= serving.isPresent();
-      }
-    }
+    facts
+        .volumes()
+        .forEach(
+            (id, volume) -> {
+              Set<ServerId> serving = sides.serving(volume, registered);
+              Group group = new Group(serving, sides.cutFrom(serving, registered));
+              if (!serving.isEmpty()) {
+                groups.put(id, group);
+              }
+              if ((serving.isEmpty() ? mayBeBridged : !serving.contains(self))
+                  && volume.stream()
+                      .flatMap(entry -> staying(entry, group, sides))
+                      .anyMatch(splitFrom::contains)) {
+                givenUp.add(id);
+              }
+            });
     boolean isBehind = !splitFrom(sides, true).isEmpty();
+    boolean servesAny = groups.values().stream().anyMatch(each -> each.serving().contains(self));
+    boolean isServedElsewhere = givenUp.stream().anyMatch(groups::containsKey);
     return new Standing(
         isGuess && givenUp.isEmpty() ? Set.of() : splitFrom,
         links.where(each -> isBehind && sides.of(each) < sides.of(self)),
-        kept,
+        groups,
         givenUp,
-        kept.isEmpty()
-            ? isServedElsewhere || (isBehind && !isGuess)
-            : isBehind && isServedElsewhere);
+        servesAny ? isBehind && isServedElsewhere : isServedElsewhere || (isBehind && !isGuess));
   }
 
   /** Without ZooKeeper, this server assumes that those it misses run, and have gone on. */
@@ -322,19 +357,18 @@ final class SplitRule {
     servers.removeIf(
         each ->
             sides.of(each) == own
-                || (sides.of(each) > own && (onlyAhead || !sides.running().contains(each))));
+                || (sides.of(each) > own && (onlyAhead || !sides.running().containsKey(each))));
     return servers;
   }
 
-  /** Whether one of these servers keeps its copy of some partition. */
-  private static boolean needsAny(
-      List<PartitionEntry> volume, Set<ServerId> servers, ToIntFunction<ServerId> rank) {
-    return volume.stream()
-        .anyMatch(
-            entry -> {
-              int best = entry.inSync().stream().mapToInt(rank).min().orElseThrow();
-              return entry.inSync().stream()
-                  .anyMatch(each -> servers.contains(each) && rank.applyAsInt(each) == best);
-            });
+  /** The servers that keep their copies of a partition; without a group, the earliest side's. */
+  private static Stream<ServerId> staying(PartitionEntry entry, Group group, Sides sides) {
+    int earliest = entry.inSync().stream().mapToInt(sides::of).min().orElseThrow();
+    return entry.inSync().stream()
+        .filter(
+            each ->
+                group.serving().isEmpty()
+                    ? sides.of(each) == earliest
+                    : !group.leaving().contains(each));
   }
 }

@@ -173,7 +173,7 @@ public final class SplitWatch implements Splits, AutoCloseable {
     Set<ServerId> first = new TreeSet<>(facts.servers());
     Set<ServerId> aside = new TreeSet<>(first);
     first.removeIf(server -> sides.of(server) > 0);
-    aside.retainAll(sides.running());
+    aside.retainAll(sides.running().keySet());
     return aside.isEmpty() || first.isEmpty()
         ? Optional.empty()
         : Optional.of(
@@ -190,15 +190,12 @@ public final class SplitWatch implements Splits, AutoCloseable {
 
   @Override
   public boolean yieldsToAny() {
-    return staysOut || !standing.ahead().isEmpty();
+    return staysOut || !standing.ahead().isEmpty() || !standing.splitFrom().isEmpty();
   }
 
   @Override
   public boolean yieldsTo(ServerId server, @Nullable VolumeId volume) {
-    Standing now = standing;
-    return staysOut
-        || (now.ahead().contains(server)
-            && (volume == null ? now.kept().isEmpty() : !now.kept().contains(volume)));
+    return staysOut || standing.yields(self, server, volume);
   }
 
   @Override

@@ -41,6 +41,21 @@ class EverySplitTest {
   }
 
   @Test
+  void anyCutLinksAmongUpToEightServers() {
+    Seeds.each(
+        30,
+        seed -> {
+          Random random = new Random(seed);
+          String servers = "abcdefgh".substring(0, 5 + random.nextInt(4));
+          int oneIn = 3 + random.nextInt(8);
+          check(
+              servers,
+              links(servers).stream().filter(link -> random.nextInt(oneIn) == 0).toList(),
+              random);
+        });
+  }
+
+  @Test
   void groupsOfUpToTwelveServers() {
     Seeds.each(
         20,
@@ -74,7 +89,12 @@ class EverySplitTest {
     cluster.run(SETTLED);
 
     for (VolumeId volume : cluster.volumes.keySet()) {
-      if (hasASide(cluster, servers, cuts, before.get(volume))) {
+      // With cut links of different servers, a side can take a copy from a group of which it has
+      // yet to learn that only that group has ZooKeeper.
+      boolean mayHaveLost =
+          !isSimple(cluster, servers, cuts)
+              && cuts.stream().anyMatch(link -> link.endsWith("w") || cluster.leader != null);
+      if (hasASide(cluster, servers, (mayHaveLost ? cluster.volumes : before).get(volume))) {
         String story =
             "cuts %s, leader %s, %s: of %s, one has become %s"
                 .formatted(cuts, cluster.leader, cluster.sides, sets, cluster.sets(volume));
@@ -96,31 +116,29 @@ class EverySplitTest {
     }
   }
 
-  /**
-   * With cut links of different servers, groups that hear each other can overlap in several ways.
-   * Then only a group counts that hears nobody else.
-   */
-  private static boolean hasASide(
-      SplitCluster cluster, String servers, List<String> cuts, List<PartitionEntry> volume) {
+  /** Whether all cut links are one server's, or the servers fall into separate groups. */
+  private static boolean isSimple(SplitCluster cluster, String servers, List<String> cuts) {
     List<String> between = cuts.stream().filter(link -> !link.endsWith("w")).toList();
-    boolean isSimple =
-        servers.chars().anyMatch(one -> between.stream().allMatch(link -> link.indexOf(one) >= 0));
+    List<ServerId> all = ids(servers);
+    return servers
+            .chars()
+            .anyMatch(one -> between.stream().allMatch(link -> link.indexOf(one) >= 0))
+        || all.stream()
+            .allMatch(
+                one ->
+                    cluster.isSide(
+                        all.stream().filter(each -> cluster.isLinked(one, each)).toList()));
+  }
+
+  private static boolean hasASide(
+      SplitCluster cluster, String servers, List<PartitionEntry> volume) {
     return IntStream.range(1, 1 << servers.length())
         .mapToObj(members -> chosen(ids(servers), members))
         .anyMatch(
             side ->
                 Sides.isWhole(volume, side::contains)
                     && side.stream().allMatch(each -> cluster.servers.get(each).reachesZooKeeper())
-                    && cluster.isSide(side)
-                    && (isSimple || isApart(cluster, side)));
-  }
-
-  private static boolean isApart(SplitCluster cluster, List<ServerId> side) {
-    return cluster.servers.keySet().stream()
-        .allMatch(
-            each ->
-                side.contains(each)
-                    || side.stream().noneMatch(member -> cluster.isLinked(member, each)));
+                    && cluster.isSide(side));
   }
 
   /** Up to four partitions, mostly with two copies in sync. */

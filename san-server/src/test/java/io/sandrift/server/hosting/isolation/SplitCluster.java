@@ -97,10 +97,6 @@ final class SplitCluster {
     public boolean hasNarrowPort() {
       return hasNarrowPort;
     }
-
-    boolean yieldsTo(ServerId other, VolumeId volume) {
-      return standing.ahead().contains(other) && !standing.kept().contains(volume);
-    }
   }
 
   final Map<ServerId, Server> servers = new TreeMap<>();
@@ -273,7 +269,8 @@ final class SplitCluster {
     }
     Set<ServerId> leaving = new HashSet<>();
     for (ServerId member : entry.inSync()) {
-      if (!calls(server.id, member) || servers.get(member).yieldsTo(server.id, volume)) {
+      if (!calls(server.id, member)
+          || servers.get(member).standing.yields(member, server.id, volume)) {
         if (!server.rule.links.awaitsAnswer(member)) {
           server.rule.links.pinged(member);
           ping(server, servers.get(member));

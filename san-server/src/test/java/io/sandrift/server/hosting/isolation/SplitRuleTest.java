@@ -248,8 +248,24 @@ class SplitRuleTest {
   }
 
   @Test
+  void serversOfTwoSidesServeWhatOnlyTheyHaveWhole() {
+    start("abcd", "ab");
+    VolumeId across = cluster.addVolume("ac b c bd");
+    cluster.cut("a", "c");
+    cluster.cut("b", "d");
+
+    cluster.run(12_000);
+
+    assertThat(cluster.sets(across)).isEqualTo("c b c b");
+    assertThat(cluster.serving(across)).containsExactly("b", "c");
+  }
+
+  @Test
   void sidesAreReadAsTheyWereStored() throws IOException {
-    Sides sides = Sides.ONE.with(new ServerId("b"), 2).withRunning(new ServerId("b"));
+    Sides sides =
+        Sides.ONE
+            .with(new ServerId("b"), 2)
+            .withRunning(new ServerId("b"), Set.of(new ServerId("a")));
 
     assertThat(Json.readStored(Json.stored(1, sides), 1, Sides.class)).isEqualTo(sides);
   }
