@@ -113,7 +113,7 @@ public final class Distribution
     MasterRole master = new MasterRole(environment, election, allocator, selection, thread, clock);
     this.handover = new Handover(environment, rpc, thread, limits, log, clock);
     this.lists = new SessionLists(environment::members, rpc);
-    Multipaths multipaths = new Multipaths(environment, lists, this::takesNoSessions);
+    Multipaths multipaths = new Multipaths(environment, lists, this::takesNoSessions, clock);
     this.moves = new SessionMover(environment, served, allocator, handover, rpc);
     this.balancer = new Balancer(allocator, election, environment, thread, moves::order);
     this.draining =

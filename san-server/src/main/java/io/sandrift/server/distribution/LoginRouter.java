@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  *   login ──▶ expected here (reserved)? ──▶ here
- *         ──▶ a path to a multipath volume? ──▶ here, or nowhere
+ *         ──▶ a path to a multipath volume? ──▶ here, unless this server is being emptied
  *         ──▶ on its way elsewhere (moving)? ──▶ there
  *         ──▶ the policy, or the master, selects ──▶ reserve there ──▶ redirect or relay
  *                        ▲                              │ refused
@@ -193,7 +193,7 @@ final class LoginRouter {
       return CompletableFuture.completedFuture(new LoginRoute.Here(id, who.tracing()));
     }
     if (!reached.isGroup() && target.multipath()) {
-      return hereOrNowhere(who, target);
+      return path(who, target, reached);
     }
     boolean mayStay = target.multipath() && !takesNoSessions.test(self);
     ServerId planned = mayStay ? self : to;
@@ -220,7 +220,8 @@ final class LoginRouter {
   }
 
   /** See {@link Multipaths}. */
-  private CompletableFuture<LoginRoute> hereOrNowhere(DistributionMessages.Who who, Target target) {
+  private CompletableFuture<LoginRoute> path(
+      DistributionMessages.Who who, Target target, Reached reached) {
     ServerId self = environment.self();
     Assignment why =
         assignment(who, target, self, Multipaths.POLICY, "the host has chosen this path");
@@ -229,12 +230,15 @@ final class LoginRouter {
     }
     return multipaths
         .hasAnother(who.initiator(), target)
-        .thenApplyAsync(
+        .thenComposeAsync(
             hasAnother ->
-                hasAnother
-                    ? new LoginRoute.Unavailable(
-                        self + " takes no sessions now, and the host has another path")
-                    : here(who, why),
+                !hasAnother && multipaths.mayMove(who.session())
+                    ? decide(who, target, reached)
+                    : CompletableFuture.completedFuture(
+                        hasAnother
+                            ? new LoginRoute.Unavailable(
+                                self + " takes no sessions now, and the host has another path")
+                            : here(who, why)),
             thread);
   }
 

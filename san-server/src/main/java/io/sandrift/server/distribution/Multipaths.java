@@ -4,27 +4,37 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.iscsi.Target;
 import io.sandrift.server.iscsi.session.SessionIdentity;
 import io.sandrift.volume.catalog.VolumeName;
+import java.time.Clock;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /**
  * Says which paths to multipath volumes a server may give up while it takes no sessions. Each
  * server is a target port of its own, and a host's registration holds at one port only (SPC-4
- * 5.13.7). So a path can't be moved, only closed. Safe for all threads.
+ * 5.13.7). So a path is closed, and not moved, unless it is its host's last and has no
+ * registration. For distribution's thread.
  */
 final class Multipaths {
 
   /** The policy name in the assignment of a login at this server's own portal. */
   static final String POLICY = "multipath";
 
+  private static final Duration TIME_TO_LOG_IN = Duration.ofSeconds(30);
+
   private final DistributionEnvironment environment;
   private final SessionLists lists;
   private final Predicate<ServerId> takesNoSessions;
+  private final Clock clock;
+  private final ExpiringMap<Boolean> movable;
 
   Multipaths(
       DistributionEnvironment environment,
       SessionLists lists,
-      Predicate<ServerId> takesNoSessions) {
+      Predicate<ServerId> takesNoSessions,
+      Clock clock) {
+    this.clock = clock;
+    this.movable = new ExpiringMap<>(clock);
     this.environment = environment;
     this.lists = lists;
     this.takesNoSessions = takesNoSessions;
@@ -49,12 +59,19 @@ final class Multipaths {
   CompletableFuture<Boolean> mayEnd(ServedSessions.Served path) {
     SessionIdentity identity = path.session().identity();
     Assignment why = path.why();
+    boolean mayMove =
+        !environment.isRegistered(identity)
+            && environment.load().admitting(path.target().service()).stream()
+                .anyMatch(other -> !takesNoSessions.test(other.server()));
+    movable.put(path.id(), mayMove, clock.instant().plus(TIME_TO_LOG_IN));
     // Whoever was sent here, as by a group portal, asks there again and gets another port.
-    return why != null && !why.policy().equals(POLICY)
-        ? CompletableFuture.completedFuture(
-            !environment.isRegistered(identity)
-                && environment.load().admitting(path.target().service()).stream()
-                    .anyMatch(other -> !takesNoSessions.test(other.server())))
+    return mayMove || (why != null && !why.policy().equals(POLICY))
+        ? CompletableFuture.completedFuture(mayMove)
         : hasAnother(identity.initiatorName(), path.target());
+  }
+
+  /** Whether a path had no registration when it was ended, so that another server may take it. */
+  boolean mayMove(String session) {
+    return Boolean.TRUE.equals(movable.get(session));
   }
 }

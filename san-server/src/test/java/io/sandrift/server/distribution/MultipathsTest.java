@@ -51,6 +51,7 @@ class MultipathsTest {
   private final SessionOfTest session = new SessionOfTest(1);
   private final SessionIdentity host = session.session.identity();
   private Distribution distribution;
+  private Multipaths multipaths;
 
   @BeforeEach
   void create() {
@@ -63,6 +64,12 @@ class MultipathsTest {
             CuratorFrameworkFactory.newClient("127.0.0.1:1", new RetryOneTime(1)),
             peers,
             new DistributionLimits(limit, limit, limit, limit, 10),
+            Clock.systemUTC());
+    multipaths =
+        new Multipaths(
+            environment,
+            new SessionLists(environment::members, new PeerRpc(peers)),
+            distribution::takesNoSessions,
             Clock.systemUTC());
     environment.leave(Instant.now());
     peers.answer(OTHER, DistributionMessages.RESERVE, asked -> DistributionMessages.Done.OK);
@@ -105,7 +112,8 @@ class MultipathsTest {
   @ParameterizedTest
   @CsvSource({
     "multipath, true, true, true",
-    "multipath, false, false, false",
+    "multipath, false, true, false",
+    "multipath, false, false, true",
     "adaptive, false, false, true",
     "adaptive, true, true, false"
   })
@@ -116,6 +124,7 @@ class MultipathsTest {
     }
     environment.isRegistered = isRegistered;
     assertThat(mayEnd(policy)).isEqualTo(mayEnd);
+    assertThat(multipaths.mayMove(host.id())).isEqualTo(!isRegistered);
   }
 
   @Test
@@ -128,12 +137,7 @@ class MultipathsTest {
     Assignment why =
         new Assignment(
             0, Assignment.Kind.ALLOCATION, "", "", "", "", "", "", policy, "", "", Map.of(), "");
-    return new Multipaths(
-            environment,
-            new SessionLists(environment::members, new PeerRpc(peers)),
-            distribution::takesNoSessions)
-        .mayEnd(new ServedSessions.Served(session.session, TARGET, why))
-        .join();
+    return multipaths.mayEnd(new ServedSessions.Served(session.session, TARGET, why)).join();
   }
 
   private void addPath() {
