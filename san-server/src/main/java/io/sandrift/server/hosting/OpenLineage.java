@@ -256,9 +256,8 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
       Trace trace,
       EventLoop loop,
       Runnable onFenced) {
-    // An epoch that comes too late is unused; at worst it costs an older login of the same nexus
-    // its
-    // next reconnection.
+    // An epoch that comes too late is unused. At worst, an older login of the same nexus must
+    // reconnect once more.
     return epochs
         .take(volume, nexus)
         .orTimeout(LoginZnodes.PATIENCE.toMillis(), TimeUnit.MILLISECONDS)

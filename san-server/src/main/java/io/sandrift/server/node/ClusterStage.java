@@ -69,6 +69,7 @@ record ClusterStage(
         parts.add(
             new PathWatch(
                 storage.self(), storage.zookeeper(), settings.get(ServerSettings.PEER_PINGS)));
+    // A host on this machine calls a group portal that is here from that very address.
     Zones zones =
         parts.add(
             new Zones(

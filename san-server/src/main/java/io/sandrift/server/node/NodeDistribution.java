@@ -101,12 +101,9 @@ final class NodeDistribution implements DistributionEnvironment {
     return paths.view().isBadFor(host, server);
   }
 
-  /** A host on this machine calls a group portal that is here from that very address. */
   @Override
   public Optional<ServerId> serverAt(String host) {
-    return networks.isGroupPortal(host)
-        ? Optional.of(self)
-        : HostNetworks.serverAt(host, membership.members());
+    return zones.serverAt(host);
   }
 
   @Override

@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.ensemble.roster.EnsembleState;
 import io.sandrift.load.ensemble.roster.Machine;
 import io.sandrift.load.ensemble.roster.Presence;
-import io.sandrift.load.ensemble.roster.RosterException;
 import io.sandrift.load.ensemble.roster.RosterZnodes;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.AdminResource;
@@ -18,7 +17,6 @@ import io.sandrift.server.admin.http.ZooKeeperStatus;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
 
 /** {@code /v1/ensemble}: the machines of the ZooKeeper that Sandrift runs. */
 public final class EnsembleResource implements AdminResource {
@@ -44,7 +42,7 @@ public final class EnsembleResource implements AdminResource {
   }
 
   private ObjectNode view() {
-    Optional<EnsembleState> found = asking(znodes::read);
+    Optional<EnsembleState> found = zookeeper.ask(znodes::read);
     ObjectNode view = JsonNodeFactory.instance.objectNode().put("managed", found.isPresent());
     ArrayNode machines = view.putArray("machines");
     found.ifPresent(
@@ -85,7 +83,8 @@ public final class EnsembleResource implements AdminResource {
   private void remove(Exchange exchange) {
     String name = exchange.path("name");
     Machine machine =
-        asking(znodes::read)
+        zookeeper
+            .ask(znodes::read)
             .flatMap(state -> state.roster().named(name))
             .orElseThrow(
                 () ->
@@ -100,16 +99,7 @@ public final class EnsembleResource implements AdminResource {
           "machine %s has a server; 'sandrift server remove %s' removes both"
               .formatted(name, name));
     }
-    asking(() -> znodes.update(roster -> roster.withLeaving(machine.number(), true)));
+    zookeeper.ask(() -> znodes.update(roster -> roster.withLeaving(machine.number(), true)));
     exchange.done();
-  }
-
-  private <T> T asking(Supplier<T> request) {
-    zookeeper.require();
-    try {
-      return request.get();
-    } catch (RosterException e) {
-      throw new Problem(503, "zookeeper-away", String.valueOf(e.getMessage()));
-    }
   }
 }

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.ensemble.roster.EnsembleState;
-import io.sandrift.load.ensemble.roster.RosterException;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.AdminResource;
@@ -149,11 +148,6 @@ public final class ZonesResource implements AdminResource {
   }
 
   private Optional<EnsembleState> ensemble() {
-    zookeeper.require();
-    try {
-      return query.ensemble();
-    } catch (RosterException e) {
-      throw new Problem(503, "zookeeper-away", String.valueOf(e.getMessage()));
-    }
+    return zookeeper.ask(query::ensemble);
   }
 }

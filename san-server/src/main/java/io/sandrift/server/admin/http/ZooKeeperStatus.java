@@ -1,8 +1,10 @@
 package io.sandrift.server.admin.http;
 
 import io.sandrift.load.ensemble.roster.EnsembleState;
+import io.sandrift.load.ensemble.roster.RosterException;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** The state of this server's connection to ZooKeeper. Safe for all threads. */
 public interface ZooKeeperStatus {
@@ -60,6 +62,16 @@ public interface ZooKeeperStatus {
             words -> {
               throw new Problem(503, "zookeeper-away", words);
             });
+  }
+
+  /** Makes a request about the ensemble's roster, and answers 503 if ZooKeeper doesn't. */
+  default <T> T ask(Supplier<T> request) {
+    require();
+    try {
+      return request.get();
+    } catch (RosterException e) {
+      throw new Problem(503, "zookeeper-away", String.valueOf(e.getMessage()));
+    }
   }
 
   /** The ensemble, if Sandrift runs it and it answers in time. Blocks for a moment. */

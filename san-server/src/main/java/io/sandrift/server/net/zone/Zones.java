@@ -68,11 +68,15 @@ public final class Zones implements AutoCloseable {
    * @param host an IP address, as Java writes it
    */
   public String ofHost(String host) {
-    return serverAt
-        .apply(host)
+    return serverAt(host)
         .map(this::of)
         .filter(zone -> !zone.isEmpty())
         .orElseGet(() -> settings().zoneOf(host));
+  }
+
+  /** The server on the machine of the host at an address. */
+  public Optional<ServerId> serverAt(String host) {
+    return serverAt.apply(host);
   }
 
   /** The running servers of each zone. */
@@ -91,8 +95,8 @@ public final class Zones implements AutoCloseable {
 
   /** Unless one was set: of just two zones the larger, or else that of the first server. */
   public String preferred() {
-    Map<String, List<ServerId>> zones = servers();
-    if (!settings().preferred().isEmpty() || zones.size() != 2) {
+    Map<String, List<ServerId>> zones = settings().preferred().isEmpty() ? servers() : Map.of();
+    if (zones.size() != 2) {
       return settings().preferred();
     }
     return zones.entrySet().stream()
