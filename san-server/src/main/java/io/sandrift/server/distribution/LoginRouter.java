@@ -232,7 +232,7 @@ final class LoginRouter {
         .hasAnother(who.initiator(), target)
         .thenComposeAsync(
             hasAnother ->
-                !hasAnother && multipaths.mayMove(who.session())
+                !hasAnother && multipaths.mayMove(who.initiator(), target)
                     ? decide(who, target, reached)
                     : CompletableFuture.completedFuture(
                         hasAnother

@@ -6,6 +6,7 @@ import io.sandrift.server.iscsi.session.SessionIdentity;
 import io.sandrift.volume.catalog.VolumeName;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
@@ -26,7 +27,9 @@ final class Multipaths {
   private final SessionLists lists;
   private final Predicate<ServerId> takesNoSessions;
   private final Clock clock;
-  private final ExpiringMap<Boolean> movable;
+
+  /** The paths that were ended in order to move. Some hosts return with another ISID. */
+  private final ExpiringMap<SessionIdentity> ended;
 
   Multipaths(
       DistributionEnvironment environment,
@@ -34,7 +37,7 @@ final class Multipaths {
       Predicate<ServerId> takesNoSessions,
       Clock clock) {
     this.clock = clock;
-    this.movable = new ExpiringMap<>(clock);
+    this.ended = new ExpiringMap<>(clock);
     this.environment = environment;
     this.lists = lists;
     this.takesNoSessions = takesNoSessions;
@@ -59,19 +62,31 @@ final class Multipaths {
   CompletableFuture<Boolean> mayEnd(ServedSessions.Served path) {
     SessionIdentity identity = path.session().identity();
     Assignment why = path.why();
+    String key = key(identity.initiatorName(), path.target());
     boolean mayMove =
         !environment.isRegistered(identity)
             && environment.load().admitting(path.target().service()).stream()
                 .anyMatch(other -> !takesNoSessions.test(other.server()));
-    movable.put(path.id(), mayMove, clock.instant().plus(TIME_TO_LOG_IN));
     // Whoever was sent here, as by a group portal, asks there again and gets another port.
-    return mayMove || (why != null && !why.policy().equals(POLICY))
-        ? CompletableFuture.completedFuture(mayMove)
-        : hasAnother(identity.initiatorName(), path.target());
+    if (why != null && !why.policy().equals(POLICY)) {
+      return CompletableFuture.completedFuture(mayMove);
+    }
+    if (mayMove && !ended.contains(key)) {
+      ended.put(key, identity, clock.instant().plus(TIME_TO_LOG_IN));
+      return CompletableFuture.completedFuture(true);
+    }
+    return hasAnother(identity.initiatorName(), path.target());
   }
 
-  /** Whether a path had no registration when it was ended, so that another server may take it. */
-  boolean mayMove(String session) {
-    return Boolean.TRUE.equals(movable.get(session));
+  /**
+   * Whether the host's path was just ended without a registration, so another server may take it.
+   */
+  boolean mayMove(String initiator, Target target) {
+    SessionIdentity path = ended.get(key(initiator, target));
+    return path != null && !environment.isRegistered(path);
+  }
+
+  private static String key(String initiator, Target target) {
+    return initiator.toLowerCase(Locale.ROOT) + " " + target.name();
   }
 }

@@ -124,7 +124,22 @@ class MultipathsTest {
     }
     environment.isRegistered = isRegistered;
     assertThat(mayEnd(policy)).isEqualTo(mayEnd);
-    assertThat(multipaths.mayMove(host.id())).isEqualTo(!isRegistered);
+  }
+
+  @Test
+  void aLastPathMovesUnlessItHasRegisteredBeforeItsLogout() {
+    assertThat(mayEnd("multipath")).isTrue();
+    assertThat(multipaths.mayMove(host.initiatorName(), TARGET)).isTrue();
+
+    environment.isRegistered = true;
+
+    assertThat(multipaths.mayMove(host.initiatorName(), TARGET)).isFalse();
+  }
+
+  @Test
+  void aLastPathThatHasComeBackIsNotEndedAgainAtOnce() {
+    assertThat(mayEnd("multipath")).isTrue();
+    assertThat(mayEnd("multipath")).isFalse();
   }
 
   @Test
