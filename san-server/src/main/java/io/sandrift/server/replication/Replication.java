@@ -218,7 +218,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
           isWell ? "The disk answers again" : "The disk doesn't answer; other replicas take over");
     }
     if (isWell && splits.yieldsToAny()) {
-      context.replicas().handOverTo(splits::yieldsTo);
+      context.replicas().handOverTo(splits::handsOverTo);
     }
     context.replicas().tick(isWell);
   }

@@ -19,7 +19,7 @@ public interface Splits {
    */
   CompletableFuture<?> beforeRemoving(ServerId server, VolumeId volume);
 
-  /** Whether {@link #yieldsTo} is worth asking. */
+  /** Whether {@link #yieldsTo} and {@link #handsOverTo} are worth asking. */
   default boolean yieldsToAny() {
     return false;
   }
@@ -31,6 +31,11 @@ public interface Splits {
    */
   default boolean yieldsTo(ServerId server, @Nullable VolumeId volume) {
     return false;
+  }
+
+  /** Whether that server should lead the volume's partitions in place of this one. */
+  default boolean handsOverTo(ServerId server, VolumeId volume) {
+    return yieldsTo(server, volume);
   }
 
   /**

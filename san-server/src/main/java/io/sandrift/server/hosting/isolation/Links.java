@@ -43,6 +43,7 @@ final class Links {
     long missedSince = NEVER;
     long readySince = NEVER;
     long lacksSince = NEVER;
+    long hasSince = NEVER;
     boolean isClosed;
     boolean passesSmallFrames;
     @Nullable Reply last;
@@ -91,6 +92,8 @@ final class Links {
     link.missedSince = reply.missesCaller() ? Math.min(link.missedSince, now) : NEVER;
     link.readySince = reply.isReady() ? Math.min(link.readySince, now) : NEVER;
     link.lacksSince = reply.lacksZooKeeper() ? Math.min(link.lacksSince, now) : NEVER;
+    link.hasSince =
+        reply.lacksZooKeeper() || reply.isOlder() ? NEVER : Math.min(link.hasSince, now);
     link.isClosed = false;
     link.passesSmallFrames = false;
   }
@@ -138,6 +141,10 @@ final class Links {
   /** Whether each of its answers has said so, for so long. */
   boolean lacksZooKeeper(ServerId server, long millis) {
     return of(server).lacksSince <= now - millis;
+  }
+
+  boolean hasZooKeeper(ServerId server, long millis) {
+    return !isDown(server) && of(server).hasSince <= now - millis;
   }
 
   /** Whether each of its answers has said that it is ready, for so long. */

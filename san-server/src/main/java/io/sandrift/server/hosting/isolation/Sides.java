@@ -82,7 +82,7 @@ record Sides(Map<ServerId, Integer> behind, Map<ServerId, Set<ServerId>> running
       }
     }
     // The search can take twice as long for each server that is behind.
-    return running.size() > Links.MOST_PINGS
+    return running.keySet().stream().filter(registered::contains).count() > Links.MOST_PINGS
         ? Set.of()
         : withoutCuts(
             volume,

@@ -91,6 +91,11 @@ final class SplitRule {
       boolean isAside) {
     static final Standing WHOLE = new Standing(Set.of(), Set.of(), Map.of(), Set.of(), false);
 
+    boolean yieldsToAny(ServerId self) {
+      return !ahead.isEmpty()
+          || groups.values().stream().anyMatch(group -> group.leaving().contains(self));
+    }
+
     /** See {@link Splits#yieldsTo}. */
     boolean yields(ServerId self, ServerId other, @Nullable VolumeId volume) {
       if (volume == null) {
@@ -98,7 +103,7 @@ final class SplitRule {
             && groups.values().stream().noneMatch(group -> group.serving().contains(self));
       }
       Group group = groups.getOrDefault(volume, Group.NONE);
-      return (group.leaving().contains(self) && group.serving().contains(other))
+      return (group.leaving().contains(self) && !group.leaving().contains(other))
           || (ahead.contains(other) && !group.serving().contains(self));
     }
   }
@@ -278,9 +283,7 @@ final class SplitRule {
     Sides sides = facts.sides();
     Set<ServerId> serving = sides.serving(volume, registered);
     boolean goesFirst =
-        serving.isEmpty()
-            ? sides.of(self) < sides.of(server)
-            : serving.contains(self) && !serving.contains(server);
+        !serving.contains(server) && (serving.contains(self) || sides.of(self) < sides.of(server));
     // Until the servers behind have said whom they miss, it is open whether any group can serve.
     long wait =
         serving.isEmpty()
@@ -302,11 +305,18 @@ final class SplitRule {
         : Sides.isWhole(volume, each -> sides.of(each) == sides.of(self));
   }
 
+  /** A primary without ZooKeeper can't remove a lost member, so it gives way to those with it. */
+  Set<ServerId> betterPrimaries() {
+    return withoutZooKeeper < WITHOUT_ZOOKEEPER
+        ? Set.of()
+        : links.where(each -> links.hasZooKeeper(each, LONGEST_SEARCH));
+  }
+
   Standing standing() {
     boolean isGuess = withoutZooKeeper >= WITHOUT_ZOOKEEPER;
     Sides sides = isGuess ? worstCase() : facts.sides();
     Set<ServerId> splitFrom = splitFrom(sides, false);
-    if (splitFrom.isEmpty() && sides.running().isEmpty()) {
+    if (splitFrom.isEmpty() && Collections.disjoint(sides.running().keySet(), facts.servers())) {
       return Standing.WHOLE;
     }
     Set<ServerId> registered = new HashSet<>(facts.servers());

@@ -104,7 +104,9 @@ public final class SplitWatch implements Splits, AutoCloseable {
   private volatile long provedAtNanos = System.nanoTime() - PING_LIMIT.toNanos();
   private volatile boolean isSettled;
   private volatile boolean staysOut;
+  private volatile boolean yieldsToAny;
   private volatile Set<ServerId> silent = Set.of();
+  private volatile Set<ServerId> betterPrimaries = Set.of();
   private volatile Standing standing = Standing.WHOLE;
   private volatile Map<ServerId, PathFault> faults = Map.of();
 
@@ -190,12 +192,17 @@ public final class SplitWatch implements Splits, AutoCloseable {
 
   @Override
   public boolean yieldsToAny() {
-    return staysOut || !standing.ahead().isEmpty() || !standing.splitFrom().isEmpty();
+    return staysOut || yieldsToAny;
   }
 
   @Override
   public boolean yieldsTo(ServerId server, @Nullable VolumeId volume) {
     return staysOut || standing.yields(self, server, volume);
+  }
+
+  @Override
+  public boolean handsOverTo(ServerId server, VolumeId volume) {
+    return betterPrimaries.contains(server) || yieldsTo(server, volume);
   }
 
   @Override
@@ -264,6 +271,7 @@ public final class SplitWatch implements Splits, AutoCloseable {
     return (isNeeded && facts.servers().size() > 1)
         || !request.isDone()
         || isZooKeeperLate
+        || yieldsToAny
         || !standing.equals(Standing.WHOLE);
   }
 
@@ -290,6 +298,8 @@ public final class SplitWatch implements Splits, AutoCloseable {
 
   private void publish() {
     standing = rule.standing();
+    betterPrimaries = rule.betterPrimaries();
+    yieldsToAny = standing.yieldsToAny(self) || !betterPrimaries.isEmpty();
     faults =
         standing.splitFrom().stream()
             .filter(rule.links::isSilent)

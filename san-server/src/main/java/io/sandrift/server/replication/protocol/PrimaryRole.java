@@ -647,11 +647,19 @@ public final class PrimaryRole {
     return successor != null || isOver;
   }
 
+  /** A change of the entry would hold the handover up, and may be waiting for ZooKeeper itself. */
   void handOverToAny(Predicate<ServerId> isWanted) {
     replica.entry().inSync().stream()
         .filter(isWanted.and(this::mayLead))
         .findFirst()
-        .ifPresent(this::handOver);
+        .ifPresent(
+            next -> {
+              if (membership.isChanging()) {
+                release(next, false);
+              } else {
+                handOver(next);
+              }
+            });
   }
 
   /** Hands the primary role to the given member, if it is in sync. */

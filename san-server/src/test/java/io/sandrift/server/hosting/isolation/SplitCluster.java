@@ -21,8 +21,8 @@ import java.util.stream.Stream;
 
 /**
  * Servers with the real {@link SplitRule}, in virtual time. Each is a letter, and {@code w} is the
- * witness. A server sees ZooKeeper's data a tick late. Replication is a model: a copy asks to
- * remove a member that it has missed for a second, or that yields to it.
+ * witness. A server sees ZooKeeper's data a tick late. Replication is a model: a primary, or a copy
+ * that takes over, asks to remove the members that it has missed for a second, or that yield to it.
  */
 final class SplitCluster {
   static final ServerId WITNESS = new ServerId("w");
@@ -280,6 +280,9 @@ final class SplitCluster {
     }
     List<PartitionEntry> seen = server.seenVolumes.get(volume);
     return !leaving.isEmpty()
+            && (entry.primary().equals(server.id)
+                || leaving.contains(entry.primary())
+                || servers.get(entry.primary()).rule.betterPrimaries().contains(server.id))
             && leaving.stream().allMatch(each -> server.rule.mayRemove(each, seen))
         ? entry.without(leaving)
         : entry;

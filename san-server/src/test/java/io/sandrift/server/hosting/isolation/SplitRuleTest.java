@@ -261,6 +261,16 @@ class SplitRuleTest {
   }
 
   @Test
+  void aServerWithoutZooKeeperGivesWayToThoseWithIt() {
+    start("abc", "abc");
+    cluster.cut("ab", "w");
+
+    cluster.run(20_000);
+
+    assertThat(cluster.server("a").rule.betterPrimaries()).containsExactly(new ServerId("c"));
+  }
+
+  @Test
   void sidesAreReadAsTheyWereStored() throws IOException {
     Sides sides =
         Sides.ONE
