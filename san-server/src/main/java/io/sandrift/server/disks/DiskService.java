@@ -3,13 +3,11 @@ package io.sandrift.server.disks;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.KnownLineage;
-import io.sandrift.server.disks.DiskStatus.State;
 import io.sandrift.server.disks.drive.Drive;
 import io.sandrift.server.disks.drive.Drives;
 import io.sandrift.server.disks.drive.SmartWarning;
 import io.sandrift.server.hosting.Hosting;
 import io.sandrift.server.hosting.OnlineVolumes;
-import io.sandrift.server.replication.FaultPoint;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.replication.disks.Locations;
@@ -17,50 +15,38 @@ import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.balance.BalanceState;
 import io.sandrift.volume.balance.Mode;
 import io.sandrift.volume.balance.ServerReport.Activity;
-import io.sandrift.volume.catalog.CatalogException;
-import io.sandrift.volume.catalog.DiskClass;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.redundancy.PartitionCopies;
-import io.sandrift.volume.space.Fullness;
 import io.sandrift.volume.text.Words;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This server's disks, from start to stop, and the commands that change them. A command is recorded
- * first and carried out in the background, so it goes on after a restart. Safe for all threads.
+ * Takes the commands and questions about this server's disks. A command is checked and recorded
+ * here, and {@link DiskUpkeep} carries it out, so it goes on after a restart. Safe for all threads.
  */
 public final class DiskService implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(DiskService.class);
   private static final Duration OPEN_LIMIT = Duration.ofSeconds(15);
-  private static final Duration PAUSE = Duration.ofMillis(500);
-  private static final Duration BUSY_PAUSE = Duration.ofMillis(50);
   private static final Duration DRIVE_PAUSE = Duration.ofSeconds(10);
   private static final Duration STOP_LIMIT = Duration.ofSeconds(3);
 
@@ -70,24 +56,14 @@ public final class DiskService implements AutoCloseable {
   private final DiskCounters counters;
   private final DiskArrivals arrivals;
   private final OnlineVolumes volumes;
-
   private final Runnable beforeFirstDisk;
   private final NewDisks newDisks;
   private final DiskWatcher watcher;
-  private final SpareCatalogs spares;
-  private final DiskMover mover;
+  private final DiskUpkeep upkeep;
+  private final LocalCopies copies;
   private final DriveWatcher drives;
+  private final DiskReports reports;
   private final Worker driveLooks = new Worker("disk-drives");
-  private final Worker moves = new Worker("disk-moves");
-  private final Worker placing = new Worker("disk-homes");
-  private final Set<VolumeId> unplaced = ConcurrentHashMap.newKeySet();
-  private final AtomicBoolean isMoving = new AtomicBoolean();
-
-  /** The erasures that have begun, by disk. Guarded by this. */
-  private final Map<Integer, CompletableFuture<?>> erasures = new HashMap<>();
-
-  private final AtomicReference<CompletableFuture<Boolean>> makingRoom =
-      new AtomicReference<>(CompletableFuture.completedFuture(false));
 
   /** Null until this server is a member. */
   private volatile @Nullable Function<VolumeId, List<PartitionCopies>> survey;
@@ -96,11 +72,6 @@ public final class DiskService implements AutoCloseable {
   private volatile int firstArriving = Integer.MAX_VALUE;
 
   private volatile BooleanSupplier isInMaintenance = () -> false;
-  private volatile IntFunction<Activity> activity = disk -> Activity.NONE;
-  private volatile Supplier<BalanceState> balance = () -> BalanceState.EMPTY;
-
-  /** As of the last look at the drives. */
-  private volatile boolean encrypts;
 
   /** Until the mode is known, only full disks shed. */
   private volatile Supplier<Mode> mode = () -> Mode.FULL;
@@ -124,14 +95,13 @@ public final class DiskService implements AutoCloseable {
     this.counters = counters;
     this.arrivals = arrivals;
     this.volumes = volumes;
-
     this.beforeFirstDisk = beforeFirstDisk;
     this.newDisks = new NewDisks(setup);
     this.watcher = new DiskWatcher(setup, disks, registry, counters, arrivals::prepare);
-    this.spares = new SpareCatalogs(setup.server(), setup.catalogFile(), disks, watcher::mountOf);
-    this.mover =
-        new DiskMover(setup, disks, registry, hosting, volumes, spares::save, moves::isClosed);
+    this.upkeep = new DiskUpkeep(setup, disks, registry, arrivals, hosting, volumes, watcher, this);
+    this.copies = upkeep.copies;
     this.drives = new DriveWatcher(Drives.OF_THIS_MACHINE, disks, registry, this::devicesOf);
+    this.reports = new DiskReports(setup, copies, registry, watcher, drives, upkeep.mover);
   }
 
   private List<Path> devicesOf(int disk) {
@@ -143,7 +113,7 @@ public final class DiskService implements AutoCloseable {
   /** Opens the disks that are there. Called before any volume is opened. */
   public void openDisks() {
     disks.first().setFoundClass(Mount.classAt(setup.dataDirectory()));
-    disks.onUnplaced(this::placeSoon);
+    disks.onUnplaced(upkeep::placeSoon);
     disks.countTrashWith(disk -> volumes.trash().bytesOn(disk.store()::allocatedBytes));
     if (disks.hasAdded()) {
       beforeFirstDisk.run();
@@ -161,60 +131,23 @@ public final class DiskService implements AutoCloseable {
       Function<VolumeId, List<PartitionCopies>> survey, BooleanSupplier isInMaintenance) {
     this.survey = survey;
     this.isInMaintenance = isInMaintenance;
-    moves.execute(this::nameNvmeDisks);
     driveLooks.execute(() -> lookAtDrives(false));
     driveLooks.every(DRIVE_PAUSE, () -> lookAtDrives(!isInMaintenance()));
     startMoves(survey);
   }
 
   private void lookAtDrives(boolean mayDrain) {
-    encrypts = setup.encrypts().getAsBoolean();
+    reports.encrypts = setup.encrypts().getAsBoolean();
     drives.look(mayDrain);
   }
 
-  /** Records the class of the NVMe disks that have none yet. Until then they count as SSDs. */
-  private void nameNvmeDisks() {
-    try {
-      // Those with data come first, since the empty ones follow them.
-      for (Disk disk :
-          disks.takingCopies().stream()
-              .filter(disks::isUnnamedNvme)
-              .sorted(Comparator.comparing(each -> disks.isUnused(each.number())))
-              .toList()) {
-        volumes.known().catchUp();
-        Set<String> inUse = new HashSet<>(registry.namedClasses());
-        volumes.known().ids().stream()
-            .flatMap(id -> volumes.known().find(id).stream())
-            .forEach(known -> inUse.add(known.spec().diskClass()));
-        registry.nameUnlessNamed(
-            disk.number(), DiskClass.ofNvmeDisk(disks.isUnused(disk.number()), inUse));
-      }
-    } catch (CatalogException e) {
-      LOG.debug("An NVMe disk gets its class later: {}", e.getMessage());
-    }
-  }
-
   private void startMoves(Function<VolumeId, List<PartitionCopies>> survey) {
-    if (disks.hasAdded() && !isMoving.getAndSet(true)) {
-      volumes.known().watch(this::placeSoon);
-      disks.onChange(() -> volumes.allHosted().forEach(volume -> placeSoon(volume.spec().id())));
-      spares.start();
-      moves
-          .whileNeeded(
-              () -> mover.isBusy() ? BUSY_PAUSE : PAUSE,
-              () -> {
-                round(survey);
-                return true;
-              })
-          .wake();
-    }
+    upkeep.start(survey, this::isInMaintenance, () -> mode.get());
   }
 
   /** Closes the added disks, after all that writes them has stopped. */
   public void closeDisks() {
-    if (isMoving.get()) {
-      spares.close();
-    }
+    upkeep.closeSpares();
     counters.close();
     watcher.close();
   }
@@ -222,10 +155,8 @@ public final class DiskService implements AutoCloseable {
   /** Stops the background work. */
   @Override
   public void close() {
-    moves.close();
-    placing.close();
     driveLooks.close();
-    moves.awaitEnd(STOP_LIMIT);
+    upkeep.stop(STOP_LIMIT);
   }
 
   // ---- Commands.
@@ -277,7 +208,7 @@ public final class DiskService implements AutoCloseable {
     } finally {
       firstArriving = Integer.MAX_VALUE;
     }
-    nameNvmeDisks();
+    upkeep.nameNvmeDisks();
     Optional.ofNullable(survey).ifPresent(this::startMoves);
     // Copies are rebuilt on a replacement machine before it gets its disks.
     if (hadOnlySystemDisk && doOthersSpareSystemDisks() && drives.canSpare(Set.of(Disk.FIRST))) {
@@ -350,8 +281,8 @@ public final class DiskService implements AutoCloseable {
     if (entry.use().isGivenUp()) {
       return List.of();
     }
-    if (!status(entry).lacksCopies()) {
-      if (!mover.lineagesOn(entry.number()).isEmpty()) {
+    if (!reports.status(entry).lacksCopies()) {
+      if (!copies.lineagesOn(entry.number()).isEmpty()) {
         requireOtherDisk(entry);
       }
       use(entry, DiskList.Use.REMOVING);
@@ -374,7 +305,7 @@ public final class DiskService implements AutoCloseable {
       throw new DiskRefusal(setup.server() + " is still starting; try again in a moment");
     }
     volumes.known().catchUp();
-    return mover.lineagesOn(disk).stream()
+    return copies.lineagesOn(disk).stream()
         .flatMap(id -> volumes.known().find(id).stream())
         .filter(known -> mayHaveLastCopy(disk, known, ask))
         .map(known -> known.spec().name())
@@ -386,19 +317,13 @@ public final class DiskService implements AutoCloseable {
   private boolean mayHaveLastCopy(
       int disk, KnownLineage known, Function<VolumeId, List<PartitionCopies>> ask) {
     PartitionMap map = known.map().unpack();
-    Locations locations = disks.locationsOf(known.id());
-    int[] placed =
-        IntStream.range(0, map.size())
-            .filter(
-                p ->
-                    locations.diskOf(p) == disk && map.entry(p).replicas().contains(setup.server()))
-            .toArray();
     // Where the map decides, the servers aren't asked: that opens the lineage.
-    if (IntStream.of(placed).anyMatch(p -> map.entry(p).inSync().contains(setup.server()))) {
+    if (!copies.partitionsOn(disk, known.id(), map, copies::isInSync).isEmpty()) {
       return true;
     }
-    List<PartitionCopies> reported = placed.length == 0 ? List.of() : ask.apply(known.id());
-    return IntStream.of(placed)
+    List<Integer> placed = copies.partitionsOn(disk, known.id(), map, copies::isPlaced);
+    List<PartitionCopies> reported = placed.isEmpty() ? List.of() : ask.apply(known.id());
+    return placed.stream()
         .anyMatch(p -> p >= reported.size() || !reported.get(p).survivesLossOf(setup.server()));
   }
 
@@ -419,122 +344,12 @@ public final class DiskService implements AutoCloseable {
 
   private void use(DiskList.Entry entry, DiskList.Use use) {
     registry.change(list -> list.with(entry.number(), use));
-    moves.execute(mover::hasten);
+    upkeep.hasten();
   }
-
-  // ---- Background work.
 
   /** Moves partitions off full disks at once, and tells whether a refused write may fit soon. */
   public CompletableFuture<Boolean> makeRoom() {
-    if (!isMoving.get()) {
-      return CompletableFuture.completedFuture(false);
-    }
-    // All who ask share one task, since a long move may hold the thread.
-    return makingRoom.updateAndGet(last -> last.isDone() ? moves.submit(mover::makeRoom) : last);
-  }
-
-  private void round(Function<VolumeId, List<PartitionCopies>> survey) {
-    try {
-      registry.settle();
-      nameNvmeDisks();
-      for (DiskList.Entry entry : registry.list().disks()) {
-        if (entry.use() == DiskList.Use.ABANDONED && !countedOn(entry.number()).isEmpty()) {
-          arrivals.withdraw(entry.number());
-        }
-      }
-      mover.round(survey, isInMaintenance.getAsBoolean(), mode.get());
-      forgetEmptied();
-      List.copyOf(unplaced).forEach(id -> placing.execute(() -> place(id)));
-    } catch (CatalogException e) {
-      LOG.debug("The disks wait for ZooKeeper: {}", e.getMessage());
-    }
-  }
-
-  /** The lineages whose sets count on a disk. */
-  private List<VolumeId> countedOn(int disk) {
-    return mover.lineagesOn(disk).stream()
-        .filter(
-            id ->
-                volumes
-                    .mapOf(id)
-                    .filter(
-                        map ->
-                            IntStream.range(0, map.size())
-                                .anyMatch(
-                                    p ->
-                                        disks.locationsOf(id).diskOf(p) == disk
-                                            && map.entry(p).inSync().contains(setup.server())))
-                    .isPresent())
-        .toList();
-  }
-
-  private synchronized void forgetEmptied() {
-    for (DiskList.Entry entry : registry.list().disks()) {
-      int number = entry.number();
-      boolean isLeaving = entry.use() == DiskList.Use.REMOVING || entry.use().isGivenUp();
-      if (!isLeaving || !disks.isUnused(number)) {
-        continue;
-      }
-      if (entry.use() == DiskList.Use.REMOVING) {
-        if (mover.isSwept(number)) {
-          beginErasing(number);
-        }
-      } else if (entry.use() == DiskList.Use.ABANDONED
-          || erasures.computeIfAbsent(number, first -> erase(entry)).isDone()) {
-        FaultPoint.reach(setup.server(), "disk-erased");
-        registry.change(list -> list.without(number));
-        erasures.remove(number);
-        LOG.info("Disk {} is removed", entry.name());
-      }
-    }
-  }
-
-  /** Waits for a disk that doesn't work, which may be about to be opened after a restart. */
-  private void beginErasing(int disk) {
-    Path mount = watcher.mountOf(disk).filter(path -> disks.isWorking(disk)).orElse(null);
-    if (mount != null) {
-      registry.change(list -> list.erasing(disk, mount));
-      FaultPoint.reach(setup.server(), "disk-given-up");
-    }
-  }
-
-  /** The disk stays listed until this ends, so that it can't be added again meanwhile. */
-  private CompletableFuture<?> erase(DiskList.Entry entry) {
-    CompletableFuture<?> closed = watcher.close(entry.number());
-    return DiskWatcher.onOwnThread(
-        () -> {
-          closed.join();
-          try {
-            NewDisks.erase(Path.of(entry.path()), entry.id());
-          } catch (IOException | UncheckedIOException e) {
-            LOG.warn(
-                "{} can't be erased; make a new file system on it: {}", entry.path(), e.toString());
-          }
-          return true;
-        });
-  }
-
-  private void placeSoon(VolumeId id) {
-    if (unplaced.add(id)) {
-      placing.execute(() -> place(id));
-    }
-  }
-
-  private void place(VolumeId id) {
-    if (!unplaced.remove(id)) {
-      return;
-    }
-    try {
-      KnownLineage known = volumes.known().find(id).orElse(null);
-      if (known != null) {
-        disks.place(known.spec(), known.map().unpack());
-      } else if (disks.opened(id).isPresent()) {
-        unplaced.add(id);
-      }
-    } catch (StoreException | RuntimeException e) {
-      LOG.debug("Volume {} gets its disks later: {}", id, e.toString());
-      unplaced.add(id);
-    }
+    return upkeep.makeRoom();
   }
 
   // ---- Reports.
@@ -556,8 +371,7 @@ public final class DiskService implements AutoCloseable {
 
   /** Adds what the planner knows to the disks' statuses. Neither may block. */
   public void reportWith(IntFunction<Activity> activity, Supplier<BalanceState> balance) {
-    this.activity = activity;
-    this.balance = balance;
+    reports.reportWith(activity, balance);
   }
 
   /** The disks that are or may again be in use. */
@@ -572,19 +386,19 @@ public final class DiskService implements AutoCloseable {
 
   /** Whether a partition is moving to the disk that the planner wants. */
   public boolean isFollowingPlan() {
-    return mover.isFollowingPlan();
+    return upkeep.mover.isFollowingPlan();
   }
 
   /** Doesn't wait for added disks. */
   public List<DiskStatus> statuses() {
-    return registry.list().disks().stream().map(this::status).toList();
+    return registry.list().disks().stream().map(reports::status).toList();
   }
 
   /** The same without the disks that are being added, which would look missing. */
   List<DiskStatus> settledStatuses() {
     return registry.list().disks().stream()
         .filter(entry -> entry.number() < firstArriving)
-        .map(this::status)
+        .map(reports::status)
         .toList();
   }
 
@@ -603,30 +417,7 @@ public final class DiskService implements AutoCloseable {
 
   /** The disks here that have copies of a lineage. Doesn't block. */
   public List<DiskShare> sharesOf(VolumeId id) {
-    PartitionMap map = volumes.mapOf(id).orElse(null);
-    if (map == null) {
-      return List.of();
-    }
-    Locations locations = disks.locationsOf(id);
-    List<DiskShare> shares = new ArrayList<>();
-    for (DiskList.Entry entry : registry.list().disks()) {
-      List<Integer> partitions =
-          IntStream.range(0, map.size())
-              .filter(p -> locations.diskOf(p) == entry.number())
-              .filter(p -> map.entry(p).replicas().contains(setup.server()))
-              .boxed()
-              .toList();
-      Optional<Disk> disk = disks.find(entry.number());
-      if (!partitions.isEmpty()) {
-        shares.add(
-            new DiskShare(
-                entry.name(),
-                disk.isEmpty() ? entry.diskClass() : classOf(entry.number()),
-                disk.map(its -> its.store().allocatedBytes(id)).orElse(0L),
-                partitions));
-      }
-    }
-    return shares;
+    return volumes.mapOf(id).map(map -> reports.sharesOf(id, map)).orElse(List.of());
   }
 
   /** The lists of the servers that have added disks, whether they run or not. */
@@ -636,9 +427,7 @@ public final class DiskService implements AutoCloseable {
 
   /** What the catalog expects of any server's disks. Blocks. */
   public DiskNeed.OfServer needsOf(ServerId server, boolean isRunning, boolean isRemoved) {
-    volumes.known().catchUp();
-    List<KnownLineage> lineages =
-        volumes.known().ids().stream().flatMap(id -> volumes.known().find(id).stream()).toList();
+    List<KnownLineage> lineages = copies.lineages();
     Map<VolumeId, Locations> locations = registry.locationsOf(server);
     return new DiskNeed.OfServer(
         setup.cluster(),
@@ -657,101 +446,11 @@ public final class DiskService implements AutoCloseable {
 
   /** The disks that keep copies which a recovery hasn't seen, in words. */
   List<String> preserved() {
-    return entries().stream()
-        .flatMap(
-            entry ->
-                mover
-                    .preserved(entry.number())
-                    .map(
-                        words ->
-                            "disk %s:%s came late: %s"
-                                .formatted(setup.server(), entry.name(), words))
-                    .stream())
-        .toList();
-  }
-
-  private DiskStatus status(DiskList.Entry entry) {
-    int number = entry.number();
-    Disk disk = disks.find(number).orElse(null);
-    String path =
-        number == Disk.FIRST
-            ? setup.dataDirectory().toString()
-            : watcher.mountOf(number).map(Path::toString).orElse(entry.path());
-    int lineages = mover.lineagesOn(number).size();
-    State state;
-    String advice = mover.problem(number).orElse("");
-    if (entry.use().isGivenUp()) {
-      state = State.REMOVING;
-    } else if (watcher.isClosing(number) || (disk != null && disk.state() == Disk.State.GONE)) {
-      state = State.MISSING;
-      advice = "its files are being closed; if that doesn't end, restart the server";
-    } else if (disk == null) {
-      state = State.MISSING;
-      advice =
-          watcher
-              .refusal(number)
-              .orElse(
-                  "is "
-                      + path
-                      + " mounted?"
-                      + (Drive.areEncrypted(entry.drives())
-                          ? " 'sandrift disk mount' unlocks and mounts it"
-                          : ""));
-    } else if (disk.state() == Disk.State.HUNG
-        || (disk.isFirst() && disk.store().health().isHung())) {
-      state = State.HUNG;
-      advice = "it doesn't answer; check it, and see dmesg";
-    } else if (disk.store().health().hasFailed()) {
-      state = State.FAILED;
-      advice =
-          disk.isFirst()
-              ? "see dmesg; mend it, and restart the server"
-              : "see dmesg; if it was pulled and put back, run 'sandrift disk mount'. Or else remove it, or run 'umount -l "
-                  + path
-                  + "', mend it, and mount it";
-    } else {
-      state =
-          switch (entry.use()) {
-            case ACTIVE -> State.OK;
-            case DRAINING ->
-                lineages == 0 && (mover.isSwept(number) || disk.usage().allocated() == 0)
-                    ? State.DRAINED
-                    : State.DRAINING;
-            default -> State.REMOVING;
-          };
+    List<String> found = new ArrayList<>();
+    for (DiskList.Entry entry : entries()) {
+      String late = "disk %s:%s came late: ".formatted(setup.server(), entry.name());
+      reports.preserved(entry.number()).map(late::concat).ifPresent(found::add);
     }
-    String why = advice;
-    advice += mover.problem(number).filter(its -> !its.equals(why)).map("; "::concat).orElse("");
-    Fullness fullness = disk == null ? Fullness.NONE : disks.fullness(disk);
-    DiskStatus.Plain consent =
-        entry.allowsPlain() ? DiskStatus.Plain.ALLOWED : DiskStatus.Plain.UNWANTED;
-    Optional<SmartWarning> warning = drives.warningOf(number);
-    return new DiskStatus(
-        setup.server().value(),
-        entry.name(),
-        path,
-        state,
-        advice,
-        fullness.capacityBytes(),
-        fullness.storedBytes(),
-        fullness.trashBytes(),
-        lineages,
-        disk == null ? entry.diskClass() : classOf(number),
-        Math.round(10 * activity.apply(number).waitMillis()) / 10.0,
-        balance.get().slow().stream()
-            .filter(
-                slow -> slow.part().server().equals(setup.server()) && slow.part().disk() == number)
-            .map(BalanceState.SlowPart::inWords)
-            .findAny()
-            .orElse(null),
-        drives.drivesOf(entry),
-        warning.filter(SmartWarning::isFailing).map(SmartWarning::reason).orElse(null),
-        warning.filter(its -> !its.isFailing()).map(SmartWarning::reason).orElse(null),
-        drives.heatOf(number).orElse(null),
-        drives
-            .reportedAt(number)
-            .map(time -> Math.max(0, Duration.between(time, Instant.now()).toSeconds()))
-            .orElse(null),
-        encrypts && drives.isPlain(number) ? consent : null);
+    return found;
   }
 }

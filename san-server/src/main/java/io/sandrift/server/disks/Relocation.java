@@ -15,16 +15,22 @@ import io.sandrift.server.store.LineageStore;
 import io.sandrift.server.store.StoreDamage;
 import io.sandrift.server.store.checksum.Recency;
 import io.sandrift.server.store.file.StoreException;
+import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -214,7 +220,7 @@ final class Relocation {
       throws StoreException {
     try {
       suspend(partitions);
-      volume.refreshBeforeFreeing().orTimeout(QUIET_LIMIT.toMillis(), TimeUnit.MILLISECONDS).join();
+      await(volume.refreshBeforeFreeing().orTimeout(QUIET_LIMIT.toMillis(), TimeUnit.MILLISECONDS));
       PartitionMap map = volume.map();
       Map<Integer, Integer> locations =
           partitions.stream()
@@ -236,7 +242,7 @@ final class Relocation {
     try {
       suspend(partitions);
       awaitQuiet(partitions);
-      volume.refreshBeforeFreeing().orTimeout(QUIET_LIMIT.toMillis(), TimeUnit.MILLISECONDS).join();
+      await(volume.refreshBeforeFreeing().orTimeout(QUIET_LIMIT.toMillis(), TimeUnit.MILLISECONDS));
       Map<Integer, Integer> locations = disks.foundElsewhere(extents.spec(), volume.map());
       locations.keySet().retainAll(partitions);
       if (!locations.isEmpty()) {
@@ -285,11 +291,11 @@ final class Relocation {
   private void awaitQuiet(Collection<Integer> partitions) throws StoreException {
     long end = System.nanoTime() + QUIET_LIMIT.toNanos();
     while (!partitions.stream().allMatch(volume.owned()::isQuiet)
-        || !volume
-            .replicas()
-            .areStopped(partitions)
-            .completeOnTimeout(false, 1, TimeUnit.SECONDS)
-            .join()) {
+        || !await(
+            volume
+                .replicas()
+                .areStopped(partitions)
+                .completeOnTimeout(false, 1, TimeUnit.SECONDS))) {
       if (System.nanoTime() - end > 0) {
         throw new StoreException("its requests don't end");
       }
@@ -315,11 +321,30 @@ final class Relocation {
     try {
       disks.changeLocations(extents, locations);
       return true;
-    } catch (RuntimeException e) {
+    } catch (CatalogException e) {
       LOG.warn(
           "A move in volume '{}' waits for ZooKeeper: {}", extents.spec().name(), e.getMessage());
-      LockSupport.parkNanos(RETRY.toNanos());
-      return false;
+    } catch (RuntimeException e) {
+      // The record may be saved nevertheless, so not even a bug may end the suspension.
+      LOG.error("A move in volume '{}' can't be recorded", extents.spec().name(), e);
+    }
+    LockSupport.parkNanos(RETRY.toNanos());
+    return false;
+  }
+
+  /** Waits for a result. A failure stays unchecked only if it is a bug. */
+  static <T> T await(CompletableFuture<T> result) throws StoreException {
+    try {
+      return result.join();
+    } catch (CompletionException e) {
+      Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+      if (cause instanceof CatalogException
+          || cause instanceof UncheckedIOException
+          || cause instanceof RejectedExecutionException
+          || !(cause instanceof RuntimeException || cause instanceof Error)) {
+        throw new StoreException(String.valueOf(e.getMessage()), cause);
+      }
+      throw e;
     }
   }
 

@@ -1,6 +1,7 @@
 package io.sandrift.volume.space;
 
 import io.sandrift.volume.space.Fullness.Level;
+import java.util.List;
 
 /**
  * Says whether a copy may go to a disk, by room and class. Every mover asks here, and {@link
@@ -38,6 +39,11 @@ public enum Admission {
     long room = disk.roomBelow(fullest);
     boolean sparesTrash = !isNeeded() && disk.trashBytes() > 0;
     return Math.max(0, sparesTrash ? Math.min(room, disk.roomBeforePurge()) : room);
+  }
+
+  /** The bytes that may still arrive at all these disks together. */
+  public long room(List<Fullness> disks) {
+    return disks.stream().mapToLong(this::room).sum();
   }
 
   private boolean isNeeded() {

@@ -26,7 +26,7 @@ public record Room(List<Fullness> disks, Predicate<CopySize> isRoomy) {
   }
 
   long bytes(Admission terms) {
-    return Math.min(unreservedBytes(), disks.stream().mapToLong(terms::room).sum());
+    return Math.min(unreservedBytes(), terms.room(disks));
   }
 
   /** The limit for one partition. */

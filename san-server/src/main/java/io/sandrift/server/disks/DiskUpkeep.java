@@ -1,0 +1,258 @@
+package io.sandrift.server.disks;
+
+import io.sandrift.load.task.Worker;
+import io.sandrift.server.block.KnownLineage;
+import io.sandrift.server.hosting.Hosting;
+import io.sandrift.server.hosting.OnlineVolumes;
+import io.sandrift.server.replication.FaultPoint;
+import io.sandrift.server.replication.disks.Disk;
+import io.sandrift.server.replication.disks.Disks;
+import io.sandrift.server.store.file.StoreException;
+import io.sandrift.volume.balance.Mode;
+import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.DiskClass;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.redundancy.PartitionCopies;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The background work of a server with added disks: the mover's rounds, the end of each removal,
+ * and the locations of new copies. Safe for all threads.
+ */
+final class DiskUpkeep {
+  private static final Logger LOG = LoggerFactory.getLogger(DiskUpkeep.class);
+  private static final Duration PAUSE = Duration.ofMillis(500);
+  private static final Duration BUSY_PAUSE = Duration.ofMillis(50);
+
+  final LocalCopies copies;
+  final DiskMover mover;
+
+  private final Disks disks;
+  private final DiskRegistry registry;
+  private final DiskArrivals arrivals;
+  private final OnlineVolumes volumes;
+  private final DiskWatcher watcher;
+  private final Object commands;
+  private final SpareCatalogs spares;
+  private final Worker moves = new Worker("disk-moves");
+  private final Worker placing = new Worker("disk-homes");
+  private final Set<VolumeId> unplaced = ConcurrentHashMap.newKeySet();
+  private final AtomicBoolean isStarted = new AtomicBoolean();
+
+  /** The erasures that have begun, by disk. Used by the mover's thread. */
+  private final Map<Integer, CompletableFuture<?>> erasures = new HashMap<>();
+
+  /** Guarded by this. */
+  private CompletableFuture<Boolean> makingRoom = CompletableFuture.completedFuture(false);
+
+  private volatile Duration pause = PAUSE;
+
+  /**
+   * @param commands the lock that the administrators' commands hold
+   */
+  DiskUpkeep(
+      DiskSetup setup,
+      Disks disks,
+      DiskRegistry registry,
+      DiskArrivals arrivals,
+      Hosting hosting,
+      OnlineVolumes volumes,
+      DiskWatcher watcher,
+      Object commands) {
+    this.disks = disks;
+    this.registry = registry;
+    this.arrivals = arrivals;
+    this.volumes = volumes;
+    this.watcher = watcher;
+    this.commands = commands;
+    this.spares = new SpareCatalogs(setup.server(), setup.catalogFile(), disks, watcher::mountOf);
+    this.copies = new LocalCopies(setup.server(), disks, hosting, volumes, moves::isClosed);
+    this.mover =
+        new DiskMover(
+            copies, registry, setup.rebuildAfter(), spares::save, moves, System::nanoTime);
+  }
+
+  /** Begins the rounds, once there is an added disk. May be called again. */
+  void start(
+      Function<VolumeId, List<PartitionCopies>> survey,
+      BooleanSupplier isInMaintenance,
+      Supplier<Mode> mode) {
+    moves.execute(this::nameNvmeDisks);
+    if (disks.hasAdded() && !isStarted.getAndSet(true)) {
+      volumes.known().watch(this::placeSoon);
+      disks.onChange(() -> volumes.allHosted().forEach(volume -> placeSoon(volume.spec().id())));
+      spares.start();
+      moves
+          .whileNeeded(() -> pause, () -> round(survey, isInMaintenance.getAsBoolean(), mode.get()))
+          .wake();
+    }
+  }
+
+  void hasten() {
+    moves.execute(mover::hasten);
+  }
+
+  /** All who ask share one answer, since a long move may hold the thread. */
+  synchronized CompletableFuture<Boolean> makeRoom() {
+    if (isStarted.get() && makingRoom.isDone()) {
+      makingRoom = moves.submit(mover::makeRoom).thenCompose(answer -> answer);
+    }
+    return makingRoom;
+  }
+
+  void stop(Duration limit) {
+    moves.close();
+    placing.close();
+    makeRoom().complete(false);
+    moves.awaitEnd(limit);
+  }
+
+  /** Saves the catalog on the added disks for the last time. */
+  void closeSpares() {
+    if (isStarted.get()) {
+      spares.close();
+    }
+  }
+
+  private boolean round(
+      Function<VolumeId, List<PartitionCopies>> survey, boolean isInMaintenance, Mode mode) {
+    try {
+      registry.settle();
+      nameNvmeDisks();
+      for (DiskList.Entry entry : registry.list().disks()) {
+        if (entry.use() == DiskList.Use.ABANDONED && isCountedOn(entry.number())) {
+          arrivals.withdraw(entry.number());
+        }
+      }
+      pause = mover.round(survey, isInMaintenance, mode) ? BUSY_PAUSE : PAUSE;
+      synchronized (commands) {
+        forgetEmptied();
+      }
+      List.copyOf(unplaced).forEach(id -> placing.execute(() -> place(id)));
+    } catch (CatalogException e) {
+      LOG.debug("The disks wait for ZooKeeper: {}", e.getMessage());
+    }
+    return true;
+  }
+
+  /** Records the class of the NVMe disks that have none yet. Until then they count as SSDs. */
+  void nameNvmeDisks() {
+    try {
+      // Those with data come first, since the empty ones follow them.
+      for (Disk disk :
+          disks.takingCopies().stream()
+              .filter(disks::isUnnamedNvme)
+              .sorted(Comparator.comparing(each -> disks.isUnused(each.number())))
+              .toList()) {
+        List<KnownLineage> lineages = copies.lineages();
+        Set<String> inUse = new HashSet<>(registry.namedClasses());
+        lineages.forEach(known -> inUse.add(known.spec().diskClass()));
+        registry.nameUnlessNamed(
+            disk.number(), DiskClass.ofNvmeDisk(disks.isUnused(disk.number()), inUse));
+      }
+    } catch (CatalogException e) {
+      LOG.debug("An NVMe disk gets its class later: {}", e.getMessage());
+    }
+  }
+
+  /** Whether any set counts on a disk. */
+  private boolean isCountedOn(int disk) {
+    return copies.lineagesOn(disk).stream()
+        .flatMap(
+            id ->
+                volumes
+                    .mapOf(id)
+                    .map(map -> copies.partitionsOn(disk, id, map, copies::isInSync))
+                    .stream())
+        .anyMatch(partitions -> !partitions.isEmpty());
+  }
+
+  private void forgetEmptied() {
+    for (DiskList.Entry entry : registry.list().disks()) {
+      int number = entry.number();
+      boolean isLeaving = entry.use() == DiskList.Use.REMOVING || entry.use().isGivenUp();
+      if (!isLeaving || !disks.isUnused(number)) {
+        continue;
+      }
+      if (entry.use() == DiskList.Use.REMOVING) {
+        if (mover.isSwept(number)) {
+          beginErasing(number);
+        }
+      } else if (entry.use() == DiskList.Use.ABANDONED
+          || erasures.computeIfAbsent(number, first -> erase(entry)).isDone()) {
+        FaultPoint.reach(copies.self(), "disk-erased");
+        registry.change(list -> list.without(number));
+        erasures.remove(number);
+        LOG.info("Disk {} is removed", entry.name());
+      }
+    }
+  }
+
+  /** Waits for a disk that doesn't work, which may be about to be opened after a restart. */
+  private void beginErasing(int disk) {
+    Path mount = watcher.mountOf(disk).filter(path -> disks.isWorking(disk)).orElse(null);
+    if (mount != null) {
+      registry.change(list -> list.erasing(disk, mount));
+      FaultPoint.reach(copies.self(), "disk-given-up");
+    }
+  }
+
+  /** The disk stays listed until this ends, so that it can't be added again meanwhile. */
+  private CompletableFuture<?> erase(DiskList.Entry entry) {
+    CompletableFuture<?> closed = watcher.close(entry.number());
+    return DiskWatcher.onOwnThread(
+        () -> {
+          closed.join();
+          try {
+            NewDisks.erase(Path.of(entry.path()), entry.id());
+          } catch (IOException | UncheckedIOException e) {
+            LOG.warn(
+                "{} can't be erased; make a new file system on it: {}", entry.path(), e.toString());
+          }
+          return true;
+        });
+  }
+
+  void placeSoon(VolumeId id) {
+    if (unplaced.add(id)) {
+      placing.execute(() -> place(id));
+    }
+  }
+
+  private void place(VolumeId id) {
+    if (!unplaced.remove(id)) {
+      return;
+    }
+    boolean isPlaced = false;
+    try {
+      KnownLineage known = volumes.known().find(id).orElse(null);
+      if (known != null) {
+        disks.place(known.spec(), known.map().unpack());
+      }
+      isPlaced = known != null || disks.opened(id).isEmpty();
+    } catch (StoreException | CatalogException | UncheckedIOException e) {
+      LOG.debug("Volume {} gets its disks later: {}", id, e.toString());
+    } finally {
+      if (!isPlaced) {
+        unplaced.add(id);
+      }
+    }
+  }
+}

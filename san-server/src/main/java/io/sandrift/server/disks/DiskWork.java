@@ -1,0 +1,73 @@
+package io.sandrift.server.disks;
+
+import io.sandrift.server.disks.MovePolicy.Health;
+import io.sandrift.server.disks.MovePolicy.State;
+import io.sandrift.server.replication.disks.Disk;
+import io.sandrift.volume.catalog.VolumeId;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How far the moves off one disk are. Changed on the mover's thread, whose clock gives the times.
+ */
+final class DiskWork {
+  private static final Duration REST = Duration.ofSeconds(10);
+
+  final int number;
+
+  /** The lineages of which the disk has copies that stay for good. */
+  final Set<VolumeId> preserved = ConcurrentHashMap.newKeySet();
+
+  /** The lineages that the pass has yet to finish. A pass of hours takes many turns. */
+  final Deque<VolumeId> pass = new ArrayDeque<>();
+
+  State state = State.SERVING;
+  boolean hasPassFailed;
+
+  /** When a move last took partitions off the disk. */
+  long relievedAt = Long.MIN_VALUE;
+
+  /** Why copies can't leave the disk. */
+  volatile @Nullable String problem;
+
+  /** The open disk, if that is known to have no leftovers. */
+  volatile @Nullable Disk swept;
+
+  private long restsUntil = Long.MIN_VALUE;
+  private long outSince = Long.MAX_VALUE;
+
+  DiskWork(int number) {
+    this.number = number;
+  }
+
+  /**
+   * @param disk null unless it works
+   */
+  Health observe(@Nullable Disk disk, long now, Duration patience) {
+    if (disk != null) {
+      outSince = Long.MAX_VALUE;
+      return disk.isSlow() ? Health.SLOW : Health.WELL;
+    }
+    swept = null;
+    outSince = Math.min(outSince, now);
+    return now - outSince < patience.toNanos() ? Health.OUT : Health.OVERDUE;
+  }
+
+  void rest(long now) {
+    restsUntil = now + REST.toNanos();
+  }
+
+  boolean isResting(long now) {
+    return now < restsUntil;
+  }
+
+  /** Has the next turn try again what has failed. */
+  void hasten() {
+    restsUntil = Long.MIN_VALUE;
+    pass.clear();
+  }
+}

@@ -1,0 +1,120 @@
+package io.sandrift.server.disks;
+
+import io.sandrift.server.block.HostedLineage;
+import io.sandrift.server.block.KnownLineage;
+import io.sandrift.server.replication.FaultPoint;
+import io.sandrift.server.replication.disks.Disk;
+import io.sandrift.server.replication.disks.Disks;
+import io.sandrift.server.replication.disks.Locations;
+import io.sandrift.server.replication.protocol.LocationChoice.Verdict;
+import io.sandrift.server.store.file.StoreException;
+import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.LineageSpec;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.partition.PartitionEntry;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Carries out the verdicts on what moves have left on a disk. Used by the mover's thread; blocks.
+ */
+record Leftovers(
+    LocalCopies copies,
+    Disks disks,
+    DiskRegistry registry,
+    Runnable saveSpares,
+    LongSupplier clock) {
+  private static final Logger LOG = LoggerFactory.getLogger(Leftovers.class);
+  private static final long REFRESH_SECONDS = 10;
+
+  void sweep(DiskWork work, Disk disk) {
+    boolean isDone = true;
+    for (VolumeId id : disk.store().volumes()) {
+      isDone &=
+          !copies.isStopping().getAsBoolean() && sweep(work, disk, id, new Relocation.Arrival());
+    }
+    work.swept = isDone ? disk : null;
+  }
+
+  /** Returns whether the lineage has no leftover there that must be looked at again. */
+  boolean sweep(DiskWork work, Disk disk, VolumeId id, Relocation.Arrival arrival) {
+    KnownLineage known = copies.volumes().known().find(id).orElse(null);
+    try {
+      return known == null || (hasTrueLocations(known) && judge(work, disk, known.spec(), arrival));
+    } catch (StoreException | CatalogException | UncheckedIOException e) {
+      LOG.debug("Leftovers of volume {} are freed later: {}", id, e.toString());
+      return false;
+    }
+  }
+
+  /** Corrects the locations of a lineage that was opened before one of its disks came. */
+  private boolean hasTrueLocations(KnownLineage known) throws StoreException {
+    Set<Integer> found = disks.foundElsewhere(known.spec(), known.map().unpack()).keySet();
+    if (!found.isEmpty()) {
+      copies.open(known.id()).correct(found);
+    }
+    return found.isEmpty();
+  }
+
+  private boolean judge(DiskWork work, Disk disk, LineageSpec spec, Relocation.Arrival arrival)
+      throws StoreException {
+    Locations locations = registry.find(spec.id()).orElse(null);
+    if (locations == null || locations.uses(Locations.UNKNOWN)) {
+      return true;
+    }
+    List<Integer> strays =
+        IntStream.range(0, spec.partitions())
+            .filter(p -> locations.diskOf(p) != disk.number() && disks.hasAnything(disk, spec, p))
+            .boxed()
+            .toList();
+    if (strays.isEmpty()) {
+      return true;
+    }
+    // A spare catalog must not name a location whose data are gone.
+    saveSpares.run();
+
+    HostedLineage volume = Relocation.await(copies.volumes().open(spec.id()));
+    Relocation.await(volume.refreshBeforeFreeing().orTimeout(REFRESH_SECONDS, TimeUnit.SECONDS));
+    boolean isDone = true;
+    for (int partition : strays) {
+      if (copies.isStopping().getAsBoolean() || !disk.answers()) {
+        return false;
+      }
+      PartitionEntry entry = volume.map().entry(partition);
+      Verdict verdict = disks.judge(spec, partition, entry, disk);
+      if (verdict == Verdict.ERASE) {
+        try {
+          if (copies.isPlaced(entry)) {
+            copies
+                .open(spec.id())
+                .repairFrom(disk, partition, arrival, copies.goOn(spec.id(), () -> true));
+          }
+          disks.eraseStray(spec, partition, entry, disk);
+          FaultPoint.reach(copies.self(), "home-freed");
+        } catch (StoreException e) {
+          isDone = false;
+          work.problem = kept(spec, String.valueOf(e.getMessage()));
+          work.rest(clock.getAsLong());
+        }
+      } else if (verdict == Verdict.PRESERVE) {
+        work.preserved.add(spec.id());
+      } else {
+        isDone = false;
+        if (!registry.takesCopies(disk.number())) {
+          work.problem = kept(spec, "the copies that replace them aren't in sync yet");
+        }
+      }
+    }
+    return isDone;
+  }
+
+  private static String kept(LineageSpec spec, String why) {
+    return "old copies of volume '%s' are kept: %s".formatted(spec.name(), why);
+  }
+}

@@ -1,0 +1,122 @@
+package io.sandrift.server.disks;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.balance.Mode;
+import io.sandrift.volume.partition.PartitionEntry;
+
+/**
+ * Decides what {@link DiskMover} does next for a disk, and for each copy on it. {@code DiskBalance}
+ * chooses where copies go, and {@code LocationChoice} what may be erased. Pure.
+ */
+public final class MovePolicy {
+  /** What a disk's copies are to do. It follows from the disk's use and health alone. */
+  public enum State {
+    /** They stay, unless the disk fills. */
+    SERVING,
+    /** They stay, but one that returns to this server must not find its old location here. */
+    SLOW,
+    /** They move to the other disks. */
+    DRAINING,
+    /** They wait for a disk that doesn't work. */
+    AWAITED,
+    /** They are rebuilt, as far as other servers have them and there is room. */
+    DEAD,
+    /** They are rebuilt, since the disk is never opened again. */
+    GIVEN_UP
+  }
+
+  /** A disk is overdue once it hasn't worked for longer than it is waited for. */
+  public enum Health {
+    WELL,
+    SLOW,
+    OUT,
+    OVERDUE
+  }
+
+  /** One part of a disk's turn. A turn begins after {@code WAIT}, and ends with it. */
+  public enum Action {
+    WAIT,
+    FOLLOW_PLAN,
+    /** Takes the {@link Step} of each copy, one lineage after the other. */
+    PASS,
+    SHED,
+    SHED_IF_FULL,
+    SWEEP
+  }
+
+  /** What becomes of a copy. A released one loses its location, and is a leftover from then on. */
+  public enum Step {
+    KEEP,
+    MOVE,
+    RELEASE
+  }
+
+  /**
+   * @param mode in {@code full} the planner evens the disks out, and only full ones shed
+   * @param isMoving whether any disk of the server has a move whose replicas have yet to rejoin
+   * @param isResting whether the work for this disk has lately failed, or found nothing to do
+   */
+  public record Facts(
+      State state,
+      boolean isWorking,
+      Mode mode,
+      boolean isMoving,
+      boolean isResting,
+      boolean isInPass,
+      boolean isSwept) {}
+
+  private MovePolicy() {}
+
+  /** During maintenance, a disk that doesn't work is awaited without a limit. */
+  public static State state(DiskList.Use use, Health health, boolean isInMaintenance) {
+    if (use.isGivenUp()) {
+      return State.GIVEN_UP;
+    }
+    return switch (health) {
+      case WELL -> use == DiskList.Use.ACTIVE ? State.SERVING : State.DRAINING;
+      case SLOW -> use == DiskList.Use.ACTIVE ? State.SLOW : State.DRAINING;
+      case OUT -> State.AWAITED;
+      case OVERDUE -> isInMaintenance ? State.AWAITED : State.DEAD;
+    };
+  }
+
+  /** Nothing is done during a move, so that only a few partitions lack a replica at any time. */
+  public static Action next(Action last, Facts disk) {
+    if (disk.isMoving) {
+      return Action.WAIT;
+    }
+    return switch (last) {
+      case WAIT -> disk.isWorking && !disk.isResting ? Action.FOLLOW_PLAN : duty(disk);
+      case FOLLOW_PLAN -> duty(disk);
+      case PASS, SHED, SHED_IF_FULL -> disk.isWorking && !disk.isSwept ? Action.SWEEP : Action.WAIT;
+      case SWEEP -> Action.WAIT;
+    };
+  }
+
+  private static Action duty(Facts disk) {
+    if (disk.state == State.AWAITED || (disk.isResting && !disk.isInPass)) {
+      return Action.WAIT;
+    }
+    Action shed = disk.mode == Mode.FULL ? Action.SHED_IF_FULL : Action.SHED;
+    return disk.state == State.SERVING ? shed : Action.PASS;
+  }
+
+  /** A copy that is in sync is never released. */
+  public static Step step(State state, PartitionEntry entry, ServerId self) {
+    boolean isPlacedHere = entry.replicas().contains(self);
+    return switch (state) {
+      case SERVING, SLOW -> isPlacedHere ? Step.KEEP : Step.RELEASE;
+      case DRAINING -> isPlacedHere ? Step.MOVE : Step.RELEASE;
+      case AWAITED -> Step.KEEP;
+      case DEAD, GIVEN_UP -> entry.inSync().contains(self) ? Step.KEEP : Step.RELEASE;
+    };
+  }
+
+  /** Whether a replica that has moved is back in its set, or has none to return to. */
+  static boolean hasRejoined(PartitionEntry before, PartitionEntry now, ServerId self) {
+    return before.inSync().size() == 1
+        || !before.inSync().contains(self)
+        || !now.replicas().contains(self)
+        || (now.epoch() > before.epoch() && now.inSync().contains(self));
+  }
+}
