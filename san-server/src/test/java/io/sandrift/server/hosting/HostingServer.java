@@ -65,6 +65,7 @@ public final class HostingServer implements AutoCloseable {
       Map<ServerId, InetSocketAddress> addresses, Candidates places, boolean hasLeases) {}
 
   public final Hosting hosting;
+  public final OnlineVolumes online;
   public final Snapshots snapshots;
 
   private final Loops io;
@@ -73,7 +74,6 @@ public final class HostingServer implements AutoCloseable {
   private final PeerServer peers;
   private final PeerLinks links;
   private final Replication replication;
-  private final OnlineVolumes online;
   private final DiskScrubs scrubs;
 
   /**
