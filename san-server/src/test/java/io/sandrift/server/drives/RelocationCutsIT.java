@@ -1,0 +1,173 @@
+package io.sandrift.server.drives;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.netty.util.ResourceLeakDetector;
+import io.sandrift.load.Seeds;
+import io.sandrift.load.ensemble.FreshZooKeeper;
+import io.sandrift.load.task.Worker;
+import io.sandrift.server.disks.TestMoves;
+import io.sandrift.server.drives.Host.Command;
+import io.sandrift.server.drives.Host.Kind;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Cuts the power before the first access of a move to either drive, then before the second, and so
+ * on, until a move ends first. The volume has one copy, so that no other hides a loss.
+ */
+@Tag("S12")
+class RelocationCutsIT {
+  @RegisterExtension static final FreshZooKeeper ENSEMBLE = new FreshZooKeeper();
+
+  private static final int PAGE = DriveFile.PAGE / ExpectedData.SECTOR;
+  private static final int UNIT = Host.UNIT / ExpectedData.SECTOR;
+
+  @TempDir(factory = FailingDrivesIT.InMemory.class)
+  Path directory;
+
+  private final Story story = new Story();
+  private Site site;
+  private Machine machine;
+  private Host host;
+  private ServerProcess server;
+
+  @Test
+  void aMoveThatLosesPowerAtAnyAccessKeepsAllAcknowledgedData() throws Throwable {
+    ResourceLeakDetector.Level leaks = ResourceLeakDetector.getLevel();
+    ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.DISABLED); // a crash releases nothing
+    Runnable giveLogsBack = Story.takeLogs();
+    site = new Site(story, ENSEMBLE.connectString(), directory, new OneCopyOnTwoDrives());
+    try {
+      machine = site.holders().get(0);
+      assertThat(site.holders()).singleElement().matches(its -> its.drives.size() == 2);
+      host = new Host(story, () -> false);
+      cutAtEachAccess();
+    } catch (Throwable e) {
+      story.tell(e);
+      Files.writeString(
+          Files.createDirectories(Path.of("target", "drives")).resolve("move.txt"),
+          story.toString());
+      throw e;
+    } finally {
+      site.close();
+      giveLogsBack.run();
+      ResourceLeakDetector.setLevel(leaks);
+    }
+  }
+
+  private void cutAtEachAccess() {
+    logIn();
+    int cutsAfterTheRecord = 0;
+    int access = 0;
+    for (boolean isCut = true; isCut; access++) {
+      // A whole move clears what the last cut has left, so that all cut ones take the same steps.
+      move(() -> {});
+      host.run(
+          List.of(
+              new Command(Kind.WRITE, 0, 3 * UNIT, false),
+              new Command(Kind.WRITE, 4 * UNIT, PAGE, true)));
+      assertThat(host.flush()).isTrue();
+      int from = location();
+      armBefore(access);
+      // These reach the source while it is copied, or the target after that.
+      move(
+          () ->
+              List.of(0, 2 * UNIT)
+                  .forEach(first -> host.run(List.of(new Command(Kind.WRITE, first, PAGE, true)))));
+      machine.drives.forEach(drive -> drive.arm(() -> null));
+      isCut = server.hasEnded();
+      cutsAfterTheRecord += isCut && location() != from ? 1 : 0;
+      logIn();
+      machine.reclaimMemory();
+      assertThat(host.unreadableBlocks()).as("blocks lost at access %d", access).isZero();
+    }
+    System.out.println(access - 1 + " cuts, " + cutsAfterTheRecord + " of them after the record");
+    assertThat(cutsAfterTheRecord).isBetween(1, access - 2);
+  }
+
+  private void armBefore(int access) {
+    AtomicInteger seen = new AtomicInteger();
+    Drive.Trap trap = new Drive.Trap(Fault.POWER_CUT, file -> seen.getAndIncrement() == access, 0);
+    machine.drives.forEach(drive -> drive.arm(new ArrayDeque<>(List.of(trap))::poll));
+  }
+
+  private int location() {
+    return machine.locations.diskOf(site.volume.lineage(), 0);
+  }
+
+  /** Moves the first partition to the other drive, and returns at the end of that or the server. */
+  private void move(Runnable meanwhile) {
+    ServerProcess its = server;
+    int from = location();
+    try (Worker mover = new Worker("mover")) {
+      CompletableFuture<?> move =
+          mover.submit(
+              () -> {
+                TestMoves.move(
+                    machine.id,
+                    its.disks(),
+                    its.lineage().orElseThrow(),
+                    0,
+                    its.disks().find(from).orElseThrow(),
+                    its.disks().find(1 - from).orElseThrow(),
+                    () -> !its.isUp());
+                return true;
+              });
+      meanwhile.run();
+      until(() -> move.isDone() || its.hasEnded());
+      if (!its.hasEnded()) {
+        move.join();
+      }
+    }
+  }
+
+  private void logIn() {
+    if (server == null || server.hasEnded()) {
+      until(() -> machine.running().flatMap(ServerProcess::lineage).isPresent());
+      server = machine.running().orElseThrow();
+      host.use(server.server().logIn(site.volume).device(), server::hasEnded);
+      // The first flush after a cut says that cached writes may be lost.
+      until(host::flush);
+    }
+  }
+
+  private void until(BooleanSupplier condition) {
+    await()
+        .pollInSameThread()
+        .pollInterval(Duration.ofMillis(5))
+        .atMost(Duration.ofMinutes(1))
+        .until(
+            () -> {
+              site.requireNoFailure();
+              return condition.getAsBoolean();
+            });
+  }
+
+  /** Answers the first two choices of a {@link Site}: its copies, and their drives. */
+  @SuppressWarnings("serial")
+  private static final class OneCopyOnTwoDrives extends Random {
+    private final ArrayDeque<Integer> first = new ArrayDeque<>(List.of(0, 1));
+
+    OneCopyOnTwoDrives() {
+      super(Seeds.one());
+    }
+
+    @Override
+    public int nextInt(int bound) {
+      return first.isEmpty() ? super.nextInt(bound) : first.poll();
+    }
+  }
+}
