@@ -259,7 +259,7 @@ final class Restores {
         case 1, 2 -> atRest(delay, p -> isKeptWithout(server, p), its.backUp(disk));
         case 3, 4 -> atRest(delay, p -> true, its.rememberLocations());
         case 5 -> atRest(delay, p -> true, its.backUpRecords());
-        default -> atRest(delay, p -> true, () -> its.move(partitions.get(world.random(2))));
+        default -> atRest(delay, p -> true, () -> its.drain(partitions.get(world.random(2))));
       }
     }
     if (world.now() < ReplicaSimulation.TROUBLE) {

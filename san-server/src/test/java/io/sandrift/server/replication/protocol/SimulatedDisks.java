@@ -1,5 +1,12 @@
 package io.sandrift.server.replication.protocol;
 
+import io.sandrift.server.disks.DiskList;
+import io.sandrift.server.disks.MovePolicy;
+import io.sandrift.server.disks.MovePolicy.Action;
+import io.sandrift.server.disks.MovePolicy.Health;
+import io.sandrift.server.disks.MovePolicy.State;
+import io.sandrift.server.disks.MovePolicy.Step;
+import io.sandrift.volume.balance.Mode;
 import io.sandrift.volume.partition.PartitionEntry;
 import java.util.HashMap;
 import java.util.List;
@@ -90,10 +97,35 @@ final class SimulatedDisks {
 
   // ---- What happens.
 
-  /** Moves a partition to the other disk. The server may be killed after any step. */
-  void move(PartitionId partition) {
+  /**
+   * Gives the disk of a partition one turn of a drain, as {@link MovePolicy} has it. The server may
+   * be killed after any step.
+   */
+  void drain(PartitionId partition) {
     int steps = world.random(4);
-    stop("moves " + partition.number() + " to its other disk, up to step " + steps);
+    stop("drains " + partition.number() + " to its other disk, up to step " + steps);
+    State state = MovePolicy.state(DiskList.Use.DRAINING, Health.WELL, false);
+    boolean isMoving = false;
+    Action action = Action.WAIT;
+    do {
+      action =
+          MovePolicy.next(
+              action, new MovePolicy.Facts(state, true, Mode.FULL, isMoving, false, false, false));
+      if (action == Action.PASS && step(state, partition) == Step.MOVE) {
+        relocate(partition, steps);
+        isMoving = steps < 3;
+      } else if (action == Action.SWEEP && mayErase(partition)) {
+        erase(partition);
+      }
+    } while (action != Action.WAIT);
+  }
+
+  private Step step(State state, PartitionId partition) {
+    return MovePolicy.step(state, world.entry(partition), server.id);
+  }
+
+  /** Leaves what a relocation leaves after so many steps: the copying, the record, the number. */
+  private void relocate(PartitionId partition, int steps) {
     int from = inUse.get(partition);
     Disk target = disks[1 - from];
     SimulatedCopy copy = server.copy(partition);
@@ -114,10 +146,6 @@ final class SimulatedDisks {
     if (steps > 1) {
       target.moves.put(partition, records.lastMove);
     }
-    if (steps > 2) {
-      disks[from].moves.put(partition, LocationChoice.NO_COPY);
-      disks[from].images.remove(partition);
-    }
   }
 
   /** A disk dies, is given up, and is replaced by an empty one. */
@@ -128,8 +156,12 @@ final class SimulatedDisks {
     records.inDirectory.put(disk, 0L);
     for (PartitionId partition : partitions) {
       if (inUse.get(partition) == disk) {
+        // The operator gives the disk up only for the copies that aren't rebuilt by themselves.
+        if (step(MovePolicy.state(DiskList.Use.ACTIVE, Health.OVERDUE, false), partition)
+            != Step.RELEASE) {
+          world.replace(partition, freshness.withoutOldCopy(world.entry(partition), server.id));
+        }
         server.copy(partition).replace();
-        world.replace(partition, freshness.withoutOldCopy(world.entry(partition), server.id));
         recordMove(partition, disk);
       }
     }
@@ -237,7 +269,9 @@ final class SimulatedDisks {
         server.copy(partition).doubt();
       }
       world.replace(partition, recovered(partition, entries.get(partition)));
-      sweep(partition);
+      if (mayErase(partition) && world.happens(0.5)) {
+        erase(partition);
+      }
     }
     isDirectoryOld = false;
     isPending = false;
@@ -285,15 +319,20 @@ final class SimulatedDisks {
         : age(disk) == Freshness.Age.OLD_DISK ? Freshness.OLD_COPY : image.record();
   }
 
-  /** Erases what an interrupted move has left, if that is the verdict. */
-  private void sweep(PartitionId partition) {
-    int other = 1 - inUse.get(partition);
-    if (choice.judge(catalog(partition, world.entry(partition)), facts(partition), other, false)
-            == LocationChoice.Verdict.ERASE
-        && world.happens(0.5)) {
-      disks[other].moves.put(partition, LocationChoice.NO_COPY);
-      disks[other].images.remove(partition);
-    }
+  /** The verdict on what a move has left on the other disk. */
+  private boolean mayErase(PartitionId partition) {
+    return choice.judge(
+            catalog(partition, world.entry(partition)),
+            facts(partition),
+            1 - inUse.get(partition),
+            false)
+        == LocationChoice.Verdict.ERASE;
+  }
+
+  private void erase(PartitionId partition) {
+    Disk other = disks[1 - inUse.get(partition)];
+    other.moves.put(partition, LocationChoice.NO_COPY);
+    other.images.remove(partition);
   }
 
   private void open(PartitionId partition, int location) {
