@@ -11,7 +11,6 @@ import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.DiskClasses;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.volume.catalog.ByteSize;
-import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.space.Fullness;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -20,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** The alerts of this server's disks. */
 public final class DiskFindings {
@@ -126,35 +126,36 @@ public final class DiskFindings {
         continue;
       }
       long capacity = open.fullness(disk).capacityBytes();
-      for (VolumeId id : disk.store().volumes()) {
-        KnownLineage lineage =
-            disk.store().allocatedBytes(id) > capacity / 2 ? lineages.find(id).orElse(null) : null;
-        long[] bytes =
-            lineage == null
-                ? new long[0]
-                : disk.store()
-                    .find(id)
-                    .map(its -> its.bytesByPartition(lineage.layout()))
-                    .orElse(new long[0]);
-        for (int partition = 0; lineage != null && partition < bytes.length; partition++) {
-          if (bytes[partition] > capacity * 3 / 4) {
-            findings.add(
-                new Finding(
-                    AlertType.STORE_FILLING,
-                    "partition %d of volume '%s' outgrows disk %s:%s, of whose %s it takes %s. %s"
-                        .formatted(
-                            partition,
-                            lineage.spec().name(),
-                            self,
-                            entry.name(),
-                            new ByteSize(capacity),
-                            new ByteSize(bytes[partition]),
-                            DiskClasses.wayOut(lineage.spec(), capacity))));
-          }
-        }
-      }
+      disk.store().volumes().stream()
+          .filter(id -> disk.store().allocatedBytes(id) > capacity / 2)
+          .flatMap(id -> lineages.find(id).stream())
+          .forEach(
+              its -> findings.addAll(outgrown(disk, self + ":" + entry.name(), capacity, its)));
     }
     return findings;
+  }
+
+  private static List<Finding> outgrown(
+      Disk disk, String name, long capacity, KnownLineage lineage) {
+    long[] bytes =
+        disk.store()
+            .find(lineage.id())
+            .map(its -> its.bytesByPartition(lineage.layout()))
+            .orElse(new long[0]);
+    String words = "partition %d of volume '%s' outgrows disk %s, of whose %s it takes %s. %s";
+    return IntStream.range(0, bytes.length)
+        .filter(p -> bytes[p] > capacity * 3 / 4)
+        .mapToObj(
+            p ->
+                words.formatted(
+                    p,
+                    lineage.spec().name(),
+                    name,
+                    new ByteSize(capacity),
+                    new ByteSize(bytes[p]),
+                    DiskClasses.wayOut(lineage.spec(), capacity)))
+        .map(summary -> new Finding(AlertType.STORE_FILLING, summary))
+        .toList();
   }
 
   /** The disks that take copies; none if the data directory is all there is. */

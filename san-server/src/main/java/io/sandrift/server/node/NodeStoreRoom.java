@@ -5,6 +5,7 @@ import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.replication.reconcile.Room;
 import io.sandrift.server.replication.repartition.StoreRoom;
 import io.sandrift.volume.space.Admission;
+import io.sandrift.volume.space.ClusterSpace;
 import io.sandrift.volume.space.Fullness;
 import io.sandrift.volume.space.Ranking;
 import java.io.IOException;
@@ -39,12 +40,9 @@ record NodeStoreRoom(Disks disks, LongSupplier trashBytes) implements StoreRoom 
   Room forReplicas(ServerId self, NodeSpace space) {
     List<Fullness> all = disks.takingCopies().stream().map(disks::fullness).toList();
     Fullness sum = all.stream().reduce(Fullness.NONE, Fullness::and);
-    Ranking ranking =
-        new Ranking(
-            space
-                .get()
-                .with(self, space.server(self, new Fullness(sum.capacityBytes(), sum.usedBytes()))),
-            server -> "");
+    Fullness withoutTrash = new Fullness(sum.capacityBytes(), sum.usedBytes());
+    ClusterSpace cluster = space.get().with(self, space.server(self, withoutTrash));
+    Ranking ranking = new Ranking(cluster, server -> "");
     return new Room(all, size -> ranking.isRoomy(self, size));
   }
 }

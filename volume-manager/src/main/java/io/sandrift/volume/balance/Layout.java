@@ -220,9 +220,7 @@ final class Layout {
   }
 
   private boolean allowsZones(Copy copy, Disk from, Disk to) {
-    return isWhole
-        ? ranking.allowsMove(from.server(), to.server(), copy.size(), copy.others(from))
-        : ranking.allowsMoveForRepair(from.server(), to.server(), copy.size(), copy.others(from));
+    return ranking.allowsMove(from.server(), to.server(), copy.size(), copy.others(from), !isWhole);
   }
 
   boolean keepsZones(Copy copy, Disk from, Disk to) {

@@ -72,11 +72,6 @@ public final class RedundancyWords {
       List<ServerId> outage,
       List<Redundancy> unreachable) {}
 
-  /** The advice while no other server or volume is in trouble. */
-  public static Optional<String> advice(Redundancy volume, Duration rebuildAfter) {
-    return advice(volume, new Rebuilds(rebuildAfter, server -> false, List.of(), List.of()));
-  }
-
   /** What an administrator can do; empty if there is no need. */
   public static Optional<String> advice(Redundancy volume, Rebuilds rebuilds) {
     VolumeName name = volume.volume().name();

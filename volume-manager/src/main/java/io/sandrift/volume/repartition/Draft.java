@@ -231,7 +231,7 @@ final class Draft {
         && hasSpareRoom(place, server)
         && (hasClass(place, server) || !hasClass(place, owner(place)))
         && partition(place).surplus().isEmpty()
-        && ranking.allowsMove(owner(place), server, size(place), others(place));
+        && ranking.allowsMove(owner(place), server, size(place), others(place), false);
   }
 
   boolean hasClass(Place place, ServerId server) {

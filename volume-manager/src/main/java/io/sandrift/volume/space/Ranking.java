@@ -112,17 +112,21 @@ public final class Ranking {
   /**
    * Whether a copy may move for space, speed or evenness. That costs the partition no zone, unless
    * the copy leaves a server above 90 % for a roomy one.
+   *
+   * @param lacksCopies whether missing copies wait for room: then any server that isn't roomy makes
+   *     way
    */
   public boolean allowsMove(
-      ServerId from, ServerId to, CopySize copy, Collection<ServerId> staying) {
-    return keepsZones(from, to, staying)
-        || (!admits(from, CopySize.EMPTY, Admission.REBUILD) && isRoomy(to, copy));
-  }
-
-  /** The same while missing copies wait for room: then any server that isn't roomy makes way. */
-  public boolean allowsMoveForRepair(
-      ServerId from, ServerId to, CopySize copy, Collection<ServerId> staying) {
-    return keepsZones(from, to, staying) || (!isRoomy(from, CopySize.EMPTY) && isRoomy(to, copy));
+      ServerId from,
+      ServerId to,
+      CopySize copy,
+      Collection<ServerId> staying,
+      boolean lacksCopies) {
+    boolean mayStay =
+        lacksCopies
+            ? isRoomy(from, CopySize.EMPTY)
+            : admits(from, CopySize.EMPTY, Admission.REBUILD);
+    return keepsZones(from, to, staying) || (!mayStay && isRoomy(to, copy));
   }
 
   /** Whether a partition is in as many zones after one of its copies has changed its server. */

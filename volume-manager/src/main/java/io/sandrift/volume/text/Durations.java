@@ -11,6 +11,8 @@ import java.util.regex.Pattern;
  * Lengths of time as people type them: {@code 500ms}, {@code 1h30m}, {@code 1 day}, {@code daily}.
  */
 public final class Durations {
+  /** The time that stands for the word "forever". */
+  public static final Duration FOREVER = Duration.ofDays(36_500);
 
   private static final int MOST_CHARACTERS = 40;
 

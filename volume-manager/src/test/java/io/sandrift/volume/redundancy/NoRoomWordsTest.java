@@ -2,7 +2,6 @@ package io.sandrift.volume.redundancy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -23,7 +22,7 @@ class NoRoomWordsTest {
 
     assertThat(volume.state()).isEqualTo(Redundancy.State.DEGRADED);
     assertThat(RedundancyWords.summary(volume)).endsWith("b has no room for them");
-    assertThat(RedundancyWords.advice(volume, Duration.ZERO).orElseThrow())
+    assertThat(RedundancyWords.advice(volume, Scene.NO_OTHER_TROUBLE).orElseThrow())
         .startsWith("free space at b");
   }
 }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.partition.PartitionEntry;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -32,10 +31,10 @@ class RecoveryTest {
   void theAdviceSaysThatAnUnsureCopyGoesOnByItself() {
     Scene cut = new Scene(2, 1).partition("ab", "ab").waiting("b", 9, true).away("a");
 
-    assertThat(RedundancyWords.advice(cut.judged(), Duration.ofMinutes(15)).orElseThrow())
+    assertThat(RedundancyWords.advice(cut.judged(), Scene.NO_OTHER_TROUBLE).orElseThrow())
         .startsWith("start a;")
         .contains("replication.unsure-wait");
-    assertThat(RedundancyWords.advice(scene.judged(), Duration.ofMinutes(15)).orElseThrow())
+    assertThat(RedundancyWords.advice(scene.judged(), Scene.NO_OTHER_TROUBLE).orElseThrow())
         .doesNotContain("replication.unsure-wait");
   }
 

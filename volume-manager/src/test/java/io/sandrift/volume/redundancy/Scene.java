@@ -8,6 +8,7 @@ import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,6 +17,9 @@ import java.util.Map;
 
 /** A volume at servers named by one letter each; a, b and c answer unless told otherwise. */
 final class Scene {
+  static final RedundancyWords.Rebuilds NO_OTHER_TROUBLE =
+      new RedundancyWords.Rebuilds(Duration.ofMinutes(15), server -> false, List.of(), List.of());
+
   private final List<PartitionEntry> entries = new ArrayList<>();
   private final Map<ServerId, Report> reports = new HashMap<>();
   private final Map<ServerId, String> zones = new HashMap<>();

@@ -47,7 +47,7 @@ class RankingTest {
   @ParameterizedTest
   @CsvSource({"0,890,false", "0,901,true", "841,901,false"})
   void onlyANearlyFullServerGivesItsZoneUpAndOnlyToARoomyOne(long atB, long atC, boolean moves) {
-    assertThat(ranking(atB, atC).allowsMove(C, B, COPY, List.of(A))).isEqualTo(moves);
+    assertThat(ranking(atB, atC).allowsMove(C, B, COPY, List.of(A), false)).isEqualTo(moves);
   }
 
   @Test

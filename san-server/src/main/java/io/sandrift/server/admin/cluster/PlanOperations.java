@@ -7,6 +7,7 @@ import io.sandrift.server.replication.repartition.Repartitioner.Progress;
 import io.sandrift.volume.repartition.PlanRecord;
 import io.sandrift.volume.repartition.PlanState;
 import java.util.Map;
+import java.util.Optional;
 
 /** The plans that run or ran; all servers read them from ZooKeeper. */
 final class PlanOperations implements OperationSource {
@@ -59,33 +60,36 @@ final class PlanOperations implements OperationSource {
   /** How much of a plan is done, 0 to 1. */
   static double progress(Repartitioner repartitioner, PlanRecord plan) {
     int moves = plan.plan().moves().size();
-    return moves == 0 ? 1 : made(repartitioner, plan) / (double) moves;
+    return moves == 0 ? 1 : made(plan, underWay(repartitioner, plan)) / (double) moves;
   }
 
   /** How far a plan is, or how it ended. */
   static String words(Repartitioner repartitioner, PlanRecord plan) {
-    StringBuilder text = new StringBuilder("plan ").append(plan.id()).append(" is ");
-    text.append(RepartitionResource.word(plan.state()));
+    Optional<Progress> progress = underWay(repartitioner, plan);
+    String text = "plan " + plan.id() + " is " + RepartitionResource.word(plan.state());
     if (!plan.state().isOver() || plan.state() == PlanState.DONE) {
-      text.append(": ").append(made(repartitioner, plan)).append(" of ");
-      text.append(plan.plan().moves().size()).append(" partitions have moved");
+      text +=
+          ": "
+              + made(plan, progress)
+              + " of "
+              + plan.plan().moves().size()
+              + " partitions have moved";
     }
     if (plan.state().isMoving()) {
-      repartitioner
-          .progress(plan.id())
-          .flatMap(Progress::obstacle)
-          .ifPresent(words -> text.append("; ").append(words));
+      text += progress.flatMap(Progress::obstacle).map("; "::concat).orElse("");
     }
-    return plan.note().isEmpty() ? text.toString() : text + "; " + plan.note();
+    return plan.note().isEmpty() ? text : text + "; " + plan.note();
   }
 
-  /** Looks through the maps for a plan that goes on; one that was broken off has made none. */
-  private static int made(Repartitioner repartitioner, PlanRecord plan) {
-    return switch (plan.state()) {
-      case DONE -> plan.plan().moves().size();
-      case CANCELLED, FAILED -> 0;
-      case RUNNING, PAUSED, GOING_BACK ->
-          repartitioner.progress(plan.id()).map(Progress::movesMade).orElse(0);
-    };
+  /** Looks through the maps for a plan that goes on. */
+  private static Optional<Progress> underWay(Repartitioner repartitioner, PlanRecord plan) {
+    return plan.state().isOver() ? Optional.empty() : repartitioner.progress(plan.id());
+  }
+
+  /** A plan that was broken off has made no move. */
+  private static int made(PlanRecord plan, Optional<Progress> progress) {
+    return plan.state() == PlanState.DONE
+        ? plan.plan().moves().size()
+        : progress.map(Progress::movesMade).orElse(0);
   }
 }

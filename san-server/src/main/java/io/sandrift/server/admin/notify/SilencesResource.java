@@ -15,6 +15,7 @@ import io.sandrift.server.monitoring.alert.AlertType;
 import io.sandrift.server.monitoring.notify.NotifyTables;
 import io.sandrift.server.monitoring.notify.policy.Silence;
 import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.text.Durations;
 import io.sandrift.volume.text.Visible;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,7 +30,6 @@ import java.util.stream.Stream;
 public final class SilencesResource implements AdminResource {
   private static final String PATH = "/v1/notifications/silences";
   private static final Duration LONGEST = Duration.ofDays(90);
-  private static final Duration LONGEST_OF_ONE_ALERT = Duration.ofDays(36_500);
   private static final int MOST = 200;
   private static final int MOST_REASON_CHARACTERS = 200;
 
@@ -84,7 +84,7 @@ public final class SilencesResource implements AdminResource {
   private static Silence silence(RequestBody body, String user, Instant now) {
     long seconds = body.integer("seconds");
     String alert = alertName(body.text("alert", ""));
-    if (seconds < 1 || seconds > (alert.isEmpty() ? LONGEST : LONGEST_OF_ONE_ALERT).toSeconds()) {
+    if (seconds < 1 || seconds > (alert.isEmpty() ? LONGEST : Durations.FOREVER).toSeconds()) {
       throw new IllegalArgumentException(
           "a silence of "
               + seconds

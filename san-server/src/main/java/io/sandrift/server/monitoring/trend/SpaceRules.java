@@ -119,22 +119,19 @@ final class SpaceRules {
     if (safe >= writtenBytes / 9) {
       return Optional.empty();
     }
-    ServerId largest =
-        Collections.max(
-                new TreeMap<>(space.servers()).entrySet(),
-                Comparator.comparingLong(each -> each.getValue().fullness().capacityBytes()))
-            .getKey();
+    String when = safe > 0 ? "once hosts have written " + new ByteSize(safe) + " more," : "already";
+    String words =
+        "%s the other servers lack the room to rebuild the copies of server %s; add space or free some."
+            + " 'sandrift cluster capacity --without %<s' shows what its loss would do";
     return Optional.of(
-        new Finding(
-            AlertType.SAFE_SPACE_LOW,
-            ("%s the other servers lack the room to rebuild the copies of server %s; add space or free some."
-                    + " 'sandrift cluster capacity --without %s' shows what its loss would do")
-                .formatted(
-                    safe > 0
-                        ? "once hosts have written " + new ByteSize(safe) + " more,"
-                        : "already",
-                    largest,
-                    largest)));
+        new Finding(AlertType.SAFE_SPACE_LOW, words.formatted(when, largest(space))));
+  }
+
+  private static ServerId largest(ClusterSpace space) {
+    return Collections.max(
+            new TreeMap<>(space.servers()).entrySet(),
+            Comparator.comparingLong(each -> each.getValue().fullness().capacityBytes()))
+        .getKey();
   }
 
   static Finding noSpace(ServerId server) {

@@ -32,10 +32,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,10 +53,6 @@ final class Reconciliation {
   private final class Round {
     final long now;
     final ClusterSpace space = cluster.space();
-
-    /** Counts each wish as on its way to its best candidate. */
-    final Ranking ranking = servers.ranking(space);
-
     final Set<LedPartition> watched = new HashSet<>();
     final List<ReplicaBuilder.Wish> wishes = new ArrayList<>();
     final Map<Move, MoveStatus> statuses = new HashMap<>();
@@ -63,9 +61,18 @@ final class Reconciliation {
     final Map<VolumeId, Set<ServerId>> withoutRoom = new HashMap<>();
 
     boolean hasActed;
+    private @Nullable Ranking ranking;
 
     Round(long now) {
       this.now = now;
+    }
+
+    /** Counts each wish as on its way to its best candidate. Most polls need none. */
+    Ranking ranking() {
+      if (ranking == null) {
+        ranking = servers.ranking(space);
+      }
+      return ranking;
     }
   }
 
@@ -299,7 +306,7 @@ final class Reconciliation {
     boolean mayBuild =
         !moves.isEmpty()
             || !overdue.isEmpty()
-            || isMisplaced(entry, volume.wanted(), round.ranking);
+            || isMisplaced(entry, volume.wanted(), round.ranking());
     CopySize size = volume.spec().copyOf(mayBuild ? volume.bytes(partition, round.now) : 0);
     Situation situation =
         new Situation(
@@ -315,7 +322,7 @@ final class Reconciliation {
     PlacementStep step =
         led.isChanging()
             ? new PlacementStep.Wait()
-            : ReplicaPolicy.next(situation, servers, shares, round.ranking);
+            : ReplicaPolicy.next(situation, servers, shares, round.ranking());
     if (mayDropACopy(step, slow.isEmpty() ? entry.inSync() : entry.replicas())
         && cluster.isRepairing()) {
       // A resync may just have copied the damage, and that copy be the only good one.
@@ -342,8 +349,9 @@ final class Reconciliation {
           new ReplicaBuilder.Wish(
               volume.spec(), partition, led, build, transfer, copies, slow.contains(self));
       round.wishes.add(wish);
-      builds.destination(wish).ifPresent(server -> round.ranking.add(server, size));
-      hasNoRoom = builds.destination(wish).isEmpty();
+      Optional<ServerId> destination = builds.destination(wish);
+      destination.ifPresent(server -> round.ranking().add(server, size));
+      hasNoRoom = destination.isEmpty();
       if (builds.fitsNowhere(wish) && build.cause().isUrgent()) {
         noteWithoutRoom(volume.spec().id(), build.candidates(), round);
       }

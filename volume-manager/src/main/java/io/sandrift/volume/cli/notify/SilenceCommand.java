@@ -3,7 +3,7 @@ package io.sandrift.volume.cli.notify;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.volume.cli.AdminMixin;
-import java.time.Duration;
+import io.sandrift.volume.text.Durations;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -23,8 +23,6 @@ import picocli.CommandLine.Option;
       "  sandrift notify silence --for forever --alert SafeSpaceLow"
     })
 final class SilenceCommand implements Runnable {
-  private static final Duration FOREVER = Duration.ofDays(36_500);
-
   @Option(
       names = "--for",
       required = true,
@@ -63,7 +61,7 @@ final class SilenceCommand implements Runnable {
             .put(
                 "seconds",
                 length.strip().equalsIgnoreCase("forever")
-                    ? FOREVER.toSeconds()
+                    ? Durations.FOREVER.toSeconds()
                     : NotifyCommand.seconds("--for", length))
             .put("alert", alert)
             .put("server", server)
