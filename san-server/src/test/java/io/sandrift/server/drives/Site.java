@@ -16,6 +16,7 @@ import io.sandrift.volume.partition.PartitionMapFollower;
 import io.sandrift.volume.partition.PartitionMaps;
 import io.sandrift.volume.placement.Candidates;
 import io.sandrift.volume.placement.ClassSpace;
+import io.sandrift.volume.space.ClusterSpace;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -74,7 +75,8 @@ final class Site {
         holders.put(id, 1.0);
       }
     }
-    Candidates places = new Candidates(holders, false, Set.of(), ClassSpace.UNKNOWN);
+    Candidates places =
+        new Candidates(holders, false, Set.of(), ClassSpace.UNKNOWN, ClusterSpace.UNKNOWN);
     cluster = new HostingServer.Cluster(new ConcurrentHashMap<>(), places, random.nextBoolean());
 
     zookeeper = newClient();

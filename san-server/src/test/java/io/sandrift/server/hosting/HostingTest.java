@@ -50,6 +50,7 @@ import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMaps;
 import io.sandrift.volume.placement.Candidates;
 import io.sandrift.volume.placement.ClassSpace;
+import io.sandrift.volume.space.ClusterSpace;
 import java.lang.management.ManagementFactory;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -706,7 +707,13 @@ class HostingTest {
             new VolumePlacer(
                 zookeeper,
                 List::of,
-                () -> new Candidates(Map.of(SELF, 1.0), false, Set.of(), ClassSpace.UNKNOWN),
+                () ->
+                    new Candidates(
+                        Map.of(SELF, 1.0),
+                        false,
+                        Set.of(),
+                        ClassSpace.UNKNOWN,
+                        ClusterSpace.UNKNOWN),
                 members -> true,
                 new TrustedCatalog()),
             lineage -> {}),

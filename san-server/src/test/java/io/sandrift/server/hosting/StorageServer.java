@@ -30,6 +30,7 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.partition.EntryChanges;
 import io.sandrift.volume.placement.Candidates;
 import io.sandrift.volume.placement.ClassSpace;
+import io.sandrift.volume.space.ClusterSpace;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -123,7 +124,13 @@ public final class StorageServer implements AutoCloseable {
             new VolumePlacer(
                 zookeeper,
                 List::of,
-                () -> new Candidates(Map.of(first, 1.0), false, Set.of(), ClassSpace.UNKNOWN),
+                () ->
+                    new Candidates(
+                        Map.of(first, 1.0),
+                        false,
+                        Set.of(),
+                        ClassSpace.UNKNOWN,
+                        ClusterSpace.UNKNOWN),
                 members -> true,
                 new TrustedCatalog()),
             lineage -> {});

@@ -29,12 +29,6 @@ public record Candidates(
     ClassSpace space,
     ClusterSpace servers) {
 
-  /** Creates candidates of which it isn't known how full they are. */
-  public Candidates(
-      Map<ServerId, Double> weights, boolean areFreeBytes, Set<ServerId> slow, ClassSpace space) {
-    this(weights, areFreeBytes, slow, space, ClusterSpace.UNKNOWN);
-  }
-
   /**
    * Weighs servers by their free space, unless an administrator has set weights, or the servers are
    * of one size and have no added disks.

@@ -7,6 +7,7 @@ import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Locality;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.space.ClusterSpace;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
@@ -81,7 +82,8 @@ class CandidatesTest {
             1,
             pin,
             Locality.STRIPED);
-    return new Candidates(Map.of(A, 1.0, B, 1.0, C, 1.0, D, 1.0), false, slow, space)
+    return new Candidates(
+            Map.of(A, 1.0, B, 1.0, C, 1.0, D, 1.0), false, slow, space, ClusterSpace.UNKNOWN)
         .place(volume, 2, zones).stream()
             .flatMap(entry -> entry.replicas().stream())
             .map(ServerId::value)

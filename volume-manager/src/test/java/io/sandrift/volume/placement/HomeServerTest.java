@@ -8,6 +8,7 @@ import io.sandrift.volume.catalog.Locality;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.space.ClusterSpace;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -122,7 +123,8 @@ class HomeServerTest {
             1,
             "",
             Locality.LOCAL);
-    return new Candidates(weights, true, Set.of(), new ClassSpace(free)).place(volume, 2, zones);
+    return new Candidates(weights, true, Set.of(), new ClassSpace(free), ClusterSpace.UNKNOWN)
+        .place(volume, 2, zones);
   }
 
   @Test
