@@ -82,7 +82,7 @@ final class DiskMover {
   private final Map<Integer, DiskWork> byDisk = new ConcurrentHashMap<>();
 
   /** Completes on the mover's thread, once the last move has freed its source or failed to. */
-  private CompletableFuture<?> lastMove = CompletableFuture.completedFuture(true);
+  private CompletableFuture<Boolean> lastMove = CompletableFuture.completedFuture(true);
 
   private volatile boolean isFollowingPlan;
 
@@ -230,23 +230,17 @@ final class DiskMover {
 
   /** Moves those partitions that the planner wants on another disk of this server. */
   private void followPlan(DiskWork work, Disk disk) {
-    disks
-        .planned()
-        .forEach(
-            (id, wanted) -> {
-              Locations locations = disks.locationsOf(id);
-              Map<Integer, Integer> targets = new TreeMap<>(wanted);
-              targets.keySet().removeIf(partition -> locations.diskOf(partition) != work.number);
-              targets.values().removeIf(to -> to == work.number || !registry.takesCopies(to));
-              if (!targets.isEmpty() && lastMove.isDone() && !work.isResting(clock.getAsLong())) {
-                isFollowingPlan = true;
-                try {
-                  attempt(work, id, () -> followPlan(work, disk, id, targets));
-                } finally {
-                  isFollowingPlan = !lastMove.isDone();
-                }
-              }
-            });
+    for (VolumeId id : disks.planned().keySet()) {
+      Locations locations = disks.locationsOf(id);
+      Map<Integer, Integer> targets = new TreeMap<>(disks.planned().getOrDefault(id, Map.of()));
+      targets.keySet().removeIf(partition -> locations.diskOf(partition) != work.number);
+      targets.values().removeIf(to -> to == work.number || !registry.takesCopies(to));
+      if (!targets.isEmpty() && lastMove.isDone() && !work.isResting(clock.getAsLong())) {
+        isFollowingPlan = true;
+        guarded(work, () -> attempt(work, id, () -> followPlan(work, disk, id, targets)));
+        isFollowingPlan = !lastMove.isDone();
+      }
+    }
   }
 
   private void followPlan(DiskWork work, Disk disk, VolumeId id, Map<Integer, Integer> targets)
@@ -274,14 +268,7 @@ final class DiskMover {
         && clock.getAsLong() - end < 0
         && !thread.isClosed()) {
       VolumeId id = work.pass.getFirst();
-      attempt(
-          work,
-          id,
-          () -> {
-            if (!disks.mayBeLocation(work.number, id) || takeSteps(work, disk, id, survey)) {
-              work.pass.remove(id);
-            }
-          });
+      attempt(work, id, () -> takeSteps(work, disk, id, survey));
     }
     if (work.pass.isEmpty() && !work.hasPassFailed) {
       work.problem = null;
@@ -291,21 +278,24 @@ final class DiskMover {
     }
   }
 
-  /** Returns whether the pass has finished the lineage. */
-  private boolean takeSteps(
+  /** Takes the lineage out of the pass, unless a drain has more of it to move. */
+  private void takeSteps(
       DiskWork work,
       @Nullable Disk disk,
       VolumeId id,
       Function<VolumeId, List<PartitionCopies>> survey)
       throws StoreException {
-    if (work.state == State.DRAINING) {
-      return !drain(work, requireNonNull(disk), id);
-    } else if (work.state == State.DEAD) {
+    boolean isHere = disks.mayBeLocation(work.number, id);
+    if (isHere && work.state == State.DRAINING) {
+      if (drain(work, requireNonNull(disk), id)) {
+        return;
+      }
+    } else if (isHere && work.state == State.DEAD) {
       giveUp(work, id, survey);
-    } else if (work.state == State.GIVEN_UP || disks.opened(id).isPresent()) {
+    } else if (isHere && (work.state == State.GIVEN_UP || disks.opened(id).isPresent())) {
       release(work, id);
     }
-    return true;
+    work.pass.remove(id);
   }
 
   private Predicate<PartitionEntry> takes(DiskWork work, Step step) {
@@ -331,7 +321,6 @@ final class DiskMover {
               + new ByteSize(served.size() * bytes)
               + "; replace this one, or add a disk");
     }
-
     release(work, id, served.keySet(), served::containsValue);
   }
 
@@ -393,7 +382,7 @@ final class DiskMover {
     } catch (StoreException e) {
       LOG.debug("A disk doesn't tell its space: {}", e.getMessage());
     }
-    CompletableFuture<?> done = lastMove;
+    CompletableFuture<Boolean> done = lastMove;
     for (Disk disk : full) {
       DiskWork work = work(disk.number());
       // A disk that is reclaiming space has room again in a moment.
@@ -459,7 +448,9 @@ final class DiskMover {
             if (!known.containsKey(id)) {
               known.put(id, copies.sizes(disk, id, copies::isPlaced));
             }
-            choice.apply(known.get(id)).forEach(partition -> targets.put(partition, way.to()));
+            choice
+                .apply(requireNonNull(known.get(id)))
+                .forEach(partition -> targets.put(partition, way.to()));
             move(work, disk, id, targets, () -> true);
           });
     }
@@ -543,7 +534,7 @@ final class DiskMover {
     } finally {
       if (!waits) {
         isFollowingPlan = false;
-        lastMove.complete(null);
+        lastMove.complete(true);
       }
     }
   }

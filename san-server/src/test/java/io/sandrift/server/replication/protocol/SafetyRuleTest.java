@@ -82,12 +82,12 @@ class SafetyRuleTest {
       case ONLY_MEMBERS_LEAD -> seed(rule, 25);
       case UNSURE_COPIES_WAIT -> seed(rule, 412);
       case OLD_DISKS_LEAVE_THEIR_SETS -> seedWithRestores(rule, 45);
-      case ZOOKEEPER_KNOWS_OLD_DISKS -> seedWithDisks(rule, 48);
+      case ZOOKEEPER_KNOWS_OLD_DISKS -> seedWithDisks(rule, 57);
       case DATA_DIRECTORIES_KNOW_OLD_DISKS -> seedWithDisks(rule, 53);
       case UNCOUNTED_DISKS_ARE_OLD -> seedWithDisks(rule, 79);
       case DISKS_REFUSE_OLD_LOCATIONS -> seedWithDisks(rule, 207);
       case LOCATIONS_FOLLOW_MOVE_NUMBERS -> seedWithDisks(rule, 366);
-      case RECOVERIES_WAIT_FOR_ALL_DISKS -> seedWithDisks(rule, 62);
+      case RECOVERIES_WAIT_FOR_ALL_DISKS -> seedWithDisks(rule, 126);
       case CLEARINGS_RAISE_THE_COUNTER -> seedWithRestores(rule, 465);
       case OLD_CATALOGS_ARE_REFUSED -> seedWithRestores(rule, 0);
       case MEMBERS_ARE_CHECKED_FIRST -> seedWithRestores(rule, 121);
