@@ -2,6 +2,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.ledger.Ledger;
 import io.sandrift.server.node.setup.LocalZooKeeper;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
@@ -122,13 +123,9 @@ public final class SeedVolumes {
   /** A replica counts only if its server's ledger says that it was in sync. */
   private void fillStore(int server) throws Exception {
     Path directory = directories.get(server);
-    ExtentStore store = ExtentStore.open(directory.resolve("store"), StoreOptions.DEFAULT);
-    String storeId =
-        JSON.readTree(directory.resolve("store/store.json").toFile()).get("id").asText();
-    Ledger ledger =
-        Ledger.open(
-            directory.resolve("store/ledger"),
-            new Ledger.Store(storeId, store.volumes(), store::isHealthy));
+    Disk disk = Disk.open(Disk.FIRST, directory.resolve("store"), StoreOptions.DEFAULT);
+    ExtentStore store = disk.store();
+    Ledger ledger = disk.ledger();
     ReplicaRecord inSync = new ReplicaRecord(1, 1, false);
     Semaphore saved = new Semaphore(0);
     List<VolumeId> unpacked = new ArrayList<>();
@@ -150,7 +147,6 @@ public final class SeedVolumes {
       unpacked.add(id);
     }
     saved.acquire(records);
-    store.close();
-    ledger.closeAfterStore();
+    disk.close();
   }
 }

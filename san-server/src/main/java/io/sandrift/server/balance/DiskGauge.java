@@ -68,7 +68,6 @@ final class DiskGauge {
     this.disk = disk;
     this.device = device;
     this.exercise = disk.store().exercise();
-    disk.ledger().timeWith(disk.store().meter());
     this.counted = counts();
   }
 

@@ -2,14 +2,10 @@ package io.sandrift.server.disks;
 
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.replication.disks.Disk;
-import io.sandrift.server.replication.ledger.Ledger;
-import io.sandrift.server.store.DiskHealth;
 import io.sandrift.server.store.DiskWatch;
-import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.StoreOptions;
 import io.sandrift.server.store.file.RunRecord;
 import io.sandrift.server.store.file.StoreException;
-import io.sandrift.server.store.file.Superblock;
 import io.sandrift.server.store.file.SystemFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,7 +17,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** An added disk while it is open: its store and ledger, and the probe that finds it in trouble. */
+/** An added disk while it is open: its path, and the probe that finds it in trouble. */
 final class AddedDisk {
 
   private static final Duration PROBE_PAUSE = Duration.ofMillis(250);
@@ -52,29 +48,14 @@ final class AddedDisk {
       throw new StoreException(superblock + " is missing");
     }
     Object labelKey = labelKey(mount);
-    ExtentStore store = ExtentStore.open(directory, options.isolated());
-    try {
-      Ledger ledger =
-          Ledger.openIsolated(
-              directory.resolve("ledger"),
-              new Ledger.Store(
-                  Superblock.readOrCreate(superblock, false).id(),
-                  store.volumes(),
-                  store::isHealthy,
-                  store.run().hasUnreportedLoss()),
-              store.run().cacheId());
-      store.log().start(ledger.loggedMarks());
-      AddedDisk opened =
-          new AddedDisk(
-              mount, new Disk(number, store, ledger), labelKey, BlockDevice.mountedAt(mount));
-      opened.disk.measure();
-      opened.disk.setFoundClass(Mount.classAt(mount));
-      opened.prober.every(PROBE_PAUSE, opened::probe);
-      return opened;
-    } catch (IOException | StoreException | RuntimeException e) {
-      store.close();
-      throw e;
-    }
+    Optional<BlockDevice> device = BlockDevice.mountedAt(mount);
+    String foundClass = Mount.classAt(mount);
+    AddedDisk opened =
+        new AddedDisk(mount, Disk.open(number, directory, options.isolated()), labelKey, device);
+    opened.disk.measure();
+    opened.disk.setFoundClass(foundClass);
+    opened.prober.every(PROBE_PAUSE, opened::probe);
+    return opened;
   }
 
   /** Has the next opening assume that unflushed writes were lost. */
@@ -100,18 +81,11 @@ final class AddedDisk {
 
   /** Never waits for the disk. */
   Disk.State judge() {
-    DiskHealth health = disk.store().health();
-    DiskWatch watch = health.watch();
+    DiskWatch watch = disk.store().health().watch();
     if (watch.isBusy()) {
       device.ifPresent(its -> its.completedWrites().ifPresent(watch::noteDeviceWrites));
     }
-    if (health.isHung()) {
-      return Disk.State.HUNG;
-    }
-    if (isUnmounted) {
-      return Disk.State.GONE;
-    }
-    return health.hasFailed() ? Disk.State.FAILED : Disk.State.WORKING;
+    return disk.judge(isUnmounted);
   }
 
   private void probe() {
@@ -137,14 +111,7 @@ final class AddedDisk {
   /** Closes on the disk's own thread, since it may hang. The future never fails. */
   CompletableFuture<?> close() {
     disk.stop();
-    CompletableFuture<?> closed =
-        prober.submit(
-            () -> {
-              try (Ledger ledger = disk.ledger()) {
-                disk.store().close();
-                ledger.closeAfterStore();
-              }
-            });
+    CompletableFuture<?> closed = prober.submit(disk::close);
     prober.finish();
     return closed.handle((done, failure) -> true);
   }

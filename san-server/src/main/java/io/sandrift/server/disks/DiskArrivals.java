@@ -4,10 +4,8 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.hosting.ClosableLineage;
 import io.sandrift.server.hosting.Hosting;
 import io.sandrift.server.hosting.OnlineVolumes;
-import io.sandrift.server.hosting.SingleCopyLosses;
 import io.sandrift.server.recovery.OldCopies;
 import io.sandrift.server.replication.disks.Disks;
-import io.sandrift.server.store.ExtentStore;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.PartitionMaps;
@@ -22,7 +20,7 @@ import org.apache.curator.framework.CuratorFramework;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Records in the partition maps what a disk has lost, before that disk is used. Blocks. */
+/** Finds out what an added disk has lost, and reports that before the disk is used. Blocks. */
 public final class DiskArrivals {
   private static final Logger LOG = LoggerFactory.getLogger(DiskArrivals.class);
   private static final long LIMIT_SECONDS = 30;
@@ -59,14 +57,11 @@ public final class DiskArrivals {
    */
   void prepare(DiskList.Entry entry, AddedDisk added) throws IOException {
     counters.requireCatalogIsCurrent(entry.number(), added.mount());
-    ExtentStore store = added.disk().store();
+    DiskLosses losses = new DiskLosses(self, zookeeper, mirror, this::refreshMaps);
     BiPredicate<VolumeId, Integer> isOnIt = isOn(entry.number());
     boolean isOld = counters.isOld(entry.number(), added.mount());
-    if (isOld || store.log().isDamaged()) {
-      OldCopies copies =
-          new OldCopies(self, added.disk().ledger(), store, new PartitionMaps(zookeeper), mirror);
-      String effect = copies.withdraw(isOnIt);
-      copies.forgetDeleted(zookeeper);
+    if (isOld || added.disk().store().log().isDamaged()) {
+      String effect = losses.withdrawCopies(added.disk(), isOnIt);
       String words =
           "disk %s:%s %s: %s"
               .formatted(
@@ -78,15 +73,8 @@ public final class DiskArrivals {
                   effect);
       LOG.warn("{}", words);
       restored.put(Instant.now(), words);
-      refreshMaps();
-      store.log().noteDamageReported();
     }
-    if (store.run().hasUnreportedLoss()) {
-      mirror.catchUp();
-      new SingleCopyLosses(self, zookeeper, isOnIt).count(mirror.volumes());
-      refreshMaps();
-      store.run().noteLossReported();
-    }
+    losses.countLostWrites(added.disk(), isOnIt);
     counters.include(added.disk(), added.mount());
   }
 

@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -119,7 +118,7 @@ final class DiskWatcher implements AutoCloseable {
         LOG.warn(
             "The disk at {} is {}; other copies take over",
             added.mount(),
-            state.name().toLowerCase(Locale.ROOT));
+            state.hasFailed() ? "failed" : "hung");
       }
     }
   }

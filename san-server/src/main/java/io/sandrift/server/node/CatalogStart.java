@@ -4,6 +4,7 @@ import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.MembershipException;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.disks.DiskCounters;
+import io.sandrift.server.disks.DiskLosses;
 import io.sandrift.server.disks.DiskRegistry;
 import io.sandrift.server.disks.SpareCatalogs;
 import io.sandrift.server.node.setup.DataDirectory;
@@ -11,9 +12,8 @@ import io.sandrift.server.node.setup.DataIdentity;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.recovery.CatalogCheck;
 import io.sandrift.server.recovery.CatalogFile;
-import io.sandrift.server.recovery.OldCopies;
 import io.sandrift.server.recovery.SavedCatalog;
-import io.sandrift.server.replication.ledger.Ledger;
+import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.server.store.ExtentStore;
@@ -22,7 +22,6 @@ import io.sandrift.volume.catalog.DeletionMarks;
 import io.sandrift.volume.catalog.Znodes;
 import io.sandrift.volume.files.DurableFiles;
 import io.sandrift.volume.mirror.CatalogMirror;
-import io.sandrift.volume.partition.PartitionMaps;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,13 +52,13 @@ record CatalogStart(
   static CatalogStart run(
       NodeSettings settings,
       DataDirectory directory,
-      ExtentStore store,
-      Ledger ledger,
+      Disk disk,
       CuratorFramework zookeeper,
       CatalogMirror mirror,
       OpenParts parts)
       throws SetupException {
     ServerId self = directory.serverId();
+    ExtentStore store = disk.store();
     try {
       takeSpareIfAllIsLost(settings, directory, zookeeper);
       CatalogCheck check =
@@ -98,14 +97,13 @@ record CatalogStart(
       Optional<String> oldDisk = Optional.empty();
       if (whyOld.isPresent()) {
         requireNotRunning(self, zookeeper);
-        OldCopies copies = new OldCopies(self, ledger, store, new PartitionMaps(zookeeper), mirror);
         String effect =
-            copies.withdraw(new DiskRegistry(zookeeper, self, () -> {})::mayBeOnFirstDisk);
-        copies.forgetDeleted(zookeeper);
+            new DiskLosses(self, zookeeper, mirror, () -> {})
+                .withdrawCopies(
+                    disk, new DiskRegistry(zookeeper, self, () -> {})::mayBeOnFirstDisk);
         oldDisk =
             Optional.of("server " + self + " has started, but " + whyOld.get() + ": " + effect);
         LOG.warn("{}", oldDisk.get());
-        store.log().noteDamageReported();
       }
       check.begin();
       return new CatalogStart(check, Optional.empty(), replacement, oldDisk);

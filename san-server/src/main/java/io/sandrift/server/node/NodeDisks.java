@@ -75,7 +75,7 @@ final class NodeDisks {
     this.counters =
         new DiskCounters(
             storage.zookeeper(), storage.self(), CatalogStart.files(storage.directory()));
-    this.open = new Disks(storage.self(), storage.store(), storage.ledger(), registry);
+    this.open = new Disks(storage.self(), storage.disk(), registry);
     this.classes =
         parts.add(new DiskClasses(storage.self(), cluster::servers, open, cluster.peers().calls()));
     parts.<AutoCloseable>add(

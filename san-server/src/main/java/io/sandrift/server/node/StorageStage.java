@@ -4,14 +4,14 @@ import io.sandrift.load.ensemble.ConnectionGate;
 import io.sandrift.load.ensemble.Ensemble;
 import io.sandrift.load.ensemble.EnsembleException;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.hosting.SingleCopyLosses;
+import io.sandrift.server.disks.DiskLosses;
 import io.sandrift.server.node.setup.DataDirectory;
 import io.sandrift.server.node.setup.DataIdentity;
 import io.sandrift.server.node.setup.DiskOwner;
 import io.sandrift.server.node.setup.EmbeddedZooKeeper;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.node.setup.ZooKeeperAccess;
-import io.sandrift.server.replication.ledger.Ledger;
+import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.server.store.ExtentStore;
@@ -33,15 +33,14 @@ import java.util.function.BiPredicate;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
- * The first stage of a start: the data directory, the store and its ledger, and ZooKeeper.
+ * The first stage of a start: the data directory, its disk, and ZooKeeper.
  *
  * @param mirror is still loading
  * @param catalog how the data directory and ZooKeeper compare
  */
 record StorageStage(
     DataDirectory directory,
-    ExtentStore store,
-    Ledger ledger,
+    Disk disk,
     Ensemble ensemble,
     CuratorFramework zookeeper,
     CatalogMirror mirror,
@@ -61,8 +60,8 @@ record StorageStage(
                 settings.get(ServerSettings.SERVER_ID),
                 owner.map(DiskOwner::dataId).orElseGet(UUID::randomUUID)));
     // RocksDB's native library and ZooKeeper's log each take a while to load.
-    CompletableFuture<ExtentStore> opening =
-        CompletableFuture.supplyAsync(() -> openStore(settings, directory.store()));
+    CompletableFuture<Disk> opening =
+        CompletableFuture.supplyAsync(() -> openDisk(settings, directory.store()));
     Ensemble ensemble;
     CuratorFramework zookeeper;
     CatalogMirror mirror;
@@ -73,16 +72,13 @@ record StorageStage(
       mirror = parts.add(new CatalogMirror(zookeeper));
       mirror.preload();
     } finally {
-      // Also when ZooKeeper failed, so that the store is closed too.
-      opening.handle((store, failure) -> store == null ? null : parts.add(store)).join();
+      // Also when ZooKeeper failed, so that the disk is closed too.
+      opening.handle((disk, failure) -> disk == null ? null : parts.add(disk)).join();
     }
-    ExtentStore store = result(opening);
-    Ledger ledger = openLedger(directory, store, parts);
-    store.log().start(ledger.loggedMarks());
-    CatalogStart catalog =
-        CatalogStart.run(settings, directory, store, ledger, zookeeper, mirror, parts);
+    Disk disk = result(opening);
+    CatalogStart catalog = CatalogStart.run(settings, directory, disk, zookeeper, mirror, parts);
     gate.guardBy(catalog.check()::admits);
-    return new StorageStage(directory, store, ledger, ensemble, zookeeper, mirror, catalog);
+    return new StorageStage(directory, disk, ensemble, zookeeper, mirror, catalog);
   }
 
   /**
@@ -90,16 +86,15 @@ record StorageStage(
    * opened.
    */
   void reportLoss(BiPredicate<VolumeId, Integer> isInDataDirectory) throws SetupException {
-    if (store.run().hasUnreportedLoss()) {
-      mirror.catchUp();
-      new SingleCopyLosses(self(), zookeeper, isInDataDirectory).count(mirror.volumes());
-      try {
-        store.run().noteLossReported();
-      } catch (IOException e) {
-        throw new SetupException(
-            "the store in " + directory.store() + " can't be written: " + e, e);
-      }
+    try {
+      new DiskLosses(self(), zookeeper, mirror, () -> {}).countLostWrites(disk, isInDataDirectory);
+    } catch (IOException e) {
+      throw new SetupException("the store in " + directory.store() + " can't be written: " + e, e);
     }
+  }
+
+  ExtentStore store() {
+    return disk.store();
   }
 
   /** This server's id. */
@@ -124,42 +119,15 @@ record StorageStage(
         settings.get(ServerSettings.STORE_FLUSH_TARGET));
   }
 
-  private static ExtentStore openStore(NodeSettings settings, Path path) {
+  private static Disk openDisk(NodeSettings settings, Path path) {
     try {
-      return ExtentStore.open(path, storeOptions(settings));
+      return Disk.open(Disk.FIRST, path, storeOptions(settings));
     } catch (StoreException e) {
       throw new CompletionException(e);
     }
   }
 
-  private static Ledger openLedger(DataDirectory directory, ExtentStore store, OpenParts parts)
-      throws SetupException {
-    Ledger ledger;
-    try {
-      ledger =
-          Ledger.open(
-              directory.ledger(),
-              new Ledger.Store(
-                  directory.storeId(),
-                  store.volumes(),
-                  store::isHealthy,
-                  store.run().hasUnreportedLoss()),
-              store.run().cacheId());
-    } catch (IOException e) {
-      throw new SetupException("the ledger in " + directory.ledger() + " can't be opened: " + e, e);
-    }
-    // The ledger is closed after the store, because it records that the store closed cleanly.
-    parts.<AutoCloseable>add(
-        () -> {
-          try (ledger) {
-            store.close();
-            ledger.closeAfterStore();
-          }
-        });
-    return ledger;
-  }
-
-  private static ExtentStore result(CompletableFuture<ExtentStore> opening) throws SetupException {
+  private static Disk result(CompletableFuture<Disk> opening) throws SetupException {
     try {
       return opening.join();
     } catch (CompletionException e) {

@@ -336,7 +336,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
     Location location = extents.location(partition);
     return location == null
         ? extents.isLost(partition)
-        : location.disk().state() == Disk.State.FAILED || !location.disk().ledger().isHealthy();
+        : location.disk().state().hasFailed() || !location.disk().ledger().isHealthy();
   }
 
   private void at(VolumeId id, Consumer<LineageReplicas> work) {

@@ -9,7 +9,6 @@ import io.sandrift.server.store.file.FileLayer;
 import io.sandrift.server.store.file.FileSystemProbe;
 import io.sandrift.server.store.file.RunRecord;
 import io.sandrift.server.store.file.StoreException;
-import io.sandrift.server.store.file.SystemFiles;
 import io.sandrift.server.store.file.Threads;
 import io.sandrift.server.store.index.ExtentIndex;
 import io.sandrift.server.store.index.FlushGenerations;
@@ -31,12 +30,13 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One server's extents. Opened once by the node and closed by it; its methods are safe for all
+ * One disk's extents. Opened once by its disk and closed by it; its methods are safe for all
  * threads.
  *
  * <p>What is promised: a write that was completed survives the process; one that was flushed
@@ -157,12 +157,12 @@ public final class ExtentStore implements AutoCloseable {
    *     version wrote it; the message says what to do, and nothing has been changed
    */
   public static ExtentStore open(Path directory, StoreOptions options) throws StoreException {
-    return open(directory, options, new SystemFiles(!options.isIsolated()));
+    return new StoreOpener(directory, options).open();
   }
 
   static ExtentStore open(Path directory, StoreOptions options, FileLayer layer)
       throws StoreException {
-    return new StoreOpener(directory, options, layer).open();
+    return new StoreOpener(directory, options, layer, List.of()).open();
   }
 
   /** This server's share of a volume, made on first use. */
@@ -542,14 +542,13 @@ public final class ExtentStore implements AutoCloseable {
    * Begins to serve, once everything was read and found whole.
    *
    * @param used the slots that have an owner, for each family that has any
-   * @param hasLog whether the last run has left a write log
-   * @param isCareful see {@link LogReplay}
+   * @param replay null unless the last run has left a write log
    */
-  void start(Map<SlotPool, BitSet> used, boolean hasLog, boolean isCareful)
+  void start(Map<SlotPool, BitSet> used, @Nullable LogReplay replay)
       throws IOException, RocksDBException {
     for (SlotPool family : families.values()) {
       syncer.inherit(family, family.begin(used.getOrDefault(family, new BitSet())));
-      if (hasLog && hasLostPower) {
+      if (replay != null && hasLostPower) {
         family.dropSumsBehindSlots();
       }
     }
@@ -557,8 +556,8 @@ public final class ExtentStore implements AutoCloseable {
     counter.begin(used);
     syncer.start(this::noteEnd);
     try {
-      if (hasLog) {
-        log.recover(isCareful);
+      if (replay != null) {
+        log.recover(replay);
       }
       run.noteRunning();
     } catch (IOException | RuntimeException e) {

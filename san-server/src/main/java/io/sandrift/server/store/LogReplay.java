@@ -2,13 +2,13 @@ package io.sandrift.server.store;
 
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.store.file.BadSectors;
+import io.sandrift.server.store.file.DiskSpace;
 import io.sandrift.server.store.log.LogReader;
 import io.sandrift.server.store.log.LogRecord;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -21,7 +21,9 @@ import org.rocksdb.RocksDBException;
  * more, with a <em>careful</em> replay that syncs each block by itself. A block on a bad sector
  * counts as damaged, and all else is served.
  */
-final class LogReplay {
+enum LogReplay {
+  QUICK,
+  CAREFUL;
 
   /** The disk has failed a write, or its sync. */
   static final class WriteFailure extends IOException {
@@ -32,18 +34,11 @@ final class LogReplay {
     }
   }
 
-  private LogReplay() {}
-
-  /**
-   * Runs before the store forgets that it has lost power.
-   *
-   * @param badSectors null unless the replay is to be careful
-   */
-  static void run(ExtentStore store, LogReader reader, @Nullable BadSectors badSectors)
-      throws IOException {
+  /** Runs before the store forgets that it has lost power. */
+  void run(ExtentStore store, LogReader reader, BadSectors badSectors) throws IOException {
     Set<LineageStore> written = new HashSet<>();
     store.space().setUnlimited(true); // these writes were acknowledged
-    store.checkedFiles().writeSingly(badSectors);
+    store.checkedFiles().writeSingly(this == CAREFUL ? badSectors : null);
     reader.replay(
         (record, data) -> {
           LineageStore lineage = store.find(record.lineage()).orElse(null);
@@ -52,7 +47,7 @@ final class LogReplay {
           }
           written.add(lineage);
           BadSectors.Access redo = () -> require(redo(lineage, record, data, store.hasLostPower()));
-          if (badSectors == null) {
+          if (this == QUICK) {
             redo.run();
           } else if (!badSectors.attempt(redo)) {
             requireWorkingIndex(store);
@@ -83,7 +78,7 @@ final class LogReplay {
 
   private static void require(IoStatus status) throws IOException {
     if (status == IoStatus.NO_SPACE) {
-      throw new IOException(
+      throw new DiskSpace.Lacking(
           "there is no space left to replay the write log. Nothing is lost; free 100 MiB on its disk, and start again");
     }
     if (status != IoStatus.OK) {

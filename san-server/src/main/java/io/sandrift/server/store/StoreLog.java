@@ -77,15 +77,15 @@ public final class StoreLog {
     this.options = options;
   }
 
-  /** For a start that finds the format raised; see {@link LogReplay}. */
-  void recover(boolean isCareful) throws IOException {
+  /** For a start that finds the format raised. */
+  void recover(LogReplay replay) throws IOException {
     isFormatRaised = true;
     try (ExtentFile file = layer.open(path)) {
-      BadSectors badSectors = new BadSectors(layer, directory);
+      BadSectors badSectors = BadSectors.beside(layer, path);
       LogReader reader = new LogReader(file, badSectors);
       long began = System.nanoTime();
       LOG.info("Recovering {} records of {}", reader.records().size(), path);
-      LogReplay.run(store, reader, isCareful ? badSectors : null);
+      replay.run(store, reader, badSectors);
       LOG.info(
           "Recovered {} in {} ms", path, Duration.ofNanos(System.nanoTime() - began).toMillis());
       recovered = reader.records();

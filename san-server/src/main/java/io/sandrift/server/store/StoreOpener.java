@@ -7,6 +7,7 @@ import io.sandrift.server.store.file.Journal;
 import io.sandrift.server.store.file.RunRecord;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.server.store.file.Superblock;
+import io.sandrift.server.store.file.SystemFiles;
 import io.sandrift.server.store.index.ExtentIndex;
 import io.sandrift.server.store.index.FlushGenerations;
 import io.sandrift.server.store.index.IndexDatabase;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.AbstractEventListener;
 import org.rocksdb.RocksDBException;
 
@@ -30,7 +32,12 @@ import org.rocksdb.RocksDBException;
  * Opens a store: first verifies the checksums of its index and the lengths of its files. What is
  * damaged is refused and left as it is. Used once, by one thread.
  */
-final class StoreOpener {
+public final class StoreOpener {
+
+  /** A second record of the last run. It is asked once the directory is locked. */
+  public interface Witness {
+    boolean hasNotedFailedSync(String storeId) throws IOException;
+  }
 
   private static final Pattern EXTENT_FILE = Pattern.compile("extents-\\d+k-\\d+");
 
@@ -41,8 +48,8 @@ final class StoreOpener {
   private final FileLayer layer;
   private final List<AbstractEventListener> listeners;
 
-  StoreOpener(Path directory, StoreOptions options, FileLayer layer) {
-    this(directory, options, layer, List.of());
+  public StoreOpener(Path directory, StoreOptions options) {
+    this(directory, options, new SystemFiles(!options.isIsolated()), List.of());
   }
 
   /**
@@ -59,21 +66,31 @@ final class StoreOpener {
     this.listeners = listeners;
   }
 
+  public Path directory() {
+    return directory;
+  }
+
+  public FileLayer layer() {
+    return layer;
+  }
+
   ExtentStore open() throws StoreException {
+    return open(storeId -> false);
+  }
+
+  /** As {@link ExtentStore#open(Path, StoreOptions)}, for a store that has a ledger. */
+  public ExtentStore open(Witness ledger) throws StoreException {
     try {
-      return open(false);
+      return open(ledger, LogReplay.QUICK);
     } catch (StoreException e) {
       if (e.getCause() instanceof LogReplay.WriteFailure) {
-        return open(true);
+        return open(ledger, LogReplay.CAREFUL);
       }
       throw e;
     }
   }
 
-  /**
-   * @param isCareful see {@link LogReplay}
-   */
-  private ExtentStore open(boolean isCareful) throws StoreException {
+  private ExtentStore open(Witness ledger, LogReplay logReplay) throws StoreException {
     try {
       Files.createDirectories(directory);
     } catch (IOException e) {
@@ -95,7 +112,7 @@ final class StoreOpener {
               new IndexDatabase(
                   directory.resolve("index"), directory.resolve("synced"), layer, listeners));
       RunRecord run = new RunRecord(layer, directory.resolve("run"));
-      boolean hasLostPower = hasLostPower(run) && hasIndex;
+      boolean hasLostPower = hasLostPower(run, ledger, superblock) && hasIndex;
       if (run.followsFailedSync()) {
         dropCachedPages();
       }
@@ -122,7 +139,7 @@ final class StoreOpener {
       for (VolumeSummary volume : index.summary().volumes()) {
         store.enter(volume, generations.getOrDefault(volume.id(), FlushGenerations.NONE));
       }
-      begin(store, index, hasLog, isCareful);
+      begin(store, index, hasLog ? logReplay : null);
       return store;
     } catch (StoreException | RuntimeException e) {
       if (index != null) {
@@ -155,9 +172,18 @@ final class StoreOpener {
     return hasIndex;
   }
 
-  private boolean hasLostPower(RunRecord run) throws StoreException {
+  private boolean hasLostPower(RunRecord run, Witness ledger, Path superblock)
+      throws StoreException {
+    boolean isFailureNoted;
     try {
-      return !run.hasKeptAllWrites();
+      isFailureNoted =
+          Files.exists(superblock)
+              && ledger.hasNotedFailedSync(Superblock.readOrCreate(superblock, false).id());
+    } catch (IOException e) {
+      throw unreadable(directory.resolve("ledger"), e);
+    }
+    try {
+      return !run.hasKeptAllWrites(isFailureNoted);
     } catch (IOException e) {
       throw unreadable(directory.resolve("run"), e);
     }
@@ -252,7 +278,7 @@ final class StoreOpener {
   }
 
   /** Lets the store begin, which cuts off what nobody owns. */
-  private void begin(ExtentStore store, ExtentIndex index, boolean hasLog, boolean isCareful)
+  private void begin(ExtentStore store, ExtentIndex index, @Nullable LogReplay replay)
       throws StoreException {
     Map<SlotPool, BitSet> used = new HashMap<>();
     store
@@ -282,7 +308,7 @@ final class StoreOpener {
           CheckedFiles.empty(layer, file);
         }
       }
-      store.start(used, hasLog, isCareful);
+      store.start(used, replay);
     } catch (IOException | RocksDBException e) {
       throw new StoreException(
           "the extent files in " + directory + " can't be opened: " + e.getMessage(), e);

@@ -16,8 +16,6 @@ import io.sandrift.server.block.LineageGates;
 import io.sandrift.server.disks.DiskList;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
-import io.sandrift.server.replication.ledger.Ledger;
-import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.StoreOptions;
 import io.sandrift.volume.balance.Part;
 import io.sandrift.volume.balance.ServerReport.CopyLoad;
@@ -72,11 +70,7 @@ final class OneServer implements HostedLineages, KnownLineages, AutoCloseable {
   }
 
   OneServer(Path directory) throws Exception {
-    disks =
-        Disks.one(
-            A,
-            ExtentStore.open(directory, new StoreOptions(0, 0, 2)),
-            Ledger.open(directory.resolve("ledger"), new Ledger.Store("a", Set.of(), () -> true)));
+    disks = Disks.one(A, Disk.open(Disk.FIRST, directory, new StoreOptions(0, 0, 2)));
     disk = disks.first();
   }
 
@@ -204,7 +198,6 @@ final class OneServer implements HostedLineages, KnownLineages, AutoCloseable {
   @Override
   public void close() {
     disk.stop();
-    disk.store().close();
-    disk.ledger().close();
+    disk.close();
   }
 }

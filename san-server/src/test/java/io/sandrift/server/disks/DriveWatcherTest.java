@@ -8,15 +8,12 @@ import io.sandrift.server.disks.drive.Drive;
 import io.sandrift.server.disks.drive.Drives;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
-import io.sandrift.server.replication.ledger.Ledger;
-import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.StoreOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -50,14 +47,10 @@ class DriveWatcherTest {
       Files.writeString(
           Files.createDirectory(top.resolve("sd" + number)).resolve("serial"), "S" + number);
       Path path = top.resolve("d" + number);
-      opened.add(
-          new Disk(
-              number,
-              ExtentStore.open(path, new StoreOptions(0, 0, 2)),
-              Ledger.open(path.resolve("ledger"), new Ledger.Store("d", Set.of(), () -> true))));
+      opened.add(Disk.open(number, path, new StoreOptions(0, 0, 2)));
       opened.get(number).measure();
     }
-    disks = new Disks(SELF, opened.get(0).store(), opened.get(0).ledger(), registry);
+    disks = new Disks(SELF, opened.get(0), registry);
     opened.subList(1, 3).forEach(disks::add);
     watcher = newWatcher();
   }

@@ -9,9 +9,7 @@ import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Location;
-import io.sandrift.server.replication.ledger.Ledger;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
-import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.StoreOptions;
 import io.sandrift.server.store.checksum.Recency;
 import io.sandrift.volume.catalog.VolumeId;
@@ -25,7 +23,6 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -180,14 +177,9 @@ class PartitionCopierTest {
 
   private Location open(int number) throws Exception {
     Path path = directory.resolve("d" + number);
-    ExtentStore store = ExtentStore.open(path, new StoreOptions(0, 0, 2));
-    Ledger ledger =
-        Ledger.openIsolated(
-            path.resolve("ledger"), new Ledger.Store("d", Set.of(), () -> true), "");
+    Disk disk = Disk.open(number, path, new StoreOptions(0, 0, 2));
     return new Location(
-        new Disk(number, store, ledger),
-        store.replica(ID, LAYOUT.unitBytes()),
-        ledger.volume(ID, 2));
+        disk, disk.store().replica(ID, LAYOUT.unitBytes()), disk.ledger().volume(ID, 2));
   }
 
   /** Returns the first byte of the buffer afterwards. */

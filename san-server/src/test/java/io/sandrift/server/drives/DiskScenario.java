@@ -1,8 +1,7 @@
 package io.sandrift.server.drives;
 
 import io.sandrift.server.block.StripedDevice;
-import io.sandrift.server.replication.ledger.LayerLedger;
-import io.sandrift.server.replication.ledger.Ledger;
+import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.store.CopiedStore;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.LineageStore;
@@ -53,7 +52,7 @@ final class DiskScenario implements Scenario {
     final CopiedStore files = new CopiedStore(directory.resolve(String.valueOf(runs)));
     final FileLayer mount = drive.mount(!isIsolated);
     ExtentStore store;
-    Ledger ledger;
+    Disk disk;
     LineageStore volume;
     volatile boolean hasEnded;
   }
@@ -165,9 +164,8 @@ final class DiskScenario implements Scenario {
   }
 
   private void open(Run next) throws IOException, StoreException {
-    next.store = next.files.open(next.mount, isIsolated);
-    next.ledger = new LayerLedger(next.mount, !isIsolated).openFor(next.store);
-    next.store.log().start(next.ledger.loggedMarks());
+    next.disk = Disk.open(Disk.FIRST, next.files.opener(next.mount, isIsolated));
+    next.store = next.disk.store();
     if (next.store.run().hasUnreportedLoss()) {
       host.expected.lossReported();
       next.store.run().noteLossReported();
@@ -252,11 +250,8 @@ final class DiskScenario implements Scenario {
   @Override
   public void close() throws IOException {
     if (run != null) {
-      if (run.store != null) {
-        run.store.close();
-      }
-      if (run.ledger != null) {
-        run.ledger.closeAfterStore();
+      if (run.disk != null) {
+        run.disk.close();
       }
       end(random.nextBoolean() ? Fault.KILL : Fault.POWER_CUT);
       run.files.delete();

@@ -232,7 +232,7 @@ final class Drive {
 
     @Override
     public ExtentFile open(Path path) throws IOException {
-      String its = String.valueOf(path.getFileName());
+      String its = (path.getParent().endsWith("ledger") ? "ledger-" : "") + path.getFileName();
       if (!its.startsWith("ledger") && !Files.exists(path)) {
         Files.write(path, new byte[0]); // a start lists the real directory
       }
@@ -421,6 +421,16 @@ final class Drive {
         synchronized (lock) {
           return mayMap ? file.map(lengthBytes) : null;
         }
+      }
+
+      @Override
+      public boolean isMappable() {
+        return mayMap;
+      }
+
+      @Override
+      public ByteBuffer mapWritten(long position, int lengthBytes) throws IOException {
+        return map((int) position + lengthBytes).slice((int) position, lengthBytes);
       }
 
       @Override

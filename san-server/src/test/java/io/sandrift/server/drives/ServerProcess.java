@@ -1,24 +1,18 @@
 package io.sandrift.server.drives;
 
 import io.sandrift.load.task.Worker;
+import io.sandrift.server.disks.DiskLosses;
 import io.sandrift.server.disks.TestMoves;
 import io.sandrift.server.hosting.ClosableLineage;
 import io.sandrift.server.hosting.HostingServer;
-import io.sandrift.server.hosting.SingleCopyLosses;
-import io.sandrift.server.recovery.OldCopies;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
-import io.sandrift.server.replication.ledger.LayerLedger;
-import io.sandrift.server.replication.ledger.Ledger;
 import io.sandrift.server.store.CopiedStore;
-import io.sandrift.server.store.DiskHealth;
-import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.LineageStore;
 import io.sandrift.server.store.file.FileLayer;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.mirror.CatalogMirror;
-import io.sandrift.volume.partition.PartitionMaps;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -119,54 +113,34 @@ final class ServerProcess implements AutoCloseable {
 
   private void open(int number) throws Exception {
     boolean isFirst = number == Disk.FIRST;
-    ExtentStore store = files.get(number).open(mounts.get(number), !isFirst);
-    parts.push(store);
-    Ledger ledger = new LayerLedger(mounts.get(number), isFirst).openFor(store);
-    parts.push(
-        () -> {
-          store.close();
-          ledger.closeAfterStore();
-        });
-    store.log().start(ledger.loggedMarks());
-
+    Disk disk = Disk.open(number, files.get(number).opener(mounts.get(number), !isFirst));
+    parts.push(disk);
     if (isFirst) {
-      disks =
-          new Disks(machine.id, store, ledger, machine.locations.forProcess(site, this::hasEnded));
+      disks = new Disks(machine.id, disk, machine.locations.forProcess(site, this::hasEnded));
     } else {
-      disks.add(new Disk(number, store, ledger));
+      disks.add(disk);
     }
-    Disk disk = disks.find(number).orElseThrow();
     disk.measure();
-    parts.push(disk::stop);
   }
 
   /** As {@code CatalogStart} and {@code DiskArrivals} do before a disk is used. */
   private void reportLosses(Disk disk, CatalogMirror mirror) throws IOException {
-    ExtentStore store = disk.store();
+    DiskLosses losses = new DiskLosses(machine.id, zookeeper, mirror, () -> {});
     BiPredicate<VolumeId, Integer> isOnIt =
         (lineage, partition) -> machine.locations.diskOf(lineage, partition) == disk.number();
-    if (store.log().isDamaged()) {
+    if (disk.store().log().isDamaged()) {
       if (!hasEnded && machine.drives.get(disk.number()).destroyedBlocks() == 0) {
         throw new AssertionError("a sound drive of " + machine.id + " has a damaged log");
       }
-      OldCopies copies =
-          new OldCopies(machine.id, disk.ledger(), store, new PartitionMaps(zookeeper), mirror);
-      site.story.tell("%s has a damaged log: %s", machine.id, copies.withdraw(isOnIt));
-      store.log().noteDamageReported();
+      site.story.tell("%s has a damaged log: %s", machine.id, losses.withdrawCopies(disk, isOnIt));
     }
-    if (store.run().hasUnreportedLoss()) {
-      mirror.catchUp();
-      new SingleCopyLosses(machine.id, zookeeper, isOnIt).count(mirror.volumes());
-      store.run().noteLossReported();
-    }
+    losses.countLostWrites(disk, isOnIt);
   }
 
   /** Tells the server how its added disk is. */
   void judgeDisks() {
     for (Disk disk : disks.all()) {
-      DiskHealth health = disk.store().health();
-      Disk.State failed = health.hasFailed() ? Disk.State.FAILED : Disk.State.WORKING;
-      Disk.State state = disk.isFirst() ? disk.state() : health.isHung() ? Disk.State.HUNG : failed;
+      Disk.State state = disk.isFirst() ? disk.state() : disk.judge(false);
       if (state != disk.state()) {
         site.story.tell("%s:%d is %s", machine.id, disk.number(), state);
         disks.setState(disk, state);

@@ -28,8 +28,8 @@ import io.sandrift.server.net.peer.PeerServer;
 import io.sandrift.server.replication.Replication;
 import io.sandrift.server.replication.Splits;
 import io.sandrift.server.replication.TrustedCatalog;
+import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
-import io.sandrift.server.replication.ledger.Ledger;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.StoreOptions;
 import io.sandrift.volume.catalog.DeletionMarks;
@@ -115,7 +115,7 @@ class HostingTest {
   private Lineages lineages;
   private OnlineVolumes online;
   private ExtentStore store;
-  private Ledger ledger;
+  private Disk dataDirectory;
 
   @BeforeEach
   void start() throws Exception {
@@ -126,9 +126,8 @@ class HostingTest {
     mirror.start();
     catalog = new MirroredCatalog(new ZooKeeperVolumeCatalog(zookeeper, Clock.systemUTC()), mirror);
     lineages = new Lineages(zookeeper, Clock.systemUTC());
-    store = ExtentStore.open(directory, StoreOptions.DEFAULT);
-    ledger =
-        Ledger.open(directory.resolve("ledger"), new Ledger.Store("one", Set.of(), () -> true));
+    dataDirectory = Disk.open(Disk.FIRST, directory, StoreOptions.DEFAULT);
+    store = dataDirectory.store();
   }
 
   @AfterEach
@@ -136,7 +135,7 @@ class HostingTest {
     mirror.close();
     links.close();
     loops.shutdownGracefully(0, 5, TimeUnit.SECONDS).await(10, TimeUnit.SECONDS);
-    ledger.close();
+    dataDirectory.close();
     store.close();
     zookeeper.close();
     server.close();
@@ -682,7 +681,7 @@ class HostingTest {
   }
 
   private Hosting volumes(VolumeCatalog followed, Duration lookEvery) {
-    Disks disks = Disks.one(SELF, store, ledger);
+    Disks disks = Disks.one(SELF, dataDirectory);
     online = new OnlineVolumes(mirror, disks, (servers, since) -> false);
     return new Hosting(
         new VolumeOpener(

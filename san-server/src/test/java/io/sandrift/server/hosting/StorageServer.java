@@ -21,8 +21,8 @@ import io.sandrift.server.net.peer.PeerServer;
 import io.sandrift.server.replication.Replication;
 import io.sandrift.server.replication.Splits;
 import io.sandrift.server.replication.TrustedCatalog;
+import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
-import io.sandrift.server.replication.ledger.Ledger;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.StoreOptions;
 import io.sandrift.volume.catalog.LineageSpec;
@@ -54,7 +54,7 @@ public final class StorageServer implements AutoCloseable {
       new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
   private final EventLoopGroup helpers =
       new MultiThreadIoEventLoopGroup(HELPERS, NioIoHandler.newFactory());
-  private final Ledger ledger;
+  private final Disk dataDirectory;
   private final PeerServer peers;
   private final PeerLinks links;
   private final VolumeOpener opener;
@@ -77,11 +77,8 @@ public final class StorageServer implements AutoCloseable {
       ServerId first)
       throws Exception {
     this.id = id;
-    store = ExtentStore.open(directory, new StoreOptions(capacity, 0, 2));
-    ledger =
-        Ledger.open(
-            directory.resolve("ledger"),
-            new Ledger.Store(id.value(), store.volumes(), store::isHealthy));
+    dataDirectory = Disk.open(Disk.FIRST, directory, new StoreOptions(capacity, 0, 2));
+    store = dataDirectory.store();
     PeerSecurity security = PeerSecurity.of(new byte[32]);
     Lanes lanes =
         new Lanes(Map.of(Lanes.REPLICAS, replicaLoop.next()), Map.of(Lanes.REPLICAS, helpers));
@@ -96,7 +93,7 @@ public final class StorageServer implements AutoCloseable {
             lanes,
             NioSocketChannel.class,
             peer -> Optional.ofNullable(addresses.get(peer)));
-    Disks disks = Disks.one(id, store, ledger);
+    Disks disks = Disks.one(id, dataDirectory);
     replication =
         new Replication(
             id,
@@ -188,7 +185,6 @@ public final class StorageServer implements AutoCloseable {
     helpers.shutdownGracefully(0, 5, TimeUnit.SECONDS).syncUninterruptibly();
     replicaLoop.shutdownGracefully(0, 5, TimeUnit.SECONDS).syncUninterruptibly();
     io.shutdownGracefully(0, 5, TimeUnit.SECONDS).syncUninterruptibly();
-    store.close();
-    ledger.closeAfterStore();
+    dataDirectory.close();
   }
 }

@@ -3,6 +3,7 @@ package io.sandrift.server.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.StoreOptions;
@@ -19,7 +20,7 @@ class NodeStatusTest {
 
   private static Disks only(ExtentStore store) {
     // The status never asks the ledger.
-    return Disks.one(new ServerId("a"), store, null);
+    return Disks.one(new ServerId("a"), new Disk(Disk.FIRST, store, null));
   }
 
   @Test

@@ -25,11 +25,11 @@ public final class CopiedStore {
     this.directory = directory;
   }
 
-  public ExtentStore open(FileLayer files, boolean isIsolated) throws StoreException {
-    return open(
-        files,
+  public StoreOpener opener(FileLayer files, boolean isIsolated) {
+    StoreOptions options =
         new StoreOptions(
-            0, 1 << 20, 2, Duration.ofSeconds(15), LOG_BYTES, isIsolated, StoreCache.SHARED));
+            0, 1 << 20, 2, Duration.ofSeconds(15), LOG_BYTES, isIsolated, StoreCache.SHARED);
+    return new StoreOpener(directory, options, files, List.of(index));
   }
 
   ExtentStore open(FileLayer files, StoreOptions options) throws StoreException {

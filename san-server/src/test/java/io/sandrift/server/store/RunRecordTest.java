@@ -25,7 +25,7 @@ class RunRecordTest {
   void aKillKeepsAllWrites() throws IOException {
     record().noteRunning();
 
-    assertThat(record().hasKeptAllWrites()).isTrue();
+    assertThat(record().hasKeptAllWrites(false)).isTrue();
   }
 
   @Test
@@ -33,14 +33,14 @@ class RunRecordTest {
     record().noteRunning();
     files.cutPower(new Random(1));
 
-    assertThat(record().hasKeptAllWrites()).isFalse();
+    assertThat(record().hasKeptAllWrites(false)).isFalse();
   }
 
   @Test
   void aFailedSyncCountsAsALoss() throws IOException {
     record().noteFailedSync();
 
-    assertThat(record().hasKeptAllWrites()).isFalse();
+    assertThat(record().hasKeptAllWrites(false)).isFalse();
   }
 
   @Test
@@ -51,8 +51,8 @@ class RunRecordTest {
       assertThatIOException().isThrownBy(extents::sync);
     }
 
-    assertThat(record().hasKeptAllWrites()).isFalse();
-    assertThat(record().hasKeptAllWrites()).isFalse();
+    assertThat(record().hasKeptAllWrites(false)).isFalse();
+    assertThat(record().hasKeptAllWrites(false)).isFalse();
   }
 
   @Test
@@ -69,11 +69,11 @@ class RunRecordTest {
   void aRemountWithoutARebootCountsAsALoss() throws IOException {
     files.mountAs("17");
     record().noteRunning();
-    assertThat(record().hasKeptAllWrites()).isTrue();
+    assertThat(record().hasKeptAllWrites(false)).isTrue();
 
     files.mountAs("18");
 
-    assertThat(record().hasKeptAllWrites()).isFalse();
+    assertThat(record().hasKeptAllWrites(false)).isFalse();
   }
 
   @Test
@@ -81,7 +81,7 @@ class RunRecordTest {
     files.mountAs("");
     record().noteRunning();
 
-    assertThat(record().hasKeptAllWrites()).isFalse();
+    assertThat(record().hasKeptAllWrites(false)).isFalse();
   }
 
   @Test

@@ -156,19 +156,6 @@ public final class DataDirectory implements AutoCloseable {
     return path.resolve(STORE);
   }
 
-  /** Distinguishes the opened store from any earlier one in this directory. */
-  public String storeId() throws IOException {
-    return Json.MAPPER
-        .readTree(Files.readString(store().resolve("store.json")))
-        .path("id")
-        .asText();
-  }
-
-  /** Inside the store's directory, so that the two are emptied, moved and restored together. */
-  public Path ledger() {
-    return store().resolve("ledger");
-  }
-
   /** The directory of the audit log. */
   public Path audit() {
     return path.resolve("audit");

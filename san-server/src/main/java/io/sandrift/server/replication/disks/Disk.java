@@ -9,11 +9,19 @@ import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.replication.ledger.Ledger;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.LineageStore;
+import io.sandrift.server.store.StoreOpener;
+import io.sandrift.server.store.StoreOptions;
 import io.sandrift.server.store.StoreUsage;
+import io.sandrift.server.store.file.FileLayer;
+import io.sandrift.server.store.file.RunRecord;
 import io.sandrift.server.store.file.StoreException;
+import io.sandrift.server.store.file.Superblock;
 import io.sandrift.volume.balance.Standing;
 import io.sandrift.volume.catalog.DiskClass;
+import io.sandrift.volume.files.DurableFiles;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Set;
@@ -23,18 +31,30 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * An open disk of this server. Safe for all threads.
+ * An open disk of this server. It opens, recovers and closes its store, its ledger and its write
+ * log. Safe for all threads.
  *
  * <p>The first disk is the data directory. It also holds the copy of the catalog, so its health is
  * the server's, and here it always counts as working. An added disk is judged on its own, and no
  * event loop waits for it.
+ *
+ * <pre>
+ *   open ─▶ WORKING ◀──▶ FAILED       each of the two ──a sync fails──▶ SYNC_FAILED
+ *              ▲           ▲                                                ▲
+ *              └──▶ HUNG ◀─┴────────────────────────────────────────────────┘       any ─▶ GONE
+ * </pre>
+ *
+ * <p>Any other transition is a fault of the program. The disk then stays as it is: out of use.
  */
-public final class Disk {
+public final class Disk implements AutoCloseable {
   /** The number of the data directory. */
   public static final int FIRST = 0;
 
+  private static final Logger LOG = LoggerFactory.getLogger(Disk.class);
   private static final long LOOK_MILLIS = 100;
   private static final long CALL_LIMIT_NANOS = Duration.ofMinutes(3).toNanos();
 
@@ -43,10 +63,24 @@ public final class Disk {
     WORKING,
     /** I/O is under way, and none of it ends. */
     HUNG,
-    /** Syncs fail, all recent I/O has failed, or the file system has shut down. */
+    /** All recent I/O has failed, or the file system has shut down. That may pass. */
     FAILED,
+    /** A sync has failed, so writes may be lost. Only opening the disk again mends that. */
+    SYNC_FAILED,
     /** The disk isn't at its path any more, or is being closed. */
-    GONE
+    GONE;
+
+    public boolean hasFailed() {
+      return this == FAILED || this == SYNC_FAILED;
+    }
+
+    boolean mayBecome(State next) {
+      return switch (this) {
+        case WORKING, HUNG, FAILED -> true;
+        case SYNC_FAILED -> next == HUNG || next == GONE;
+        case GONE -> false;
+      };
+    }
   }
 
   private final int number;
@@ -64,6 +98,37 @@ public final class Disk {
     this.store = store;
     this.ledger = ledger;
     this.thread = new Worker("disk-" + number);
+  }
+
+  public static Disk open(int number, Path directory, StoreOptions options) throws StoreException {
+    return open(number, new StoreOpener(directory, options));
+  }
+
+  /**
+   * Opens a store with its ledger, or makes them, and recovers from the last run. What that has
+   * lost must be reported before a copy is served; see {@code DiskLosses}.
+   */
+  public static Disk open(int number, StoreOpener opener) throws StoreException {
+    FileLayer files = opener.layer();
+    // It is inside the store's directory, so that the two are emptied, moved and restored together.
+    Path path = opener.directory().resolve("ledger");
+    ExtentStore store =
+        opener.open(id -> Files.exists(path) && Ledger.hasNotedFailedSync(files, path, id));
+    try {
+      Files.createDirectories(path);
+      DurableFiles.syncDirectory(opener.directory());
+      String id = Superblock.readOrCreate(path.resolveSibling("store.json"), false).id();
+      RunRecord run = store.run();
+      Ledger.Store described =
+          new Ledger.Store(id, store.volumes(), store::isHealthy, run.hasUnreportedLoss());
+      Ledger ledger = Ledger.open(files, path, described, run.cacheId());
+      ledger.timeWith(store.meter());
+      store.log().start(ledger.loggedMarks());
+      return new Disk(number, store, ledger);
+    } catch (IOException | StoreException | RuntimeException e) {
+      store.close();
+      throw new StoreException("the ledger in " + path + " can't be opened: " + e, e);
+    }
   }
 
   public int number() {
@@ -114,10 +179,32 @@ public final class Disk {
   /** Whether requests end, if only with errors. */
   public boolean answers() {
     State now = state;
-    return now == State.WORKING || now == State.FAILED;
+    return now == State.WORKING || now.hasFailed();
+  }
+
+  /**
+   * The state that the disk should have now. Never waits for the disk.
+   *
+   * @param isUnmounted whether it has left its path
+   */
+  public State judge(boolean isUnmounted) {
+    if (store.health().isHung()) {
+      return State.HUNG;
+    } else if (isUnmounted) {
+      return State.GONE;
+    }
+    boolean hasFailed = store.health().hasFailed(); // first, since a failed sync counts there too
+    if (!store.isHealthy()) {
+      return State.SYNC_FAILED;
+    }
+    return hasFailed ? State.FAILED : State.WORKING;
   }
 
   void setState(State now) {
+    if (now != state && !state.mayBecome(now)) {
+      LOG.error("Disk {} is {}, and can't become {}; please report this fault", number, state, now);
+      return;
+    }
     state = now;
     if (!answers()) {
       reads.forEach(OwnRead::abandon);
@@ -187,9 +274,21 @@ public final class Disk {
     }
   }
 
-  /** Takes no more work. The owner of the store and the ledger closes those. */
+  /** Takes no more work. Doesn't block. */
   public void stop() {
     thread.close();
+  }
+
+  /**
+   * Blocks, as long as the disk hangs. The ledger comes last: it notes that the store has closed.
+   */
+  @Override
+  public void close() {
+    stop();
+    try (ledger) {
+      store.close();
+      ledger.closeAfterStore();
+    }
   }
 
   /**

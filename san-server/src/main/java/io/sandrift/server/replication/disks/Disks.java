@@ -3,12 +3,10 @@ package io.sandrift.server.replication.disks;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.ExtentUsage;
 import io.sandrift.server.block.IoStatus;
-import io.sandrift.server.replication.ledger.Ledger;
 import io.sandrift.server.replication.ledger.LineageLedger;
 import io.sandrift.server.replication.protocol.LocationChoice;
 import io.sandrift.server.replication.protocol.LocationChoice.Verdict;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
-import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.LineageStore;
 import io.sandrift.server.store.StoreActivity;
 import io.sandrift.server.store.StoreUsage;
@@ -76,16 +74,16 @@ public final class Disks {
   /** The lineages of which ZooKeeper may have a correction that has failed. Guarded by this. */
   private final Set<VolumeId> inDoubt = new HashSet<>();
 
-  public Disks(ServerId self, ExtentStore store, Ledger ledger, LocationRecords records) {
+  public Disks(ServerId self, Disk first, LocationRecords records) {
     this.self = self;
-    this.first = new Disk(Disk.FIRST, store, ledger);
+    this.first = first;
     this.records = records;
     open.put(Disk.FIRST, first);
   }
 
   /** The disks of a server that has only its data directory. */
-  public static Disks one(ServerId self, ExtentStore store, Ledger ledger) {
-    return new Disks(self, store, ledger, LocationRecords.ONE_DISK);
+  public static Disks one(ServerId self, Disk first) {
+    return new Disks(self, first, LocationRecords.ONE_DISK);
   }
 
   public Disk first() {

@@ -1,5 +1,6 @@
 package io.sandrift.server.replication.ledger;
 
+import io.sandrift.server.store.file.FileLayer.ExtentFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -28,7 +29,7 @@ final class GrainFile {
   /** Not zeros, which a file system or a backup may turn into holes. */
   private static final byte FILLER = -1;
 
-  private final LedgerFiles.File file;
+  private final ExtentFile file;
   private final List<ByteBuffer> segments = new ArrayList<>();
   private final boolean isMapped;
 
@@ -38,9 +39,9 @@ final class GrainFile {
   private long filledBytes;
   private boolean needsSync;
 
-  GrainFile(LedgerFiles files) throws IOException {
-    this.file = files.open("pieces");
-    this.isMapped = file.isWrittenInPlace();
+  GrainFile(ExtentFile file) {
+    this.file = file;
+    this.isMapped = file.isMappable();
   }
 
   /**
@@ -55,7 +56,7 @@ final class GrainFile {
   /** The file grows if it lacks the page, which then is not whole. */
   GrainPage page(int number) throws IOException {
     GrainPage mapped = mapped(number);
-    return mapped != null ? mapped : new GrainPage(ByteBuffer.wrap(read(number)), number);
+    return mapped != null ? mapped : new GrainPage(read(number), number);
   }
 
   /** As {@link #page}, but null unless changing the page changes the file. */
@@ -69,7 +70,7 @@ final class GrainFile {
       return null;
     }
     while (segments.size() <= number / SEGMENT_PAGES) {
-      segments.add(file.map((long) segments.size() * SEGMENT_BYTES, SEGMENT_BYTES));
+      segments.add(file.mapWritten((long) segments.size() * SEGMENT_BYTES, SEGMENT_BYTES));
     }
     ByteBuffer segment = segments.get(number / SEGMENT_PAGES);
     return new GrainPage(
@@ -103,7 +104,7 @@ final class GrainFile {
   void syncExact() throws IOException {
     if (needsSync) {
       needsSync = false;
-      syncFile();
+      file.sync();
     }
   }
 
@@ -112,19 +113,13 @@ final class GrainFile {
     for (Span span : coarse.values()) {
       write(span.row(), 0, span.marks());
     }
-    syncFile();
+    file.sync();
   }
 
-  private void syncFile() throws IOException {
-    if (isMapped) {
-      file.syncMapped();
-    } else {
-      file.sync();
-    }
-  }
-
-  private byte[] read(int number) throws IOException {
-    return file.read((long) number * GrainPage.BYTES, GrainPage.BYTES);
+  private ByteBuffer read(int number) throws IOException {
+    ByteBuffer page = ByteBuffer.allocate(GrainPage.BYTES);
+    file.read(page, (long) number * GrainPage.BYTES);
+    return page.clear();
   }
 
   private void write(int number, long wholeRegions, GrainBits marks) throws IOException {
@@ -133,7 +128,7 @@ final class GrainFile {
     for (int word = 0; word < GrainPage.WORDS; word++) {
       page.rewrite(word, (wholeRegions & Span.regionOf(word)) != 0 ? -1 : marks.get(word));
     }
-    file.write((long) number * GrainPage.BYTES, bytes);
+    file.write(ByteBuffer.wrap(bytes), (long) number * GrainPage.BYTES);
   }
 
   private void fillTo(long end) throws IOException {
@@ -143,9 +138,9 @@ final class GrainFile {
     byte[] filler = new byte[(int) (end - filledBytes)];
     Arrays.fill(filler, FILLER);
     if (filledBytes == 0) {
-      ByteBuffer.wrap(filler).putInt(LedgerFiles.FORMAT);
+      ByteBuffer.wrap(filler).putInt(LedgerTable.FORMAT);
     }
-    file.write(filledBytes, filler);
+    file.write(ByteBuffer.wrap(filler), filledBytes);
     file.sync();
     filledBytes = end;
   }

@@ -2,7 +2,7 @@ package io.sandrift.server.replication.ledger;
 
 import io.sandrift.server.store.DiskMeter;
 import io.sandrift.server.store.StoreLog;
-import io.sandrift.server.store.file.BootId;
+import io.sandrift.server.store.file.FileLayer;
 import io.sandrift.server.store.log.LogRecord;
 import io.sandrift.volume.catalog.VolumeId;
 import java.io.IOException;
@@ -25,7 +25,7 @@ public final class Ledger implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(Ledger.class);
 
-  private final LedgerFiles files;
+  private final Path directory;
   private final LedgerTables tables;
   private final LedgerWriter writer;
   private final Map<VolumeId, LineageLedger> volumes;
@@ -40,63 +40,49 @@ public final class Ledger implements AutoCloseable {
    * @param hasLostWrites whether unsynced writes of an earlier run may be lost
    */
   public record Store(
-      String id, Set<VolumeId> volumes, BooleanSupplier isHealthy, boolean hasLostWrites) {
-
-    /** A store that has lost nothing. */
-    public Store(String id, Set<VolumeId> volumes, BooleanSupplier isHealthy) {
-      this(id, volumes, isHealthy, false);
-    }
-  }
+      String id, Set<VolumeId> volumes, BooleanSupplier isHealthy, boolean hasLostWrites) {}
 
   private Ledger(
-      LedgerFiles files,
+      Path directory,
       LedgerTables tables,
       LedgerWriter writer,
       Map<VolumeId, LineageLedger> volumes) {
-    this.files = files;
+    this.directory = directory;
     this.tables = tables;
     this.writer = writer;
     this.volumes = new ConcurrentHashMap<>(volumes);
   }
 
   /**
+   * Whether the last run has noted a failed sync here. A failing disk may have saved this note, and
+   * not the store's. So the store must know it before it recovers.
+   */
+  public static boolean hasNotedFailedSync(FileLayer layer, Path directory, String storeId)
+      throws IOException {
+    try (LedgerTables tables = LedgerTables.open(layer, directory, storeId)) {
+      RunRow last = tables.readLastRun();
+      return last != null && last.state() == RunRow.State.SYNC_FAILED;
+    }
+  }
+
+  /**
    * Opens the ledger in a directory, or makes one; before anything is written to the store.
    *
+   * @param cacheId changes when unsynced grain marks may be lost; empty if that is unknown
    * @throws IOException if the disk fails, or a newer version wrote it
    */
-  public static Ledger open(Path directory, Store store) throws IOException {
-    return open(directory, store, BootId.current());
-  }
-
-  /**
-   * Opens the ledger with the store's id for the page cache.
-   *
-   * @param cacheId changes when unsynced grain marks may be lost; empty if that is unknown
-   */
-  public static Ledger open(Path directory, Store store, String cacheId) throws IOException {
-    return open(new DiskFiles(directory), store, cacheId);
-  }
-
-  /**
-   * Opens a ledger that keeps its grain marks on the heap, since a mapped page of a hung disk would
-   * stop the thread that marks it. After a kill, marked regions count whole.
-   */
-  public static Ledger openIsolated(Path directory, Store store, String cacheId)
+  public static Ledger open(FileLayer layer, Path directory, Store store, String cacheId)
       throws IOException {
-    return open(new DiskFiles(directory, false), store, cacheId);
-  }
-
-  static Ledger open(LedgerFiles files, Store store, String cacheId) throws IOException {
+    LedgerTables tables = LedgerTables.open(layer, directory, store.id());
     try {
-      LedgerTables tables = LedgerTables.open(files, store.id());
       RunRow run = RunRow.running(cacheId);
       LedgerWriter writer = new LedgerWriter(tables, run.boot(), store.isHealthy());
       Map<VolumeId, LineageLedger> volumes = new LedgerRecovery(tables, writer, store).run(run);
-      Ledger ledger = new Ledger(files, tables, writer, volumes);
+      Ledger ledger = new Ledger(directory, tables, writer, volumes);
       writer.start(ledger::releaseIdleRegions);
       return ledger;
     } catch (IOException | RuntimeException e) {
-      try (files) {
+      try (tables) {
         throw e;
       }
     }
@@ -224,7 +210,12 @@ public final class Ledger implements AutoCloseable {
           });
     } catch (IOException e) {
       throw new UncheckedIOException(
-          "volume " + id + " can't be erased from the ledger in " + files + ": " + e.getMessage(),
+          "volume "
+              + id
+              + " can't be erased from the ledger in "
+              + directory
+              + ": "
+              + e.getMessage(),
           e);
     }
   }
@@ -236,14 +227,14 @@ public final class Ledger implements AutoCloseable {
     try {
       writer.call(
           () -> {
-            try (files) {
+            try (tables) {
               writer.stop();
               volumes.values().forEach(LineageLedger::retire);
               last.run();
             }
           });
     } catch (IOException e) {
-      LOG.error("the ledger in {} could not be closed in order; check its disk", files, e);
+      LOG.error("the ledger in {} could not be closed in order; check its disk", directory, e);
     }
   }
 }

@@ -39,7 +39,6 @@ final class LedgerRecovery {
   private final Map<Integer, RegionRow> spans = new TreeMap<>();
   private final Set<PartitionKey> withDamagedPages = new HashSet<>();
   private final List<Integer> orphanedRecords = new ArrayList<>();
-  private final boolean hasStoreLostWrites;
   private boolean hasLostWrites;
   private boolean arePagesLost;
 
@@ -47,21 +46,17 @@ final class LedgerRecovery {
     this.tables = tables;
     this.writer = writer;
     this.stored = store.volumes();
-    this.hasStoreLostWrites = store.hasLostWrites();
+    this.hasLostWrites = store.hasLostWrites();
   }
 
   /** Returns the ledgers of the store's volumes, with this run noted. */
   Map<VolumeId, LineageLedger> run(RunRow thisRun) throws IOException {
-    Map<Integer, RunRow> runs = new HashMap<>();
-    tables.run().read((row, content) -> runs.put(row, RunRow.read(content)));
-    RunRow lastRun = runs.get(RunRow.ROW);
+    RunRow lastRun = tables.readLastRun();
     boolean areRecordsWhole = tables.records().read(this::restoreRecord);
     boolean areRegionsWhole =
         tables.regions().read((row, content) -> spans.put(row, RegionRow.read(content)));
     restoreFlags(lastRun != null && lastRun.hasFlags());
-    // A failing disk may have saved the ledger's note of a failed sync, but not the store's.
-    hasLostWrites =
-        hasStoreLostWrites || lastRun == null || lastRun.state() == RunRow.State.SYNC_FAILED;
+    hasLostWrites |= lastRun == null; // without that row, nothing vouches for the others
     arePagesLost = hasLostWrites || lastRun == null || !lastRun.leftGrainMarksTo(thisRun);
     if (!areRecordsWhole && (lastRun != null || !volumes.isEmpty())) {
       LOG.error(

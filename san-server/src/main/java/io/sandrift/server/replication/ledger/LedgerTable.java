@@ -1,5 +1,6 @@
 package io.sandrift.server.replication.ledger;
 
+import io.sandrift.server.store.file.FileLayer.ExtentFile;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -31,6 +32,9 @@ final class LedgerTable {
   /** Stands for no row, as it is the header's number. */
   static final int NO_ROW = 0;
 
+  /** The layout of all the ledger's files. Each begins with this number. */
+  static final int FORMAT = 1;
+
   static final int ROW_BYTES = 64;
 
   private static final int CONTENT_BYTES = ROW_BYTES - Integer.BYTES;
@@ -60,12 +64,12 @@ final class LedgerTable {
     void row(int row, ByteBuffer content);
   }
 
-  LedgerTable(LedgerFiles files, String name, String storeId) throws IOException {
+  LedgerTable(String name, ExtentFile first, ExtentFile second, String storeId) {
     this.name = name;
     byte[] id = storeId.getBytes(StandardCharsets.UTF_8);
     this.covered = ByteBuffer.allocate(id.length + Integer.BYTES + CONTENT_BYTES).put(id);
-    this.first = new Copy(files.open(name + ".a"));
-    this.second = new Copy(files.open(name + ".b"));
+    this.first = new Copy(first);
+    this.second = new Copy(second);
   }
 
   /** An empty content, to be filled for {@link #put}. */
@@ -168,9 +172,8 @@ final class LedgerTable {
     for (int row = rows; row < rows + more; row++) {
       free.put(sealed(row, FREE));
     }
-    byte[] bytes = free.array();
     for (Copy copy : List.of(first, second)) {
-      copy.file.write((long) rows * ROW_BYTES, bytes);
+      copy.file.write(free.clear(), (long) rows * ROW_BYTES);
       copy.file.sync();
     }
     rows += more;
@@ -200,13 +203,13 @@ final class LedgerTable {
 
   private int rowsOf(ByteBuffer header) throws IOException {
     int format = header.getInt();
-    if (format != LedgerFiles.FORMAT) {
+    if (format != FORMAT) {
       throw new IOException(
           name
               + ".a says format "
               + format
               + ", and this version of Sandrift knows format "
-              + LedgerFiles.FORMAT
+              + FORMAT
               + " only; start the version that wrote it, or a newer one");
     }
     return header.getInt();
@@ -214,7 +217,7 @@ final class LedgerTable {
 
   private static byte[] header(int rows) {
     byte[] header = new byte[CONTENT_BYTES];
-    ByteBuffer.wrap(header).putInt(LedgerFiles.FORMAT).putInt(rows);
+    ByteBuffer.wrap(header).putInt(FORMAT).putInt(rows);
     return header;
   }
 
@@ -229,8 +232,7 @@ final class LedgerTable {
 
   private boolean isSealed(int row, byte[] file) {
     int start = startOf(row);
-    return start + ROW_BYTES <= file.length
-        && ByteBuffer.wrap(file).getInt(start + CONTENT_BYTES) == checksum(row, file, start);
+    return ByteBuffer.wrap(file).getInt(start + CONTENT_BYTES) == checksum(row, file, start);
   }
 
   private static int startOf(int row) {
@@ -255,15 +257,17 @@ final class LedgerTable {
   /** One of the two files, and the rows that it has yet to get. */
   private final class Copy {
 
-    final LedgerFiles.File file;
+    final ExtentFile file;
     final Map<Integer, byte[]> owed = new TreeMap<>();
 
-    Copy(LedgerFiles.File file) {
+    Copy(ExtentFile file) {
       this.file = file;
     }
 
     byte[] read(int fromRow) throws IOException {
-      return file.read((long) fromRow * ROW_BYTES, ROWS_PER_READ * ROW_BYTES);
+      ByteBuffer bytes = ByteBuffer.allocate(ROWS_PER_READ * ROW_BYTES);
+      file.read(bytes, (long) fromRow * ROW_BYTES);
+      return bytes.array();
     }
 
     void catchUp() throws IOException {
@@ -276,7 +280,7 @@ final class LedgerTable {
         run.writeBytes(sealed(row.getKey(), row.getValue()));
         int next = row.getKey() + 1;
         if (!owed.containsKey(next) || next % ROWS_PER_READ == 0) {
-          file.write((long) next * ROW_BYTES - run.size(), run.toByteArray());
+          file.write(ByteBuffer.wrap(run.toByteArray()), (long) next * ROW_BYTES - run.size());
           run.reset();
         }
       }

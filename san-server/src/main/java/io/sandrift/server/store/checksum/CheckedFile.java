@@ -300,8 +300,8 @@ public final class CheckedFile implements ExtentFile {
         long sum = sums.get(blockAt(position), 1)[0];
         requireWorkingDisk(position, sum, first);
         // The cache may have given that other block, whereas this asks the disk.
-        BadSectors badSectors = new BadSectors(disk.layer(), path.resolveSibling("."));
-        if (badSectors.attempt(() -> data.read(into.clear(), position))) {
+        if (BadSectors.beside(disk.layer(), path)
+            .attempt(() -> data.read(into.clear(), position))) {
           return inspect(position, into);
         }
         Zeros.fill(into.clear());

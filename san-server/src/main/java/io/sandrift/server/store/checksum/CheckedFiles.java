@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -97,7 +96,8 @@ public final class CheckedFiles {
       return new Found(length, true, true);
     }
     try (ExtentFile file = layer.open(beside(path, "marks"))) {
-      StaleChecksumMap.Saved saved = StaleChecksumMap.Saved.read(file, badSectorsBeside(path));
+      StaleChecksumMap.Saved saved =
+          StaleChecksumMap.Saved.read(file, BadSectors.beside(layer, path));
       boolean isMarked = !saved.marked().isEmpty();
       return new Found(length, isMarked, (isMarked && hasLostPower) || !saved.damaged().isEmpty());
     }
@@ -120,7 +120,7 @@ public final class CheckedFiles {
               path,
               parts.get(0),
               new ChecksumFile(parts.get(1), ChecksumCache.SHARED, hasRoom),
-              new StaleChecksumMap(parts.get(2), badSectorsBeside(path), onUpkeep),
+              new StaleChecksumMap(parts.get(2), BadSectors.beside(layer, path), onUpkeep),
               this);
       if (!isEmpty) {
         file.upkeep().recover(hasLostPower, hasSums, file.size());
@@ -143,10 +143,6 @@ public final class CheckedFiles {
   private static void dropSums(FileLayer layer, Path path) throws IOException {
     layer.empty(beside(path, "sums"));
     layer.empty(beside(path, "marks"));
-  }
-
-  private BadSectors badSectorsBeside(Path file) {
-    return new BadSectors(layer, Objects.requireNonNull(file.toAbsolutePath().getParent()));
   }
 
   private static Path beside(Path extents, String kind) {

@@ -8,15 +8,20 @@ import java.nio.file.Path;
  * Tells a bad sector from a disk that fails as a whole. Only the first is a reason to give data up,
  * since the second may pass.
  *
- * @param directory of the store
+ * @param probe a file on the same disk that has no data
  */
-public record BadSectors(FileLayer layer, Path directory) {
+public record BadSectors(FileLayer layer, Path probe) {
   private static final int ATTEMPTS = 3;
   private static final int PAGE_BYTES = 4096;
 
   /** A read or write that can be repeated. */
   public interface Access {
     void run() throws IOException;
+  }
+
+  /** For the disk of one of a store's files. */
+  public static BadSectors beside(FileLayer layer, Path file) {
+    return new BadSectors(layer, file.resolveSibling("probe"));
   }
 
   /**
@@ -54,7 +59,7 @@ public record BadSectors(FileLayer layer, Path directory) {
   }
 
   private void requireWorkingDisk() throws IOException {
-    try (FileLayer.ExtentFile file = layer.open(directory.resolve("probe"))) {
+    try (FileLayer.ExtentFile file = layer.open(probe)) {
       // Not zeros, which a file system may turn into a hole.
       ByteBuffer page = ByteBuffer.allocate(PAGE_BYTES).put(0, (byte) 1);
       file.writeDurably(page, PAGE_BYTES);

@@ -45,10 +45,21 @@ public final class DiskSpace {
     look(now);
   }
 
+  /** A lack of space that Sandrift has found itself. The system tells of one only in words. */
+  public static final class Lacking extends IOException {
+    private static final long serialVersionUID = 1;
+
+    public Lacking(String message) {
+      super(message);
+    }
+  }
+
   /** Whether a write has failed for lack of space. */
   public static boolean isLacking(Exception failure) {
     String message = String.valueOf(failure.getMessage()).toLowerCase(Locale.ROOT);
-    return message.contains("no space left") || message.contains("quota exceeded");
+    return failure instanceof Lacking
+        || message.contains("no space left")
+        || message.contains("quota exceeded");
   }
 
   /** Whether something may be written that takes space. */

@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file system as the extents see it. The tests have one of their own, which forgets what was
- * not synced and fills up when it is told to.
+ * The file system as a store and its ledger see it. The tests have one of their own, which forgets
+ * what was not synced and fills up when it is told to.
  */
 public interface FileLayer {
 
@@ -110,6 +110,19 @@ public interface FileLayer {
      */
     default @Nullable ByteBuffer map(int lengthBytes) throws IOException {
       return null;
+    }
+
+    /**
+     * Whether {@link #mapWritten} may be used. Not where an overwrite takes space: a full disk
+     * would cause a SIGBUS, which Java throws as an InternalError at some later point.
+     */
+    default boolean isMappable() {
+      return false;
+    }
+
+    /** Maps a part that has been written. {@link #sync} covers what is stored there. */
+    default ByteBuffer mapWritten(long position, int lengthBytes) throws IOException {
+      throw new IOException("the file can't be mapped");
     }
 
     /** Whether a part surely has no blocks at all. */

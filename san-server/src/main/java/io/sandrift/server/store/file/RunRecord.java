@@ -33,7 +33,6 @@ public final class RunRecord {
 
   private final FileLayer layer;
   private final Path path;
-  private final Path directory;
   private final String bootId;
   private final String mountId;
 
@@ -48,17 +47,21 @@ public final class RunRecord {
     this.layer = layer;
     this.path = path;
     this.bootId = layer.bootId();
-    this.directory = Objects.requireNonNull(path.toAbsolutePath().getParent());
-    this.mountId = layer.mountId(directory);
+    this.mountId = layer.mountId(Objects.requireNonNull(path.toAbsolutePath().getParent()));
   }
 
-  /** Whether all that the last run wrote is still there, synced or not. To be called first. */
-  public synchronized boolean hasKeptAllWrites() throws IOException {
+  /**
+   * Whether all that the last run wrote is still there, synced or not. To be called first.
+   *
+   * @param isFailureNoted whether the ledger has a note of a failed sync
+   */
+  public synchronized boolean hasKeptAllWrites(boolean isFailureNoted) throws IOException {
     List<String> lines = read();
     boolean isClosed = lines.contains(CLOSED);
     // The last run may have died, or found its disk failing, before it could record a failed sync.
-    boolean hasSyncFailed = !lines.isEmpty() && !isClosed && layer.takeWriteFailure(path);
-    boolean hasKept = isClosed || (isSameBoot(lines) && isSameMount(lines) && !hasSyncFailed);
+    boolean hasSyncFailed =
+        (!lines.isEmpty() && !isClosed && layer.takeWriteFailure(path)) || isFailureNoted;
+    boolean hasKept = !hasSyncFailed && (isClosed || (isSameBoot(lines) && isSameMount(lines)));
     followsFailedSync =
         hasSyncFailed || lines.contains(SYNC_FAILED) || lines.contains(staleCache());
     if (hasSyncFailed) {
@@ -132,7 +135,7 @@ public final class RunRecord {
     }
     ByteBuffer found = ByteBuffer.allocate(SECTOR_BYTES);
     try (ExtentFile file = layer.open(path)) {
-      new BadSectors(layer, directory).readOrEmpty(file, found);
+      BadSectors.beside(layer, path).readOrEmpty(file, found);
     }
     return new String(found.array(), StandardCharsets.UTF_8).lines().toList();
   }

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes one disk slow, for the demo. A system property names a marker file. While it exists, the
- * files beneath its directory share ten reads or syncs a second. Without the property, this costs
- * nothing.
+ * files of the store beneath its directory share ten reads or syncs a second. Without the property,
+ * this costs nothing.
  */
 public final class SimulatedSlowDisk {
   public static final String PROPERTY = "sandrift.slow-disk-marker";
@@ -24,7 +24,10 @@ public final class SimulatedSlowDisk {
   private SimulatedSlowDisk() {}
 
   static boolean holds(Path file) {
-    return MARKER != null && file.startsWith(MARKER.resolveSibling("")) && Files.exists(MARKER);
+    return MARKER != null
+        && file.startsWith(MARKER.resolveSibling(""))
+        && !file.resolveSibling("").endsWith("ledger")
+        && Files.exists(MARKER);
   }
 
   /** Waits as long as one access to the file takes. */

@@ -215,12 +215,22 @@ public final class SystemFiles implements FileLayer {
     @Override
     public @Nullable ByteBuffer map(int lengthBytes) throws IOException {
       // A file system that makes holes also tells where they are.
-      if (!mayMap || !isInPlace || !punch(FILE_BYTES, PAGE_BYTES)) {
+      if (!isMappable() || !punch(FILE_BYTES, PAGE_BYTES)) {
         return null;
       }
       ByteBuffer mapping = channel.map(FileChannel.MapMode.READ_WRITE, 0, lengthBytes);
       LinuxFile.readNothingAhead(mapping);
       return mapping;
+    }
+
+    @Override
+    public boolean isMappable() {
+      return mayMap && isInPlace;
+    }
+
+    @Override
+    public ByteBuffer mapWritten(long position, int lengthBytes) throws IOException {
+      return channel.map(FileChannel.MapMode.READ_WRITE, position, lengthBytes);
     }
 
     @Override

@@ -88,15 +88,8 @@ record LogHeader(long salt, int ringBytes, long tail, State state, int tailSum) 
     return writeDurably(file, page.clear(), 0) && writeDurably(file, page.clear(), PAGE_BYTES);
   }
 
-  /** The same for a header without which the caller can't go on. */
-  void require(ExtentFile file, ByteBuffer page) throws IOException {
-    if (!write(file, page)) {
-      throw new IOException("no space left for the header of the write log");
-    }
-  }
-
   /** The same at a start. A copy on a bad sector becomes a hole, so that the other one counts. */
-  void require(ExtentFile file, BadSectors badSectors) throws IOException {
+  void writeAtStart(ExtentFile file, BadSectors badSectors) throws IOException {
     ByteBuffer page = encode(ByteBuffer.allocate(PAGE_BYTES));
     for (int copy = 0; copy < COPIES; copy++) {
       long offset = (long) copy * PAGE_BYTES;

@@ -56,7 +56,8 @@ public final class LogReader {
     long expected = header.tail();
     int expectedSum = header.tailSum();
     for (long at = expected; at < header.tail() + header.ringBytes(); ) {
-      if (read(at) && batch.isWhole(header, at)) {
+      boolean isRead = read(at);
+      if (isRead && batch.isWhole(header, at)) {
         isDamaged |= at != expected;
         positions.add(at);
         batch.forEach((number, record, data) -> records.add(record), revoked::add);
@@ -64,16 +65,14 @@ public final class LogReader {
         expectedSum = batch.nextSum();
         at = expected;
       } else {
+        isDamaged = isDamaged || (at == expected && !(isRead && isEnd(at, expectedSum)));
         at += LogHeader.PAGE_BYTES;
       }
     }
-    isDamaged = isDamaged || !isEnd(expected, expectedSum);
   }
 
+  /** Judges what was just read, which isn't a whole batch. */
   private boolean isEnd(long position, int oldSum) throws IOException {
-    if (!read(position)) {
-      return false;
-    }
     if (!batch.begins(header, position)) {
       return batch.hasSum(oldSum);
     }
@@ -130,6 +129,6 @@ public final class LogReader {
 
   private void setState(State state) throws IOException {
     new LogHeader(header.salt(), header.ringBytes(), header.tail(), state, header.tailSum())
-        .require(file, badSectors);
+        .writeAtStart(file, badSectors);
   }
 }

@@ -3,6 +3,7 @@ package io.sandrift.server.store.log;
 import static io.sandrift.server.store.log.LogHeader.PAGE_BYTES;
 
 import io.sandrift.load.task.Worker;
+import io.sandrift.server.store.file.DiskSpace;
 import io.sandrift.server.store.file.FileLayer.ExtentFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -94,7 +95,9 @@ public final class WriteLog<E extends LogEntry> {
     Arrays.fill(pageSums, headSum);
     this.header =
         new LogHeader(new SecureRandom().nextLong(), ringBytes, 0, LogHeader.State.LIVE, headSum);
-    header.require(file, headerPage);
+    if (!header.write(file, headerPage)) {
+      throw new DiskSpace.Lacking("no space left for the header of the write log");
+    }
   }
 
   /**

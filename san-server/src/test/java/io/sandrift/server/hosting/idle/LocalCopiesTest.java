@@ -3,14 +3,12 @@ package io.sandrift.server.hosting.idle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
-import io.sandrift.server.replication.ledger.Ledger;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
-import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.StoreOptions;
 import io.sandrift.volume.partition.PackedMap;
 import java.nio.file.Path;
-import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,16 +40,15 @@ class LocalCopiesTest {
       boolean needsWork)
       throws Exception {
     PackedMap map = PlacementNeedsTest.map(replicas, replicas);
-    try (Ledger ledger = Ledger.open(directory, new Ledger.Store("a", Set.of(), () -> true));
-        ExtentStore store = ExtentStore.open(directory.resolve("store"), StoreOptions.DEFAULT)) {
-      ledger
+    try (Disk disk = Disk.open(Disk.FIRST, directory, StoreOptions.DEFAULT)) {
+      disk.ledger()
           .volume(map.volume(), 1)
           .partition(0)
           .save(new ReplicaRecord(lastInSync, 0, isUnsure), () -> {});
-      ledger.pack(map.volume());
+      disk.ledger().pack(map.volume());
 
       LocalCopies.Finding found =
-          new LocalCopies(new ServerId("a"), Disks.one(new ServerId("a"), store, ledger))
+          new LocalCopies(new ServerId("a"), Disks.one(new ServerId("a"), disk))
               .examine(map, false, PlacementNeedsTest.ids(present)::contains, false);
 
       assertThat(found).isEqualTo(new LocalCopies.Finding(isUsable, needsWork, false));

@@ -9,10 +9,8 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.Stage;
-import io.sandrift.server.replication.ledger.Ledger;
 import io.sandrift.server.replication.protocol.Freshness;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
-import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.StoreOptions;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.catalog.LineageSpec;
@@ -136,13 +134,9 @@ class DisksTest {
   void openWithTheSecondAddedDiskMissing() throws Exception {
     for (int number = 0; number < 3; number++) {
       Path path = directory.resolve("d" + number);
-      opened.add(
-          new Disk(
-              number,
-              ExtentStore.open(path, new StoreOptions(0, 0, 2)),
-              Ledger.open(path.resolve("ledger"), new Ledger.Store("d", Set.of(), () -> true))));
+      opened.add(Disk.open(number, path, new StoreOptions(0, 0, 2)));
     }
-    disks = new Disks(SELF, opened.get(0).store(), opened.get(0).ledger(), records);
+    disks = new Disks(SELF, opened.get(0), records);
     disks.add(opened.get(1));
   }
 

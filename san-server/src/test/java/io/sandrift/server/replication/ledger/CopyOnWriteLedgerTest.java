@@ -2,8 +2,10 @@ package io.sandrift.server.replication.ledger;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.server.drives.ScriptedDrive;
 import io.sandrift.volume.catalog.VolumeId;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -16,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class CopyOnWriteLedgerTest {
   private static final VolumeId VOLUME = VolumeId.random();
 
-  private final ForgetfulFiles files = new ForgetfulFiles();
+  private final ScriptedDrive files = new ScriptedDrive();
   private Ledger ledger;
 
   @BeforeEach
@@ -57,7 +59,12 @@ class CopyOnWriteLedgerTest {
   }
 
   private void open() throws IOException {
-    ledger = Ledger.open(files, new Ledger.Store("store", Set.of(VOLUME), () -> true), "boot");
+    ledger =
+        Ledger.open(
+            files,
+            Path.of("ledger"),
+            new Ledger.Store("store", Set.of(VOLUME), () -> true, false),
+            "boot");
   }
 
   private PartitionLedger partition() {

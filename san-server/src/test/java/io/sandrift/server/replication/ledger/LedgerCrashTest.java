@@ -3,9 +3,11 @@ package io.sandrift.server.replication.ledger;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.Seeds;
+import io.sandrift.server.drives.ScriptedDrive;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
 import io.sandrift.volume.catalog.VolumeId;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Random;
@@ -20,7 +22,8 @@ import org.junit.jupiter.api.Test;
 class LedgerCrashTest {
 
   private static final VolumeId VOLUME = new VolumeId(new UUID(0, 1));
-  private static final Ledger.Store STORE = new Ledger.Store("store", Set.of(VOLUME), () -> true);
+  private static final Ledger.Store STORE =
+      new Ledger.Store("store", Set.of(VOLUME), () -> true, false);
 
   @Test
   void nothingThatWasDurableIsLost() {
@@ -28,9 +31,9 @@ class LedgerCrashTest {
   }
 
   private static void live(Random random) throws IOException {
-    ForgetfulFiles files = new ForgetfulFiles();
+    ScriptedDrive files = new ScriptedDrive();
     files.isCopyOnWrite = random.nextBoolean();
-    Ledger.open(files, STORE, "boot 0").close();
+    Ledger.open(files, Path.of("ledger"), STORE, "boot 0").close();
     List<Model> models = List.of(new Model(), new Model(), new Model());
     int boot = 0;
     boolean mayBeInOrder = false;
@@ -40,7 +43,7 @@ class LedgerCrashTest {
           files.dieAfter(random.nextInt(random.nextBoolean() ? 30 : 200));
       Ledger.Store store =
           new Ledger.Store(STORE.id(), STORE.volumes(), () -> true, hasStoreLostWrites);
-      try (Ledger ledger = Ledger.open(files, store, "boot " + boot)) {
+      try (Ledger ledger = Ledger.open(files, Path.of("ledger"), store, "boot " + boot)) {
         hasStoreLostWrites = false;
         models.forEach(model -> model.logged.clear());
         LineageLedger volume = ledger.volume(VOLUME, models.size());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sandrift.server.replication.protocol.ReplicaRecord;
+import io.sandrift.server.store.file.SystemFiles;
 import io.sandrift.volume.catalog.VolumeId;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -119,8 +120,8 @@ class LedgerFilesTest {
 
   @Test
   void aNewerFormatIsRefused() throws IOException {
-    try (DiskFiles files = new DiskFiles(directory)) {
-      LedgerTable table = new LedgerTable(files, "records", "store");
+    try (LedgerTables tables = LedgerTables.open(new SystemFiles(), directory, "store")) {
+      LedgerTable table = tables.records();
       table.put(0, LedgerTable.content().putInt(2));
       table.commit();
     }
@@ -153,7 +154,7 @@ class LedgerFilesTest {
 
   private Ledger open(String store, Set<VolumeId> volumes) throws IOException {
     return Ledger.open(
-        new DiskFiles(directory), new Ledger.Store(store, volumes, () -> true), "boot");
+        new SystemFiles(), directory, new Ledger.Store(store, volumes, () -> true, false), "boot");
   }
 
   private static PartitionLedger partition(Ledger ledger, int number) {

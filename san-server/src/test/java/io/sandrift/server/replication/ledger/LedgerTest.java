@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.sandrift.server.drives.ScriptedDrive;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
 import io.sandrift.volume.catalog.VolumeId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -29,7 +31,7 @@ class LedgerTest {
   private static final VolumeId VOLUME = VolumeId.random();
   private static final ReplicaRecord RECORD = new ReplicaRecord(7, 5, false);
 
-  private final ForgetfulFiles files = new ForgetfulFiles();
+  private final ScriptedDrive files = new ScriptedDrive();
   private final AtomicBoolean isStoreHealthy = new AtomicBoolean(true);
   private final AtomicBoolean isSyncHeld = new AtomicBoolean();
   private boolean hasStoreLostWrites;
@@ -181,7 +183,7 @@ class LedgerTest {
     saveAndMark();
     ledger.volume(VOLUME, 1024).setClean();
     ledger.close();
-    LedgerTables tables = LedgerTables.open(files, "store");
+    LedgerTables tables = LedgerTables.open(files, Path.of("ledger"), "store");
     tables.run().read((row, content) -> {});
     tables.note(
         new RunRow(RunRow.State.RUNNING, RunRow.running("first boot").boot(), false, false));
@@ -204,6 +206,7 @@ class LedgerTest {
     ledger.closeAfterStore();
     var unused = files.dieAfter(Integer.MAX_VALUE);
     isStoreHealthy.set(true);
+    hasStoreLostWrites = Ledger.hasNotedFailedSync(files, Path.of("ledger"), "store");
     open();
 
     assertThat(partition(0).record()).isEqualTo(RECORD.unsure());
@@ -386,6 +389,7 @@ class LedgerTest {
     ledger =
         Ledger.open(
             files,
+            Path.of("ledger"),
             new Ledger.Store("store", Set.of(VOLUME), isStoreHealthy::get, hasStoreLostWrites),
             boot);
   }

@@ -2,10 +2,12 @@ package io.sandrift.server.replication.ledger;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.server.drives.ScriptedDrive;
 import io.sandrift.server.replication.protocol.GrainSet;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
 import io.sandrift.volume.catalog.VolumeId;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -27,7 +29,7 @@ class ResyncMarkBudgetTest {
 
   @Parameter boolean isCopyOnWrite;
 
-  private final ForgetfulFiles files = new ForgetfulFiles();
+  private final ScriptedDrive files = new ScriptedDrive();
   private final GrainSet written = new GrainSet();
   private Ledger ledger;
   private int boot;
@@ -274,7 +276,7 @@ class ResyncMarkBudgetTest {
     open(false);
     scatter(Span.GRAINS);
     ledger.close();
-    LedgerTables tables = LedgerTables.open(files, "store");
+    LedgerTables tables = LedgerTables.open(files, Path.of("ledger"), "store");
     tables.run().read((row, content) -> {});
     tables.note(new RunRow(RunRow.State.RUNNING, RunRow.running("boot 0").boot(), true, false));
 
@@ -319,6 +321,7 @@ class ResyncMarkBudgetTest {
     ledger =
         Ledger.open(
             files,
+            Path.of("ledger"),
             new Ledger.Store("store", Set.of(VOLUME), () -> true, hasLostWrites),
             "boot " + boot);
   }

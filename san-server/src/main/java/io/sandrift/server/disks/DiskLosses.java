@@ -1,0 +1,48 @@
+package io.sandrift.server.disks;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.hosting.SingleCopyLosses;
+import io.sandrift.server.recovery.OldCopies;
+import io.sandrift.server.replication.disks.Disk;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.mirror.CatalogMirror;
+import io.sandrift.volume.partition.PartitionMaps;
+import java.io.IOException;
+import java.util.function.BiPredicate;
+import org.apache.curator.framework.CuratorFramework;
+
+/**
+ * Records in the partition maps what a disk has lost, before that disk is used. It blocks, and may
+ * be interrupted at any point: the next opening then finds the same loss.
+ *
+ * @param refreshMaps has the open volumes take note
+ */
+public record DiskLosses(
+    ServerId self, CuratorFramework zookeeper, CatalogMirror mirror, Runnable refreshMaps) {
+
+  /**
+   * Takes the copies on an old disk, or on one with a damaged log, out of their sets.
+   *
+   * @return what that means for the volumes, in words
+   */
+  public String withdrawCopies(Disk disk, BiPredicate<VolumeId, Integer> isOnIt)
+      throws IOException {
+    OldCopies copies =
+        new OldCopies(self, disk.ledger(), disk.store(), new PartitionMaps(zookeeper), mirror);
+    String effect = copies.withdraw(isOnIt);
+    copies.forgetDeleted(zookeeper);
+    refreshMaps.run();
+    disk.store().log().noteDamageReported();
+    return effect;
+  }
+
+  /** Has hosts told if the last run may have lost their unflushed writes. */
+  public void countLostWrites(Disk disk, BiPredicate<VolumeId, Integer> isOnIt) throws IOException {
+    if (disk.store().run().hasUnreportedLoss()) {
+      mirror.catchUp();
+      new SingleCopyLosses(self, zookeeper, isOnIt).count(mirror.volumes());
+      refreshMaps.run();
+      disk.store().run().noteLossReported();
+    }
+  }
+}
