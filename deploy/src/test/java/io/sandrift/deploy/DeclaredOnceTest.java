@@ -44,6 +44,11 @@ class DeclaredOnceTest {
   }
 
   @Test
+  void onlyADiskOpensItsLedger() throws IOException {
+    assertThat(sourcesWith("Ledger\\.open\\(")).containsExactly("Disk.java");
+  }
+
+  @Test
   void onlyMembershipChoosesTheServerForAJob() throws IOException {
     assertThat(sourcesWith("Member::started|comparing\\w*\\([^;]*member\\.started\\(\\)"))
         .containsExactly("Membership.java");

@@ -89,7 +89,7 @@ final class AddedDisk {
   }
 
   private void probe() {
-    if (disk.store().health().watch().syncs.isBusy()) {
+    if (disk.store().health().watch().isSyncing()) {
       disk.store().probe().wake();
     }
     if (++probes % PROBES_UNTIL_MEASURED == 0) {

@@ -20,6 +20,7 @@ import io.sandrift.server.replication.disks.DiskClasses;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
+import io.sandrift.server.store.WriteWay;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.placement.Candidates;
@@ -28,6 +29,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -171,6 +173,10 @@ final class NodeDisks {
           .ifPresent(
               disk ->
                   page.tell(ServerMetrics.DISK_MARK_WAITS, entry.name(), disk.ledger()::markWaits));
+    }
+    for (WriteWay way : WriteWay.values()) {
+      page.tell(
+          ServerMetrics.DISK_WRITES, way.name().toLowerCase(Locale.ROOT), () -> open.writes(way));
     }
     return page;
   }

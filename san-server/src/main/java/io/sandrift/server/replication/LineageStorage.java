@@ -7,6 +7,7 @@ import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.replication.disks.Location;
 import io.sandrift.server.replication.ledger.LineageLedger;
 import io.sandrift.server.replication.protocol.IdleSync;
+import io.sandrift.server.store.DiskWaits;
 import io.sandrift.server.store.DiskWatch;
 import io.sandrift.server.store.LineageStore;
 import io.sandrift.volume.stripe.StripeLayout;
@@ -37,6 +38,10 @@ record LineageStorage(StripeLayout layout, Location location, BatchedTask syncs)
     return location.disk().store().health().watch();
   }
 
+  DiskWaits waits() {
+    return location.disk().store().waits();
+  }
+
   boolean hasRoom() {
     return location.disk().store().hasRoom();
   }
@@ -47,10 +52,10 @@ record LineageStorage(StripeLayout layout, Location location, BatchedTask syncs)
    */
   @Override
   public void sync(Consumer<Boolean> then) {
-    watch().syncs.begin();
+    waits().behindSync.begin();
     syncs.ask(
         isDone -> {
-          watch().syncs.end();
+          waits().behindSync.end();
           then.accept(isDone);
         });
   }

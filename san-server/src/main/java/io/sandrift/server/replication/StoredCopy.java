@@ -10,6 +10,7 @@ import io.sandrift.server.block.BlockRequest.Operation;
 import io.sandrift.server.block.IoCompletion;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.SnapshotGate;
+import io.sandrift.server.block.Stage;
 import io.sandrift.server.replication.ledger.PartitionLedger;
 import io.sandrift.server.replication.ledger.PartitionLedger.Writer;
 import io.sandrift.server.replication.protocol.Content;
@@ -19,9 +20,10 @@ import io.sandrift.server.replication.protocol.LocalCopy;
 import io.sandrift.server.replication.protocol.Range;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
 import io.sandrift.server.replication.protocol.SalvagedRange;
-import io.sandrift.server.store.DiskWatch;
+import io.sandrift.server.store.DiskWaits;
 import io.sandrift.server.store.HistoryPart;
 import io.sandrift.server.store.LoggedWrite;
+import io.sandrift.server.store.WriteWay;
 import io.sandrift.server.store.checksum.ReadableSectors;
 import io.sandrift.server.store.log.LogRecord;
 import io.sandrift.volume.lineage.View;
@@ -49,7 +51,11 @@ final class StoredCopy implements LocalCopy {
   private final ReplicaLoop loop;
   private final BooleanSupplier isHeldBack;
   private final BooleanSupplier isInSync;
+  private final Stage unlogged;
   private volatile boolean isClosed;
+
+  /** The write that {@link #prepareSync} has just counted. It goes on as a cached one. */
+  private @Nullable Range syncedInPlace;
 
   /**
    * @param isHeldBack whether writes with data are refused, as on a full disk
@@ -66,6 +72,7 @@ final class StoredCopy implements LocalCopy {
     this.layout = store.layout();
     this.partition = partition;
     this.ledger = store.ledger().partition(partition);
+    this.unlogged = store.extents()::submitUnlogged;
     this.loop = loop;
     this.isHeldBack = isHeldBack;
     this.isInSync = isInSync;
@@ -109,30 +116,39 @@ final class StoredCopy implements LocalCopy {
     return store.location().disk().store().hadRoom();
   }
 
-  /** Without a log, small writes beside others share more syncs if they are flushed. */
   @Override
   public boolean prepareSync(Range range) {
-    if (!isSmall(range)) {
-      return true;
+    int facts = WriteWay.ofLength(range.length());
+    if (facts == 0) {
+      facts = (store.extents().prepareLog() ? 0 : WriteWay.NO_LOG) | factsOfDisk();
     }
-    boolean hasLog = store.extents().prepareLog();
-    return !store.watch().syncs.isBusy() && (!hasLog || markOverwrite(range));
+    WriteWay way = WriteWay.choose(facts | WriteWay.DURABLE | WriteWay.MAY_SYNC);
+    if (!way.isSynced() || (way.reliesOnMarks() && !markOverwrite(range))) {
+      return false;
+    }
+    count(way, range);
+    syncedInPlace = range;
+    return true;
   }
 
-  /**
-   * On a disk that is short of accesses, marks what is likely an overwrite. Returns whether it
-   * would wait only for its own sync, so that the log would just add an access.
-   */
+  private int factsOfDisk() {
+    return (store.watch().isSyncing() ? WriteWay.DISK_SYNCS : 0)
+        | (store.location().disk().store().log().isShortOfAccesses() ? WriteWay.DISK_IS_SHORT : 0);
+  }
+
+  /** Marks what is likely an overwrite. Returns whether it is one, and its marks are durable. */
   private boolean markOverwrite(Range range) {
-    return store.location().disk().store().log().isShortOfAccesses()
-        && !isClosed
+    return !isClosed
         && isPossible(range)
         && (store.extents().isPlain(unitAt(range.offset())) || isMarked(grainAt(range.offset())))
         && mark(range, Writer.CACHED);
   }
 
-  private static boolean isSmall(Range range) {
-    return range.length() <= BlockRequest.MAX_LOGGED_BYTES;
+  private void count(WriteWay way, Range range) {
+    if (!range.equals(syncedInPlace)) {
+      store.location().disk().store().writes(way).increment();
+    }
+    syncedInPlace = null;
   }
 
   @Override
@@ -143,19 +159,31 @@ final class StoredCopy implements LocalCopy {
         || isHeldBack.getAsBoolean()) {
       return content;
     }
-    if (isSmall(range) && !payload.isZeros()) {
+    int facts = payload.isZeros() ? WriteWay.LARGE : WriteWay.ofLength(range.length());
+    facts |= wantsDurability ? WriteWay.DURABLE | factsOfDisk() : 0;
+    WriteWay way = WriteWay.choose(facts);
+    if (way.reliesOnMarks()
+        && !(wantsDurability ? markOverwrite(range) : mark(range, Writer.CACHED))) {
+      facts |= WriteWay.UNMARKED;
+      way = WriteWay.choose(facts);
+    }
+    if (way.isLogged()) {
       // The marks come first, so that a checkpoint that finds the record saves them.
-      if ((wantsDurability && store.watch().syncs.isBusy() && markOverwrite(range))
-          || mark(range, wantsDurability ? Writer.LOGGED : Writer.CACHED)) {
-        return content;
+      if (wantsDurability) {
+        mark(range, Writer.LOGGED);
       }
       LoggedWrite write = append(range, payload);
       if (write != null) {
+        count(way, range);
         loop.afterTurn(write::commit);
         return new LoggedPayload(payload, write);
       }
+      way = WriteWay.choose(facts | WriteWay.NO_LOG);
     }
-    mark(range);
+    count(way, range);
+    if (!way.reliesOnMarks()) {
+      mark(range);
+    }
     return content;
   }
 
@@ -312,9 +340,9 @@ final class StoredCopy implements LocalCopy {
     int offset = layout.offsetInUnit(range.offset());
     submit(
         store
-            .watch()
-            .syncs
-            .watching(
+            .waits()
+            .behindSync
+            .during(
                 done ->
                     store
                         .extents()
@@ -340,7 +368,7 @@ final class StoredCopy implements LocalCopy {
       Operation operation = payload.isZeros() ? Operation.ZERO : Operation.WRITE;
       ByteBuf data = payload.retainedSlice();
       change(
-          range, store.watch().writes, request(operation, range, payload.view(), data), data, then);
+          range, store.waits().write, request(operation, range, payload.view(), data), data, then);
     } else if (content instanceof SalvagedSectors good) {
       repair(range, good, then);
     } else {
@@ -348,13 +376,13 @@ final class StoredCopy implements LocalCopy {
     }
   }
 
-  /** Writes a part of a resync. The disk watch counts it as a sync, since it may wait for one. */
+  /** Writes a part of a resync. */
   private void restore(Range range, CopiedPart part, Consumer<Written> then) {
     long unit = unitAt(range.offset());
     if (part.isEmptyUnit() && range.length() == layout.unitBytes()) {
       change(
           range,
-          store.watch().syncs,
+          store.waits().behindSync,
           done -> store.extents().eraseLater(unit, done),
           Unpooled.EMPTY_BUFFER,
           then);
@@ -366,7 +394,7 @@ final class StoredCopy implements LocalCopy {
       boolean isMember = isInSync.getAsBoolean();
       change(
           range,
-          store.watch().syncs,
+          store.waits().behindSync,
           done -> store.extents().restoreHistory(unit, history, isMember, done),
           history.asBuffer(),
           then);
@@ -376,20 +404,20 @@ final class StoredCopy implements LocalCopy {
   /** Marks the range, and has the store do the work once the marks are durable. */
   private void change(
       Range range,
-      DiskWatch.Progress progress,
+      DiskWaits.Wait waits,
       Consumer<IoCompletion> work,
       ByteBuf data,
       Consumer<Written> then) {
     IoCompletion ended = status -> then.accept(written(status));
     if (mark(range)) {
-      submit(progress.watching(work), data, ended);
+      submit(waits.during(work), data, ended);
       return;
     }
-    store.watch().syncs.begin();
+    store.waits().behindSync.begin();
     ledger.whenDurable(
         isDurable -> {
-          store.watch().syncs.end();
-          if (!isDurable || !loop.soon(() -> submit(progress.watching(work), data, ended))) {
+          store.waits().behindSync.end();
+          if (!isDurable || !loop.soon(() -> submit(waits.during(work), data, ended))) {
             data.release();
             loop.soon(() -> then.accept(store.hasRoom() ? Written.FAILED : Written.FULL));
           }
@@ -438,7 +466,7 @@ final class StoredCopy implements LocalCopy {
         request.setReportsDoubts(true);
         store.watch().read(store.extents(), request);
       } else {
-        store.watch().submit(store.extents(), request);
+        store.watch().submit(unlogged, request);
       }
     };
   }

@@ -2,7 +2,6 @@ package io.sandrift.server.store;
 
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.EndListener;
-import io.sandrift.server.block.IoCompletion;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.Stage;
 import java.time.Duration;
@@ -11,7 +10,6 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Consumer;
 
 /**
  * Notices a disk that hangs: reads, writes or syncs are under way, and none of them ends. A long
@@ -25,7 +23,7 @@ public final class DiskWatch {
   private static final Duration BUSY_LIMIT = Duration.ofSeconds(10);
 
   /** Counts on any thread. */
-  public static final class Progress {
+  static final class Progress {
     private final LongAdder begun = new LongAdder();
     private final LongAdder ended = new LongAdder();
     private final long limit;
@@ -41,34 +39,22 @@ public final class DiskWatch {
       this.limit = limit.toNanos();
     }
 
-    public void begin() {
+    void begin() {
       begun.increment();
     }
 
-    public void end() {
+    void end() {
       ended.increment();
     }
 
     /** Whether some of this work is under way. */
-    public boolean isBusy() {
+    boolean isBusy() {
       return underWay() != 0;
     }
 
     long underWay() {
       long endedNow = ended.sum(); // first, so that work which ends meanwhile hides no other
       return begun.sum() - endedNow;
-    }
-
-    /** The same work, counted until it completes. */
-    public Consumer<IoCompletion> watching(Consumer<IoCompletion> work) {
-      return completion -> {
-        begin();
-        work.accept(
-            status -> {
-              end();
-              completion.done(status);
-            });
-      };
     }
 
     private boolean moves(long now, boolean isDeviceWriting) {
@@ -87,10 +73,10 @@ public final class DiskWatch {
   /** An added disk's reads that wait on its threads: cached ones go on beside a hang. */
   final Progress misses = new Progress(LIMIT);
 
-  public final Progress writes = new Progress(LIMIT);
+  final Progress writes = new Progress(LIMIT);
 
   /** A healthy disk with much to write back takes its time. */
-  public final Progress syncs = new Progress(Duration.ofSeconds(30));
+  final Progress syncs = new Progress(Duration.ofSeconds(30));
 
   /** Each thread's calls of the store. One may hang while the others go on. */
   private final Map<Thread, Progress> callers = new ConcurrentHashMap<>();
@@ -111,6 +97,11 @@ public final class DiskWatch {
   /** Whether reads, writes or syncs are under way. */
   public boolean isBusy() {
     return reads.isBusy() || writes.isBusy() || syncs.isBusy();
+  }
+
+  /** Whether anything waits for a sync. */
+  public boolean isSyncing() {
+    return syncs.isBusy();
   }
 
   /** Submits a request, and watches the call. The caller watches what goes on after it. */

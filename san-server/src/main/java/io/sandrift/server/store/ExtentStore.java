@@ -23,9 +23,11 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.BitSet;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
@@ -79,6 +81,8 @@ public final class ExtentStore implements AutoCloseable {
   private final Scrubber scrubber;
   private final StoreLog log;
   private final WriteProbe probe;
+  private final DiskWaits waits;
+  private final Map<WriteWay, LongAdder> writes = new EnumMap<>(WriteWay.class);
 
   private final LongAdder unflushedBytes = new LongAdder();
 
@@ -122,8 +126,9 @@ public final class ExtentStore implements AutoCloseable {
     this.layers = new StoreLayers(directory, layer, index.writer());
     this.run = run;
     this.hasLostPower = hasLostPower;
-    this.syncer = new Syncer(index, meter);
     this.probe = new WriteProbe(layer, directory.resolve("probe"), health.watch());
+    this.waits = new DiskWaits(health.watch(), waitingReads(), meter, probe::wake);
+    this.syncer = new Syncer(index, waits.sync);
     this.log = new StoreLog(this, layer, directory, options);
     this.reclaimer = new SlotReclaimer(syncer, new Pace(meter));
     this.writeback = new Writeback(options.flushTarget(), syncer::failed);
@@ -148,6 +153,9 @@ public final class ExtentStore implements AutoCloseable {
     this.ioThreads = new IoThreads(options.ioThreads());
     this.misses = new MissedReads(ioThreads, ioThreads::executeAtOnce, System::nanoTime);
     this.directReads = new DirectReads(ioThreads::executeAtOnce);
+    for (WriteWay way : WriteWay.values()) {
+      writes.put(way, new LongAdder());
+    }
   }
 
   /**
@@ -416,6 +424,15 @@ public final class ExtentStore implements AutoCloseable {
 
   DiskWatch.Progress waitingReads() {
     return options.isIsolated() ? health.watch().misses : unwatchedMisses;
+  }
+
+  public DiskWaits waits() {
+    return waits;
+  }
+
+  /** Counts the writes of this run that have taken a way. */
+  public LongAdder writes(WriteWay way) {
+    return Objects.requireNonNull(writes.get(way));
   }
 
   public DiskMeter meter() {

@@ -145,11 +145,26 @@ public final class LineageStore implements Stage, ExtentUsage {
 
   // ---- Requests.
 
+  /** For a partition with one copy, which has no marks. */
   @Override
   public void submit(BlockRequest request) {
-    if (request.wantsDurability() && logAndWrite(request)) {
-      return;
+    if (request.operation() == BlockRequest.Operation.WRITE) {
+      int facts =
+          WriteWay.ofLength(request.length()) | (request.wantsDurability() ? WriteWay.DURABLE : 0);
+      WriteWay way = WriteWay.choose(facts);
+      if (way.isLogged() && !logAndWrite(request)) {
+        way = WriteWay.choose(facts | WriteWay.NO_LOG);
+      }
+      store.writes(way).increment();
+      if (way.isLogged()) {
+        return;
+      }
     }
+    submitUnlogged(request);
+  }
+
+  /** For a replica, which has chosen the way of its write itself. */
+  public void submitUnlogged(BlockRequest request) {
     store.times().follow(id, request);
     switch (request.operation()) {
       case READ -> reads.read(request);
@@ -219,7 +234,7 @@ public final class LineageStore implements Stage, ExtentUsage {
         : log.append(new LogRecord(id, view, unit, offset, data.remaining(), grains), data);
   }
 
-  /** For a partition with one copy. Returns false if the log doesn't take the write. */
+  /** Returns false if the log doesn't take the write. */
   private boolean logAndWrite(BlockRequest request) {
     LoggedWrite write =
         append(
@@ -243,13 +258,7 @@ public final class LineageStore implements Stage, ExtentUsage {
   }
 
   void writeLogged(BlockRequest request, LoggedWrite logged) {
-    DiskWatch.Progress writes = store.health().watch().writes;
-    writes.begin();
-    request.onEnd(
-        (same, status) -> {
-          writes.end();
-          same.end(status);
-        });
+    store.waits().write.until(request);
     store.times().follow(id, request, logged.waitedNanos().join());
     write(request, logged);
   }
@@ -258,10 +267,10 @@ public final class LineageStore implements Stage, ExtentUsage {
     store.meter().wrote(request.length());
     heat.wrote(request);
     if (store.writeback().isBehind()) {
-      time(request);
+      store.waits().slowWrite.until(request);
       store.writeback().hold(request.length(), () -> writePooled(request, logged));
     } else if (!store.gate().isInline()) {
-      time(request);
+      store.waits().slowWrite.until(request);
       writePooled(request, logged);
     } else if (logged != null) {
       // The log's thread must not wait, and a closed store must not write.
@@ -274,16 +283,6 @@ public final class LineageStore implements Stage, ExtentUsage {
           .inline()
           .attempt(id, () -> writeAtOnce(request, null), status -> wrote(request, null, status));
     }
-  }
-
-  /** Counts a write as waiting for the disk until it ends. */
-  private void time(BlockRequest write) {
-    store.meter().begin(DiskMeter.Kind.WRITE);
-    write.onEnd(
-        (same, status) -> {
-          store.meter().end(DiskMeter.Kind.WRITE);
-          same.end(status);
-        });
   }
 
   private @Nullable IoStatus writeAtOnce(BlockRequest request, @Nullable LoggedWrite logged) {
@@ -314,12 +313,11 @@ public final class LineageStore implements Stage, ExtentUsage {
 
   /** Nothing else watches a single copy's write on the first disk, once its caller has returned. */
   private IoStatus writeWatched(BlockRequest request, @Nullable LoggedWrite logged) {
-    DiskWatch.Progress writes = store.health().watch().writes;
-    writes.begin();
+    store.waits().write.begin();
     try {
       return io.prepareAndWrite(store.gate(), request, data(request), logged);
     } finally {
-      writes.end();
+      store.waits().write.end();
     }
   }
 
@@ -361,12 +359,7 @@ public final class LineageStore implements Stage, ExtentUsage {
 
   /** Syncs the logged writes while another change waits for that. */
   void syncForWrite(IoCompletion completion) {
-    Runnable endSync = store.probe().beginSync();
-    log.sync(
-        status -> {
-          endSync.run();
-          completion.done(status);
-        });
+    log.sync(store.waits().writeBehindSync.until(completion));
   }
 
   /** Syncs, but revokes no record. */

@@ -199,15 +199,8 @@ public final class StoreLog {
     if (!open.append(write, data)) {
       return null;
     }
-    Runnable endSync = store.probe().beginSync();
-    store.meter().begin(DiskMeter.Kind.SYNC);
-    write
-        .written()
-        .thenRun(
-            () -> {
-              store.meter().end(DiskMeter.Kind.SYNC);
-              endSync.run();
-            });
+    store.waits().logRecord.begin();
+    write.written().thenRun(store.waits().logRecord::end);
     return write;
   }
 

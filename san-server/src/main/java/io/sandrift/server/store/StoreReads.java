@@ -91,9 +91,8 @@ final class StoreReads {
     Waiting(BlockRequest request, boolean wasTried) {
       this.request = request;
       this.wasTried = wasTried;
-      store.waitingReads().begin();
+      store.waits().miss.begin();
       store.directReads().noteDepth(store.waitingReads().underWay());
-      store.meter().begin(DiskMeter.Kind.READ);
     }
 
     @Override
@@ -147,8 +146,7 @@ final class StoreReads {
     private boolean endWith(Supplier<@Nullable IoStatus> work) {
       IoStatus status = InlineIo.guarded(id, work);
       if (status != null) {
-        store.waitingReads().end();
-        store.meter().end(DiskMeter.Kind.READ);
+        store.waits().miss.end();
         store.meter().read(request.length());
         heat.read(request);
         try {

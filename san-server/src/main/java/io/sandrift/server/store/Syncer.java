@@ -80,7 +80,7 @@ final class Syncer implements AutoCloseable {
   private record Flush(LineageStore volume, boolean withSums, IoCompletion completion) {}
 
   private final ExtentIndex index;
-  private final DiskMeter meter;
+  private final DiskWaits.Wait waits;
   private final LinkedBlockingQueue<Runnable> requests = new LinkedBlockingQueue<>();
   private final List<Flush> waiting = new ArrayList<>();
 
@@ -105,8 +105,8 @@ final class Syncer implements AutoCloseable {
   private volatile boolean isFailed;
   private volatile boolean isClosed;
 
-  Syncer(ExtentIndex index, DiskMeter meter) {
-    this.meter = meter;
+  Syncer(ExtentIndex index, DiskWaits.Wait waits) {
+    this.waits = waits;
     this.index = index;
     thread.setDaemon(true);
   }
@@ -184,14 +184,14 @@ final class Syncer implements AutoCloseable {
       completion.done(IoStatus.OK);
     } else {
       volume.dirty().flushBegan();
-      meter.begin(DiskMeter.Kind.SYNC);
+      waits.begin();
       enqueue(
           new Flush(
               volume,
               withSums,
               status -> {
                 volume.dirty().flushEnded();
-                meter.end(DiskMeter.Kind.SYNC);
+                waits.end();
                 completion.done(status);
               }));
     }

@@ -35,13 +35,6 @@ public final class WriteProbe implements AutoCloseable {
     probes.wake();
   }
 
-  /** Counts a sync that a write waits for, until the result is run. That wait is then no hang. */
-  Runnable beginSync() {
-    watch.syncs.begin();
-    wake();
-    return watch.syncs::end;
-  }
-
   private boolean probe() {
     if (!watch.syncs.isBusy()) {
       return false;

@@ -41,7 +41,7 @@ class SlotReclaimerTest {
             new IndexDatabase(
                 directory.resolve("index"), directory.resolve("synced"), files, List.of()));
     index.begin();
-    syncer = new Syncer(index, new DiskMeter());
+    syncer = new Syncer(index, DiskWaits.Wait.UNCOUNTED);
     reclaimer = new SlotReclaimer(syncer, new Pace(new DiskMeter()));
     reclaimer.start();
   }

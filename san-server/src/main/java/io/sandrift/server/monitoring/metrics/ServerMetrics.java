@@ -114,6 +114,12 @@ public final class ServerMetrics {
           "",
           "disk",
           "Writes and copies whose marks had to be synced first.");
+  public static final Metric DISK_WRITES =
+      counter(
+          "sandrift_disk_writes",
+          "",
+          "way",
+          "Writes to this server's disks, by their way and its reason, such as logged_durable or synced_large.");
   public static final Metric DISK_SLOW =
       gauge(
           "sandrift_disk_slow",

@@ -122,7 +122,7 @@ public final class Disk implements AutoCloseable {
       Ledger.Store described =
           new Ledger.Store(id, store.volumes(), store::isHealthy, run.hasUnreportedLoss());
       Ledger ledger = Ledger.open(files, path, described, run.cacheId());
-      ledger.timeWith(store.meter());
+      ledger.timeWith(store.waits().sync);
       store.log().start(ledger.loggedMarks());
       return new Disk(number, store, ledger);
     } catch (IOException | StoreException | RuntimeException e) {

@@ -10,6 +10,7 @@ import io.sandrift.server.replication.protocol.ReplicaRecord;
 import io.sandrift.server.store.LineageStore;
 import io.sandrift.server.store.StoreActivity;
 import io.sandrift.server.store.StoreUsage;
+import io.sandrift.server.store.WriteWay;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.catalog.DiskClass;
 import io.sandrift.volume.catalog.LineageSpec;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -73,6 +75,9 @@ public final class Disks {
 
   /** The lineages of which ZooKeeper may have a correction that has failed. Guarded by this. */
   private final Set<VolumeId> inDoubt = new HashSet<>();
+
+  /** The writes of disks that were removed. Guarded by itself. */
+  private final Map<WriteWay, Long> formerWrites = new EnumMap<>(WriteWay.class);
 
   public Disks(ServerId self, Disk first, LocationRecords records) {
     this.self = self;
@@ -207,7 +212,13 @@ public final class Disks {
   }
 
   public void remove(Disk disk) {
-    open.remove(disk.number(), disk);
+    synchronized (formerWrites) {
+      if (open.remove(disk.number(), disk)) {
+        for (WriteWay way : WriteWay.values()) {
+          formerWrites.merge(way, disk.store().writes(way).sum(), Long::sum);
+        }
+      }
+    }
     setState(disk, Disk.State.GONE);
   }
 
@@ -779,6 +790,14 @@ public final class Disks {
       reclaiming += its.reclaiming();
     }
     return new StoreUsage(capacity, allocated, reclaiming);
+  }
+
+  /** How many writes have taken a way since the server's start. */
+  public long writes(WriteWay way) {
+    synchronized (formerWrites) {
+      return formerWrites.getOrDefault(way, 0L)
+          + all().stream().mapToLong(disk -> disk.store().writes(way).sum()).sum();
+    }
   }
 
   /** The flushes of all disks. The server counts as stalled only if all that take copies are. */

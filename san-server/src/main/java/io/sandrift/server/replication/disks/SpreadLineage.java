@@ -6,7 +6,7 @@ import io.sandrift.server.block.EndListener;
 import io.sandrift.server.block.ExtentUsage;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.Stage;
-import io.sandrift.server.store.DiskWatch;
+import io.sandrift.server.store.DiskWaits;
 import io.sandrift.server.store.LineageStore;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.catalog.LineageSpec;
@@ -181,25 +181,13 @@ public final class SpreadLineage implements Stage, ExtentUsage {
       request.end(IoStatus.SPLIT);
     } else if (location.disk().isFirst()) {
       location.extents().submit(request);
+    } else if (request.operation() == BlockRequest.Operation.READ) {
+      location.disk().store().health().watch().read(location.extents(), request);
     } else {
-      DiskWatch watch = location.disk().store().health().watch();
-      if (request.operation() == BlockRequest.Operation.READ) {
-        watch.read(location.extents(), request);
-      } else {
-        submitWatched(request.wantsDurability() ? watch.syncs : watch.writes, location, request);
-      }
+      DiskWaits waits = location.disk().store().waits();
+      (request.wantsDurability() ? waits.behindSync : waits.write).until(request);
+      location.extents().submit(request);
     }
-  }
-
-  private static void submitWatched(
-      DiskWatch.Progress progress, Location location, BlockRequest request) {
-    progress.begin();
-    request.onEnd(
-        (same, status) -> {
-          progress.end();
-          same.end(status);
-        });
-    location.extents().submit(request);
   }
 
   private boolean crossesDisks(Layout now, BlockRequest request, Location location) {
@@ -233,7 +221,8 @@ public final class SpreadLineage implements Stage, ExtentUsage {
     Parts parts = new Parts(request, locations.size());
     for (Location location : locations) {
       BlockRequest part = new BlockRequest(BlockRequest.Operation.FLUSH, 0, 0, 0, parts);
-      submitWatched(location.disk().store().health().watch().syncs, location, part);
+      location.disk().store().waits().behindSync.until(part);
+      location.extents().submit(part);
     }
     parts.ended(request, IoStatus.OK);
   }

@@ -1,6 +1,6 @@
 package io.sandrift.server.replication.ledger;
 
-import io.sandrift.server.store.DiskMeter;
+import io.sandrift.server.store.DiskWaits;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -54,17 +54,17 @@ final class GroupCommit {
    * Runs on the ledger's thread. Failed changes wait for the next run. A change that finds no room
    * for a new row doesn't hold up the others.
    */
-  void run(DiskMeter meter) throws IOException {
+  void run(DiskWaits.Wait waits) throws IOException {
     List<TableChange> changes = takeWaiting();
     if (changes.isEmpty()) {
       commit(changes);
       return;
     }
-    meter.begin(DiskMeter.Kind.SYNC);
+    waits.begin();
     try {
       commit(changes);
     } finally {
-      meter.end(DiskMeter.Kind.SYNC);
+      waits.end();
     }
   }
 

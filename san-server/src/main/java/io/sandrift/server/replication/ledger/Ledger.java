@@ -1,6 +1,6 @@
 package io.sandrift.server.replication.ledger;
 
-import io.sandrift.server.store.DiskMeter;
+import io.sandrift.server.store.DiskWaits;
 import io.sandrift.server.store.StoreLog;
 import io.sandrift.server.store.file.FileLayer;
 import io.sandrift.server.store.log.LogRecord;
@@ -178,8 +178,8 @@ public final class Ledger implements AutoCloseable {
   }
 
   /** Counts the commits as waits for that disk from now on, since writes wait for them. */
-  public void timeWith(DiskMeter meter) {
-    writer.timeWith(meter);
+  public void timeWith(DiskWaits.Wait waits) {
+    writer.timeWith(waits);
   }
 
   /** False while something can't be written, on a disk that has failed or is full. */

@@ -1,7 +1,7 @@
 package io.sandrift.server.replication.ledger;
 
 import io.sandrift.load.task.Worker;
-import io.sandrift.server.store.DiskMeter;
+import io.sandrift.server.store.DiskWaits;
 import io.sandrift.volume.catalog.VolumeId;
 import java.io.IOException;
 import java.time.Duration;
@@ -40,7 +40,7 @@ final class LedgerWriter {
   private final ResyncMarkBudget budget = new ResyncMarkBudget();
   private final AtomicBoolean isWoken = new AtomicBoolean();
   private final Worker thread = new Worker("ledger");
-  private volatile DiskMeter meter = new DiskMeter();
+  private volatile DiskWaits.Wait waits = DiskWaits.Wait.UNCOUNTED;
   private volatile boolean isHealthy = true;
   private boolean isStarted;
   private boolean isUsed;
@@ -93,8 +93,8 @@ final class LedgerWriter {
     return budget;
   }
 
-  void timeWith(DiskMeter ofDisk) {
-    meter = ofDisk;
+  void timeWith(DiskWaits.Wait ofDisk) {
+    waits = ofDisk;
   }
 
   boolean isHealthy() {
@@ -125,7 +125,7 @@ final class LedgerWriter {
     call(
         () -> {
           regions.submitDeferred();
-          regions.run(new DiskMeter());
+          regions.run(DiskWaits.Wait.UNCOUNTED);
         });
   }
 
@@ -164,9 +164,9 @@ final class LedgerWriter {
     }
     isWoken.set(false);
     boolean isDone = attempt(this::watchStore);
-    isDone &= attempt(() -> records.run(meter));
-    isDone &= attempt(() -> regions.run(meter));
-    isDone &= attempt(() -> flags.run(meter));
+    isDone &= attempt(() -> records.run(waits));
+    isDone &= attempt(() -> regions.run(waits));
+    isDone &= attempt(() -> flags.run(waits));
     if (isDone && !isHealthy) {
       isHealthy = true;
       LOG.info("the ledger can be written again");

@@ -16,6 +16,9 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Writes records to the ring. Those that arrive during one access share the next. Safe for all
@@ -23,8 +26,12 @@ import java.util.concurrent.ThreadLocalRandom;
  *
  * <p>Nobody waits for room, so two servers' full rings can't block each other: a record that
  * doesn't fit is refused. Each record reserves a page for its revocation, which thus always fits.
+ *
+ * <p>A broken invariant is a fault of the program. The log then keeps its records and takes no
+ * more, so that writes go on without it.
  */
 public final class WriteLog<E extends LogEntry> {
+  private static final Logger LOG = LoggerFactory.getLogger(WriteLog.class);
 
   /** Longer writes stay out of a long batch: there, writing them twice costs more than a sync. */
   private static final int SHORT_WRITE_BYTES = 16 << 10;
@@ -335,6 +342,14 @@ public final class WriteLog<E extends LogEntry> {
       if (settled.end == header.tail()) {
         return true;
       }
+      String flaw = flaw(settled);
+      if (flaw != null) {
+        if (!isRefusing) {
+          LOG.error("The write log takes no more writes, since {}; please report this fault", flaw);
+        }
+        isRefusing = true;
+        return false;
+      }
       next =
           new LogHeader(
               header.salt(), header.ringBytes(), settled.end, header.state(), settled.endSum);
@@ -353,6 +368,25 @@ public final class WriteLog<E extends LogEntry> {
       reservedBytes -= (long) PAGE_BYTES * settled.entries.size();
     }
     return true;
+  }
+
+  /** Checks the invariants of a checkpoint. Returns the first that is broken, or null. */
+  private @Nullable String flaw(Settled<E> settled) {
+    if (settled.end < header.tail() || settled.end > head) {
+      return "a checkpoint ends outside the ring's records";
+    }
+    if (!inRing.stream()
+        .takeWhile(entry -> entry.position < settled.end)
+        .toList()
+        .equals(settled.entries)) {
+      return "a checkpoint would retire other records than it has synced";
+    }
+    if (!settled.entries.stream().allMatch(LogEntry::isSettled)) {
+      return "a checkpoint would retire a record that isn't settled";
+    }
+    return reservedBytes < (long) PAGE_BYTES * inRing.size()
+        ? "a record has no room for its revocation"
+        : null;
   }
 
   /** Takes no more writes if it has no record, and returns whether that is so. */

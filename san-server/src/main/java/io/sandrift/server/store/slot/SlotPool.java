@@ -24,6 +24,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * All slots of one size: where they lie in files, and which of them may be given out. Safe for all
@@ -39,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  * whose index entry was lost with the power, has filled.
  */
 public final class SlotPool implements Closeable {
+  private static final Logger LOG = LoggerFactory.getLogger(SlotPool.class);
 
   /** 64 TiB in all. */
   public static final int MAX_FILES = 4096;
@@ -217,6 +220,11 @@ public final class SlotPool implements Closeable {
 
   /** Gives a slot back that the index has no entry for any more, or never had. */
   public synchronized void free(long slot) {
+    if (freed.get((int) slot) || clean.get((int) slot)) {
+      // It would be cleared again, perhaps after it has got a new owner.
+      LOG.error("Slot {} is freed, but has no owner; please report this fault", slot);
+      return;
+    }
     freed.set((int) slot);
     freedSlots++;
   }

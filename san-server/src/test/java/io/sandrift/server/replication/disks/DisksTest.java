@@ -12,6 +12,7 @@ import io.sandrift.server.block.Stage;
 import io.sandrift.server.replication.protocol.Freshness;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
 import io.sandrift.server.store.StoreOptions;
+import io.sandrift.server.store.WriteWay;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Locality;
@@ -148,6 +149,15 @@ class DisksTest {
       disk.store().close();
       disk.ledger().close();
     }
+  }
+
+  @Test
+  void writesStayCountedWhenTheirDiskIsRemoved() throws Exception {
+    run(open(1, 2), BlockRequest.Operation.WRITE, 0, new byte[512]);
+
+    disks.remove(opened.get(1));
+
+    assertThat(disks.writes(WriteWay.CACHED_SMALL)).isEqualTo(1);
   }
 
   @Test

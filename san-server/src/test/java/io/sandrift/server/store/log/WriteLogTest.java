@@ -95,6 +95,32 @@ class WriteLogTest {
     assertThat(entry.written()).isCompletedWithValue(false);
   }
 
+  @Test
+  void aCheckpointThatWouldRetireAnUnsettledRecordLeavesItAndEndsTheLogging() {
+    Entry entry = append();
+    log.commitHere().run();
+    entry.isSettled = true;
+    WriteLog.Settled<Entry> settled = log.settled();
+    entry.isSettled = false;
+    long used = log.usedBytes();
+
+    assertThat(log.retire(settled)).isFalse();
+
+    assertThat(log.usedBytes()).isEqualTo(used);
+    assertThat(log.append(new Entry(4096), ByteBuffer.allocate(4096))).isFalse();
+    assertThat(log.revoke(List.of(entry))).succeedsWithin(LIMIT).isEqualTo(true);
+  }
+
+  @Test
+  void aCheckpointRetiresNoRecordThatItHasNotSynced() {
+    append().isSettled = true;
+    log.commitHere().run();
+    WriteLog.Settled<Entry> settled = log.settled();
+
+    assertThat(log.retire(new WriteLog.Settled<>(List.of(), settled.end(), settled.endSum())))
+        .isFalse();
+  }
+
   private Entry append() {
     Entry entry = new Entry(4096);
     assertThat(log.append(entry, ByteBuffer.allocate(4096))).isTrue();
@@ -135,6 +161,8 @@ class WriteLogTest {
   }
 
   private static final class Entry extends LogEntry {
+    boolean isSettled;
+
     Entry(int bytes) {
       super(
           new LogRecord(
@@ -146,7 +174,7 @@ class WriteLogTest {
 
     @Override
     protected boolean isSettled() {
-      return false;
+      return isSettled;
     }
   }
 

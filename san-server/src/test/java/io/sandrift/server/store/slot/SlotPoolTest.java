@@ -58,6 +58,18 @@ class SlotPoolTest {
   }
 
   @Test
+  void aCleanSlotThatIsFreedAgainIsNotClearedUnderItsNextOwner() throws Exception {
+    SlotPool family = family(0, 1);
+    family.free(0);
+    family.addClean(family.takeFreed());
+
+    family.free(0);
+
+    assertThat(family.take(false)).isZero();
+    assertThat(family.takeFreed()).isNull();
+  }
+
+  @Test
   void aFreedSlotIsTakenAgainOnceItIsCleanAndBeforeAnyNewOne() throws Exception {
     SlotPool family = family(0, 1, 2, 3);
     family.free(3);

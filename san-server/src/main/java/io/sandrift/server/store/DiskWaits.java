@@ -1,0 +1,111 @@
+package io.sandrift.server.store;
+
+import io.sandrift.server.block.BlockRequest;
+import io.sandrift.server.block.IoCompletion;
+import io.sandrift.server.store.DiskMeter.Kind;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All that waits for one disk. Callers say what they wait for, and only this table says how that
+ * counts: for the {@link DiskWatch}, which notices a hang, and for the {@link DiskMeter}, which
+ * tells how busy the disk is. Safe for all threads.
+ */
+public final class DiskWaits {
+
+  /** A read that the page cache doesn't answer. */
+  final Wait miss;
+
+  /** A write on its way to the page cache. */
+  public final Wait write;
+
+  /** A write that is held back, or left to the store's threads. */
+  final Wait slowWrite;
+
+  /** Work that may have to wait for a sync, and so may take long. */
+  public final Wait behindSync;
+
+  /** The same for a write that is watched already. The probe then keeps it from looking hung. */
+  final Wait writeBehindSync;
+
+  /** A record on its way to the write log. */
+  final Wait logRecord;
+
+  /** A sync that the store or the ledger makes. */
+  public final Wait sync;
+
+  DiskWaits(DiskWatch watch, DiskWatch.Progress misses, DiskMeter meter, Runnable wakeProbe) {
+    Runnable nothing = () -> {};
+    miss = new Wait(misses, meter, Kind.READ, nothing);
+    write = new Wait(watch.writes, meter, null, nothing);
+    slowWrite = new Wait(null, meter, Kind.WRITE, nothing);
+    behindSync = new Wait(watch.syncs, meter, null, nothing);
+    writeBehindSync = new Wait(watch.syncs, meter, null, wakeProbe);
+    logRecord = new Wait(watch.syncs, meter, Kind.SYNC, wakeProbe);
+    sync = new Wait(null, meter, Kind.SYNC, nothing);
+  }
+
+  /** One kind of wait. */
+  public static final class Wait {
+    public static final Wait UNCOUNTED = new Wait(null, new DiskMeter(), null, () -> {});
+
+    private final DiskWatch.@Nullable Progress watched;
+    private final DiskMeter meter;
+    private final @Nullable Kind timed;
+    private final Runnable onBegin;
+
+    private Wait(
+        DiskWatch.@Nullable Progress watched,
+        DiskMeter meter,
+        @Nullable Kind timed,
+        Runnable onBegin) {
+      this.watched = watched;
+      this.meter = meter;
+      this.timed = timed;
+      this.onBegin = onBegin;
+    }
+
+    public void begin() {
+      if (watched != null) {
+        watched.begin();
+      }
+      onBegin.run();
+      if (timed != null) {
+        meter.begin(timed);
+      }
+    }
+
+    public void end() {
+      if (timed != null) {
+        meter.end(timed);
+      }
+      if (watched != null) {
+        watched.end();
+      }
+    }
+
+    /** Counts from now until the request ends. */
+    public void until(BlockRequest request) {
+      begin();
+      request.onEnd(
+          (same, status) -> {
+            end();
+            same.end(status);
+          });
+    }
+
+    /** Counts from now until the result is called. */
+    public IoCompletion until(IoCompletion completion) {
+      begin();
+      return status -> {
+        end();
+        completion.done(status);
+      };
+    }
+
+    /** The same work, counted each time that it runs. */
+    public Consumer<IoCompletion> during(Consumer<IoCompletion> work) {
+      return completion -> work.accept(until(completion));
+    }
+  }
+}

@@ -1,0 +1,91 @@
+package io.sandrift.server.replication.disks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sandrift.server.replication.ledger.Ledger;
+import io.sandrift.server.store.StoreOptions;
+import io.sandrift.server.store.file.StoreException;
+import io.sandrift.server.store.file.Superblock;
+import io.sandrift.server.store.file.SystemFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("S12")
+class DiskTest {
+  @TempDir Path directory;
+
+  @Test
+  void theManualShowsExactlyTheTransitions() throws IOException {
+    List<String> manual = Files.readAllLines(Path.of("../docs/architecture.md"));
+    for (Disk.State state : Disk.State.values()) {
+      String row =
+          manual.stream()
+              .filter(line -> line.startsWith("| `" + state + "` |"))
+              .findAny()
+              .orElseThrow();
+
+      assertThat(
+              Pattern.compile("`(\\w+)`")
+                  .matcher(row)
+                  .results()
+                  .skip(1)
+                  .map(name -> Disk.State.valueOf(name.group(1))))
+          .containsExactlyInAnyOrderElementsOf(
+              Stream.of(Disk.State.values())
+                  .filter(next -> next != state && state.mayBecome(next))
+                  .toList());
+    }
+  }
+
+  @Test
+  void aDiskWhoseSyncHasFailedStaysOutOfUse() throws StoreException {
+    try (Disk disk = open()) {
+      disk.setState(Disk.State.SYNC_FAILED);
+
+      disk.setState(Disk.State.WORKING);
+
+      assertThat(disk.isWorking()).isFalse();
+    }
+  }
+
+  @Test
+  void aDiskThatWasClosedHasLostNothing() throws Exception {
+    reportLoss();
+
+    try (Disk disk = open()) {
+      assertThat(disk.store().run().hasUnreportedLoss()).isFalse();
+    }
+  }
+
+  @Test
+  void aFailedSyncThatOnlyTheLedgerHasNotedIsALossOfTheStoreToo() throws Exception {
+    reportLoss();
+    String id = Superblock.readOrCreate(directory.resolve("store.json"), false).id();
+    Ledger.Store failed = new Ledger.Store(id, Set.of(), () -> false, false);
+    Ledger.open(new SystemFiles(), directory.resolve("ledger"), failed, "").close();
+
+    try (Disk disk = open()) {
+      assertThat(disk.store().run().hasUnreportedLoss()).isTrue();
+      assertThat(disk.store().run().followsFailedSync()).isTrue();
+    }
+  }
+
+  /** A new disk has no record of a last run, which counts as a loss. */
+  private void reportLoss() throws IOException, StoreException {
+    try (Disk disk = open()) {
+      disk.store().run().noteLossReported();
+    }
+  }
+
+  private Disk open() throws StoreException {
+    return Disk.open(1, directory, StoreOptions.DEFAULT);
+  }
+}
