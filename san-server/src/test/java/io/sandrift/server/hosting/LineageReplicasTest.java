@@ -21,6 +21,7 @@ import io.sandrift.server.replication.ResyncPace;
 import io.sandrift.server.replication.protocol.Answer;
 import io.sandrift.server.replication.protocol.Difference;
 import io.sandrift.server.replication.protocol.Range;
+import io.sandrift.server.store.WriteWay;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
@@ -116,6 +117,41 @@ class LineageReplicasTest {
 
     assertCopies(A, B, C);
     assertThat(allocated(B)).isEqualTo(3 * UNIT);
+  }
+
+  @Test
+  void smallDurableWritesGoThroughTheLogOfEachCopy() {
+    place(A, B);
+
+    await()
+        .until(
+            () ->
+                writeDurably(BLOCK) == IoStatus.OK
+                    && writes(A, WriteWay.LOGGED_DURABLE) > 0
+                    && writes(B, WriteWay.LOGGED_DURABLE) > 0);
+  }
+
+  @Test
+  void aLargeDurableWriteIsSyncedInItsPlaceAndCountedOnce() {
+    place(A, B);
+    await().until(() -> writeDurably(UNIT) == IoStatus.OK && writes(A, WriteWay.SYNCED_LARGE) > 0);
+    long synced = writes(A, WriteWay.SYNCED_LARGE);
+    long cached = writes(A, WriteWay.CACHED_LARGE);
+
+    assertThat(writeDurably(UNIT)).isEqualTo(IoStatus.OK);
+
+    assertThat(writes(A, WriteWay.SYNCED_LARGE)).isEqualTo(synced + 1);
+    assertThat(writes(A, WriteWay.CACHED_LARGE)).isEqualTo(cached);
+  }
+
+  private long writes(ServerId server, WriteWay way) {
+    return servers.get(server).store.writes(way).sum();
+  }
+
+  private IoStatus writeDurably(int length) {
+    CompletableFuture<IoStatus> ended = new CompletableFuture<>();
+    host.writeDurably(0, Unpooled.wrappedBuffer(expected), 0, length, ended::complete);
+    return ended.join();
   }
 
   @Test
