@@ -9,7 +9,6 @@ import io.sandrift.server.store.file.FileLayer;
 import io.sandrift.server.store.file.FileSystemProbe;
 import io.sandrift.server.store.file.RunRecord;
 import io.sandrift.server.store.file.StoreException;
-import io.sandrift.server.store.file.SystemFiles;
 import io.sandrift.server.store.file.Threads;
 import io.sandrift.server.store.index.ExtentIndex;
 import io.sandrift.server.store.index.FlushGenerations;
@@ -24,19 +23,22 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.BitSet;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One server's extents. Opened once by the node and closed by it; its methods are safe for all
+ * One disk's extents. Opened once by its disk and closed by it; its methods are safe for all
  * threads.
  *
  * <p>What is promised: a write that was completed survives the process; one that was flushed
@@ -79,6 +81,8 @@ public final class ExtentStore implements AutoCloseable {
   private final Scrubber scrubber;
   private final StoreLog log;
   private final WriteProbe probe;
+  private final DiskWaits waits;
+  private final Map<WriteWay, LongAdder> writes = new EnumMap<>(WriteWay.class);
 
   private final LongAdder unflushedBytes = new LongAdder();
 
@@ -122,8 +126,9 @@ public final class ExtentStore implements AutoCloseable {
     this.layers = new StoreLayers(directory, layer, index.writer());
     this.run = run;
     this.hasLostPower = hasLostPower;
-    this.syncer = new Syncer(index, meter);
     this.probe = new WriteProbe(layer, directory.resolve("probe"), health.watch());
+    this.waits = new DiskWaits(health.watch(), waitingReads(), meter, probe::wake);
+    this.syncer = new Syncer(index, waits.sync);
     this.log = new StoreLog(this, layer, directory, options);
     this.reclaimer = new SlotReclaimer(syncer, new Pace(meter));
     this.writeback = new Writeback(options.flushTarget(), syncer::failed);
@@ -148,6 +153,9 @@ public final class ExtentStore implements AutoCloseable {
     this.ioThreads = new IoThreads(options.ioThreads());
     this.misses = new MissedReads(ioThreads, ioThreads::executeAtOnce, System::nanoTime);
     this.directReads = new DirectReads(ioThreads::executeAtOnce);
+    for (WriteWay way : WriteWay.values()) {
+      writes.put(way, new LongAdder());
+    }
   }
 
   /**
@@ -157,12 +165,12 @@ public final class ExtentStore implements AutoCloseable {
    *     version wrote it; the message says what to do, and nothing has been changed
    */
   public static ExtentStore open(Path directory, StoreOptions options) throws StoreException {
-    return open(directory, options, new SystemFiles(!options.isIsolated()));
+    return new StoreOpener(directory, options).open();
   }
 
   static ExtentStore open(Path directory, StoreOptions options, FileLayer layer)
       throws StoreException {
-    return new StoreOpener(directory, options, layer).open();
+    return new StoreOpener(directory, options, layer, List.of()).open();
   }
 
   /** This server's share of a volume, made on first use. */
@@ -418,6 +426,15 @@ public final class ExtentStore implements AutoCloseable {
     return options.isIsolated() ? health.watch().misses : unwatchedMisses;
   }
 
+  public DiskWaits waits() {
+    return waits;
+  }
+
+  /** Counts the writes of this run that have taken a way. */
+  public LongAdder writes(WriteWay way) {
+    return Objects.requireNonNull(writes.get(way));
+  }
+
   public DiskMeter meter() {
     return meter;
   }
@@ -542,14 +559,13 @@ public final class ExtentStore implements AutoCloseable {
    * Begins to serve, once everything was read and found whole.
    *
    * @param used the slots that have an owner, for each family that has any
-   * @param hasLog whether the last run has left a write log
-   * @param isCareful see {@link LogReplay}
+   * @param replay null unless the last run has left a write log
    */
-  void start(Map<SlotPool, BitSet> used, boolean hasLog, boolean isCareful)
+  void start(Map<SlotPool, BitSet> used, @Nullable LogReplay replay)
       throws IOException, RocksDBException {
     for (SlotPool family : families.values()) {
       syncer.inherit(family, family.begin(used.getOrDefault(family, new BitSet())));
-      if (hasLog && hasLostPower) {
+      if (replay != null && hasLostPower) {
         family.dropSumsBehindSlots();
       }
     }
@@ -557,8 +573,8 @@ public final class ExtentStore implements AutoCloseable {
     counter.begin(used);
     syncer.start(this::noteEnd);
     try {
-      if (hasLog) {
-        log.recover(isCareful);
+      if (replay != null) {
+        log.recover(replay);
       }
       run.noteRunning();
     } catch (IOException | RuntimeException e) {

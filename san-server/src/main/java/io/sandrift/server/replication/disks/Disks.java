@@ -3,15 +3,14 @@ package io.sandrift.server.replication.disks;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.ExtentUsage;
 import io.sandrift.server.block.IoStatus;
-import io.sandrift.server.replication.ledger.Ledger;
 import io.sandrift.server.replication.ledger.LineageLedger;
 import io.sandrift.server.replication.protocol.LocationChoice;
 import io.sandrift.server.replication.protocol.LocationChoice.Verdict;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
-import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.LineageStore;
 import io.sandrift.server.store.StoreActivity;
 import io.sandrift.server.store.StoreUsage;
+import io.sandrift.server.store.WriteWay;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.catalog.DiskClass;
 import io.sandrift.volume.catalog.LineageSpec;
@@ -24,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -76,16 +76,19 @@ public final class Disks {
   /** The lineages of which ZooKeeper may have a correction that has failed. Guarded by this. */
   private final Set<VolumeId> inDoubt = new HashSet<>();
 
-  public Disks(ServerId self, ExtentStore store, Ledger ledger, LocationRecords records) {
+  /** The writes of disks that were removed. Guarded by itself. */
+  private final Map<WriteWay, Long> formerWrites = new EnumMap<>(WriteWay.class);
+
+  public Disks(ServerId self, Disk first, LocationRecords records) {
     this.self = self;
-    this.first = new Disk(Disk.FIRST, store, ledger);
+    this.first = first;
     this.records = records;
     open.put(Disk.FIRST, first);
   }
 
   /** The disks of a server that has only its data directory. */
-  public static Disks one(ServerId self, ExtentStore store, Ledger ledger) {
-    return new Disks(self, store, ledger, LocationRecords.ONE_DISK);
+  public static Disks one(ServerId self, Disk first) {
+    return new Disks(self, first, LocationRecords.ONE_DISK);
   }
 
   public Disk first() {
@@ -209,7 +212,13 @@ public final class Disks {
   }
 
   public void remove(Disk disk) {
-    open.remove(disk.number(), disk);
+    synchronized (formerWrites) {
+      if (open.remove(disk.number(), disk)) {
+        for (WriteWay way : WriteWay.values()) {
+          formerWrites.merge(way, disk.store().writes(way).sum(), Long::sum);
+        }
+      }
+    }
     setState(disk, Disk.State.GONE);
   }
 
@@ -781,6 +790,14 @@ public final class Disks {
       reclaiming += its.reclaiming();
     }
     return new StoreUsage(capacity, allocated, reclaiming);
+  }
+
+  /** How many writes have taken a way since the server's start. */
+  public long writes(WriteWay way) {
+    synchronized (formerWrites) {
+      return formerWrites.getOrDefault(way, 0L)
+          + all().stream().mapToLong(disk -> disk.store().writes(way).sum()).sum();
+    }
   }
 
   /** The flushes of all disks. The server counts as stalled only if all that take copies are. */
