@@ -9,9 +9,8 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.hosting.HostingServer;
 import io.sandrift.server.hosting.InternalDisks;
+import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
-import io.sandrift.server.replication.ledger.Ledger;
-import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.StoreOptions;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
@@ -60,8 +59,7 @@ final class DiskServer implements AutoCloseable {
   final DiskService service;
 
   private final Path root;
-  private final ExtentStore store;
-  private final Ledger ledger;
+  private final Disk first;
   private final CatalogMirror mirror;
 
   DiskServer(String name, Path directory, CuratorFramework zookeeper, HostingServer.Cluster cluster)
@@ -79,11 +77,8 @@ final class DiskServer implements AutoCloseable {
             false,
             StoreOptions.DEFAULT.cache());
     registry = new DiskRegistry(zookeeper, id, () -> {});
-    store = ExtentStore.open(data.resolve("store"), options);
-    ledger =
-        Ledger.open(
-            data.resolve("ledger"), new Ledger.Store(name, store.volumes(), store::isHealthy));
-    disks = new Disks(id, store, ledger, registry);
+    first = Disk.open(Disk.FIRST, data, options);
+    disks = new Disks(id, first, registry);
     mirror = new CatalogMirror(zookeeper);
     mirror.start();
     hosting = new HostingServer(id, disks, zookeeper, mirror, cluster, () -> false);
@@ -219,8 +214,7 @@ final class DiskServer implements AutoCloseable {
     hosting.close();
     service.closeDisks();
     disks.first().stop();
-    store.close();
-    ledger.closeAfterStore();
+    first.close();
     mirror.close();
     registry.close();
   }
