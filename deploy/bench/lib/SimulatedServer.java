@@ -1,5 +1,6 @@
 package io.sandrift.server.hosting;
 
+import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.hosting.fencing.AbandonedLogins;
 import io.sandrift.server.hosting.fencing.LostLogins;
 import io.sandrift.server.hosting.fencing.NexusEpochZnodes;
@@ -143,7 +144,8 @@ final class SimulatedServer {
             1,
             Set.of(),
             "simulated",
-            Instant.now()));
+            Instant.now(),
+            Feature.abilities()));
     monitor.start();
     loop.execute(() -> {});
     new ClusterUnits(id, new LivingPeers(), zookeeper, SESSION_TIMEOUT, () -> false)

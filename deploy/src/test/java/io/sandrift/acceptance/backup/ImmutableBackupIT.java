@@ -10,7 +10,6 @@ import io.sandrift.acceptance.Browser;
 import io.sandrift.acceptance.Dashboard;
 import io.sandrift.load.Ports;
 import io.sandrift.load.Program;
-import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.volume.backup.target.TargetLocation;
 import io.sandrift.volume.backup.target.VersionedStore;
 import java.io.IOException;
@@ -24,7 +23,6 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
-import org.apache.curator.framework.CuratorFramework;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -247,21 +245,6 @@ class ImmutableBackupIT {
       assertThat(site.json("backup list daily").path("backups")).hasSize(round + 1);
       site.run("backup schedule remove " + id);
       await().untilAsserted(() -> site.run("backup target remove daily"));
-    }
-  }
-
-  @Test
-  void locksAreRefusedWhileAServerOfTheEarlierVersionMayReturn() throws Exception {
-    try (BackupSite mixed = new BackupSite(files.resolve("mixed"));
-        CuratorFramework zookeeper = mixed.zookeeper()) {
-      String old = ZnodeTree.DATA.path() + "/old";
-      for (String path : List.of(old, old + "/peer-2", old + "/peer-3")) {
-        zookeeper.create().forPath(path);
-      }
-
-      assertThat(mixed.run(4, add("early", "locked") + " --immutable-for 30d"))
-          .contains("upgrade or remove old");
-      assertThat(store("early", "locked").versions("", "").versions()).isEmpty();
     }
   }
 

@@ -8,36 +8,28 @@ import io.sandrift.acceptance.ClassArchive;
 import io.sandrift.acceptance.RunningCluster;
 import io.sandrift.acceptance.RunningCluster.Server;
 import io.sandrift.acceptance.Sandrift;
-import io.sandrift.acceptance.Tool;
 import io.sandrift.acceptance.VerifiedLoad;
 import io.sandrift.client.BlockDevice;
 import io.sandrift.client.DeviceUrl;
 import io.sandrift.client.Initiator;
 import io.sandrift.client.InitiatorOptions;
-import io.sandrift.load.ensemble.Ensemble;
-import io.sandrift.volume.catalog.Znodes;
-import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.apache.curator.framework.CuratorFramework;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A server of an earlier release and one of this version, side by side and through the upgrade.
+ * A server of the previous release and one of this version, side by side and through the upgrade.
  * {@code SANDRIFT_PREVIOUS} is the class path of that release, such as {@code
- * /opt/sandrift-0.1.0/lib/*}; without it there is nothing to test. From 0.2 on, add {@code
- * -Dsandrift.replicas=true}.
+ * /opt/sandrift-0.5.0/lib/*}; without it there is nothing to test.
  */
 @EnabledIfEnvironmentVariable(named = "SANDRIFT_PREVIOUS", matches = ".+")
 @Tag("S12")
@@ -53,14 +45,9 @@ class RollingUpgradeIT {
 
   @TempDir Path directory;
 
-  @DisabledIfSystemProperty(
-      named = "sandrift.replicas",
-      matches = "true",
-      disabledReason = "for 0.1")
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void mixedVersionsServeAndMoveSessionsAndPartitionsMoveAfterTheUpgrade(boolean isOlderFirst)
-      throws Exception {
+  void mixedVersionsServeAndMoveSessionsAndPartitions(boolean isOlderFirst) throws Exception {
     List<String> previous = List.of("-cp", System.getenv("SANDRIFT_PREVIOUS"));
     List<String> current = ClassArchive.options();
     try (RunningCluster cluster = RunningCluster.empty(directory, "--peer-patience", "2m")) {
@@ -81,75 +68,19 @@ class RollingUpgradeIT {
           move(cluster, "w", to.equals(newer) ? older : newer);
           awaitMore(one, other);
         }
-        Tool.Result refused = empty(older, newer);
-        assertThat(refused.exitCode()).as(refused.output()).isNotZero();
-        assertThat(refused.output()).contains("still to be upgraded: " + older.id());
-        Tool.Result waits = empty(older, older);
-        assertThat(waits.exitCode()).as(waits.output()).isZero();
-        awaitPlan(cluster, newer, "has an older version than server " + newer.id());
-
-        cluster.sandrift("server", "drain", older.id(), "--no-move-data", "--timeout", "180");
-        assertThat(older.terminate()).isZero();
-        assertThat(migratedMaps(cluster)).isEmpty();
-        older.restartFrom(current);
-        Awaitility.await().atMost(PATIENCE).until(() -> migratedMaps(cluster).size() == 2);
-        cluster.sandrift("server", "undrain", older.id());
-        awaitPlan(cluster, newer, "\"state\":\"done\"");
+        cluster.sandrift("server", "drain", older.id(), "--timeout", "180");
         awaitMore(one, other);
       }
     }
   }
 
-  @DisabledIfSystemProperty(
-      named = "sandrift.replicas",
-      matches = "true",
-      disabledReason = "for 0.1")
-  @Test
-  void anOlderServerThatComesLateRefusesAMigratedVolume() throws Exception {
-    try (RunningCluster cluster = RunningCluster.start(1, directory)) {
-      cluster.createVolume("v", 64L << 20);
-      Awaitility.await().atMost(PATIENCE).until(() -> migratedMaps(cluster).size() == 1);
-      String before = cluster.get(cluster.server(1), "/v1/volumes/v/map");
-
-      Server late =
-          cluster.joinFrom(List.of("-cp", System.getenv("SANDRIFT_PREVIOUS")), "server-2");
-
-      assertThat(late.output())
-          .contains("a partition map has format 2, this version reads up to 1");
-      assertThat(JSON.readTree(cluster.get(late, "/v1/volumes/v")).required("online").asBoolean())
-          .isFalse();
-      assertThat(cluster.get(cluster.server(1), "/v1/volumes/v/map")).isEqualTo(before);
-    }
-  }
-
-  private static List<String> migratedMaps(RunningCluster cluster) {
-    try (CuratorFramework zookeeper =
-        Ensemble.at(cluster.zookeeper().getConnectString()).client(PATIENCE)) {
-      zookeeper.start();
-      return Znodes.children(zookeeper, ZooKeeperVolumeCatalog.MAPS);
-    }
-  }
-
-  /** Moves all partitions off a server, as soon as that is allowed. */
-  private static Tool.Result empty(Server leaving, Server by) throws Exception {
-    return Sandrift.run("repartition", "run", "--remove", leaving.id(), "--admin", by.admin());
-  }
-
-  /**
-   * Upgrades from any release. {@code -Dsandrift.replicas=true} uses two copies, which 0.1 lacks.
-   */
   @Test
   void hostsWorkWhileOneServerAfterTheOtherIsUpgraded() throws Exception {
     List<String> previous = List.of("-cp", System.getenv("SANDRIFT_PREVIOUS"));
     try (RunningCluster cluster = RunningCluster.empty(directory, "--peer-patience", "2m")) {
       List<Server> servers =
           List.of(cluster.joinFrom(previous, "server-1"), cluster.joinFrom(previous, "server-2"));
-      boolean hasReplicas = Boolean.getBoolean("sandrift.replicas");
-      cluster.createVolume(
-          "v",
-          hasReplicas
-              ? Map.of("sizeBytes", 64 << 20, "replicas", 2)
-              : Map.of("sizeBytes", 64 << 20));
+      cluster.createVolume("v", Map.of("sizeBytes", 64 << 20, "replicas", 2));
       try (Initiator initiator = new Initiator(PATIENT);
           BlockDevice device = initiator.open(DeviceUrl.parse(servers.get(0).url("v")));
           VerifiedLoad load = VerifiedLoad.start(device, 1)) {
@@ -166,7 +97,6 @@ class RollingUpgradeIT {
     }
   }
 
-  @EnabledIfSystemProperty(named = "sandrift.replicas", matches = "true")
   @Test
   void aNewVolumeHasItsCopiesWhenItsCreationReturns() throws Exception {
     List<String> previous = List.of("-cp", System.getenv("SANDRIFT_PREVIOUS"));
@@ -186,26 +116,7 @@ class RollingUpgradeIT {
         older.restartFrom(ClassArchive.options());
         awaitMore(load);
       }
-
-      cluster.createVolume("upgraded", Map.of("sizeBytes", 4 << 20, "replicas", 2));
-
-      // A partition that began with one copy needs three changes to get its second.
-      assertThat(JSON.readTree(cluster.get(newer, "/v1/volumes/upgraded/map")).findValues("epoch"))
-          .anyMatch(epoch -> epoch.asLong() <= 2);
     }
-  }
-
-  /** Waits until the only plan's description contains the text. */
-  private static void awaitPlan(RunningCluster cluster, Server asked, String said) {
-    Awaitility.await()
-        .atMost(PATIENCE)
-        .untilAsserted(
-            () -> {
-              String all = "/v1/repartition/plans";
-              String id = JSON.readTree(cluster.get(asked, all)).at("/plans/0/id").asText();
-              JsonNode plan = JSON.readTree(cluster.get(asked, all + "/" + id));
-              assertThat(plan.toString()).contains(said);
-            });
   }
 
   private static void awaitMore(VerifiedLoad... loads) {

@@ -14,7 +14,6 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.cache.ChildData;
@@ -145,12 +144,11 @@ public final class Membership implements AutoCloseable {
   }
 
   /**
-   * The members that can do a job, the one that has run longest first, and equals by id. This order
-   * suits a job that depends on what a server has seen: a server that returns doesn't take it over.
+   * The members, the one that has run longest first, and equals by id. This order suits a job that
+   * depends on what a server has seen: a server that returns doesn't take it over.
    */
-  public List<ServerId> longestRunning(Predicate<Member> isAble) {
+  public List<ServerId> longestRunning() {
     return members().stream()
-        .filter(isAble)
         .sorted(Comparator.comparing(Member::started))
         .map(Member::id)
         .toList();

@@ -91,17 +91,14 @@ class MembershipTest {
   }
 
   @Test
-  void ableMembersAreOrderedByTheirStart() {
+  void membersAreOrderedByTheirStart() {
     try (Membership young = new Membership(first);
-        Membership old = new Membership(second);
-        Membership unable = new Membership(second)) {
-      young.register(startedAt("able-1", 30));
-      old.register(startedAt("able-2", 20));
-      unable.register(startedAt("unable", 10));
+        Membership old = new Membership(second)) {
+      young.register(startedAt("a", 30));
+      old.register(startedAt("b", 20));
       young.watch();
 
-      assertThat(young.longestRunning(member -> member.id().value().startsWith("able")))
-          .containsExactly(new ServerId("able-2"), new ServerId("able-1"));
+      assertThat(young.longestRunning()).containsExactly(new ServerId("b"), new ServerId("a"));
     }
   }
 

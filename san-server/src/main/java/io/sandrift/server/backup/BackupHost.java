@@ -1,6 +1,5 @@
 package io.sandrift.server.backup;
 
-import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.CheckedClock;
@@ -8,7 +7,6 @@ import io.sandrift.server.hosting.InternalDisks;
 import io.sandrift.server.hosting.snapshot.Snapshots;
 import io.sandrift.server.iscsi.access.AccessLists;
 import io.sandrift.server.iscsi.access.ImportMarks;
-import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
@@ -16,9 +14,7 @@ import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.lineage.Point;
 import io.sandrift.volume.mirror.CatalogMirror;
-import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 import java.util.function.UnaryOperator;
@@ -30,7 +26,6 @@ import org.apache.curator.framework.CuratorFramework;
  * @param roomCheck throws if a volume's servers are too full for a snapshot
  * @param admission gives a restored volume as many of its copies as the cluster can hold
  * @param slowdown the hosts' latency at the busiest server, relative to light load
- * @param countsLosses whether all servers count every loss of data
  */
 public record BackupHost(
     ServerId self,
@@ -47,13 +42,7 @@ public record BackupHost(
     Consumer<Volume> roomCheck,
     UnaryOperator<VolumeSpec> admission,
     DoubleSupplier slowdown,
-    BooleanSupplier countsLosses,
     CheckedClock clock) {
-
-  /** The running servers that know backups. */
-  List<Member> ableServers() {
-    return membership.members().stream().filter(Feature.BACKUPS::isKnownTo).toList();
-  }
 
   /** A volume as it is now; empty if it is deleted. Blocks. */
   Optional<Volume> findVolume(String id) {
@@ -71,7 +60,7 @@ public record BackupHost(
     mirror.catchUp();
     return mirror
         .map(volume.lineage())
-        .map(map -> LossCount.read(zookeeper, map.unpack(), countsLosses.getAsBoolean()))
+        .map(map -> LossCount.read(zookeeper, map.unpack()))
         .orElse(LossCount.of(0));
   }
 

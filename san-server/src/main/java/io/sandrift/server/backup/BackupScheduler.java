@@ -72,7 +72,7 @@ final class BackupScheduler implements AutoCloseable {
   }
 
   private boolean round() {
-    List<Member> servers = host.ableServers();
+    List<Member> servers = host.membership().members();
     boolean hasTargets = !tables.targets().cached().isEmpty();
     if (Membership.isFirst(host.self(), servers.stream().map(Member::id).toList())) {
       try {

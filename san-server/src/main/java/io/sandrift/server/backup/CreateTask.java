@@ -270,7 +270,7 @@ final class CreateTask implements JobTask {
             ? saved
             : new BackupJob.Checkpoint(
                 snapshot.number(),
-                losses.toStore(),
+                losses.count(),
                 since != null,
                 since == null ? null : Objects.requireNonNull(base).top(),
                 0,

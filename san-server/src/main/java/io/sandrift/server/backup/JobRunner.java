@@ -85,7 +85,7 @@ final class JobRunner implements AutoCloseable {
   }
 
   private boolean claimJobs() {
-    List<Member> servers = host.ableServers();
+    List<Member> servers = host.membership().members();
     Set<String> alive = servers.stream().map(JobRunner::process).collect(Collectors.toSet());
     String self = host.membership().find(host.self()).map(JobRunner::process).orElse(null);
     List<BackupJob> jobs = tables.unfinished().toList();

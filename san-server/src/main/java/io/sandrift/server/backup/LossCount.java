@@ -23,39 +23,31 @@ import org.apache.curator.framework.recipes.cache.ChildData;
  * something only in a cluster that has never replaced a directory or recovered its catalog.
  *
  * @param count see {@link PartitionMap#losses}
- * @param toStore the count; the stamp while a server may lose data without counting that
- * @param equivalent another stored number that stands for this count, or {@code toStore}
+ * @param equivalent another stored number that stands for this count, or the count
  */
-record LossCount(long count, long toStore, long equivalent) {
+record LossCount(long count, long equivalent) {
 
   static LossCount of(long count) {
-    return new LossCount(count, count, count);
+    return new LossCount(count, count);
   }
 
-  /**
-   * Blocks on ZooKeeper.
-   *
-   * @param isCounted whether all servers count all losses
-   */
-  static LossCount read(CuratorFramework zookeeper, PartitionMap map, boolean isCounted) {
+  /** Blocks on ZooKeeper. */
+  static LossCount read(CuratorFramework zookeeper, PartitionMap map) {
     String parent = ZnodeTree.DATA.path();
     List<ChildData> directories =
         Znodes.read(
             zookeeper,
             Znodes.children(zookeeper, parent).stream().map(id -> parent + "/" + id).toList());
     long stamp = stamp(map, directories);
-    if (!isCounted) {
-      return new LossCount(map.losses(), stamp, stamp);
-    }
     boolean areStampsSure =
         directories.stream().allMatch(znode -> znode.getStat().getVersion() == 0)
             && ClusterIdentity.read(zookeeper).generation() <= 1;
-    return areStampsSure ? new LossCount(map.losses(), map.losses(), stamp) : of(map.losses());
+    return areStampsSure ? new LossCount(map.losses(), stamp) : of(map.losses());
   }
 
   /** Whether nothing was lost since that number was stored. */
   boolean isUnchangedSince(long stored) {
-    return stored == toStore || stored == equivalent;
+    return stored == count || stored == equivalent;
   }
 
   /** Whether a loss was counted since. A stamp has 48 bits, so it is above any count. */

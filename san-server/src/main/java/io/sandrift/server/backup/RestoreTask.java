@@ -182,7 +182,7 @@ final class RestoreTask implements JobTask {
         saved == null
             && (applied == null || losses.isUnchangedSince(applied.losses()))
             && isUnchanged.getAsBoolean();
-    return new BackupJob.Checkpoint(0, losses.toStore(), isIncremental, null, 0, PieceRanges.NONE);
+    return new BackupJob.Checkpoint(0, losses.count(), isIncremental, null, 0, PieceRanges.NONE);
   }
 
   /** All jobs of a volume share one name, so that each fences those before it. */

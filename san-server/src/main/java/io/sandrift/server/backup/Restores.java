@@ -1,7 +1,6 @@
 package io.sandrift.server.backup;
 
 import io.sandrift.load.task.Worker;
-import io.sandrift.server.hosting.NewVolumeIds;
 import io.sandrift.server.iscsi.access.AccessList;
 import io.sandrift.server.iscsi.access.AccessRule;
 import io.sandrift.server.iscsi.access.ImportMark;
@@ -113,8 +112,7 @@ public final class Restores {
     Optional<Volume> existing = host.catalog().find(original.name());
     existing.ifPresent(volume -> requireUnfinished(order, volume, root, original));
     VolumeSpec spec = existing.map(Volume::spec).orElseGet(() -> host.admission().apply(original));
-    VolumeId id =
-        existing.map(Volume::id).orElseGet(() -> NewVolumeIds.next(host.membership().members()));
+    VolumeId id = existing.map(Volume::id).orElseGet(VolumeId::randomOfSecondKind);
     BackupJob job =
         BackupJob.queued(
             order,

@@ -7,10 +7,8 @@ import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.iscsi.access.SecretCipher;
-import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.peer.Topic;
-import io.sandrift.server.net.versions.ClusterVersions;
 import io.sandrift.server.recovery.ClusterIdentity;
 import io.sandrift.volume.backup.format.ImmutableStore;
 import io.sandrift.volume.backup.format.Repository;
@@ -28,7 +26,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -131,9 +128,6 @@ public final class Targets {
         tables.targets().read(name).map(BackupTarget::locks).orElse(null);
     LockRequest.Found locks = request.found(plain, earlier, briefly);
     ImmutableStore.Terms terms = locks.terms();
-    if (terms != null || request.locks() || location.bucketInHost()) {
-      requireNoOlderServers();
-    }
     ObjectStore store = view(plain, terms);
     Optional<Repository> found = Repository.find(store, secrets.key(), briefly);
     requireNoClash(name, found.map(Repository::id).orElse(""), use);
@@ -191,20 +185,6 @@ public final class Targets {
         : store;
   }
 
-  /**
-   * An older server would make backups without locks, and drop what it doesn't know of a target.
-   */
-  private void requireNoOlderServers() {
-    Set<ServerId> older =
-        new ClusterVersions(host.zookeeper(), absent -> false, System::nanoTime)
-            .lacking(Feature.IMMUTABLE_BACKUPS, host.membership().members());
-    if (!older.isEmpty()) {
-      throw BackupException.conflict(
-          "this target can't be used until every server runs this version; upgrade or remove "
-              + Words.listed(older));
-    }
-  }
-
   private void requireNoClash(String name, String repository, Use use) {
     for (BackupTarget other : all()) {
       boolean isSame = other.repository().equals(repository);
@@ -222,7 +202,7 @@ public final class Targets {
 
   /** Returns whether a server has found that it may not delete. */
   private boolean requireReachable(BackupTarget target) {
-    List<ServerId> servers = host.ableServers().stream().map(Member::id).toList();
+    List<ServerId> servers = host.membership().members().stream().map(Member::id).toList();
     Map<ServerId, ProbeResult> results =
         rpc.askAll(servers, PROBE, new Probe(target), PROBE_LIMIT).join();
     results.forEach(

@@ -5,7 +5,6 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.monitoring.alert.AlertType;
 import io.sandrift.server.monitoring.alert.Finding;
-import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.peer.Topic;
@@ -52,7 +51,7 @@ public final class DataBalancer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DataBalancer.class);
 
   private static final Topic<Boolean, BalanceStatus> STATUS =
-      Topic.json("balance.status", Boolean.class, BalanceStatus.class).since(Feature.BALANCE);
+      Topic.json("balance.status", Boolean.class, BalanceStatus.class);
 
   private static final Duration IDLE_INTERVAL = Duration.ofSeconds(10);
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(3);
@@ -66,14 +65,12 @@ public final class DataBalancer implements AutoCloseable {
    * What is known of the cluster.
    *
    * @param holders the servers that hold copies, whether they run or not
-   * @param isUpgraded whether all of them know the planner
    * @param isConnected whether ZooKeeper answers
    */
   public record Cluster(
       Membership membership,
       ClusterView view,
       Supplier<Set<ServerId>> holders,
-      BooleanSupplier isUpgraded,
       BooleanSupplier isConnected) {}
 
   private record Heard(ServerReport report, long atNanos) {}
@@ -189,7 +186,7 @@ public final class DataBalancer implements AutoCloseable {
   }
 
   private Optional<ServerId> master() {
-    return cluster.membership.longestRunning(Feature.BALANCE::isKnownTo).stream().findFirst();
+    return cluster.membership.longestRunning().stream().findFirst();
   }
 
   private boolean round() {
@@ -200,8 +197,6 @@ public final class DataBalancer implements AutoCloseable {
         term = null;
       } else if (!cluster.isConnected.getAsBoolean()) {
         seen = new Seen("ZooKeeper doesn't answer", List.of(), Orders.NONE);
-      } else if (!cluster.isUpgraded.getAsBoolean()) {
-        seen = new Seen("some servers run an earlier version", List.of(), Orders.NONE);
       } else {
         term = term == null ? new Term() : term;
         plan(term);

@@ -4,7 +4,6 @@ import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.HostedLineage;
-import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.peer.Topic;
@@ -39,12 +38,11 @@ import org.slf4j.LoggerFactory;
 public final class FirstHome implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(FirstHome.class);
-  private static final Topic<UUID, Use> USE =
-      Topic.json("balance.use", UUID.class, Use.class).since(Feature.FIRST_HOMES);
+  private static final Topic<UUID, Use> USE = Topic.json("balance.use", UUID.class, Use.class);
 
   /** Asks a primary to prefer the sender wherever that has a copy. */
   private static final Topic<UUID, Boolean> LEAD =
-      Topic.json("balance.lead", UUID.class, Boolean.class).since(Feature.FIRST_HOMES);
+      Topic.json("balance.lead", UUID.class, Boolean.class);
 
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(3);
 

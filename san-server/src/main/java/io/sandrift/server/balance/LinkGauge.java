@@ -1,7 +1,6 @@
 package io.sandrift.server.balance;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.peer.PeerTraffic;
@@ -23,8 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** Finds the peers that answer late, and probes this server's own link. Safe for all threads. */
 public final class LinkGauge {
 
-  private static final Topic<byte[], byte[]> ECHO =
-      Topic.binary("balance.echo").since(Feature.BALANCE);
+  private static final Topic<byte[], byte[]> ECHO = Topic.binary("balance.echo");
   private static final int ECHO_BYTES = 32 << 10;
   private static final Duration ECHO_LIMIT = Duration.ofSeconds(5);
 

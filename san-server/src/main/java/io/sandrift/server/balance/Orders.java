@@ -1,6 +1,5 @@
 package io.sandrift.server.balance;
 
-import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.net.peer.Topic;
 import io.sandrift.volume.balance.NeighbourLimit;
 import io.sandrift.volume.balance.Part;
@@ -41,7 +40,7 @@ record Orders(
   }
 
   static final Topic<Orders, Answer> TOPIC =
-      Topic.json("balance.orders", Orders.class, Answer.class).since(Feature.BALANCE);
+      Topic.json("balance.orders", Orders.class, Answer.class);
 
   /**
    * @param awaited the shifts whose copy isn't on its disk of this server yet

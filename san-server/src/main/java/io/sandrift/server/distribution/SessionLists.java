@@ -28,7 +28,7 @@ public final class SessionLists {
   /** The most sessions in one answer; a call carries 4 MiB. */
   static final int PER_ANSWER = 2000;
 
-  /** A longer question on the same topic. Older servers read it as the short one. */
+  /** A longer question on the same topic. */
   private static final Topic<Question, Answer> PAGE =
       Topic.json(DistributionMessages.SESSIONS.name(), Question.class, Answer.class);
 
@@ -42,10 +42,7 @@ public final class SessionLists {
   /** An id that no session has. */
   private static final String NOBODY = "-";
 
-  /**
-   * Extends {@link DistributionMessages.Which}. An older server ignores the query, and sends all
-   * sessions.
-   */
+  /** Extends {@link DistributionMessages.Which}. */
   record Question(String session, int most, @Nullable SessionQuery query, String after) {}
 
   /**
@@ -150,11 +147,7 @@ public final class SessionLists {
         .thenCompose(
             first -> {
               String next = first.next();
-              if (next == null) {
-                return CompletableFuture.completedFuture(
-                    answer(new Question("", most, query, after), first.sessions()));
-              }
-              return next.isEmpty() || most <= PER_ANSWER
+              return next == null || next.isEmpty() || most <= PER_ANSWER
                   ? CompletableFuture.completedFuture(first)
                   : fetch(server, query, next, most - PER_ANSWER)
                       .thenApply(rest -> joined(first, rest));

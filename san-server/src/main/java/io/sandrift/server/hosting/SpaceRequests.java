@@ -2,7 +2,6 @@ package io.sandrift.server.hosting;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.SpaceSource;
-import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.peer.Topic;
 import java.time.Duration;
@@ -27,7 +26,7 @@ public final class SpaceRequests implements SpaceSource {
   private record Answer(boolean isMakingRoom) {}
 
   private static final Topic<Question, Answer> TOPIC =
-      Topic.json("space.make-room", Question.class, Answer.class).since(Feature.SPACE_REQUESTS);
+      Topic.json("space.make-room", Question.class, Answer.class);
 
   private static final Duration DEADLINE = Duration.ofSeconds(10);
 

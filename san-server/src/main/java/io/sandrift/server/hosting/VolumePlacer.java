@@ -13,7 +13,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.curator.framework.CuratorFramework;
@@ -27,23 +26,19 @@ public final class VolumePlacer {
   private final PartitionMaps maps;
   private final Supplier<List<Member>> members;
   private final Supplier<Candidates> candidates;
-  private final Predicate<List<Member>> areAllUpgraded;
   private final CatalogChecks checks;
 
   /**
    * @param members the servers that are registered now
-   * @param areAllUpgraded whether these members, and all absent servers, know blank entries
    */
   public VolumePlacer(
       CuratorFramework zookeeper,
       Supplier<List<Member>> members,
       Supplier<Candidates> candidates,
-      Predicate<List<Member>> areAllUpgraded,
       CatalogChecks checks) {
     this.maps = new PartitionMaps(zookeeper);
     this.members = members;
     this.candidates = candidates;
-    this.areAllUpgraded = areAllUpgraded;
     this.checks = checks;
   }
 
@@ -94,12 +89,9 @@ public final class VolumePlacer {
     return entries;
   }
 
-  /** During an upgrade a volume begins with one copy, and the reconciler adds the others. */
   private synchronized List<PartitionEntry> entries(LineageSpec volume) {
-    List<Member> present = members.get();
     Map<ServerId, String> zones = new HashMap<>();
-    present.forEach(member -> zones.put(member.id(), member.zone()));
-    int copies = volume.replicas() > 1 && areAllUpgraded.test(present) ? volume.replicas() : 1;
-    return candidates.get().place(volume, copies, zones);
+    members.get().forEach(member -> zones.put(member.id(), member.zone()));
+    return candidates.get().place(volume, volume.replicas(), zones);
   }
 }

@@ -19,7 +19,6 @@ import io.sandrift.server.admin.cluster.ServersResource;
 import io.sandrift.server.admin.cluster.UsersResource;
 import io.sandrift.server.admin.cluster.ZonesResource;
 import io.sandrift.server.admin.http.AdminResource;
-import io.sandrift.server.admin.http.OlderServers;
 import io.sandrift.server.admin.monitoring.AlertsResource;
 import io.sandrift.server.admin.monitoring.AuditResource;
 import io.sandrift.server.admin.monitoring.CapacityResource;
@@ -136,7 +135,6 @@ final class AdminResources {
   private final LineageLookup lineageLookup;
   private final Mounts mounts;
   private final VolumeUse use;
-  private final OlderServers older;
   private final Clones clones;
   private final ImportResource imports;
   private final DisksResource disks;
@@ -175,12 +173,10 @@ final class AdminResources {
     lineageLookup = new LineageLookup(catalog, mirror);
     mounts = new Mounts(distribution.lists());
     use = new VolumeUse(volumes.access().qos(), cluster::servers, questions);
-    older = feature -> volumes.data().versions().lacking(feature, status.members());
     clones =
         new Clones(
             volumes.upkeep().snapshots(),
             mirror,
-            older,
             volumes.access().imports(),
             jobs.queries().snapshotRoom()::require,
             clock);
@@ -195,11 +191,7 @@ final class AdminResources {
             clock);
     disks =
         new DisksResource(
-            status,
-            questions,
-            volumes.data().disks().service(),
-            distribution::isRemoved,
-            () -> older.lacking(Feature.DISKS));
+            status, questions, volumes.data().disks().service(), distribution::isRemoved);
   }
 
   List<AdminResource> all() {
@@ -222,7 +214,7 @@ final class AdminResources {
         new AccessResource(catalog, volumes.access().lists(), link, distribution, ending);
     ReplicaAdmission admission = jobs.queries().admission();
     DefaultCacheMode cacheMode =
-        new DefaultCacheMode(CacheMode.of(settings.get(ServerSettings.VOLUME_CACHE_MODE)), older);
+        new DefaultCacheMode(CacheMode.of(settings.get(ServerSettings.VOLUME_CACHE_MODE)));
     Quotas quotas = new Quotas(storage.zookeeper(), catalog);
     VolumeTransitions transitions = new VolumeTransitions(storage.zookeeper(), clock);
     VolumeViews views = views();
@@ -230,7 +222,6 @@ final class AdminResources {
         new VolumeDeletions(
             volumes.upkeep().trash(),
             volumes.upkeep().snapshots().holds(),
-            older,
             volumes.hosting(),
             volumes.access().lists(),
             detachments);
@@ -247,7 +238,6 @@ final class AdminResources {
                 lineageLookup,
                 clones,
                 quotas,
-                older,
                 new VolumeCreation.Defaults(
                     cacheMode, settings.get(ServerSettings.VOLUME_LOCALITY))),
             admission,
@@ -259,7 +249,6 @@ final class AdminResources {
         new TrashResource(
             volumes.upkeep().trash(),
             transitions,
-            older,
             volumes.access().lists(),
             lineageLookup,
             usageQuery,
@@ -333,8 +322,8 @@ final class AdminResources {
             volumes.hosting(),
             consumers,
             link),
-        new SchedulesResource(catalog, volumes.upkeep().schedules(), older, link, clock),
-        new BackupsResource(jobs.backups(), catalog, link, consumers, older, clock));
+        new SchedulesResource(catalog, volumes.upkeep().schedules(), link, clock),
+        new BackupsResource(jobs.backups(), catalog, link, consumers, clock));
   }
 
   private List<AdminResource> sessions() {
@@ -428,7 +417,7 @@ final class AdminResources {
                         cluster.portals().networks().warning(status.members()).stream())
                     .toList(),
             history.alerts()::open),
-        new UsersResource(volumes.access().users(), older, clock));
+        new UsersResource(volumes.access().users(), clock));
   }
 
   private List<AdminResource> monitoring() {

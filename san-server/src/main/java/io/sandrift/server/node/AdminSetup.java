@@ -3,7 +3,6 @@ package io.sandrift.server.node;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminServer;
 import io.sandrift.server.admin.http.AuditLog;
-import io.sandrift.server.admin.http.OlderServers;
 import io.sandrift.server.admin.http.RequestAuthenticator;
 import io.sandrift.server.admin.http.Users;
 import io.sandrift.server.admin.http.connection.RequestLimits;
@@ -98,7 +97,6 @@ final class AdminSetup {
       AuditLog audit,
       String serverId,
       Users users,
-      OlderServers older,
       List<AdminResource> resources)
       throws SetupException {
     String tokenFile = settings.get(ServerSettings.ADMIN_TOKEN_FILE);
@@ -112,8 +110,7 @@ final class AdminSetup {
     RequestLimits limits =
         RequestLimits.USUAL.behind(
             TargetPortals.proxies(settings.get(ServerSettings.LIMIT_PROXIES)));
-    return new AdminServer(
-        address, tls(settings), entry, audit, serverId, limits, older, resources);
+    return new AdminServer(address, tls(settings), entry, audit, serverId, limits, resources);
   }
 
   /**

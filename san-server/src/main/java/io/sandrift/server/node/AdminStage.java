@@ -2,7 +2,6 @@ package io.sandrift.server.node;
 
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminServer;
-import io.sandrift.server.admin.http.OlderServers;
 import io.sandrift.server.node.setup.MachineSettings;
 import io.sandrift.server.node.setup.MachineState;
 import io.sandrift.server.node.setup.SetupException;
@@ -38,11 +37,6 @@ record AdminStage(HostPort address, AdminServer server, @Nullable SSLContext gro
       List<AdminResource> resources,
       OpenParts parts)
       throws SetupException {
-    OlderServers older =
-        feature -> {
-          jobs.queries().link().require();
-          return volumes.data().versions().lacking(feature, jobs.queries().status().members());
-        };
     AdminServer server =
         parts.add(
             AdminSetup.server(
@@ -51,7 +45,6 @@ record AdminStage(HostPort address, AdminServer server, @Nullable SSLContext gro
                 jobs.audit(),
                 storage.self().value(),
                 volumes.access().users(),
-                older,
                 resources));
     try {
       server.start();

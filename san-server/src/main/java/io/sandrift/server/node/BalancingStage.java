@@ -5,11 +5,6 @@ import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.distribution.DistributionLimits;
 import io.sandrift.server.hosting.isolation.IsolationWatch;
 import io.sandrift.server.hosting.isolation.PeerProbes;
-import io.sandrift.server.net.peer.Feature;
-import io.sandrift.server.net.peer.PeerCalls;
-import io.sandrift.server.net.peer.PeerException;
-import io.sandrift.server.net.peer.PeerRpc;
-import io.sandrift.server.net.peer.Topic;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.replication.reconcile.Reconciler;
 import io.sandrift.server.replication.reconcile.Room;
@@ -20,7 +15,6 @@ import io.sandrift.volume.partition.PartitionMaps;
 import io.sandrift.volume.repartition.PlanRecords;
 import java.time.Clock;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 
 /**
  * The fourth stage of startup: replica placement, repartitioning and client distribution. They
@@ -70,7 +64,6 @@ record BalancingStage(
                 new Repartitioner.Servers(
                     cluster.peers().bulk(),
                     cluster.membership()::members,
-                    view::absentAndOlder,
                     load,
                     distribution::takesNoSessions,
                     view.disks().classes()::lacking,
@@ -99,7 +92,6 @@ record BalancingStage(
     repartitioner.listen();
 
     cluster.onMembersChanged(reconciler::call);
-    refuseOlderMoves(cluster.peers().calls());
     Set<ServerId> self = Set.of(storage.self());
     IsolationWatch isolation =
         parts.add(
@@ -120,16 +112,6 @@ record BalancingStage(
         NodeBalance.open(storage, cluster, volumes, view, repartitioner, clock, parts);
     volumes.data().balance().onChange(reconciler::call);
     return new BalancingStage(repartitioner, reconciler, distribution, isolation, view, data);
-  }
-
-  /** A server of 0.1 begins a move with this topic, and is then told that it is to be upgraded. */
-  private static void refuseOlderMoves(PeerCalls calls) {
-    new PeerRpc(calls)
-        .serve(
-            Topic.binary("repartition.begin").since(Feature.REPLICAS),
-            (from, request) ->
-                CompletableFuture.failedFuture(
-                    new PeerException(PeerException.Reason.REFUSED, "partitions move by joins")));
   }
 
   private static DistributionLimits limits(NodeSettings settings) {

@@ -28,8 +28,8 @@ final class Departures {
   }
 
   /**
-   * Whether a server is drained and has no replica left. No volume depends on it, so neither an
-   * upgrade nor the folding of branches waits for it. It may still be undrained and return.
+   * Whether a server is drained and has no replica left. No volume depends on it, so the folding of
+   * branches doesn't wait for it. It may still be undrained and return.
    */
   boolean isEmptied(ServerId server) {
     return isDrained.test(server) && holdsNothing.test(server);

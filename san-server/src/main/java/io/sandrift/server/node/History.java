@@ -18,7 +18,6 @@ import io.sandrift.server.monitoring.trend.DiskSpaces;
 import io.sandrift.server.monitoring.trend.ProvisionedSpace;
 import io.sandrift.server.monitoring.trend.Trends;
 import io.sandrift.server.monitoring.trend.WritableSpace;
-import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.volume.mirror.CatalogMirror;
@@ -127,7 +126,7 @@ record History(
 
   /** The running servers that keep trends and raise alerts, the one that has run longest first. */
   List<ServerId> keepers() {
-    return membership.longestRunning(Feature.HISTORY::isKnownTo);
+    return membership.longestRunning();
   }
 
   /** Warnings about space, disks, clocks, and a restored ZooKeeper. */

@@ -4,8 +4,6 @@ import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Rounds;
 import io.sandrift.load.task.Worker;
-import io.sandrift.server.net.peer.Feature;
-import io.sandrift.server.net.versions.ClusterVersions;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.MapMigration;
@@ -27,7 +25,6 @@ final class MapUpgrade implements AutoCloseable {
   private final Membership membership;
   private final MapMigration migration;
   private final CatalogMirror mirror;
-  private final ClusterVersions versions;
   private final AtomicBoolean isRoundAsked = new AtomicBoolean();
   private final Worker thread = new Worker("maps");
   private final Rounds retries;
@@ -35,9 +32,8 @@ final class MapUpgrade implements AutoCloseable {
   MapUpgrade(StorageStage storage, ClusterStage cluster, VolumeStage volumes) {
     this.self = storage.self();
     this.membership = cluster.membership();
-    this.migration = new MapMigration(storage.zookeeper(), volumes.catalog());
+    this.migration = new MapMigration(storage.zookeeper());
     this.mirror = volumes.mirror();
-    this.versions = volumes.data().versions();
     this.retries =
         thread.whileNeeded(
             PAUSE,
@@ -74,20 +70,12 @@ final class MapUpgrade implements AutoCloseable {
     isRoundAsked.set(false);
     try {
       if (membership.isFirst(self)) {
-        migration.advance(mirror.unmigrated(), this::isReady);
+        migration.advance(mirror.unmigrated());
       }
     } catch (CatalogException e) {
       log.debug("Partition maps are migrated later: {}", e.getMessage());
     } catch (RuntimeException e) {
       log.warn("Partition maps can't be migrated", e);
     }
-  }
-
-  /** An absent server counts with the version that it ran last. */
-  private boolean isReady(ServerId server) {
-    return membership
-        .find(server)
-        .map(Feature.REPLICAS::isKnownTo)
-        .orElseGet(() -> !versions.mayReturnWithout(Feature.REPLICAS, server));
   }
 }

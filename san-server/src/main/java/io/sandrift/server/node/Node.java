@@ -7,6 +7,7 @@ import io.sandrift.load.task.Rounds;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.net.peer.Feature;
+import io.sandrift.server.net.peer.PeerVersions;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.settings.HostPort;
 import io.sandrift.server.settings.NodeSettings;
@@ -195,6 +196,9 @@ public final class Node implements AutoCloseable {
     distribution.maintenance().checkBy(volumes.upkeep().clock());
     load.open(storage.zookeeper(), cluster.membership());
     register(cluster.membership(), self);
+    Runnable warn = () -> PeerVersions.refusals(cluster.membership().members()).forEach(LOG::warn);
+    cluster.onMembersChanged(warn);
+    warn.run();
     balancing.isolation().start();
     cluster.agreeOnUnits(volumes, parts);
     load.start(distribution, distribution::announcedIntakes);

@@ -14,7 +14,6 @@ import io.sandrift.server.monitoring.alert.AlertType;
 import io.sandrift.server.monitoring.alert.Finding;
 import io.sandrift.server.monitoring.metrics.Measurements;
 import io.sandrift.server.monitoring.metrics.ServerMetrics;
-import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.node.setup.ClusterSecret;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.settings.NodeSettings;
@@ -43,9 +42,7 @@ final class NodeBackups {
       OpenParts parts)
       throws SetupException {
     DefaultCacheMode cacheMode =
-        new DefaultCacheMode(
-            CacheMode.of(settings.get(ServerSettings.VOLUME_CACHE_MODE)),
-            feature -> volumes.data().versions().lacking(feature, cluster.membership().members()));
+        new DefaultCacheMode(CacheMode.of(settings.get(ServerSettings.VOLUME_CACHE_MODE)));
     Backups backups =
         parts.add(
             new Backups(
@@ -71,12 +68,6 @@ final class NodeBackups {
                             .mapToDouble(volumes.data().load()::slowdown)
                             .max()
                             .orElse(1),
-                    () ->
-                        volumes
-                            .data()
-                            .versions()
-                            .lacking(Feature.COUNTED_LOSSES, cluster.membership().members())
-                            .isEmpty(),
                     volumes.upkeep().clock())));
     try {
       backups.start();

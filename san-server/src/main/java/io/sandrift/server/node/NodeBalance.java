@@ -6,7 +6,6 @@ import io.sandrift.server.balance.DataBalancer;
 import io.sandrift.server.balance.FirstHome;
 import io.sandrift.server.balance.LinkGauge;
 import io.sandrift.server.monitoring.metrics.ServerMetrics;
-import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.net.peer.PeerTraffic;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.replication.repartition.Repartitioner;
@@ -98,7 +97,6 @@ record NodeBalance(BalanceAgent agent, DataBalancer balancer) {
             cluster.membership(),
             view,
             volumes.mirror()::holders,
-            () -> data.versions().isEverywhere(Feature.BALANCE, view.members()),
             storage.zookeeper().getZookeeperClient()::isConnected);
     return new NodeBalance(
         agent,

@@ -4,8 +4,6 @@ import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.distribution.Distribution;
-import io.sandrift.server.net.peer.Feature;
-import io.sandrift.server.net.versions.ClusterVersions;
 import io.sandrift.server.replication.reconcile.ClusterView;
 import io.sandrift.server.replication.repair.DiskScrubs;
 import io.sandrift.volume.balance.Standings;
@@ -19,7 +17,6 @@ record NodeClusterView(
     Membership membership,
     NodeLoad load,
     Distribution distribution,
-    ClusterVersions versions,
     DiskScrubs scrubs,
     NodeDisks disks,
     NodeSpace spaces,
@@ -31,7 +28,6 @@ record NodeClusterView(
         cluster.membership(),
         volumes.data().load(),
         distribution,
-        volumes.data().versions(),
         volumes.upkeep().scrubs(),
         volumes.data().disks(),
         volumes.data().space(),
@@ -74,16 +70,7 @@ record NodeClusterView(
   }
 
   @Override
-  public boolean isUpgraded() {
-    return versions.isEverywhere(Feature.REPLICAS, members());
-  }
-
-  @Override
   public boolean isRepairing() {
     return scrubs.report().isRepairing();
-  }
-
-  List<ServerId> absentAndOlder() {
-    return versions.absentAndLacking(Feature.REPLICAS, members());
   }
 }

@@ -5,7 +5,6 @@ import io.sandrift.server.hosting.OnlineVolumes;
 import io.sandrift.server.hosting.SpaceRequests;
 import io.sandrift.server.hosting.isolation.SplitWatch;
 import io.sandrift.server.net.peer.PeerRpc;
-import io.sandrift.server.net.versions.ClusterVersions;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.recovery.CatalogGuard;
 import io.sandrift.server.recovery.LineageFiles;
@@ -33,7 +32,6 @@ record NodeData(
     NodeLoad load,
     NodeSpace space,
     Departures departures,
-    ClusterVersions versions,
     BalanceTable balance) {
 
   static NodeData open(
@@ -90,8 +88,6 @@ record NodeData(
     parts.add(replication).start();
     Departures departures =
         new Departures(load::isDraining, load::isRemoved, online::areAllAwayFrom);
-    ClusterVersions versions =
-        new ClusterVersions(storage.zookeeper(), departures::isEmptied, System::nanoTime);
     Mode unlessSet =
         settings.get(ServerSettings.REPARTITION_AUTO_REBALANCE) ? Mode.FULL : Mode.ADVISE;
     BalanceTable balance = parts.add(new BalanceTable(storage.zookeeper(), unlessSet));
@@ -104,7 +100,6 @@ record NodeData(
         load,
         NodeSpace.of(cluster, load, mirror),
         departures,
-        versions,
         balance);
   }
 }

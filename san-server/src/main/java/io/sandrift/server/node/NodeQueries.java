@@ -58,7 +58,6 @@ record NodeQueries(
             status,
             () -> MissingDisk.without(mirror.holders()),
             distribution::isDraining,
-            balancing.view()::absentAndOlder,
             () -> volumes.data().disks().classes().at(cluster.servers()),
             settings.get(ServerSettings.VOLUME_REPLICAS));
     RedundancyQuery redundancies =

@@ -17,7 +17,6 @@ import io.sandrift.server.iscsi.TargetServer;
 import io.sandrift.server.net.DiskLoop;
 import io.sandrift.server.net.peer.CallLinks;
 import io.sandrift.server.net.peer.CongestionControl;
-import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.net.peer.Lanes;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerLimits;
@@ -151,7 +150,7 @@ final class Peers implements AutoCloseable {
         links,
         new CallLinks(server, links, callLoop.next()),
         new CallLinks(server, links, bulkLoop.next()),
-        new PeerMessages(server, links, replicaLoop.next(), "replica", Feature.REPLICAS.version()),
+        new PeerMessages(server, links, replicaLoop.next(), "replica"),
         loops,
         address,
         advertised.orElse(address));

@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -70,7 +69,6 @@ final class RecoveryWait {
                   AdminSetup.audit(storage.directory().audit()),
                   storage.self().value(),
                   new SavedUsers(own.catalog()),
-                  feature -> Set.of(),
                   List.of(
                       new CatalogRecoveryResource(rebuild),
                       new DashboardResource(),

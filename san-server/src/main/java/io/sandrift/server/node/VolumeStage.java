@@ -4,7 +4,6 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.hosting.DeletionSweep;
 import io.sandrift.server.hosting.Disconnects;
 import io.sandrift.server.hosting.Hosting;
-import io.sandrift.server.hosting.NewVolumeIds;
 import io.sandrift.server.hosting.TargetSearch;
 import io.sandrift.server.hosting.VolumeOpener;
 import io.sandrift.server.hosting.VolumePlacer;
@@ -13,7 +12,6 @@ import io.sandrift.server.hosting.isolation.UnresponsiveServers;
 import io.sandrift.server.iscsi.access.AccessLists;
 import io.sandrift.server.iscsi.portal.PortalGroup;
 import io.sandrift.server.monitoring.metrics.ServerMetrics;
-import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
@@ -21,6 +19,7 @@ import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.DeletionMarks;
 import io.sandrift.volume.catalog.TransactionalCatalog;
 import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.mirror.MirroredCatalog;
@@ -57,10 +56,7 @@ record VolumeStage(
     CatalogMirror mirror = storage.mirror();
     TransactionalCatalog catalog =
         new MirroredCatalog(
-            new ZooKeeperVolumeCatalog(
-                storage.zookeeper(),
-                clock,
-                () -> NewVolumeIds.next(cluster.membership().members())),
+            new ZooKeeperVolumeCatalog(storage.zookeeper(), clock, VolumeId::randomOfSecondKind),
             mirror);
     NodeAccess access = NodeAccess.open(settings, storage, cluster, parts);
     NodeData data = NodeData.open(settings, storage, cluster, catalog, access, clock, parts);
@@ -135,7 +131,6 @@ record VolumeStage(
                     weights(settings, storage.self(), cluster, load, unresponsive),
                     data.balance().slowServers(),
                     data.space().get()),
-        members -> data.versions().isEverywhere(Feature.MAPS_OF_FORMAT_3, members),
         data.guard());
   }
 

@@ -29,18 +29,16 @@ final class AnswerCodec {
           Answer.Plain.DURABLE);
 
   private static final int GRANTED = 16;
-  private static final int OPENED = 17;
   private static final int SETTLED = 18;
   private static final int SALVAGED = 19;
   private static final int DIGESTED = 24;
   private static final int COMPARED = 25;
   private static final int READ_LEASE = 26;
 
-  // Only a server that has opened its link as sparse gets these two kinds.
-  private static final int OPENED_SPARSE = 40;
+  private static final int OPENED = 40;
   private static final int HELD = 41;
 
-  /** FULL is encoded as FAILED plus one byte, which version 0.2 ignores. */
+  /** FULL is encoded as FAILED plus one byte. */
   private static final byte[] FULL = {1, 1};
 
   private AnswerCodec() {}
@@ -60,13 +58,9 @@ final class AnswerCodec {
       out.writeByte(READ_LEASE).writeLong(lease.nanos()).writeLong(lease.finished());
     } else if (answer instanceof Answer.Opened opened) {
 
-      out.writeByte(opened.isSparse() ? OPENED_SPARSE : OPENED).writeLong(opened.process());
+      out.writeByte(OPENED).writeLong(opened.process());
       putRecord(out, opened.record());
-      if (opened.isSparse()) {
-        GrainSetCodec.putRuns(out, opened.marks());
-      } else {
-        GrainSetCodec.putBitmap(out, opened.marks());
-      }
+      GrainSetCodec.putRuns(out, opened.marks());
     } else if (answer instanceof Answer.Held held) {
       GrainSetCodec.putRuns(out.writeByte(HELD), held.grains());
     } else if (answer instanceof Answer.Salvaged found) {
@@ -98,18 +92,9 @@ final class AnswerCodec {
     return switch (kind) {
       case GRANTED -> new Answer.Granted(in.readLong(), WireFields.links(in));
       case READ_LEASE -> new Answer.ReadLease(in.readLong(), in.readLong());
-      case OPENED, OPENED_SPARSE ->
-          new Answer.Opened(
-              in.readLong(),
-              record(in),
-              kind == OPENED ? GrainSetCodec.bitmap(in) : GrainSetCodec.runs(in),
-              kind == OPENED_SPARSE);
+      case OPENED -> new Answer.Opened(in.readLong(), record(in), GrainSetCodec.runs(in));
       case HELD -> new Answer.Held(GrainSetCodec.runs(in));
-      case SALVAGED ->
-          new Answer.Salvaged(
-              SalvagedSectors.read(in),
-              in.isReadable() ? record(in) : ReplicaRecord.NONE,
-              !in.isReadable() || in.readBoolean());
+      case SALVAGED -> new Answer.Salvaged(SalvagedSectors.read(in), record(in), in.readBoolean());
       case SETTLED -> new Answer.Settled(WireFields.list(in, WireFields::range));
       case DIGESTED -> new Answer.Digested(new Digest(WireFields.list(in, ByteBuf::readLong)));
       case COMPARED -> new Answer.Compared(WireFields.list(in, AnswerCodec::difference));

@@ -12,22 +12,16 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.util.Arrays;
-import java.util.BitSet;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
 
 /**
- * A {@link GrainSet} on the wire, deflated, as a message's last field. It is a list of runs, or for
- * older servers a bitmap, which passes through the heap in blocks. Throws as {@link WireFields}
- * does.
+ * A {@link GrainSet} on the wire, deflated, as a message's last field. It is a list of runs. Throws
+ * as {@link WireFields} does.
  */
 final class GrainSetCodec {
   /** The grains of a 64 TiB partition, which is the largest. */
   private static final int MAX_GRAINS = 1 << 30;
-
-  private static final int BLOCK_BYTES = 1 << 14;
-  private static final int BLOCK_GRAINS = BLOCK_BYTES * Byte.SIZE;
 
   private GrainSetCodec() {}
 
@@ -65,42 +59,6 @@ final class GrainSetCodec {
         throw new IllegalArgumentException("more runs of grains than were announced");
       }
       return grains;
-    } catch (IOException e) {
-      throw new IllegalArgumentException("marks can't be read", e);
-    }
-  }
-
-  static void putBitmap(ByteBuf out, GrainSet grains) {
-    try (OutputStream deflating = new DeflaterOutputStream(new ByteBufOutputStream(out))) {
-      int grain = grains.next(0);
-      for (int first = 0; grain >= 0; first += BLOCK_GRAINS) {
-        BitSet block = new BitSet();
-        for (; grain >= 0 && grain - first < BLOCK_GRAINS; grain = grains.next(grain)) {
-          int end = Math.min(grains.endOfRun(grain), first + BLOCK_GRAINS);
-          block.set(grain - first, end - first);
-          grain = end;
-        }
-        byte[] bytes = block.toByteArray();
-        deflating.write(grain < 0 ? bytes : Arrays.copyOf(bytes, BLOCK_BYTES));
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  static GrainSet bitmap(ByteBuf in) {
-    try (InputStream bytes = inflating(in)) {
-      GrainSet grains = new GrainSet();
-      for (int first = 0; ; first += BLOCK_GRAINS) {
-        byte[] block = bytes.readNBytes(BLOCK_BYTES);
-        if (block.length == 0) {
-          return grains;
-        }
-        if (first >= MAX_GRAINS) {
-          throw new IllegalArgumentException("more marks than a partition has grains");
-        }
-        grains.addBits(first, BitSet.valueOf(block));
-      }
     } catch (IOException e) {
       throw new IllegalArgumentException("marks can't be read", e);
     }

@@ -2,7 +2,6 @@ package io.sandrift.server.replication;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.MapSource;
-import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.peer.Topic;
 import io.sandrift.volume.catalog.VolumeId;
@@ -25,12 +24,10 @@ import java.util.function.Function;
  */
 final class LineageMaps implements MapSource {
   /** Asks a peer for its cached map. */
-  private static final Topic<byte[], byte[]> KNOWN =
-      Topic.binary("map.known").since(Feature.REPLICAS);
+  private static final Topic<byte[], byte[]> KNOWN = Topic.binary("map.known");
 
   /** Asks a peer for the map, which it first reads from ZooKeeper. */
-  private static final Topic<byte[], byte[]> FRESH =
-      Topic.binary("map.fresh").since(Feature.REPLICAS);
+  private static final Topic<byte[], byte[]> FRESH = Topic.binary("map.fresh");
 
   private static final Duration SHORT_WAIT = Duration.ofMillis(250);
   private static final Duration CALL_LIMIT = Duration.ofSeconds(1);

@@ -24,7 +24,6 @@ final class MessageCodec {
   private static final int OPEN = 2;
   private static final int WRITE = 3;
   private static final int COMPLETE = 4;
-  private static final int CONFIRM = 5;
   private static final int CLEAR = 6;
   private static final int RELEASE = 7;
   private static final int ASK_STANDING = 8;
@@ -39,26 +38,20 @@ final class MessageCodec {
   private static final int ASK_SALVAGE = 12;
   private static final int ASK_MENDING = 13;
 
-  // Feature.DIGESTS brought these three kinds.
   private static final int ASK_HISTORY_DIGEST = 24;
   private static final int ASK_CHECKSUM_DIGEST = 25;
   private static final int ASK_COMPARISON = 26;
 
-  // Feature.READ_LEASES brought these two kinds.
   private static final int ASK_READ_LEASE = 27;
   private static final int RETURN_READ_LEASE = 28;
 
-  // Feature.DURABLE_WRITES brought this kind.
   private static final int SYNC = 29;
 
-  // Feature.DIGESTS_OF_DATA brought these two kinds.
   private static final int ASK_DATA_DIGEST = 30;
   private static final int ASK_EQUALIZING = 31;
 
-  // Feature.LOGGED_WRITES brought this kind.
   private static final int DURABLE_WRITE = 32;
 
-  // Only a server that has answered an opening as sparse gets these two kinds.
   private static final int SKIP = 40;
 
   /** As {@link #COPY}, with several grains. Their lengths come before their bytes. */
@@ -81,9 +74,7 @@ final class MessageCodec {
       return encodeWrite(write);
     }
     ByteBuf out = ByteBufAllocator.DEFAULT.directBuffer(USUAL_BYTES);
-    if (message instanceof Message.Confirm confirm) {
-      begin(out, CONFIRM, confirm, confirm.link());
-    } else if (message instanceof Message.Sync sync) {
+    if (message instanceof Message.Sync sync) {
       begin(out, SYNC, sync, sync.link()).writeLong(sync.number());
     } else if (message instanceof Message.AskReadLease ask) {
       begin(out, ASK_READ_LEASE, ask, ask.link()).writeBoolean(ask.wantsLease());
@@ -97,9 +88,7 @@ final class MessageCodec {
       WireFields.putEntry(out, open.entry());
       out.writeLong(open.cleared());
       WireFields.putIds(out, open.ids());
-      if (open.isSparse()) {
-        out.writeBoolean(true); // older versions neither send nor read this byte
-      }
+      out.writeBoolean(true); // asks a server of 0.5 for its marks as runs
     } else if (message instanceof Message.Skip skip) {
       GrainSetCodec.putRuns(begin(out, SKIP, skip, skip.link()), skip.grains());
     } else if (message instanceof Message.Complete complete) {
@@ -113,7 +102,7 @@ final class MessageCodec {
       WireFields.putEntry(begin(out, RELEASE, release, release.link()), release.entry());
       out.writeBoolean(release.isWhole());
       if (release.hasReaders()) {
-        out.writeBoolean(true); // older versions neither send nor read this byte
+        out.writeBoolean(true);
       }
     } else if (message instanceof Message.AskStanding ask) {
       WireFields.putEntry(begin(out, ASK_STANDING, ask), ask.entry());
@@ -201,7 +190,6 @@ final class MessageCodec {
     PartitionId partition = WireFields.partition(in);
     return switch (kind) {
       case WRITE, DURABLE_WRITE, COPY, COPY_RUN, REPAIR -> decodeWrite(kind, partition, in);
-      case CONFIRM -> new Message.Confirm(partition, WireFields.link(in));
       case SYNC -> new Message.Sync(partition, WireFields.link(in), in.readLong());
       case ASK_READ_LEASE ->
           new Message.AskReadLease(partition, WireFields.link(in), in.readBoolean());
@@ -213,8 +201,7 @@ final class MessageCodec {
               in.readLong(),
               WireFields.entry(in),
               in.readLong(),
-              WireFields.ids(in),
-              in.isReadable() && in.readBoolean());
+              WireFields.ids(in));
       case SKIP -> new Message.Skip(partition, WireFields.link(in), GrainSetCodec.runs(in));
       case COMPLETE ->
           new Message.Complete(

@@ -242,12 +242,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
           loop.afterTurn(() -> answered.complete(encoded));
         };
     try {
-      if (bytes.isReadable()) {
-        openAndHandle(from, MessageCodec.decode(bytes), bytes, reply);
-      } else {
-        // Older servers send an empty message to see whether they are cut off.
-        reply.accept(Answer.Plain.DONE);
-      }
+      openAndHandle(from, MessageCodec.decode(bytes), bytes, reply);
     } finally {
       bytes.release();
     }

@@ -3,7 +3,6 @@ package io.sandrift.server.replication;
 import io.netty.buffer.ByteBuf;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.BootClock;
-import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.net.peer.PeerMessages;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.ledger.PartitionLedger;
@@ -114,31 +113,6 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
   @Override
   public Set<ServerId> runningServers() {
     return servers.get();
-  }
-
-  @Override
-  public boolean knowsDigests(ServerId server) {
-    return messages.versionOf(server) >= Feature.DIGESTS.version();
-  }
-
-  @Override
-  public boolean knowsDigestsOfData(ServerId server) {
-    return messages.versionOf(server) >= Feature.DIGESTS_OF_DATA.version();
-  }
-
-  @Override
-  public boolean knowsReadLeases(ServerId server) {
-    return messages.versionOf(server) >= Feature.READ_LEASES.version();
-  }
-
-  @Override
-  public boolean knowsDurableWrites(ServerId server) {
-    return messages.versionOf(server) >= Feature.DURABLE_WRITES.version();
-  }
-
-  @Override
-  public boolean knowsLoggedWrites(ServerId server) {
-    return messages.versionOf(server) >= Feature.LOGGED_WRITES.version();
   }
 
   @Override

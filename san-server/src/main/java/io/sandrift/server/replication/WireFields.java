@@ -117,10 +117,7 @@ final class WireFields {
     return view;
   }
 
-  /**
-   * Writes an entry, with the epoch negated if it is blank. No entry is blank while a server of an
-   * earlier version is in the cluster.
-   */
+  /** Writes an entry, with the epoch negated if it is blank. */
   static void putEntry(ByteBuf out, PartitionEntry entry) {
     out.writeLong(entry.isBlank() ? -entry.epoch() : entry.epoch());
     putList(out, entry.replicas(), WireFields::putServer);

@@ -18,7 +18,6 @@ import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import io.sandrift.volume.partition.PartitionEntry;
-import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionMaps;
 import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
@@ -66,7 +65,7 @@ class LossCountTest {
 
   @Test
   void aReplacedDirectoryCountsAlthoughTheVolumeIsClosed() throws Exception {
-    long before = read().toStore();
+    long before = read().count();
 
     start(A, UUID.randomUUID());
 
@@ -76,7 +75,7 @@ class LossCountTest {
 
   @Test
   void theDirectoryOfAnotherServerDoesNotCount() throws Exception {
-    long before = read().toStore();
+    long before = read().count();
 
     start(B, UUID.randomUUID());
 
@@ -96,7 +95,7 @@ class LossCountTest {
   void theStampOfAnEarlierVersionStillStandsForTheCount() {
     assertThat(read().isUnchangedSince(STAMP)).isTrue();
     assertThat(read().hasRisenSince(STAMP)).isFalse();
-    assertThat(read().toStore()).isZero();
+    assertThat(read().count()).isZero();
   }
 
   @Test
@@ -118,17 +117,6 @@ class LossCountTest {
     assertThat(read().isUnchangedSince(STAMP)).isFalse();
   }
 
-  @Test
-  void duringAnUpgradeALossThatAnOlderServerDoesNotCountIsNoticed() throws Exception {
-    PartitionMap map = maps.find(DB).orElseThrow();
-    long before = LossCount.read(zookeeper, map, false).toStore();
-
-    replaceWithoutCounting(UUID.randomUUID());
-
-    assertThat(LossCount.read(zookeeper, map, false).isUnchangedSince(before)).isFalse();
-    assertThat(read().isUnchangedSince(before)).isFalse();
-  }
-
   private void start(ServerId server, UUID directory) throws Exception {
     DataIdentity.verify(
         zookeeper,
@@ -145,6 +133,6 @@ class LossCountTest {
   }
 
   private LossCount read() {
-    return LossCount.read(zookeeper, maps.find(DB).orElseThrow(), true);
+    return LossCount.read(zookeeper, maps.find(DB).orElseThrow());
   }
 }

@@ -72,22 +72,7 @@ class SessionListsTest {
   }
 
   @Test
-  void theAnswerOfAnOlderServerIsSearchedHere() {
-    rpc(B)
-        .serve(
-            DistributionMessages.SESSIONS,
-            (from, which) ->
-                CompletableFuture.completedFuture(
-                    new DistributionMessages.Sessions(sessionsAt(B))));
-
-    SessionPage page = lists.page(query("s007", "-id"), "", 0, 2).join();
-
-    assertThat(ids(page)).containsExactly("s0079", "s0078");
-    assertThat(page.counts()).isEqualTo(Map.of(A, 5, B, 5));
-  }
-
-  @Test
-  void anOlderServersRequestGetsAllSessions() {
+  void theShortQuestionGetsAllSessions() {
     DistributionMessages.Sessions answer =
         rpc(B)
             .ask(

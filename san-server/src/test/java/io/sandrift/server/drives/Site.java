@@ -97,7 +97,7 @@ final class Site {
       LineageSpec spec = LineageSpec.of(volume);
       PartitionMaps all = new PartitionMaps(zookeeper);
       all.findOrPlace(spec, () -> places.place(spec, copies, Map.of()));
-      new MapMigration(zookeeper, catalog).advance(server -> true);
+      new MapMigration(zookeeper).advance(catalog.list());
       maps = all.follower(volume.key(), all.find(volume.name()).orElseThrow(), this::noteMap);
     }
     story.tell("%d copies, write-through: %s, %s", copies, isWriteThrough, cluster);

@@ -13,7 +13,6 @@ import io.sandrift.server.hosting.snapshot.Snapshots;
 import io.sandrift.server.net.DiskLoop;
 import io.sandrift.server.net.Trace;
 import io.sandrift.server.net.peer.CallLinks;
-import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.net.peer.Lanes;
 import io.sandrift.server.net.peer.PeerLimits;
 import io.sandrift.server.net.peer.PeerLinks;
@@ -112,8 +111,7 @@ public final class HostingServer implements AutoCloseable {
             new EntryChanges(zookeeper),
             new TrustedCatalog(),
             new Replication.Peers(
-                new PeerMessages(
-                    peers, links, replicaLoop.next(), "replica", Feature.REPLICAS.version()),
+                new PeerMessages(peers, links, replicaLoop.next(), "replica"),
                 calls,
                 cluster.addresses::keySet,
                 links::suspect,
@@ -127,8 +125,7 @@ public final class HostingServer implements AutoCloseable {
             zookeeper,
             new VolumeOpener.Network(peers, links, io.next(), PATIENCE),
             replication,
-            new VolumePlacer(
-                zookeeper, List::of, cluster::places, members -> true, new TrustedCatalog()),
+            new VolumePlacer(zookeeper, List::of, cluster::places, new TrustedCatalog()),
             lineage -> {});
     opener.findVolumesBy(mirror::volumesOf);
     VolumeCatalog catalog =

@@ -627,7 +627,7 @@ class HostingTest {
             () ->
                 Collections.nCopies(
                     SPEC.fixed().partitions(), PartitionEntry.first(List.of(SELF))));
-    new MapMigration(zookeeper, catalog).advance(id -> true);
+    new MapMigration(zookeeper).advance(catalog.list());
     lineages.finish(lineages.begin(List.of(MONDAY), ""));
     return volume;
   }
@@ -696,7 +696,7 @@ class HostingTest {
                 new EntryChanges(zookeeper),
                 new TrustedCatalog(),
                 new Replication.Peers(
-                    new PeerMessages(peers, links, loops.next(), "replica", 2),
+                    new PeerMessages(peers, links, loops.next(), "replica"),
                     new CallLinks(peers, links, loops.next()),
                     Set::of,
                     id -> {},
@@ -707,7 +707,6 @@ class HostingTest {
                 zookeeper,
                 List::of,
                 () -> new Candidates(Map.of(SELF, 1.0), false, Set.of(), ClassSpace.UNKNOWN),
-                members -> true,
                 new TrustedCatalog()),
             lineage -> {}),
         followed,

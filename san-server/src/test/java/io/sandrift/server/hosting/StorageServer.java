@@ -11,7 +11,6 @@ import io.sandrift.server.block.StripedDevice;
 import io.sandrift.server.block.WriteLease;
 import io.sandrift.server.net.Trace;
 import io.sandrift.server.net.peer.CallLinks;
-import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.net.peer.Lanes;
 import io.sandrift.server.net.peer.PeerLimits;
 import io.sandrift.server.net.peer.PeerLinks;
@@ -104,8 +103,7 @@ public final class StorageServer implements AutoCloseable {
             new EntryChanges(zookeeper),
             new TrustedCatalog(),
             new Replication.Peers(
-                new PeerMessages(
-                    peers, links, replicaLoop.next(), "replica", Feature.REPLICAS.version()),
+                new PeerMessages(peers, links, replicaLoop.next(), "replica"),
                 new CallLinks(peers, links, io.next()),
                 addresses::keySet,
                 links::suspect,
@@ -124,7 +122,6 @@ public final class StorageServer implements AutoCloseable {
                 zookeeper,
                 List::of,
                 () -> new Candidates(Map.of(first, 1.0), false, Set.of(), ClassSpace.UNKNOWN),
-                members -> true,
                 new TrustedCatalog()),
             lineage -> {});
   }

@@ -69,7 +69,7 @@ class LineageFilesTest {
     new PartitionMaps(zookeeper)
         .findOrPlace(
             LineageSpec.of(db), () -> List.of(PartitionEntry.first(List.of(new ServerId("a")))));
-    new MapMigration(zookeeper, catalog).advance(server -> true);
+    new MapMigration(zookeeper).advance(catalog.list());
     take("old");
     backup = zookeeper.getData().forPath(LineageMembers.path(db.id()));
   }

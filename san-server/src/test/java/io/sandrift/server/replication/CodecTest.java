@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufInputStream;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.sandrift.load.membership.ServerId;
@@ -23,13 +22,11 @@ import io.sandrift.server.store.checksum.ReadableSectors;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.View;
 import io.sandrift.volume.partition.PartitionEntry;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.zip.InflaterInputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,7 +53,7 @@ class CodecTest {
     RequestIds.Known ids = new RequestIds.Known(9, List.of(ID));
     return List.of(
         new Message.AskLease(10, Map.of(PARTITION, LINK)),
-        new Message.Open(PARTITION, LINK, 11, ENTRY, 12, ids, false),
+        new Message.Open(PARTITION, LINK, 11, ENTRY, 12, ids),
         new Message.Write(
             PARTITION,
             LINK,
@@ -76,7 +73,6 @@ class CodecTest {
             CopiedPart.received(3, List.of(Unpooled.copyInt(1, 2), Unpooled.copyInt(3))),
             null),
         new Message.Complete(PARTITION, LINK, ENTRY, ids),
-        new Message.Confirm(PARTITION, LINK),
         new Message.AskReadLease(PARTITION, LINK, true),
         new Message.ReturnReadLease(PARTITION, LINK),
         new Message.AskHistoryDigest(PARTITION, LINK, new Range(0, 1 << 16)),
@@ -114,8 +110,8 @@ class CodecTest {
             new ReplicaRecord(3, 2, true),
             false),
         new Answer.Granted(1, Map.of(PARTITION, LINK)),
-        new Answer.Opened(2, new ReplicaRecord(4, 3, true), grains(0, 3, 131_000, 400_000), false),
-        new Answer.Opened(2, new ReplicaRecord(4, 3, true), grains(0, 3, 131_000, 1 << 30), true),
+        new Answer.Opened(2, new ReplicaRecord(4, 3, true), grains(0, 3, 131_000, 400_000)),
+        new Answer.Opened(2, new ReplicaRecord(4, 3, true), grains(0, 3, 131_000, 1 << 30)),
         new Answer.Held(grains()),
         new Answer.Settled(List.of(new Range(7, 8))));
   }
@@ -144,14 +140,6 @@ class CodecTest {
   }
 
   @Test
-  void theSalvageOfAnOlderVersionProvesNothing() {
-    byte[] old = ByteBufUtil.getBytes(SALVAGE.writeRepairTo(Unpooled.buffer().writeByte(19)));
-
-    assertThat(AnswerCodec.decode(old))
-        .isEqualTo(new Answer.Salvaged(SALVAGE, ReplicaRecord.NONE, true));
-  }
-
-  @Test
   void aReleaseTellsOfReaders() {
     Message release = new Message.Release(PARTITION, LINK, ENTRY, false, true);
 
@@ -176,41 +164,26 @@ class CodecTest {
 
   @Test
   void theMarksOfAFullTerabyteAreShort() {
-    Answer opened = new Answer.Opened(1, ReplicaRecord.NONE, grains(0, 1 << 24), false);
+    Answer opened = new Answer.Opened(1, ReplicaRecord.NONE, grains(0, 1 << 24));
 
     assertThat(AnswerCodec.encode(opened)).hasSizeLessThan(4096);
   }
 
   @Test
   void aMarkAtTheEndOfTheLargestPartitionTakesAFewBytes() {
-    Answer opened = new Answer.Opened(1, ReplicaRecord.NONE, grains((1 << 30) - 1, 1 << 30), true);
+    Answer opened = new Answer.Opened(1, ReplicaRecord.NONE, grains((1 << 30) - 1, 1 << 30));
 
     assertThat(AnswerCodec.encode(opened)).hasSizeLessThan(64);
   }
 
   @Test
-  void anOlderServerGetsMarksAsADeflatedBitmap() throws IOException {
-    BitSet bits = new BitSet();
-    bits.set(5, 9);
-    bits.set(131_070, 131_080);
-    bits.set(900_000);
-    GrainSet marks = new GrainSet();
-    marks.addBits(0, bits);
-    ByteBuf out = Unpooled.buffer();
-
-    GrainSetCodec.putBitmap(out, marks);
-
-    assertThat(new InflaterInputStream(new ByteBufInputStream(out)).readAllBytes())
-        .isEqualTo(bits.toByteArray());
-  }
-
-  @Test
   void theMessagesOfASparseResyncArriveAsTheyWereSent() {
     Message open =
-        new Message.Open(PARTITION, LINK, 1, ENTRY, 2, new RequestIds.Known(0, List.of()), true);
+        new Message.Open(PARTITION, LINK, 1, ENTRY, 2, new RequestIds.Known(0, List.of()));
     Message skip = new Message.Skip(PARTITION, LINK, grains(16, 32, 1 << 20, 1 << 21));
 
     assertThat(MessageCodec.decode(sent(open))).isEqualTo(open);
+    assertThat(ByteBufUtil.getBytes(sent(open))).as("0.5 looks for this byte").endsWith(1);
     assertThat(MessageCodec.decode(sent(skip))).isEqualTo(skip);
   }
 
@@ -232,7 +205,7 @@ class CodecTest {
   }
 
   @Test
-  void fullBeginsLikeFailedWhichIsAllThatOlderServersRead() {
+  void fullBeginsLikeFailed() {
     assertThat(AnswerCodec.encode(Answer.Plain.FULL))
         .startsWith(AnswerCodec.encode(Answer.Plain.FAILED));
   }

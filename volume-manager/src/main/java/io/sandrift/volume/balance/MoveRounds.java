@@ -136,7 +136,6 @@ final class MoveRounds {
   private List<Shift> followSessions(Stay stay, Layout layout, Round round) {
     LocalitySearch search =
         new LocalitySearch(stay.lineage, layout, searchIn(layout), late, growth);
-    // A server of an earlier version lists no lineage, and couldn't read these shifts either.
     if (round.survey.reports().stream().allMatch(report -> stay.lineage.equals(report.listed()))
         && search.isAtRest()) {
       if (stay.server == null) {

@@ -457,7 +457,7 @@ public final class Lineages {
     return ended;
   }
 
-  /** A map gets a znode of its own once all servers are of a version that knows snapshots. */
+  /** A map gets a znode of its own soon after it is placed. */
   private void awaitOwnMap(Volume volume) throws Exception {
     long deadline = System.nanoTime() + migrationLimit.toNanos();
     while (zookeeper.checkExists().forPath(ZooKeeperVolumeCatalog.mapPath(volume.id())) == null) {
@@ -469,8 +469,7 @@ public final class Lineages {
             Reason.REFUSED,
             "volume '"
                 + volume.name()
-                + "' can't have its first snapshot while a server runs an older version,"
-                + " or did when it went away; upgrade or remove it ('sandrift server list' shows which)");
+                + "' isn't ready for its first snapshot yet; repeat in a few seconds");
       }
       Thread.sleep(MIGRATION_PAUSE.toMillis());
     }

@@ -1,17 +1,13 @@
 package io.sandrift.volume.redundancy;
 
-import io.sandrift.load.membership.ServerId;
-import io.sandrift.volume.text.Words;
-import java.util.List;
 import java.util.Optional;
 
 /**
  * How many replicas a cluster can give a volume.
  *
  * @param servers the cluster's number of servers, including servers that are down for now
- * @param older the servers whose version doesn't support replicas
  */
-public record ReplicaLimits(int servers, List<ServerId> older) {
+public record ReplicaLimits(int servers) {
 
   /**
    * The default replica count of a new volume.
@@ -34,11 +30,6 @@ public record ReplicaLimits(int servers, List<ServerId> older) {
       return Optional.of(
           "%d replicas need %d servers, and the cluster has %d; add a server, or ask for fewer"
               .formatted(replicas, replicas, servers));
-    }
-    if (!older.isEmpty()) {
-      return Optional.of(
-          "replicas are made only once all servers have the new version; still to be upgraded: "
-              + Words.listed(older));
     }
     return Optional.empty();
   }

@@ -93,9 +93,9 @@ class LineagesTest extends WithLineages {
   }
 
   @Test
-  void thereIsNoSnapshotWhileOlderServersMayReadTheMap() {
+  void thereIsNoSnapshotBeforeTheMapIsMigrated() {
     placed("old");
-    assertRefused(Reason.REFUSED, "older version", () -> begin("old:x"));
+    assertRefused(Reason.REFUSED, "repeat", () -> begin("old:x"));
   }
 
   @Test

@@ -3,7 +3,6 @@ package io.sandrift.volume.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.DeletionMarks;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
@@ -33,17 +32,13 @@ class MapMigrationTest extends WithZooKeeper {
   private Volume volume;
 
   @BeforeEach
-  void start() throws Exception {
-    for (ServerId server : List.of(A, B)) {
-      zookeeper.create().creatingParentsIfNeeded().forPath(DeletionMarks.SERVERS + "/" + server);
-    }
-    migration = new MapMigration(zookeeper, catalog);
+  void start() {
+    migration = new MapMigration(zookeeper);
     volume = placed("demo");
   }
 
   @Test
-  void whileOneKnownServerIsNotReadyMapsStayInFormatOne() throws Exception {
-    migration.advance(A::equals);
+  void untilItsMigrationAMapStaysInFormatOne() throws Exception {
     new EntryChanges(zookeeper).change(followerOf(volume), 0, at(2, B)).get();
     assertThat(beneathName()).startsWith("{\"format\":1,").contains("entries");
     assertThat(migrated()).isEmpty();
@@ -182,7 +177,7 @@ class MapMigrationTest extends WithZooKeeper {
   }
 
   private void migrate() {
-    migration.advance(server -> true);
+    migration.advance(catalog.list());
   }
 
   private List<VolumeId> migrated() {

@@ -2,8 +2,6 @@ package io.sandrift.volume.redundancy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sandrift.load.membership.ServerId;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,20 +13,12 @@ class ReplicaLimitsTest {
   @ParameterizedTest
   @CsvSource({"auto,1,1", "auto,2,2", "auto,9,2", "1,9,1", "3,9,3"})
   void theDefaultFollowsTheSettingAndTheServers(String setting, int servers, int replicas) {
-    assertThat(new ReplicaLimits(servers, List.of()).byDefault(setting)).isEqualTo(replicas);
+    assertThat(new ReplicaLimits(servers).byDefault(setting)).isEqualTo(replicas);
   }
 
   @Test
   void moreReplicasThanServersAreRefused() {
-    assertThat(new ReplicaLimits(2, List.of()).obstacle(3).orElseThrow())
+    assertThat(new ReplicaLimits(2).obstacle(3).orElseThrow())
         .contains("need 3 servers, and the cluster has 2");
-  }
-
-  @Test
-  void duringAnUpgradeThereIsOneCopy() {
-    ReplicaLimits limits = new ReplicaLimits(3, List.of(new ServerId("old")));
-    assertThat(limits.byDefault("auto")).isOne();
-    assertThat(limits.obstacle(1)).isEmpty();
-    assertThat(limits.obstacle(2).orElseThrow()).endsWith("still to be upgraded: old");
   }
 }

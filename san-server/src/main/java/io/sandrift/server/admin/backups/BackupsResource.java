@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Exchange;
-import io.sandrift.server.admin.http.OlderServers;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
@@ -24,7 +23,6 @@ import io.sandrift.server.backup.LockRequest;
 import io.sandrift.server.backup.RestorePlan;
 import io.sandrift.server.backup.Restores;
 import io.sandrift.server.backup.Targets;
-import io.sandrift.server.net.peer.Feature;
 import io.sandrift.volume.backup.format.DamageException;
 import io.sandrift.volume.backup.format.Root;
 import io.sandrift.volume.backup.format.WrongKeyException;
@@ -67,7 +65,6 @@ public final class BackupsResource implements AdminResource {
   private final VolumeCatalog catalog;
   private final ZooKeeperStatus coordination;
   private final SnapshotsResource.Consumers consumers;
-  private final OlderServers older;
   private final InstantSource clock;
 
   public BackupsResource(
@@ -75,14 +72,12 @@ public final class BackupsResource implements AdminResource {
       VolumeCatalog catalog,
       ZooKeeperStatus coordination,
       SnapshotsResource.Consumers consumers,
-      OlderServers older,
       InstantSource clock) {
     this.backups = backups;
     this.views = new BackupViews(backups);
     this.catalog = catalog;
     this.coordination = coordination;
     this.consumers = consumers;
-    this.older = older;
     this.clock = clock;
   }
 
@@ -91,10 +86,7 @@ public final class BackupsResource implements AdminResource {
     routes
         .link("backups", "/v1/backups")
         .get("/v1/backups", Role.VIEWER, exchange -> exchange.answer(views.status(clock.instant())))
-        .put(
-            TARGET,
-            Role.ADMIN.needing(Feature.BACKUPS, "backup targets can't be added"),
-            guarded(this::addTarget))
+        .put(TARGET, Role.ADMIN, guarded(this::addTarget))
         .delete(TARGET, Role.ADMIN, guarded(this::removeTarget))
         .get(TARGET + "/backups", Role.VIEWER, guarded(this::list))
         .post(TARGET + "/backups", Role.OPERATOR, guarded(this::create))
@@ -374,7 +366,7 @@ public final class BackupsResource implements AdminResource {
     return new RetentionRule(
         Interval.parse(fields.text("every")),
         fields.int32("keep", 0),
-        SchedulesResource.timeOfDay(fields, older));
+        SchedulesResource.timeOfDay(fields));
   }
 
   private void removeSchedule(Exchange exchange) {

@@ -18,6 +18,7 @@ import io.sandrift.server.admin.query.ServerStatus;
 import io.sandrift.server.admin.query.UsageQuery;
 import io.sandrift.server.admin.query.Views;
 import io.sandrift.server.monitoring.alert.Alert;
+import io.sandrift.server.net.peer.PeerVersions;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.partition.MissingDisk;
 import io.sandrift.volume.redundancy.Redundancy;
@@ -224,6 +225,7 @@ public final class ClusterResource implements AdminResource {
   }
 
   private static void versions(List<Member> members, List<String> problems) {
+    problems.addAll(PeerVersions.refusals(members));
     Map<String, List<String>> byVersion =
         members.stream()
             .collect(

@@ -10,7 +10,6 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Exchange;
-import io.sandrift.server.admin.http.OlderServers;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
@@ -23,25 +22,19 @@ import io.sandrift.server.disks.DiskList;
 import io.sandrift.server.disks.DiskRefusal;
 import io.sandrift.server.disks.DiskService;
 import io.sandrift.server.disks.DiskStatus;
-import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.DiskClass;
-import io.sandrift.volume.text.Words;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 
 /** {@code /v1/disks}: the disks of all servers. Each server changes only its own. */
 public final class DisksResource implements AdminResource {
@@ -54,20 +47,10 @@ public final class DisksResource implements AdminResource {
   private final PeerQuestions peers;
   private final DiskService disks;
   private final Predicate<ServerId> isRemoved;
-  private final Supplier<Set<ServerId>> older;
 
-  /**
-   * Answers the other servers from now on.
-   *
-   * @param older the servers of an earlier version, whether they run or not
-   */
+  /** Answers the other servers from now on. */
   public DisksResource(
-      ServerStatus status,
-      PeerQuestions peers,
-      DiskService disks,
-      Predicate<ServerId> isRemoved,
-      Supplier<Set<ServerId>> older) {
-    this.older = older;
+      ServerStatus status, PeerQuestions peers, DiskService disks, Predicate<ServerId> isRemoved) {
     this.isRemoved = isRemoved;
     this.status = status;
     this.peers = peers;
@@ -133,21 +116,12 @@ public final class DisksResource implements AdminResource {
   }
 
   private JsonNode all() {
-    List<ServerId> able =
-        status.members().stream().filter(DisksResource::isAble).map(Member::id).toList();
+    List<ServerId> running = status.members().stream().map(Member::id).toList();
     Map<String, JsonNode> byServer = new TreeMap<>();
     ObjectNode answer = JsonNodeFactory.instance.objectNode();
     ArrayNode all = answer.putArray("disks");
     Map<ServerId, PeerQuestions.Reply> replies =
-        new LinkedHashMap<>(peers.askAll(able, TOPIC, order("list"), UsageQuery.PATIENCE));
-    status
-        .members()
-        .forEach(
-            member ->
-                replies.putIfAbsent(
-                    member.id(),
-                    new PeerQuestions.Reply(
-                        null, "server " + member.id() + " runs an earlier version; upgrade it")));
+        peers.askAll(running, TOPIC, order("list"), UsageQuery.PATIENCE);
     disks.ofAllServers().forEach((server, list) -> byServer.put(server, unknown(server, list)));
     byServer.keySet().removeIf(server -> isRemoved.test(new ServerId(server)));
     replies.forEach(
@@ -214,14 +188,6 @@ public final class DisksResource implements AdminResource {
         || !paths.stream().allMatch(path -> path.startsWith("/") && path.indexOf(0) < 0)) {
       throw new Problem(422, "paths must name at least one mount point, and begin with '/'");
     }
-    Set<ServerId> earlier = new TreeSet<>(older.get());
-    status.members().stream()
-        .filter(member -> !isAble(member))
-        .map(Member::id)
-        .forEach(earlier::add);
-    if (!earlier.isEmpty()) {
-      throw refused("all servers must know added disks; first upgrade " + Words.listed(earlier));
-    }
     ObjectNode order =
         order("add")
             .put("directory", body.bool("directory", false))
@@ -240,8 +206,6 @@ public final class DisksResource implements AdminResource {
   }
 
   private String diskClass(RequestBody body) {
-    OlderServers running = feature -> new TreeSet<>(feature.lackingAmong(status.members()));
-    running.requireNone(Feature.BALANCE, "disks can't be given a class");
     try {
       return DiskClass.parse(body.text("diskClass"));
     } catch (IllegalArgumentException e) {
@@ -276,10 +240,6 @@ public final class DisksResource implements AdminResource {
                     "no server '"
                         + Exchange.shortened(server)
                         + "' is running; 'sandrift server list' shows them"));
-  }
-
-  private static boolean isAble(Member member) {
-    return Feature.DISKS.isKnownTo(member);
   }
 
   private JsonNode answer(JsonNode order) {

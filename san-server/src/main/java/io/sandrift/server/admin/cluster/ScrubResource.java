@@ -17,16 +17,13 @@ import io.sandrift.server.admin.query.PeerQuestions;
 import io.sandrift.server.admin.query.ServerStatus;
 import io.sandrift.server.admin.query.UsageQuery;
 import io.sandrift.server.admin.query.Views;
-import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.replication.repair.ComparisonReport;
 import io.sandrift.server.replication.repair.CopyComparer;
 import io.sandrift.server.replication.repair.DamageReport;
 import io.sandrift.server.replication.repair.DiskScrubs;
 import io.sandrift.server.store.scrub.ScrubProgress;
 import java.time.temporal.ChronoUnit;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Supplier;
 
 /** {@code /v1/scrub}: the check of all stored blocks, and what it has found. */
@@ -98,17 +95,8 @@ public final class ScrubResource implements AdminResource {
       throw new Problem(
           404, "no server '" + server + "' is running; 'sandrift server list' shows them");
     }
-    List<ServerId> able =
-        members.stream().filter(Feature.CHECKSUMS::isKnownTo).map(Member::id).toList();
-    Map<ServerId, PeerQuestions.Reply> replies =
-        new LinkedHashMap<>(peers.askAll(able, TOPIC, question, UsageQuery.PATIENCE));
-    for (Member member : members) {
-      replies.putIfAbsent(
-          member.id(),
-          new PeerQuestions.Reply(
-              null, "server " + member.id() + " runs a version without checksums; upgrade it"));
-    }
-    Gathered all = Gathered.from(replies);
+    List<ServerId> asked = members.stream().map(Member::id).toList();
+    Gathered all = Gathered.from(peers.askAll(asked, TOPIC, question, UsageQuery.PATIENCE));
     ObjectNode answer = JsonNodeFactory.instance.objectNode();
     answer.putArray("servers").addAll(all.views());
     return answer.set("missing", all.missing());

@@ -18,7 +18,6 @@ import io.sandrift.server.admin.query.ServerStatus;
 import io.sandrift.server.admin.query.Views;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.distribution.DistributionException;
-import io.sandrift.server.net.peer.Feature;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.redundancy.Redundancy;
 import io.sandrift.volume.text.Words;
@@ -121,13 +120,6 @@ public final class ServersResource implements AdminResource {
           422,
           "a maintenance lasts from 1 s to %d days, not %d s; for longer, remove the server"
               .formatted(LONGEST_MAINTENANCE.toDays(), seconds));
-    }
-    List<ServerId> older = Feature.MAINTENANCE.lackingAmong(status.members());
-    if (!older.isEmpty()) {
-      throw new Problem(
-          409,
-          "the version of %s would rebuild the copies anyway; finish the upgrade, or use 'sandrift server drain'"
-              .formatted(Words.listed(older)));
     }
     if (!body.bool("force", false)) {
       requireSpare(server);

@@ -7,7 +7,6 @@ import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Caller;
 import io.sandrift.server.admin.http.Exchange;
-import io.sandrift.server.admin.http.OlderServers;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
@@ -15,7 +14,6 @@ import io.sandrift.server.admin.http.Scope;
 import io.sandrift.server.admin.http.Tokens;
 import io.sandrift.server.admin.http.User;
 import io.sandrift.server.admin.http.Users;
-import io.sandrift.server.net.peer.Feature;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -32,11 +30,9 @@ public final class UsersResource implements AdminResource {
   private static final Duration LONGEST_LIFETIME = Duration.ofDays(3650);
 
   private final Users users;
-  private final OlderServers older;
   private final InstantSource clock;
 
-  public UsersResource(Users users, OlderServers older, InstantSource clock) {
-    this.older = older;
+  public UsersResource(Users users, InstantSource clock) {
     this.users = Objects.requireNonNull(users);
     this.clock = Objects.requireNonNull(clock);
   }
@@ -108,9 +104,6 @@ public final class UsersResource implements AdminResource {
           "a token lasts up to "
               + LONGEST_LIFETIME.toDays()
               + " days; give 0 for one that never expires");
-    }
-    if (seconds > 0) {
-      older.requireNone(Feature.EXPIRING_TOKENS, "tokens can't expire");
     }
     return body.has(LIFETIME) ? Optional.of(Duration.ofSeconds(seconds)) : Optional.empty();
   }

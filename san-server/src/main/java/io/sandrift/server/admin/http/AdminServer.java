@@ -44,7 +44,6 @@ public final class AdminServer implements AutoCloseable {
   private final @Nullable SSLContext tls;
   private final RequestAuthenticator entry;
   private final MutationHandler changes;
-  private final OlderServers older;
   private final AdminRoutes routes = new AdminRoutes();
 
   /** The query parameters that each described route takes. */
@@ -67,7 +66,6 @@ public final class AdminServer implements AutoCloseable {
         RequestAuthenticator.ofLoopback(address.getAddress()),
         new MutationHandler(entry -> {}, "", InstantSource.system()),
         RequestLimits.USUAL,
-        feature -> Set.of(),
         resources);
   }
 
@@ -85,7 +83,6 @@ public final class AdminServer implements AutoCloseable {
       AuditLog audit,
       String server,
       RequestLimits limits,
-      OlderServers older,
       List<AdminResource> resources) {
     this(
         address,
@@ -93,7 +90,6 @@ public final class AdminServer implements AutoCloseable {
         entry,
         new MutationHandler(audit::record, server, InstantSource.system()),
         limits,
-        older,
         resources);
   }
 
@@ -103,13 +99,11 @@ public final class AdminServer implements AutoCloseable {
       RequestAuthenticator entry,
       MutationHandler changes,
       RequestLimits limits,
-      OlderServers older,
       List<AdminResource> resources) {
     this.address = Objects.requireNonNull(address);
     this.tls = tls;
     this.entry = entry;
     this.changes = changes;
-    this.older = older;
     this.arrivals = new RequestLimiter(limits);
     ApiResource api = new ApiResource();
     List<AdminResource> all = new ArrayList<>(resources);
@@ -226,8 +220,8 @@ public final class AdminServer implements AutoCloseable {
   }
 
   /**
-   * Wraps the route's endpoint to refuse requests outside the caller's scope, query parameters that
-   * its description doesn't list, and what older servers can't bear.
+   * Wraps the route's endpoint to refuse requests outside the caller's scope, and query parameters
+   * that its description doesn't list.
    */
   private AdminRoutes.Endpoint strict(AdminRoutes.Route route) {
     Set<String> known = parameters.get(route);
@@ -236,7 +230,6 @@ public final class AdminServer implements AutoCloseable {
       if (known != null) {
         exchange.expectParameters(known);
       }
-      route.rule().need().ifPresent(need -> older.requireNone(need.feature(), need.refusal()));
       route.endpoint().answer(exchange);
     };
   }

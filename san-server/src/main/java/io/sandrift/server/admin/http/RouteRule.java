@@ -1,19 +1,13 @@
 package io.sandrift.server.admin.http;
 
-import io.sandrift.server.net.peer.Feature;
 import java.util.Map;
 import java.util.Optional;
 
 /**
- * Who may call a route, and what it needs of the cluster. A {@link Role} alone is the rule that is
- * closed to users with a prefix and needs no feature: {@code Role.ADMIN.orPrefix()} opens it.
+ * Who may call a route. A {@link Role} alone is the rule that is closed to users with a prefix:
+ * {@code Role.ADMIN.orPrefix()} opens it.
  */
 public interface RouteRule {
-
-  /**
-   * @param refusal what can't be done without the feature, as in "volumes can't be renamed"
-   */
-  record Need(Feature feature, String refusal) {}
 
   /** Recognises hosts, which are no users, by tokens that begin with {@link Tokens#HOST_PREFIX}. */
   @FunctionalInterface
@@ -26,18 +20,13 @@ public interface RouteRule {
   }
 
   /** A rule that says more than its role. */
-  record Stated(Role role, boolean allowsPrefix, Optional<Need> need, Hosts hosts)
-      implements RouteRule {}
+  record Stated(Role role, boolean allowsPrefix, Hosts hosts) implements RouteRule {}
 
   Role role();
 
   /** Whether users of that role who are bound to a {@link Scope} may call the route. */
   default boolean allowsPrefix() {
     return false;
-  }
-
-  default Optional<Need> need() {
-    return Optional.empty();
   }
 
   default Hosts hosts() {
@@ -49,16 +38,11 @@ public interface RouteRule {
    * their requests. The endpoint must show them only what they {@linkplain Caller#sees see}.
    */
   default RouteRule orPrefix() {
-    return new Stated(role(), true, need(), hosts());
-  }
-
-  /** Answers 409 while any server, running or absent, lacks the feature. */
-  default RouteRule needing(Feature feature, String refusal) {
-    return new Stated(role(), allowsPrefix(), Optional.of(new Need(feature, refusal)), hosts());
+    return new Stated(role(), true, hosts());
   }
 
   /** Also lets in these hosts. The endpoint must check what a {@link Caller#isHost} asks for. */
   default RouteRule orHost(Hosts hosts) {
-    return new Stated(role(), allowsPrefix(), need(), hosts);
+    return new Stated(role(), allowsPrefix(), hosts);
   }
 }

@@ -73,9 +73,7 @@ public final class CapacityResource implements AdminResource {
           ObjectNode server = servers.addObject().put("id", id.value()).setAll(view(space));
           PeerQuestions.Reply reply =
               forecasts.getOrDefault(
-                  id,
-                  new PeerQuestions.Reply(
-                      null, "server " + id + " makes no forecast until it is upgraded"));
+                  id, new PeerQuestions.Reply(null, "server " + id + " is down"));
           if (reply.view() instanceof ObjectNode forecast) {
             server.setAll(forecast);
             if (fullInSeconds(forecast) < fullInSeconds(answer)) {

@@ -8,7 +8,6 @@ import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.HostedLineages;
-import io.sandrift.server.net.peer.Feature;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.FixedProperties;
 import io.sandrift.volume.catalog.LineageSpec;
@@ -254,7 +253,7 @@ public final class RedundancyQuery {
     return survey;
   }
 
-  /** Asks about these volumes only. An older server tells of all. */
+  /** Asks about these volumes only. */
   public Survey survey(List<Volume> some) {
     ObjectNode question = Json.MAPPER.createObjectNode();
     question.set("lineages", Views.names(some.stream().map(Volume::lineage).toList()));
@@ -338,10 +337,7 @@ public final class RedundancyQuery {
         if (!member.zone().isEmpty()) {
           zones.put(member.id(), member.zone());
         }
-        if (!Feature.REPLICAS.isKnownTo(member)) {
-          // An older server has no replicas, and wouldn't understand the question.
-          answers.put(member.id(), Map.of());
-        } else if (!member.id().equals(self)) {
+        if (!member.id().equals(self)) {
           asked.add(member.id());
         }
       }

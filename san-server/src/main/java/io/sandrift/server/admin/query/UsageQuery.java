@@ -86,10 +86,7 @@ public final class UsageQuery {
         });
   }
 
-  /**
-   * One figure of all volumes, to sort by. Leaves out zeros, and servers that are silent or too old
-   * for the question.
-   */
+  /** One figure of all volumes, to sort by. Leaves out zeros, and servers that are silent. */
   public Map<VolumeId, Long> ofAll(Figure figure) {
     Map<VolumeId, Long> sums = new HashMap<>();
     JsonNode question = JsonNodeFactory.instance.objectNode().put("figure", figure.name());
@@ -213,8 +210,7 @@ public final class UsageQuery {
     JsonNode share = view.path(volume.toString());
     return new Share(
         share.path("allocatedBytes").asLong(),
-        // Earlier versions count whole extents as allocated.
-        share.path("extentBytes").asLong(share.path("allocatedBytes").asLong()),
+        share.path("extentBytes").asLong(),
         share.path("sessions").asInt(),
         new Requests(share.path("localRequests").asLong(), share.path("requests").asLong()),
         share.path("online").asBoolean(),

@@ -7,13 +7,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Exchange;
-import io.sandrift.server.admin.http.OlderServers;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.admin.volumes.VolumesResource;
-import io.sandrift.server.net.peer.Feature;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeId;
@@ -46,19 +44,16 @@ public final class SchedulesResource implements AdminResource {
 
   private final VolumeCatalog catalog;
   private final Schedules schedules;
-  private final OlderServers older;
   private final ZooKeeperStatus coordination;
   private final InstantSource clock;
 
   public SchedulesResource(
       VolumeCatalog catalog,
       Schedules schedules,
-      OlderServers older,
       ZooKeeperStatus coordination,
       InstantSource clock) {
     this.catalog = catalog;
     this.schedules = schedules;
-    this.older = older;
     this.coordination = coordination;
     this.clock = clock;
   }
@@ -161,7 +156,7 @@ public final class SchedulesResource implements AdminResource {
     RequestBody fields = RequestBody.of(object);
     return Schedule.starting(
         Interval.parse(fields.text("every")),
-        timeOfDay(fields, older),
+        timeOfDay(fields),
         fields.int32("keep", 0),
         clock.instant());
   }
@@ -171,15 +166,9 @@ public final class SchedulesResource implements AdminResource {
    *
    * @throws IllegalArgumentException if one is invalid
    */
-  public static TimeOfDay timeOfDay(RequestBody fields, OlderServers older) {
-    TimeOfDay start =
-        TimeOfDay.of(
-            fields.has("at") ? fields.text("at") : "",
-            fields.has("zone") ? fields.text("zone") : "");
-    if (!start.isDefault()) {
-      older.requireNone(Feature.TIMES_OF_DAY, "schedules can't have a time of day or a zone");
-    }
-    return start;
+  public static TimeOfDay timeOfDay(RequestBody fields) {
+    return TimeOfDay.of(
+        fields.has("at") ? fields.text("at") : "", fields.has("zone") ? fields.text("zone") : "");
   }
 
   private ObjectNode view(Volume volume, Timetable timetable) {

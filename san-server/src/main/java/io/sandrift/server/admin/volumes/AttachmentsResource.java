@@ -21,7 +21,6 @@ import io.sandrift.server.iscsi.access.AccessLists;
 import io.sandrift.server.iscsi.access.Attachment;
 import io.sandrift.server.iscsi.access.AttachmentConflict;
 import io.sandrift.server.iscsi.access.AttachmentName;
-import io.sandrift.server.net.peer.Feature;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.text.Words;
@@ -87,13 +86,7 @@ public final class AttachmentsResource implements AdminResource {
     String attachments = "/v1/volumes/{name}/attachments";
     routes
         .get(attachments, Role.VIEWER.orPrefix().orHost(tokens::holder), this::list)
-        .put(
-            attachments + "/{host}",
-            Role.ADMIN
-                .orPrefix()
-                .orHost(tokens::applicant)
-                .needing(Feature.ATTACHMENTS, "hosts can't be attached"),
-            this::attach)
+        .put(attachments + "/{host}", Role.ADMIN.orPrefix().orHost(tokens::applicant), this::attach)
         .delete(
             attachments + "/{host}", Role.ADMIN.orPrefix().orHost(tokens::holder), this::detach);
   }

@@ -1,7 +1,6 @@
 package io.sandrift.server.admin.volumes;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sandrift.server.admin.http.OlderServers;
 import io.sandrift.server.admin.http.Operation;
 import io.sandrift.server.admin.http.OperationSource;
 import io.sandrift.server.admin.query.Views;
@@ -9,7 +8,6 @@ import io.sandrift.server.backup.CutGuards;
 import io.sandrift.server.hosting.VolumeCopies;
 import io.sandrift.server.hosting.snapshot.Snapshots;
 import io.sandrift.server.iscsi.access.ImportMarks;
-import io.sandrift.server.net.peer.Feature;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.PendingCopy;
 import io.sandrift.volume.catalog.Volume;
@@ -39,7 +37,6 @@ public final class Clones implements VolumeCreation.Cloning, OperationSource {
 
   private final Snapshots snapshots;
   private final CatalogMirror mirror;
-  private final OlderServers older;
   private final ImportMarks imports;
   private final Consumer<Volume> roomCheck;
   private final InstantSource clock;
@@ -50,13 +47,11 @@ public final class Clones implements VolumeCreation.Cloning, OperationSource {
   public Clones(
       Snapshots snapshots,
       CatalogMirror mirror,
-      OlderServers older,
       ImportMarks imports,
       Consumer<Volume> roomCheck,
       InstantSource clock) {
     this.snapshots = snapshots;
     this.mirror = mirror;
-    this.older = older;
     this.imports = imports;
     this.roomCheck = roomCheck;
     this.clock = clock;
@@ -84,7 +79,6 @@ public final class Clones implements VolumeCreation.Cloning, OperationSource {
     if (!isIndependent) {
       return snapshots.clone(parent, snapshot == null ? null : snapshot.name(), wanted, guard);
     }
-    older.requireNone(Feature.INDEPENDENT_CLONES, "clones can't be independent");
     if (snapshot == null) {
       roomCheck.accept(from.volume());
     }

@@ -1,29 +1,20 @@
 package io.sandrift.server.admin.volumes;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.sandrift.server.admin.http.OlderServers;
-import io.sandrift.server.net.peer.Feature;
 import io.sandrift.volume.catalog.CacheMode;
 import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.catalog.VolumeSpec;
 
 /**
- * Chooses the cache mode of a new volume whose creator names none. May block on ZooKeeper.
+ * Chooses the cache mode of a new volume whose creator names none.
  *
  * @param setting the value of {@code volume.cache-mode}
  */
-public record DefaultCacheMode(CacheMode setting, OlderServers older) {
-
-  /** A server that knows no cache modes would cache the writes of a host that sees no cache. */
-  CacheMode ofEmpty() {
-    return setting == CacheMode.WRITE_THROUGH && !older.lacking(Feature.CACHE_MODES).isEmpty()
-        ? CacheMode.AUTO
-        : setting;
-  }
+public record DefaultCacheMode(CacheMode setting) {
 
   /** A clone may get other hosts than its parent has. It is never less safe than its parent. */
   CacheMode ofClone(CacheMode parent) {
-    return ofEmpty() == CacheMode.WRITE_THROUGH ? CacheMode.WRITE_THROUGH : parent;
+    return setting == CacheMode.WRITE_THROUGH ? CacheMode.WRITE_THROUGH : parent;
   }
 
   /** A restored volume keeps a mode that was chosen. Earlier releases gave {@code auto} unasked. */

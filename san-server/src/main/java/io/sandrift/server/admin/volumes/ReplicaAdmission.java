@@ -5,14 +5,12 @@ import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.query.ServerStatus;
-import io.sandrift.server.net.peer.Feature;
 import io.sandrift.volume.catalog.DiskClass;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.redundancy.ReplicaLimits;
 import io.sandrift.volume.text.Words;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -28,7 +26,6 @@ public final class ReplicaAdmission {
   private final ServerStatus status;
   private final Supplier<Set<ServerId>> holders;
   private final Predicate<ServerId> isDraining;
-  private final Supplier<List<ServerId>> absentAndOlder;
   private final Supplier<List<String>> diskClasses;
   private final String setting;
 
@@ -39,11 +36,9 @@ public final class ReplicaAdmission {
       ServerStatus status,
       Supplier<Set<ServerId>> holders,
       Predicate<ServerId> isDraining,
-      Supplier<List<ServerId>> absentAndOlder,
       Supplier<List<String>> diskClasses,
       String setting) {
     this.diskClasses = diskClasses;
-    this.absentAndOlder = absentAndOlder;
     this.status = status;
     this.holders = holders;
     this.isDraining = isDraining;
@@ -133,8 +128,6 @@ public final class ReplicaAdmission {
     Set<ServerId> servers = new HashSet<>();
     members.stream().map(Member::id).filter(isDraining.negate()).forEach(servers::add);
     servers.addAll(holders.get());
-    List<ServerId> older = new ArrayList<>(absentAndOlder.get());
-    older.addAll(Feature.REPLICAS.lackingAmong(members));
-    return new ReplicaLimits(servers.size(), older);
+    return new ReplicaLimits(servers.size());
   }
 }

@@ -3,21 +3,17 @@ package io.sandrift.server.admin.volumes;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Exchange;
-import io.sandrift.server.admin.http.OlderServers;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.admin.query.NamedLineage;
 import io.sandrift.server.admin.query.UsageQuery;
-import io.sandrift.server.admin.query.Views;
 import io.sandrift.server.hosting.trash.Trash;
 import io.sandrift.server.iscsi.access.AccessLists;
-import io.sandrift.server.net.peer.Feature;
 import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
@@ -29,7 +25,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -40,7 +35,6 @@ public final class TrashResource implements AdminResource {
 
   private final Trash trash;
   private final VolumeTransitions transitions;
-  private final OlderServers older;
   private final AccessLists access;
   private final LineageLookup lineageLookup;
   private final UsageQuery usageQuery;
@@ -53,7 +47,6 @@ public final class TrashResource implements AdminResource {
   public TrashResource(
       Trash trash,
       VolumeTransitions transitions,
-      OlderServers older,
       AccessLists access,
       LineageLookup lineageLookup,
       UsageQuery usageQuery,
@@ -61,7 +54,6 @@ public final class TrashResource implements AdminResource {
       ZooKeeperStatus coordination) {
     this.trash = trash;
     this.transitions = transitions;
-    this.older = older;
     this.access = access;
     this.lineageLookup = lineageLookup;
     this.usageQuery = usageQuery;
@@ -86,9 +78,8 @@ public final class TrashResource implements AdminResource {
         usageQuery.totals(volumes.stream().map(Volume::lineage).toList());
     Function<Volume, NamedLineage> families = lineageLookup.ofAll(volumes);
     ObjectNode answer = JsonNodeFactory.instance.objectNode();
-    Set<ServerId> waitedFor = older.lacking(Feature.TRASH);
-    answer.put("retentionSeconds", waitedFor.isEmpty() ? trash.retention().toSeconds() : 0);
-    answer.set("olderServers", Views.names(waitedFor));
+    answer.put("retentionSeconds", trash.retention().toSeconds());
+    answer.putArray("olderServers");
     ArrayNode list = answer.putArray("volumes");
     for (Volume volume : volumes) {
       list.add(

@@ -3,14 +3,12 @@ package io.sandrift.server.admin.volumes;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.admin.http.Caller;
-import io.sandrift.server.admin.http.OlderServers;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.query.Snapshot;
 import io.sandrift.server.admin.query.Views;
 import io.sandrift.server.iscsi.access.AccessLists;
-import io.sandrift.server.net.peer.Feature;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.catalog.CacheMode;
 import io.sandrift.volume.catalog.DiskClass;
@@ -60,7 +58,6 @@ public final class VolumeCreation {
   private final LineageLookup lineageLookup;
   private final Cloning clones;
   private final Quotas quotas;
-  private final OlderServers older;
   private final Defaults defaults;
 
   /** What the settings give a new volume. */
@@ -73,10 +70,8 @@ public final class VolumeCreation {
       LineageLookup lineageLookup,
       Cloning clones,
       Quotas quotas,
-      OlderServers older,
       Defaults defaults) {
     this.defaults = defaults;
-    this.older = older;
     this.quotas = quotas;
     this.catalog = catalog;
     this.admission = admission;
@@ -102,23 +97,10 @@ public final class VolumeCreation {
   }
 
   /**
-   * Refuses write-through while a server would ignore it. A host that was told that there is no
-   * cache never flushes, also after it has moved to that server.
-   *
-   * @throws Problem 409
-   */
-  void admitCacheMode(VolumeSpec spec) {
-    if (CacheMode.of(spec.live()) == CacheMode.WRITE_THROUGH) {
-      older.requireNone(Feature.CACHE_MODES, "volumes can't be write-through");
-    }
-  }
-
-  /**
-   * @throws Problem 409 or 422
+   * @throws Problem 422
    */
   VolumeSpec admitDiskClass(VolumeSpec spec) {
     if (!spec.live().diskClass().equals(DiskClass.ANY)) {
-      older.requireNone(Feature.BALANCE, "volumes can't have a class of disk");
       admission.requireDisksOf(spec.live().diskClass());
     }
     return spec;
@@ -130,7 +112,7 @@ public final class VolumeCreation {
             body,
             JsonNodeFactory.instance
                 .objectNode()
-                .put(CacheMode.FIELD, defaults.cacheMode().ofEmpty().word())
+                .put(CacheMode.FIELD, defaults.cacheMode().setting().word())
                 .put("locality", defaults.locality())
                 .put(
                     "partitions",
@@ -252,7 +234,6 @@ public final class VolumeCreation {
       VolumeSpec spec,
       Optional<Boolean> isOpen,
       Function<SideRecords, VolumeCatalog.Creation> making) {
-    admitCacheMode(spec);
     return quotas.within(
         caller,
         spec.name(),

@@ -28,6 +28,6 @@ public final class VolumeDefaultsResource implements AdminResource {
         JsonNodeFactory.instance
             .objectNode()
             .put("replicas", admission.byDefault())
-            .put(CacheMode.FIELD, cacheMode.ofEmpty().word()));
+            .put(CacheMode.FIELD, cacheMode.setting().word()));
   }
 }

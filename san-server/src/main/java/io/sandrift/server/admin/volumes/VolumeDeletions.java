@@ -1,6 +1,5 @@
 package io.sandrift.server.admin.volumes;
 
-import io.sandrift.server.admin.http.OlderServers;
 import io.sandrift.server.admin.sessions.Detachments;
 import io.sandrift.server.hosting.ServedVolumes;
 import io.sandrift.server.hosting.snapshot.Hold;
@@ -8,33 +7,25 @@ import io.sandrift.server.hosting.snapshot.Holds;
 import io.sandrift.server.hosting.trash.Trash;
 import io.sandrift.server.iscsi.access.AccessLists;
 import io.sandrift.server.iscsi.access.Attachment;
-import io.sandrift.server.net.peer.Feature;
 import io.sandrift.volume.catalog.Volume;
 import java.time.Duration;
 
-/** Deletes volumes into the trash, as far as the cluster has one. Blocks. */
+/** Deletes volumes into the trash. Blocks. */
 public final class VolumeDeletions implements DeletionRequests.Deletions {
   private static final Duration SETTLE_LIMIT = Duration.ofSeconds(10);
 
   private final Trash trash;
   private final Holds holds;
-  private final OlderServers older;
   private final ServedVolumes served;
   private final AccessLists access;
   private final Detachments detachments;
 
   public VolumeDeletions(
-      Trash trash,
-      Holds holds,
-      OlderServers older,
-      ServedVolumes served,
-      AccessLists access,
-      Detachments detachments) {
+      Trash trash, Holds holds, ServedVolumes served, AccessLists access, Detachments detachments) {
     this.access = access;
     this.detachments = detachments;
     this.trash = trash;
     this.holds = holds;
-    this.older = older;
     this.served = served;
   }
 
@@ -46,19 +37,15 @@ public final class VolumeDeletions implements DeletionRequests.Deletions {
           volume, "detach it first, or repeat with --disconnect (disconnect=true in a request)");
       holds.requireNone(volume, Hold.Kind.JOB);
     }
-    if (keepsSnapshots) {
-      older.requireNone(Feature.TRASH, "snapshots can't outlive their volume");
-    }
-    boolean skipsTrash = isFinal || !older.lacking(Feature.TRASH).isEmpty();
     if (!keepsSnapshots && trash.retention().isZero()) {
       trash.requireUnheld(volume);
     }
-    if (!skipsTrash) {
+    if (!isFinal) {
       // A late write of an attached host could land after the volume is restored.
       detachments.detachAll(volume);
     }
     trash
-        .delete(volume, skipsTrash, keepsSnapshots)
+        .delete(volume, isFinal, keepsSnapshots)
         .ifPresentOrElse(
             left -> {
               dropAttachments(access, left);

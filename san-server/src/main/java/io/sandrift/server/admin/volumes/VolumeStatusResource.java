@@ -8,7 +8,6 @@ import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.admin.sessions.Detachments;
-import io.sandrift.server.net.peer.Feature;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeName;
@@ -44,14 +43,8 @@ public final class VolumeStatusResource implements AdminResource {
   @Override
   public void routes(AdminRoutes routes) {
     routes
-        .put(
-            "/v1/volumes/{name}/name",
-            Role.ADMIN.orPrefix().needing(Feature.RENAMING, "volumes can't be renamed"),
-            this::rename)
-        .put(
-            PROTECTION,
-            Role.OPERATOR.orPrefix().needing(Feature.PROTECTION, "volumes can't be protected"),
-            exchange -> protect(exchange, true))
+        .put("/v1/volumes/{name}/name", Role.ADMIN.orPrefix(), this::rename)
+        .put(PROTECTION, Role.OPERATOR.orPrefix(), exchange -> protect(exchange, true))
         .delete(PROTECTION, Role.ADMIN.orPrefix(), exchange -> protect(exchange, false));
   }
 

@@ -200,9 +200,6 @@ public final class VolumesResource implements AdminResource {
     if (changesDisks) {
       creations.admitDiskClass(after.spec());
     }
-    if (!after.live().cacheMode().equals(before.live().cacheMode())) {
-      creations.admitCacheMode(after.spec());
-    }
     if (verdict == ReplicaChange.Verdict.WEAKENS_ORIGIN) {
       throw lowerAtOldest(before, after.live());
     }

@@ -30,8 +30,7 @@ import java.util.function.Predicate;
  * </pre>
  *
  * <p>If the steps break off, paused primaries lead again after 1.5 s, and their links open the
- * others. A server of an earlier version doesn't answer, so its volumes stay open. On the rpc's
- * thread.
+ * others. On the rpc's thread.
  */
 final class LineageClosing {
 

@@ -1,7 +1,6 @@
 package io.sandrift.server.hosting.snapshot;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.peer.Topic;
 import io.sandrift.volume.catalog.VolumeId;
@@ -41,9 +40,8 @@ final class BranchFolding {
    */
   record Question(UUID lineage, Set<Long> branches, boolean isFinal) {}
 
-  /** Servers of older versions don't answer it, so nothing is folded before all are upgraded. */
   static final Topic<Question, Boolean> EMPTY_BRANCHES =
-      Topic.json("lineage.fold", Question.class, Boolean.class).since(Feature.SNAPSHOTS);
+      Topic.json("lineage.fold", Question.class, Boolean.class);
 
   private final Function<VolumeId, PartitionMap> maps;
   private final Supplier<Set<ServerId>> servers;
@@ -91,8 +89,7 @@ final class BranchFolding {
       isEmpty = RetryableSnapshotException.await(answer);
     } catch (RetryableSnapshotException e) {
       throw new RetryableSnapshotException(
-          "%s is busy, away or of an older version (%s); wait, start it, upgrade it or remove it"
-              .formatted(server, e.getMessage()),
+          "%s is busy or away (%s); wait, start it or remove it".formatted(server, e.getMessage()),
           e);
     }
     if (!isEmpty) {

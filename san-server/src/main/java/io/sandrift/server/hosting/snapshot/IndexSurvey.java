@@ -3,7 +3,6 @@ package io.sandrift.server.hosting.snapshot;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.LineageGates;
 import io.sandrift.server.block.SnapshotGate;
-import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.net.peer.PeerException;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.peer.Topic;
@@ -33,9 +32,8 @@ import org.jspecify.annotations.Nullable;
 final class IndexSurvey {
 
   static final Topic<AskChanges, ChangedRanges> CHANGES =
-      Topic.json("lineage.changes", AskChanges.class, ChangedRanges.class).since(Feature.SNAPSHOTS);
-  static final Topic<Share, Usage> USAGE =
-      Topic.json("lineage.usage", Share.class, Usage.class).since(Feature.SNAPSHOTS);
+      Topic.json("lineage.changes", AskChanges.class, ChangedRanges.class);
+  static final Topic<Share, Usage> USAGE = Topic.json("lineage.usage", Share.class, Usage.class);
 
   /** So much of a volume is looked at in one step; its ranges fit into one answer. */
   private static final long STEP_BYTES = 256L << 20;

@@ -5,7 +5,6 @@ import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Rounds;
 import io.sandrift.load.task.Worker;
-import io.sandrift.server.net.peer.Feature;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.lineage.Lineage;
 import io.sandrift.volume.lineage.Point;
@@ -17,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes the helper snapshots that have lost their last holder, at the first server that knows
- * holds. Runs on the thread {@code sweeper}, which sleeps while there are no helper snapshots.
+ * Deletes the helper snapshots that have lost their last holder, at the first server. Runs on the
+ * thread {@code sweeper}, which sleeps while there are no helper snapshots.
  */
 public final class SnapshotSweeper implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(SnapshotSweeper.class);
@@ -44,12 +43,11 @@ public final class SnapshotSweeper implements AutoCloseable {
   }
 
   private boolean round() {
-    List<Member> all = members.get();
-    List<ServerId> able = all.stream().filter(Feature.HOLDS::isKnownTo).map(Member::id).toList();
+    List<ServerId> running = members.get().stream().map(Member::id).toList();
     try {
       // A record that can't be read may be a holder.
-      if (Membership.isFirst(self, able) && mirror.unreadable().isEmpty()) {
-        sweep(able.size() < all.size());
+      if (Membership.isFirst(self, running) && mirror.unreadable().isEmpty()) {
+        sweep();
       }
     } catch (CatalogException e) {
       log.debug("Helper snapshots are swept later: {}", e.getMessage());
@@ -59,17 +57,12 @@ public final class SnapshotSweeper implements AutoCloseable {
         .anyMatch(Holds::isHelper);
   }
 
-  /**
-   * @param hasOlderServers these take a clone's snapshot before they create its holder
-   */
-  void sweep(boolean hasOlderServers) {
+  void sweep() {
     mirror.catchUp();
     Holds.Holders known = holds.holders();
     for (Lineage lineage : mirror.lineages()) {
       for (Point point : lineage.points()) {
-        if (Holds.isHelper(point)
-            && !point.isPublished()
-            && !(hasOlderServers && Holds.isHelperName(point.name(), point.volume()))) {
+        if (Holds.isHelper(point) && !point.isPublished()) {
           mirror
               .volume(point.volume())
               .filter(volume -> known.of(volume, point, false).isEmpty())

@@ -2,7 +2,6 @@ package io.sandrift.server.hosting.snapshot;
 
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.SnapshotGate;
-import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.peer.Topic;
 import io.sandrift.volume.catalog.VolumeId;
@@ -18,14 +17,13 @@ final class WriteHolds {
 
   /** Makes a server load lineages, at least up to those numbers. */
   static final Topic<Numbers, Boolean> LEARN =
-      Topic.json("lineage.learn", Numbers.class, Boolean.class).since(Feature.SNAPSHOTS);
+      Topic.json("lineage.learn", Numbers.class, Boolean.class);
 
-  static final Topic<Hold, Boolean> HOLD =
-      Topic.json("cut.hold", Hold.class, Boolean.class).since(Feature.SNAPSHOTS);
+  static final Topic<Hold, Boolean> HOLD = Topic.json("cut.hold", Hold.class, Boolean.class);
   static final Topic<Numbers, Boolean> RELEASE =
-      Topic.json("cut.release", Numbers.class, Boolean.class).since(Feature.SNAPSHOTS);
+      Topic.json("cut.release", Numbers.class, Boolean.class);
   static final Topic<Numbers, Boolean> CONFIRM =
-      Topic.json("cut.confirm", Numbers.class, Boolean.class).since(Feature.SNAPSHOTS);
+      Topic.json("cut.confirm", Numbers.class, Boolean.class);
 
   /** The longest that one attempt holds writes, whatever the coordinator asks for. */
   static final Duration LONGEST = Duration.ofSeconds(1);

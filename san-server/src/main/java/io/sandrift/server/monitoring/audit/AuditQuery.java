@@ -107,15 +107,14 @@ public record AuditQuery(
         .put("limit", limit);
   }
 
-  /** An older server asks for changes only, of all volumes, until now. */
   public static AuditQuery decode(JsonNode node) {
     return new AuditQuery(
-        AuditKind.parse(node.path("kinds").asText("change")),
+        AuditKind.parse(node.path("kinds").asText()),
         node.path("user").asText(),
         node.path("action").asText(),
         node.path("volume").asText(),
         Instant.parse(node.path("since").asText()),
-        Instant.parse(node.path("until").asText(Instant.MAX.toString())),
+        Instant.parse(node.path("until").asText()),
         node.path("limit").asInt());
   }
 

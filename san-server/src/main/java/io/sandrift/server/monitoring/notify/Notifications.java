@@ -13,7 +13,6 @@ import io.sandrift.server.monitoring.notify.policy.NotifierEnvironment;
 import io.sandrift.server.monitoring.notify.policy.Outbox;
 import io.sandrift.server.monitoring.notify.policy.Silence;
 import io.sandrift.server.monitoring.notify.policy.Standing;
-import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.peer.Topic;
@@ -147,7 +146,7 @@ public final class Notifications implements AutoCloseable {
   private final class Environment implements NotifierEnvironment {
     @Override
     public List<ServerId> servers() {
-      return membership.longestRunning(Feature.NOTIFICATIONS::isKnownTo);
+      return membership.longestRunning();
     }
 
     @Override

@@ -2,14 +2,12 @@ package io.sandrift.server.net.peer;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.net.peer.PeerException.Reason;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * Answers a CALL that wasn't carried out; its data are the sentence. Version 1 lacks this frame,
- * and uses an ANSWER instead.
+ * Answers a CALL that wasn't carried out; its data are the sentence.
  *
  * <pre>
  *   1  reason
@@ -33,27 +31,6 @@ record CallFailedFrame(int id, Reason reason, String sentence) implements PeerFr
             data.toString(StandardCharsets.UTF_8));
     data.release();
     return frame;
-  }
-
-  /** Converts a version 1 ANSWER that reports a failed CALL, and releases its data. */
-  static CallFailedFrame ofVersion1(AnswerFrame answer) {
-    CallFailedFrame frame =
-        new CallFailedFrame(
-            answer.id(),
-            answer.status() == IoStatus.UNAVAILABLE ? Reason.UNKNOWN_TOPIC : Reason.REFUSED,
-            answer.data().toString(StandardCharsets.UTF_8));
-    answer.data().release();
-    return frame;
-  }
-
-  /** Returns the equivalent frame for a connection of that version. */
-  PeerFrame in(int version) {
-    if (version >= kind().since()) {
-      return this;
-    }
-    return reason == Reason.UNKNOWN_TOPIC
-        ? AnswerFrame.of(id, IoStatus.UNAVAILABLE)
-        : AnswerFrame.of(id, IoStatus.MISCOMPARE, takeData());
   }
 
   @Override

@@ -49,20 +49,17 @@ final class FrameHeader {
   /**
    * The kind of the frame whose header this is.
    *
-   * @param version that the connection uses
    * @throws MalformedFrameException if it is none, or damaged
    */
-  static FrameKind kind(ByteBuf in, int index, int version, CRC32C crc) {
+  static FrameKind kind(ByteBuf in, int index, CRC32C crc) {
     if (digest(crc, in, index, CRC) != in.getInt(index + CRC)) {
       throw new MalformedFrameException("a header doesn't match its digest");
     }
-    boolean hasDeadline =
-        version >= Feature.DEADLINES.version()
-            && in.getUnsignedByte(index) == FrameKind.IO.wireValue();
+    boolean hasDeadline = in.getUnsignedByte(index) == FrameKind.IO.wireValue();
     if (in.getShort(index + 2) != 0 || (!hasDeadline && in.getInt(index + 12) != 0)) {
       throw new MalformedFrameException("a header has something where zeros belong");
     }
-    return FrameKind.of(in.getUnsignedByte(index), version);
+    return FrameKind.of(in.getUnsignedByte(index));
   }
 
   static int id(ByteBuf in, int index) {

@@ -38,8 +38,6 @@ final class FrameSender {
 
   private boolean isFlushScheduled;
 
-  private int version = PeerVersions.BEFORE_AGREEMENT;
-
   FrameSender(Channel channel) {
     this(channel, () -> {});
   }
@@ -52,25 +50,8 @@ final class FrameSender {
     this.onFlushed = onFlushed;
   }
 
-  /** Sends what this version of the protocol has, from now on. */
-  void use(int agreed) {
-    version = agreed;
-  }
-
-  int version() {
-    return version;
-  }
-
-  /**
-   * Sends a frame, and takes the reference to its data.
-   *
-   * @throws IllegalArgumentException if the connection's version hasn't got it
-   */
+  /** Sends a frame, and takes the reference to its data. */
   void send(PeerFrame frame) {
-    if (frame.kind().since() > version) {
-      frame.release();
-      throw new IllegalArgumentException(frame.kind() + " over a connection of version " + version);
-    }
     ByteBuf data = frame.takeData();
     int length = data.readableBytes();
     byte[] prefix = frame.prefix();

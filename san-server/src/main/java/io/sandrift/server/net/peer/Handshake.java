@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  *                                        ◀──   READY
  * </pre>
  *
- * <p>The HMAC leaves out a HELLO's lane and newest version, which version 1 doesn't know. The lane
- * only picks a thread. Protection against changes on the wire needs TLS anyway.
+ * <p>The HMAC leaves out a HELLO's lane and newest version. The lane only picks a thread.
+ * Protection against changes on the wire needs TLS anyway.
  */
 final class Handshake {
 
@@ -96,6 +96,9 @@ final class Handshake {
   /** Returns a WELCOME, or a REFUSED. */
   PeerFrame answer(HelloFrame hello) {
     int version = versions.highestCommon(hello.versions());
+    if (version == 0 && hello.versions().newest() < PeerVersions.OLDEST) {
+      return new RefusedFrame(hello.versions().refusalOf(hello.server()));
+    }
     if (version == 0) {
       return new RefusedFrame(
           "server "

@@ -38,7 +38,7 @@ record HelloFrame(PeerVersions versions, ServerId server, String nonce, String l
             .put("version", versions.oldest())
             .put("server", server.value())
             .put("nonce", nonce)
-            .put("proof", ""); // servers of version 1 require this field
+            .put("proof", ""); // without it, the first release can't say why it refuses
     if (!lane.isEmpty()) {
       node.put("lane", lane);
     }

@@ -66,7 +66,7 @@ final class PeerClock {
     reading = clocks.read(peer, clockId, nanos, askedNanos);
   }
 
-  /** A deadline by the peer's clock; {@link #NONE} if the peer is too old to know deadlines. */
+  /** A deadline by the peer's clock; {@link #NONE} if that has not been read. */
   int translate(long deadlineNanos) {
     if (reading == null || deadlineNanos == BlockRequest.NO_DEADLINE) {
       return NONE;

@@ -211,7 +211,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
    * @param opening grows with each time that this is asked of the peer for the same epoch
    */
   void open(VolumeId volume, NexusLogin login, int opening, PendingOpen.Listener listener) {
-    if (idleReadings == null && version >= Feature.DEADLINES.version()) {
+    if (idleReadings == null) {
       idleReadings = worker.every(PeerClock.IDLE_INTERVAL, this::wake);
     }
     int id = enter(new PendingOpen(listener));
@@ -247,7 +247,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
             out == 0 ? Unpooled.EMPTY_BUFFER : request.buffer().retainedSlice(request.index(), out),
             request.ticket(),
             clock.translate(request.deadlineNanos()),
-            request.wantsDurability() && version() >= Feature.DURABLE_WRITES.version()));
+            request.wantsDurability()));
   }
 
   /** Sends a call, and takes the reference to the request. */
@@ -296,7 +296,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
    * Goes ahead of further requests, so that a peer that was paused knows it before it serves them.
    */
   private void askForClock() {
-    ClockFrame question = version >= Feature.DEADLINES.version() ? clock.askIfDue(underWay) : null;
+    ClockFrame question = clock.askIfDue(underWay);
     if (question != null) {
       sender.send(question);
     }
@@ -346,8 +346,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
 
   private void ready() {
     state = State.OPEN;
-    decoder.use(version);
-    sender.use(version);
+    decoder.endHandshake();
     handshakeTimer.cancel(false);
     LOG.debug("connected to {} by version {} of the protocol", peer, version);
     List<Consumer<Boolean>> told = List.copyOf(waiting);

@@ -59,7 +59,6 @@ final class PeerFrameDecoder extends ChannelInboundHandlerAdapter {
   /** The received part of the next frame's header; complete while the frame's data are awaited. */
   private final ByteBuf header = Unpooled.buffer(FrameHeader.BYTES);
 
-  private int version = PeerVersions.BEFORE_AGREEMENT;
   private int maxDataBytes;
   private State state = State.HEADER;
   private @Nullable FrameKind kind;
@@ -75,9 +74,8 @@ final class PeerFrameDecoder extends ChannelInboundHandlerAdapter {
     this.maxDataBytes = maxDataBytes;
   }
 
-  /** Accepts all frames of this protocol version, from the next frame on. */
-  void use(int agreed) {
-    version = agreed;
+  /** Accepts frames of any size, from the next frame on. */
+  void endHandshake() {
     maxDataBytes = FrameHeader.MAX_DATA_BYTES;
   }
 
@@ -143,7 +141,7 @@ final class PeerFrameDecoder extends ChannelInboundHandlerAdapter {
    */
   private void headerComplete(
       ChannelHandlerContext ctx, ByteBuf complete, int start, ByteBuf received) {
-    FrameKind its = FrameHeader.kind(complete, start, version, crc);
+    FrameKind its = FrameHeader.kind(complete, start, crc);
     int length = FrameHeader.dataLength(complete, start);
     if (length < 0 || length > maxDataBytes) {
       throw new MalformedFrameException(

@@ -6,10 +6,8 @@ import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.FastThreadLocal;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.VolumeId;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -27,8 +25,6 @@ public final class PeerMessages {
   private final PeerLinks links;
   private final EventLoop loop;
   private final String topic;
-  private final int version;
-  private final Map<ServerId, Integer> versions = new ConcurrentHashMap<>();
 
   private final FastThreadLocal<Optional<PeerLinks.OfLoop>> ownLinks =
       new FastThreadLocal<>() {
@@ -40,15 +36,12 @@ public final class PeerMessages {
 
   /**
    * @param loop one of the {@link Lanes}; the caller's to end
-   * @param version of the protocol that brought the topic
    */
-  public PeerMessages(
-      PeerServer server, PeerLinks links, EventLoop loop, String topic, int version) {
+  public PeerMessages(PeerServer server, PeerLinks links, EventLoop loop, String topic) {
     this.server = server;
     this.links = links;
     this.loop = loop;
     this.topic = topic;
-    this.version = version;
   }
 
   public EventLoop loop() {
@@ -83,18 +76,13 @@ public final class PeerMessages {
     return server.open(id);
   }
 
-  /** The protocol version of the lane's last message to a server; 0 if it has sent none. */
-  public int versionOf(ServerId server) {
-    return versions.getOrDefault(server, 0);
-  }
-
   /** Answers from now on, on the loop or its helpers. */
   public void serve(PeerCalls.BufferHandler handler) {
     server
         .topics()
         .serve(
             topic,
-            version,
+            Topic.ANY_VERSION,
             (from, request) -> {
               if (loop.inEventLoop() || helperLoop().isPresent()) {
                 return handler.handle(from, request);
@@ -115,7 +103,7 @@ public final class PeerMessages {
     Outcome outcome = new Outcome(then);
     PeerLinks.OfLoop own = ownLinks.get().orElse(null);
     PeerConnection connection = own == null ? null : own.find(to);
-    if (connection != null && isUsable(connection)) {
+    if (connection != null && connection.isOpen()) {
       connection.call(topic, message, outcome);
     } else if (loop.inEventLoop()) {
       sendByLane(to, message, outcome);
@@ -137,18 +125,13 @@ public final class PeerMessages {
     }
     connection.whenOpen(
         stands -> {
-          if (isUsable(connection)) {
-            versions.put(to, connection.version());
+          if (connection.isOpen()) {
             connection.call(topic, message, outcome);
           } else {
             message.release();
             outcome.lost();
           }
         });
-  }
-
-  private boolean isUsable(PeerConnection connection) {
-    return connection.isOpen() && connection.version() >= version;
   }
 
   private final class Outcome implements PendingCall.Listener {

@@ -19,12 +19,12 @@ record PendingCall(Listener listener) implements PendingRequest {
 
   @Override
   public void answered(AnswerFrame answer) {
+    byte[] bytes = ByteBufUtil.getBytes(answer.data());
+    answer.data().release();
     if (answer.status() == IoStatus.OK) {
-      byte[] bytes = ByteBufUtil.getBytes(answer.data());
-      answer.data().release();
       listener.answered(bytes);
     } else {
-      failed(CallFailedFrame.ofVersion1(answer));
+      listener.failed(PeerException.Reason.FAILED, "the answer is " + answer.status());
     }
   }
 

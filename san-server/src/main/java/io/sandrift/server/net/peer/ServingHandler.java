@@ -144,7 +144,7 @@ final class ServingHandler extends ChannelInboundHandlerAdapter {
 
           @Override
           public void failed(PeerException.Reason reason, String sentence) {
-            send(new CallFailedFrame(call.id(), reason, sentence).in(version));
+            send(new CallFailedFrame(call.id(), reason, sentence));
           }
         });
   }
@@ -265,9 +265,8 @@ final class ServingHandler extends ChannelInboundHandlerAdapter {
   private void ready(int agreed) {
     state = State.SERVING;
     version = agreed;
-    decoder.use(version);
+    decoder.endHandshake();
     sender.send(new ReadyFrame());
-    sender.use(version);
   }
 
   private void refuse(ChannelHandlerContext ctx, RefusedFrame refusal) {

@@ -1,9 +1,6 @@
 /**
- * Which servers of the cluster, running or absent, lack a {@link
- * io.sandrift.server.net.peer.Feature}.
- *
- * <p>The node creates one {@link io.sandrift.server.net.versions.ClusterVersions}. Any thread that
- * may wait for ZooKeeper can ask it. Uses {@code net.peer}, membership and ZooKeeper.
+ * The notes of their versions that servers leave in ZooKeeper, and the check that no running server
+ * is too old for one that starts. Uses {@code net.peer}, membership and ZooKeeper.
  */
 @NullMarked
 package io.sandrift.server.net.versions;

@@ -7,6 +7,8 @@ import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.volume.catalog.DeletionMarks;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import org.apache.curator.framework.CuratorFramework;
@@ -30,7 +32,7 @@ public final class DataIdentity {
    *
    * @return what was lost, in words, if this start replaces another directory
    * @throws SetupException if it is another one and the settings don't say that it replaces that,
-   *     or ZooKeeper doesn't answer
+   *     if a running server is too old for this one, or if ZooKeeper doesn't answer
    */
   public static Optional<String> verify(
       CuratorFramework zookeeper, ServerId server, UUID dataId, NodeSettings settings)
@@ -38,6 +40,12 @@ public final class DataIdentity {
     String path = DeletionMarks.SERVERS + "/" + server;
     byte[] ours = dataId.toString().getBytes(StandardCharsets.US_ASCII);
     try {
+      // First, since the others would wait for a server whose znode exists.
+      Duration patience = settings.get(ServerSettings.ZOOKEEPER_SESSION_TIMEOUT).multipliedBy(2);
+      List<String> tooOld = ClusterVersions.obstacles(zookeeper, server, patience);
+      if (!tooOld.isEmpty()) {
+        throw new SetupException(String.join(". ", tooOld));
+      }
       try {
         zookeeper.create().creatingParentsIfNeeded().forPath(path, ours);
         return Optional.empty();
@@ -117,7 +125,7 @@ public final class DataIdentity {
   }
 
   /**
-   * Notes in ZooKeeper that this server supports replicas. This is done early, since a start that
+   * Notes in ZooKeeper which versions this server speaks. This is done early, since a start that
    * fails later must not leave the server looking like an older version.
    */
   public static void noteVersion(CuratorFramework zookeeper, ServerId server)

@@ -2,7 +2,6 @@ package io.sandrift.server.replication.disks;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Worker;
-import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.peer.Topic;
@@ -34,7 +33,7 @@ import java.util.stream.Collectors;
  */
 public final class DiskClasses implements AutoCloseable {
   private static final Topic<Boolean, Free> FREE =
-      Topic.json("disks.free", Boolean.class, Free.class).since(Feature.BALANCE);
+      Topic.json("disks.free", Boolean.class, Free.class);
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
 
   private static final Duration REFRESH = Duration.ofSeconds(10);

@@ -13,7 +13,7 @@ public sealed interface Answer {
     DURABLE,
     /** The receiver doesn't follow this link, the epoch is outdated, or it can't do this now. */
     REFUSED,
-    /** The receiver's store has failed. Version 0.2 also says so if it is full. */
+    /** The receiver's store has failed. */
     FAILED,
     /** The receiver has no space for a write. */
     FULL,
@@ -36,11 +36,8 @@ public sealed interface Answer {
    * @param record the receiver's persistent replica state
    * @param marks the grains that the receiver has changed; also all its allocated grains, if the
    *     primary's marks don't reach back far enough
-   * @param isSparse whether both servers read grains as runs, copy them so, and know {@link
-   *     Message.Skip}
    */
-  record Opened(long process, ReplicaRecord record, GrainSet marks, boolean isSparse)
-      implements Answer {}
+  record Opened(long process, ReplicaRecord record, GrainSet marks) implements Answer {}
 
   /** Answers {@link Message.Skip} with those of its grains in which the receiver may have data. */
   record Held(GrainSet grains) implements Answer {}

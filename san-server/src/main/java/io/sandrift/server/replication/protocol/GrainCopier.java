@@ -178,7 +178,7 @@ final class GrainCopier {
       if (member.isClosed()) {
         then.ended(Result.FAILED, null);
       } else {
-        replica.store().readToCopy(grain, member.takesRuns, after, this::hasRead);
+        replica.store().readToCopy(grain, true, after, this::hasRead);
       }
     }
 

@@ -37,7 +37,7 @@ public interface LocalCopy {
    * Reads the next part of a {@link #run} for a resync, snapshots included. A replica that has
    * written all parts has identical grains.
    *
-   * @param mergesGrains whether a part may have several grains, which older versions don't take
+   * @param mergesGrains whether a part may have several grains
    * @param after the previous part; null for the first
    * @param then gets null if the part can't be read
    */

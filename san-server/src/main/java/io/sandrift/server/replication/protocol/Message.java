@@ -27,7 +27,6 @@ public sealed interface Message {
    * and follows the new one.
    *
    * @param cleared the epoch that the primary's marks reach back to
-   * @param isSparse whether the sender reads grains as runs; older versions read only a bitmap
    */
   record Open(
       PartitionId partition,
@@ -35,8 +34,7 @@ public sealed interface Message {
       long process,
       PartitionEntry entry,
       long cleared,
-      RequestIds.Known ids,
-      boolean isSparse)
+      RequestIds.Known ids)
       implements OfPartition {}
 
   /**
@@ -83,13 +81,9 @@ public sealed interface Message {
   record Complete(PartitionId partition, LinkId link, PartitionEntry entry, RequestIds.Known ids)
       implements OfPartition {}
 
-  /** Asks whether the receiver still follows. Only earlier builds send it, instead of a renewal. */
-  record Confirm(PartitionId partition, LinkId link) implements OfPartition {}
-
   /**
    * Asks for the sectors of a range that the receiver can still read in a view. The primary has
-   * locked the range. With {@link LinkId#NONE} it asks a replica that may be out of sync; older
-   * versions refuse that.
+   * locked the range. With {@link LinkId#NONE} it asks a replica that may be out of sync.
    */
   record AskSalvage(PartitionId partition, LinkId link, Range range, long view)
       implements OfPartition {

@@ -19,14 +19,14 @@ final class RangeComparison {
   private final PrimaryRole primaryRole;
   private final GrainCopier copier;
   private final Range range;
-  private final boolean wantsData;
+  private final boolean readsData;
   private final boolean keepsPrimary;
   private final Consumer<Answer> reply;
   private final List<SecondaryLink> members = new ArrayList<>();
   private final Map<ServerId, Digest> digests = new HashMap<>();
 
   /**
-   * @param wantsData whether the data are hashed, if all members can; equal checksums prove nothing
+   * @param readsData whether the data are hashed; equal checksums prove nothing
    * @param keepsPrimary whether the primary's data win where there is no majority
    * @param reply gets {@link Answer.Compared} once the repairs were tried, or REFUSED if some copy
    *     can't be compared now
@@ -36,11 +36,11 @@ final class RangeComparison {
       PrimaryRole primaryRole,
       GrainCopier copier,
       Range range,
-      boolean wantsData,
+      boolean readsData,
       boolean keepsPrimary,
       Consumer<Answer> reply) {
     this.keepsPrimary = keepsPrimary;
-    this.wantsData = wantsData;
+    this.readsData = readsData;
     this.replica = replica;
     this.primaryRole = primaryRole;
     this.copier = copier;
@@ -72,10 +72,6 @@ final class RangeComparison {
     Countdown left = new Countdown(then);
     if (areAllWhole()) {
       List<Long> views = replica.store().views();
-      boolean readsData =
-          wantsData
-              && members.stream()
-                  .allMatch(member -> replica.environment().knowsDigestsOfData(member.server));
       for (SecondaryLink member : members) {
         Runnable answered = left.add();
         member.ask(
@@ -112,8 +108,7 @@ final class RangeComparison {
                 member ->
                     member.step == SecondaryLink.Step.COMPLETE
                         && !member.isLost
-                        && !member.isClosed()
-                        && replica.environment().knowsDigests(member.server));
+                        && !member.isClosed());
   }
 
   private void judge() {

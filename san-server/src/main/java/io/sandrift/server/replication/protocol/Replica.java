@@ -632,16 +632,14 @@ public final class Replica {
    * primary's own call has the data read; the others' compare checksums, lest each scrub read every
    * copy.
    *
-   * @param keepsPrimary see {@link RangeComparison}; older primaries always do, so none is asked
+   * @param keepsPrimary see {@link RangeComparison}
    * @param then gets {@link Answer.Compared}, or another answer if that can't be done now
    */
   public void compare(Range range, boolean keepsPrimary, Consumer<Answer> then) {
     FollowedPrimary following = secondary.following();
     if (primaryRole != null) {
       primaryRole.compare(range, true, keepsPrimary, then);
-    } else if (following != null
-        && following.isWhole
-        && environment().knowsDigestsOfData(following.primary.server())) {
+    } else if (following != null && following.isWhole) {
       environment()
           .send(
               following.primary.server(),

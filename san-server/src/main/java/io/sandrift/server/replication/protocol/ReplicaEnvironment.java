@@ -34,21 +34,6 @@ public interface ReplicaEnvironment {
     return false;
   }
 
-  /** Whether a server's version understands the messages that compare copies. */
-  default boolean knowsDigests(ServerId server) {
-    return true;
-  }
-
-  /** Whether a server's version can hash the data that views show, and not only their checksums. */
-  default boolean knowsDigestsOfData(ServerId server) {
-    return true;
-  }
-
-  /** Whether a server's version understands read leases. On any thread. */
-  default boolean knowsReadLeases(ServerId server) {
-    return true;
-  }
-
   /** Whether a server's version understands {@link Message.Sync}. */
   default boolean knowsDurableWrites(ServerId server) {
     return true;

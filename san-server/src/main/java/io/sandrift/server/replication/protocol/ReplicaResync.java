@@ -56,8 +56,7 @@ final class ReplicaResync {
             replica.process(),
             replica.entry(),
             replica.copy().record().cleared(),
-            replica.ids().known(),
-            true),
+            replica.ids().known()),
         member.isCounted ? patienceWithMembers : PATIENCE,
         answer -> {
           if (answer instanceof Answer.Opened opened) {
@@ -81,7 +80,6 @@ final class ReplicaResync {
     }
     member.process = opened.process();
     member.isNew = opened.record().isNone();
-    member.takesRuns = opened.isSparse();
     member.lease = replica.leases().from(new ServerRun(member.server, opened.process()), now());
     member.step = SecondaryLink.Step.COPYING;
     if (member.isCounted) {
@@ -97,10 +95,7 @@ final class ReplicaResync {
     GrainSet differing = differing(opened);
     GrainSet allocated = replica.store().allocatedAmong(differing);
     GrainSet empty = differing.without(allocated);
-    member.backlog.begin(
-        allocated,
-        replica.environment().knowsDigests(member.server) ? opened.marks() : new GrainSet(),
-        member.isNew);
+    member.backlog.begin(allocated, opened.marks(), member.isNew);
     // These writes began before the link was open, and reach the primary's replica later.
     ranges.taken().forEach(member.backlog::add);
     GrainSet skipped = empty.copy();
@@ -109,7 +104,7 @@ final class ReplicaResync {
       // one.
       skipped.addAll(replica.store().marks().within(opened.marks()));
     }
-    if (skipped.isEmpty() || !opened.isSparse()) {
+    if (skipped.isEmpty()) {
       member.backlog.free(empty);
       return;
     }
@@ -192,7 +187,7 @@ final class ReplicaResync {
 
   /** A member of the set gets single grains, since a copy of several parts would take it out. */
   private int longestRun(SecondaryLink member) {
-    return member.takesRuns && !member.isCounted
+    return !member.isCounted
         ? replica.environment().longestRun(replica.partition(), member.server)
         : 1;
   }

@@ -129,8 +129,7 @@ final class ReplicaSet {
   boolean mayGiveReadLeases() {
     return isComplete()
         && (changeWantedAt != replica.entry().epoch()
-            || !replica.rules().has(SafetyRule.READ_LEASES_STOP_BEFORE_A_CHANGE))
-        && members.keySet().stream().allMatch(replica.environment()::knowsReadLeases);
+            || !replica.rules().has(SafetyRule.READ_LEASES_STOP_BEFORE_A_CHANGE));
   }
 
   /** Creates a link to an in-sync member, or to a replica that is to resync. */

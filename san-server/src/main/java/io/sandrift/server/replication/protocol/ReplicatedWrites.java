@@ -110,7 +110,7 @@ final class ReplicatedWrites {
           write.range(),
           write.content(),
           write.id(),
-          durable != null && replica.environment().knowsLoggedWrites(member.server));
+          durable != null);
     }
 
     private void noteLogged(boolean isLogged) {

@@ -95,9 +95,6 @@ final class SecondaryLink {
   /** Whether the replica had never been in sync when it accepted the link. */
   boolean isNew;
 
-  /** Whether its version takes several grains in one message. */
-  boolean takesRuns;
-
   /** The grains that its resync has read undamaged, and sent. */
   final GrainSet soundGrains = new GrainSet();
 

@@ -96,7 +96,7 @@ public final class SecondaryReads {
    * Called before the store is read, on any thread. Returns null if only the primary can answer.
    */
   @Nullable Read begin(Range range) {
-    if (restUntil - replica.now() > 0 || !replica.environment().knowsReadLeases(primary)) {
+    if (restUntil - replica.now() > 0) {
       return null;
     }
     Read read = new Read(unfinished.watch(range));

@@ -47,8 +47,6 @@ final class SecondaryRole {
       sync(sync, reply);
     } else if (message instanceof Message.Complete complete) {
       complete(complete, reply);
-    } else if (message instanceof Message.Confirm confirm) {
-      reply.accept(follows(confirm.link()) ? Answer.Plain.DONE : Answer.Plain.REFUSED);
     } else if (message instanceof Message.AskSalvage ask) {
       salvage(ask, reply);
     } else if (message instanceof Message.AskHistoryDigest ask) {
@@ -102,8 +100,7 @@ final class SecondaryRole {
           if (!copy.record().isCoveredBy(open.cleared())) {
             grains.addAll(replica.store().allocated());
           }
-          reply.accept(
-              new Answer.Opened(replica.process(), copy.record(), grains, open.isSparse()));
+          reply.accept(new Answer.Opened(replica.process(), copy.record(), grains));
         });
   }
 

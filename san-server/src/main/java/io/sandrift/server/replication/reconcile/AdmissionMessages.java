@@ -1,6 +1,5 @@
 package io.sandrift.server.replication.reconcile;
 
-import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.net.peer.Topic;
 import io.sandrift.volume.space.Admission;
 import java.nio.ByteBuffer;
@@ -15,7 +14,7 @@ import java.util.List;
  */
 final class AdmissionMessages {
 
-  static final Topic<byte[], byte[]> TOPIC = Topic.binary("replicas.admit").since(Feature.REPLICAS);
+  static final Topic<byte[], byte[]> TOPIC = Topic.binary("replicas.admit");
 
   private static final int TRANSFER_BYTES = 2 * Long.BYTES + 3;
   private static final List<Admission> TERMS =

@@ -43,9 +43,6 @@ public interface ClusterView {
     return Standings.NORMAL;
   }
 
-  /** Whether all servers, absent ones included, have a version that knows replicas. */
-  boolean isUpgraded();
-
   /** Whether this server has found damaged blocks, and is still asking other copies for them. */
   default boolean isRepairing() {
     return false;

@@ -52,9 +52,6 @@ public final class Reconciler implements AutoCloseable {
   /** Separate from the polling thread, since two servers may ask each other at the same time. */
   private final Worker answering = new Worker("reconcile-admit");
 
-  /** False while an older server may still move a partition here, which no map shows. */
-  private volatile boolean maySweep;
-
   private volatile boolean isClosed;
 
   private final Consumer<ReconcileInputs> onInputs;
@@ -146,7 +143,6 @@ public final class Reconciler implements AutoCloseable {
       long began = System.nanoTime();
       try {
         boolean wasCalled = isCalled.getAndSet(false);
-        maySweep = cluster.isUpgraded();
         pause =
             reconciliation.poll(began) || wasCalled
                 ? SHORTEST_PAUSE_NANOS
@@ -184,10 +180,7 @@ public final class Reconciler implements AutoCloseable {
     long pause = PAUSE_NANOS;
     while (!isClosed) {
       try {
-        pause =
-            !maySweep || sweeper.sweep()
-                ? PAUSE_NANOS
-                : Math.min(LONGEST_SWEEPING_PAUSE_NANOS, pause * 2);
+        pause = sweeper.sweep() ? PAUSE_NANOS : Math.min(LONGEST_SWEEPING_PAUSE_NANOS, pause * 2);
       } catch (RuntimeException e) {
         LOG.error("freeing leftovers failed unexpectedly; trying again", e);
         pause = LONGEST_SWEEPING_PAUSE_NANOS;

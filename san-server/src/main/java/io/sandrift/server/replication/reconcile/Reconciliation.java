@@ -129,9 +129,6 @@ final class Reconciliation {
   /** Returns whether it has asked for a change. */
   boolean poll(long now) {
     isAtRest = false;
-    if (!cluster.isUpgraded()) {
-      return false;
-    }
     followVolumes();
     followServers();
     long version = cluster.standings().version();

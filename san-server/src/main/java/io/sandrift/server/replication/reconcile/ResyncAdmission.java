@@ -6,7 +6,6 @@ import io.sandrift.load.task.Rounds;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.HostedLineages;
-import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.peer.Topic;
 import io.sandrift.server.replication.ReplicaControl;
@@ -55,7 +54,7 @@ final class ResyncAdmission implements AutoCloseable {
   record Need(Set<PartitionId> partitions, long bytes) {}
 
   private static final Topic<Question, Answer> TOPIC =
-      Topic.json("replicas.joins", Question.class, Answer.class).since(Feature.SPACE_REQUESTS);
+      Topic.json("replicas.joins", Question.class, Answer.class);
   private static final Duration PAUSE = Duration.ofSeconds(1);
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
 

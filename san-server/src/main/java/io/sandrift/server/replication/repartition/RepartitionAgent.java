@@ -24,7 +24,6 @@ import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,7 +52,6 @@ public final class RepartitionAgent implements AutoCloseable {
   private final HostedLineages volumes;
   private final PartitionMaps maps;
   private final PlanRecords records;
-  private final Supplier<Optional<String>> obstacle;
   private final InstantSource clock;
   private final MoveOrders orders;
   private final ReplicaPace replicaPace;
@@ -75,7 +73,6 @@ public final class RepartitionAgent implements AutoCloseable {
   private final ArrayBlockingQueue<Boolean> called = new ArrayBlockingQueue<>(1);
 
   /**
-   * @param obstacle why nothing may move now, in words; empty if it may
    * @param slowdown a server's current client latency relative to light load; 1 if unknown
    */
   public RepartitionAgent(
@@ -83,14 +80,12 @@ public final class RepartitionAgent implements AutoCloseable {
       HostedLineages volumes,
       PartitionMaps maps,
       PlanRecords records,
-      Supplier<Optional<String>> obstacle,
       Slowdown slowdown,
       InstantSource clock) {
     this.self = self;
     this.volumes = volumes;
     this.maps = maps;
     this.records = records;
-    this.obstacle = obstacle;
     this.clock = clock;
     this.replicaPace = new ReplicaPace(self, slowdown, System::nanoTime, clock);
     this.orders = new MoveOrders(replicaPace::isHeldBack, this::call);
@@ -267,7 +262,7 @@ public final class RepartitionAgent implements AutoCloseable {
     if (copying.isPresent() || !replicaMoves.hasPart(plan.plan())) {
       return copying;
     }
-    String reason = obstacle.get().orElse(waiting.getOrDefault(plan.id(), ""));
+    String reason = waiting.getOrDefault(plan.id(), "");
     return Optional.of(
         new MoveReport(
             self, reason.isEmpty() ? "nothing to do now" : reason, 0, 0, 0, !reason.isEmpty()));

@@ -104,7 +104,6 @@ public final class Repartitioner implements PlannerMoves, AutoCloseable {
   private final PlanInputs survey;
   private final ServerId self;
   private final Supplier<List<Member>> members;
-  private final Supplier<Optional<String>> upgrade;
   private final Worker automatic = new Worker("auto-rebalance");
 
   /** This server, and the data that it holds. */
@@ -114,7 +113,6 @@ public final class Repartitioner implements PlannerMoves, AutoCloseable {
    * What is known of all servers, and the way to them.
    *
    * @param members the servers that are registered now
-   * @param absentAndOlder the absent servers that may return with an older version
    * @param isDraining whether a server is being emptied, so that nothing is to move there
    * @param withoutClass the servers that lack a class of disk; none for the empty name
    * @param slowdown a server's current client latency relative to light load; 1 if unknown
@@ -122,7 +120,6 @@ public final class Repartitioner implements PlannerMoves, AutoCloseable {
   public record Servers(
       PeerCalls calls,
       Supplier<List<Member>> members,
-      Supplier<List<ServerId>> absentAndOlder,
       Supplier<SystemLoad> load,
       Predicate<ServerId> isDraining,
       Function<String, Set<ServerId>> withoutClass,
@@ -139,14 +136,12 @@ public final class Repartitioner implements PlannerMoves, AutoCloseable {
     this.mirror = mirror;
     this.self = local.self();
     this.members = servers.members();
-    this.upgrade = () -> UpgradeUnderWay.obstacle(members.get(), servers.absentAndOlder().get());
     this.catalog = catalog;
     this.maps = maps;
     this.records = records;
     this.clock = clock;
     this.agent =
-        new RepartitionAgent(
-            self, local.volumes(), maps, records, upgrade, servers.slowdown(), clock);
+        new RepartitionAgent(self, local.volumes(), maps, records, servers.slowdown(), clock);
     this.survey = new PlanInputs(local, servers, PartitionRates.INTERVAL);
   }
 
@@ -233,8 +228,7 @@ public final class Repartitioner implements PlannerMoves, AutoCloseable {
   }
 
   /**
-   * Runs a plan, unless it is out of date, doesn't fit, one of its volumes has another, or some
-   * servers are still to be upgraded.
+   * Runs a plan, unless it is out of date, doesn't fit, or one of its volumes has another.
    *
    * @param bytesPerSecond the most that all its moves together copy; 0 for no limit
    */
@@ -244,9 +238,9 @@ public final class Repartitioner implements PlannerMoves, AutoCloseable {
     }
     stopPlanner();
     Optional<String> obstacle =
-        upgrade
-            .get()
-            .or(() -> records.inTheWayOf(plan).map(Repartitioner::inTheWay))
+        records
+            .inTheWayOf(plan)
+            .map(Repartitioner::inTheWay)
             .or(() -> PlanCheck.obstacle(plan, standing(), maps::find));
     if (obstacle.isPresent()) {
       return new Answer.Refused(obstacle.get());

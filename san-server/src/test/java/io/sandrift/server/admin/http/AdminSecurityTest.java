@@ -31,7 +31,6 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -99,8 +98,7 @@ class AdminSecurityTest {
             new RequestAuthenticator(loopback, true, users, FIRST, () -> now),
             new MutationHandler(audit::record, "alpha", InstantSource.fixed(NOW)),
             RequestLimits.USUAL,
-            feature -> Set.of(),
-            List.of(new Thing(), new UsersResource(users, feature -> Set.of(), () -> now)));
+            List.of(new Thing(), new UsersResource(users, () -> now)));
     server.start();
   }
 
@@ -340,7 +338,6 @@ class AdminSecurityTest {
                 new RequestAuthenticator(loopback, false, users, null, InstantSource.fixed(NOW)),
                 new MutationHandler(audit::record, "alpha", InstantSource.fixed(NOW)),
                 RequestLimits.USUAL,
-                feature -> Set.of(),
                 List.of(new Thing()));
         Socket socket = new Socket()) {
       open.start();

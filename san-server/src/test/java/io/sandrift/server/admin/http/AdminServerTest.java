@@ -51,7 +51,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFramework;
@@ -523,16 +522,6 @@ class AdminServerTest {
         .contains("replicas-refused");
   }
 
-  @Test
-  void writeThroughIsRefusedWhileAServerWouldIgnoreIt() throws Exception {
-    String mode = "\"cacheMode\":\"write-through\"}";
-    String volume = "{\"name\":\"a\",\"sizeBytes\":1048576";
-
-    assertThat(send("POST", "/v1/volumes", volume + "," + mode).body()).contains("older-servers");
-    assertThat(send("POST", "/v1/volumes", volume + "}").statusCode()).isEqualTo(201);
-    assertThat(send("PATCH", "/v1/volumes/a", "{" + mode).body()).contains("upgrade or remove old");
-  }
-
   private List<AdminResource> resources() {
     return resources(volumes, peers, mirror);
   }
@@ -550,7 +539,6 @@ class AdminServerTest {
                     .flatMap(volume -> volume.map().servers().stream())
                     .collect(Collectors.toSet()),
             server -> false,
-            List::of,
             List::of,
             "auto");
     RedundancyQuery redundancies =
@@ -598,11 +586,7 @@ class AdminServerTest {
                   throw new AssertionError("there is no snapshot to clone");
                 },
                 quotas,
-                feature -> Set.of(new ServerId("old")),
-                new VolumeCreation.Defaults(
-                    new DefaultCacheMode(
-                        CacheMode.WRITE_THROUGH, feature -> Set.of(new ServerId("old"))),
-                    "auto")),
+                new VolumeCreation.Defaults(new DefaultCacheMode(CacheMode.WRITE_THROUGH), "auto")),
             admission,
             lineages,
             quotas,

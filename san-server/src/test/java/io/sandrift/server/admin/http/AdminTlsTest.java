@@ -18,7 +18,6 @@ import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -56,7 +55,6 @@ class AdminTlsTest {
             new AuditLog(directory.resolve("audit")),
             "server-1",
             RequestLimits.USUAL,
-            feature -> Set.of(),
             List.of())) {
       server.start();
       HttpResponse<String> response =

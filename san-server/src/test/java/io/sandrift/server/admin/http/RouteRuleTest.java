@@ -2,9 +2,7 @@ package io.sandrift.server.admin.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.connection.RequestLimits;
-import io.sandrift.server.net.peer.Feature;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -14,14 +12,12 @@ import java.net.http.HttpResponse;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The caller is a viewer with the prefix {@code k8s-}, and server {@code old} can't rename. */
+/** The caller is a viewer with the prefix {@code k8s-}. */
 class RouteRuleTest {
 
   private static final String TOKEN = "the-token-of-the-user-with-a-prefix";
@@ -35,13 +31,7 @@ class RouteRuleTest {
       routes
           .page("/v1/volumes/{name}/silent", Role.VIEWER, Exchange::done)
           .page("/v1/volumes/{name}/open", Role.VIEWER.orPrefix(), Exchange::done)
-          .page("/for-admins", Role.ADMIN.orPrefix(), Exchange::done)
-          .page(
-              "/new",
-              Role.VIEWER.needing(Feature.RENAMING, "it can't be done").orPrefix(),
-              Exchange::done)
-          .page("/new-and-silent", Role.VIEWER.needing(Feature.RENAMING, "no"), Exchange::done)
-          .page("/old", Role.VIEWER.orPrefix().needing(Feature.REPLICAS, "no"), Exchange::done);
+          .page("/for-admins", Role.ADMIN.orPrefix(), Exchange::done);
     }
   }
 
@@ -65,7 +55,6 @@ class RouteRuleTest {
             new RequestAuthenticator(loopback, true, users, null, InstantSource.system()),
             new MutationHandler(entry -> {}, "alpha", InstantSource.system()),
             RequestLimits.USUAL,
-            feature -> feature == Feature.RENAMING ? Set.of(new ServerId("old")) : Set.of(),
             List.of(new Ruled()));
     server.start();
   }
@@ -80,21 +69,10 @@ class RouteRuleTest {
     "/v1/volumes/k8s-a/silent, 403",
     "/v1/volumes/k8s-a/open,   204",
     "/v1/volumes/other/open,   403",
-    "/for-admins,              403",
-    "/new-and-silent,          403",
-    "/old,                     204"
+    "/for-admins,              403"
   })
   void aUserWithAPrefixGetsOnlyWhatARouteOpensToIt(String path, int status) throws Exception {
     assertThat(get(path).statusCode()).isEqualTo(status);
-  }
-
-  @Test
-  void aRouteThatNeedsAFeatureNamesTheServersThatLackIt() throws Exception {
-    HttpResponse<String> response = get("/new");
-    assertThat(response.statusCode()).isEqualTo(409);
-    assertThat(response.body())
-        .contains("older-servers")
-        .contains("it can't be done until every server runs this version; upgrade or remove old");
   }
 
   private static HttpResponse<String> get(String path) throws Exception {

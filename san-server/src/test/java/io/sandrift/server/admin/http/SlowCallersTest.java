@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -85,7 +84,6 @@ class SlowCallersTest {
             RequestAuthenticator.ofLoopback(loopback),
             new MutationHandler(entry -> {}, "alpha", InstantSource.system()),
             limits,
-            feature -> Set.of(),
             List.of(new Waiting()));
     server.start();
   }

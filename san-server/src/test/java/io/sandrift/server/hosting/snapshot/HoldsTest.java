@@ -94,7 +94,7 @@ class HoldsTest {
 
   private String stateOfCopy(Volume clone) {
     mirror.catchUp();
-    return new Clones(null, mirror, null, null, any -> {}, CLOCK)
+    return new Clones(null, mirror, null, any -> {}, CLOCK)
         .addedTo(any -> JsonNodeFactory.instance.objectNode())
         .apply(clone)
         .at("/copy/state")
@@ -147,11 +147,11 @@ class HoldsTest {
                 helper,
                 new NewClone(spec("copy"), cloneId, SideRecords.NONE))
             .volume();
-    sweep(false);
+    sweep();
     assertThat(snapshots()).contains(helper.name());
 
     transitions.purge(clone);
-    sweep(false);
+    sweep();
     assertThat(snapshots()).containsExactly("monday");
   }
 
@@ -165,22 +165,12 @@ class HoldsTest {
   }
 
   @Test
-  void aHelperSnapshotWaitsForItsCloneWhileAnOlderServerRuns() {
-    take(helper, "");
-    sweep(true);
-    assertThat(snapshots()).contains(helper.name());
-
-    sweep(false);
-    assertThat(snapshots()).containsExactly("monday");
-  }
-
-  @Test
   void theSweeperLeavesUsersSnapshotsWithSimilarNames() {
     take(SnapshotName.parse("db:clone-" + UUID.randomUUID()), "");
     take(SnapshotName.parse("db:clone-" + db.id()), "");
     take(SnapshotName.parse("db:backup-1"), "");
     take(SnapshotName.parse("db:backup-2"), Holds.BACKUP);
-    sweep(false);
+    sweep();
     assertThat(snapshots()).hasSize(4).doesNotContain("backup-2");
   }
 
@@ -189,13 +179,13 @@ class HoldsTest {
     holds.add(
         (volume, point, isFresh) -> isFresh ? List.of(new Hold(Hold.Kind.BASE, "t")) : List.of());
     take(SnapshotName.parse("db:backup-1"), Holds.BACKUP);
-    sweep(false);
+    sweep();
     assertThat(snapshots()).contains("backup-1");
   }
 
-  private void sweep(boolean hasOlderServers) {
+  private void sweep() {
     try (SnapshotSweeper sweeper = new SnapshotSweeper(holds, mirror, SERVERS.get(0), List::of)) {
-      sweeper.sweep(hasOlderServers);
+      sweeper.sweep();
     }
   }
 

@@ -144,12 +144,6 @@ class AuditTrailTest {
     assertThat(AuditQuery.decode(query.encode())).isEqualTo(query);
   }
 
-  @Test
-  void anOlderServerAsksForChangesOnly() {
-    assertThat(AuditQuery.decode(ALL.encode().retain("user", "action", "since", "limit")))
-        .isEqualTo(AuditQuery.newest(1000, AuditKind.CHANGE));
-  }
-
   private void refuse(String address, String initiator) {
     trail.refused(
         new RefusedLogin(

@@ -93,7 +93,6 @@ final class Frames {
   static byte[] bytesOf(Iterable<PeerFrame> frames) {
     EmbeddedChannel channel = new EmbeddedChannel();
     FrameSender sender = new FrameSender(channel);
-    sender.use(PeerVersions.OURS.newest());
     frames.forEach(sender::send);
     channel.runPendingTasks();
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
@@ -145,7 +144,7 @@ final class Frames {
   /** One that takes all that there is. */
   static PeerFrameDecoder decoder() {
     PeerFrameDecoder decoder = new PeerFrameDecoder((kind, header, at, length) -> null, 0);
-    decoder.use(PeerVersions.OURS.newest());
+    decoder.endHandshake();
     return decoder;
   }
 

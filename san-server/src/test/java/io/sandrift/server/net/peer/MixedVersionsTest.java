@@ -54,7 +54,7 @@ class MixedVersionsTest {
             Lanes.NONE,
             loops,
             NioServerSocketChannel.class,
-            new PeerVersions(1, newestOfB));
+            new PeerVersions(newestOfB == 7 ? 6 : 1, newestOfB));
     InetSocketAddress address =
         server.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     EventLoop loop = loops.next();
@@ -66,7 +66,7 @@ class MixedVersionsTest {
             Lanes.NONE,
             NioSocketChannel.class,
             peer -> Optional.of(address),
-            new PeerVersions(1, newestOfA));
+            new PeerVersions(newestOfA == 7 ? 6 : 1, newestOfA));
     CallLinks calls = new CallLinks(server, links, loop);
     calls.serve("echo", (from, request) -> CompletableFuture.completedFuture(request));
     calls.serve(
@@ -76,7 +76,7 @@ class MixedVersionsTest {
     calls.serve(
         "broken",
         (from, request) -> CompletableFuture.failedFuture(new IllegalStateException("broken")));
-    calls.since(2).serve("new", (from, request) -> CompletableFuture.completedFuture(request));
+    calls.since(7).serve("new", (from, request) -> CompletableFuture.completedFuture(request));
     return calls;
   }
 
@@ -94,33 +94,37 @@ class MixedVersionsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1, 1", "1, 2", "2, 1", "2, 2"})
+  @CsvSource({"6, 7", "7, 6", "7, 7"})
   void commonTopicsAreAnsweredBetweenAnyTwoVersions(int newestOfA, int newestOfB) throws Exception {
     PeerCalls calls = calls(newestOfA, newestOfB);
     assertThat(ask(calls, "echo")).isEqualTo("request");
     assertThat(ask(calls, "no")).isEqualTo("REFUSED: not today");
     assertThat(ask(calls, "other"))
         .isEqualTo("UNKNOWN_TOPIC: server b has no answer to other; it may still be starting");
-    assertThat(ask(calls, "broken"))
-        .isEqualTo(
-            (newestOfA + newestOfB == 4 ? "FAILED" : "REFUSED")
-                + ": java.lang.IllegalStateException: broken");
+    assertThat(ask(calls, "broken")).isEqualTo("FAILED: java.lang.IllegalStateException: broken");
   }
 
   @Test
   void aNewTopicIsAnsweredOnceBothServersHaveItsVersion() throws Exception {
-    assertThat(ask(calls(2, 2).since(2), "new")).isEqualTo("request");
+    assertThat(ask(calls(7, 7).since(7), "new")).isEqualTo("request");
   }
 
   @Test
   void aServerThatIsTooOldIsNotAskedAndTheMessageSaysToUpgradeIt() throws Exception {
-    assertThat(ask(calls(2, 1).since(2), "new"))
+    assertThat(ask(calls(7, 6).since(7), "new"))
         .isEqualTo("OLDER_VERSION: server b has an older version than server a; upgrade it first");
   }
 
   @Test
   void aServerThatIsTooOldIsRefusedAndToldToBeUpgraded() throws Exception {
-    assertThat(ask(calls(1, 2), "new"))
-        .isEqualTo("REFUSED: server a has an older version than server b; upgrade it first");
+    assertThat(ask(calls(6, 7), "new"))
+        .isEqualTo("OLDER_VERSION: server a has an older version than server b; upgrade it first");
+  }
+
+  @Test
+  void aServerFromBeforeThePreviousReleaseHearsWhatToInstall() throws Exception {
+    assertThat(ask(calls(5, 7), "echo"))
+        .startsWith("UNREACHABLE: ")
+        .contains("server a runs a release before 0.5", "install 0.5 on every server first");
   }
 }

@@ -140,24 +140,6 @@ class PeerFrameTest {
   }
 
   @Test
-  void framesThatAVersionLacksAreNeitherSentNorAccepted() {
-    CallFailedFrame failure = new CallFailedFrame(1, PeerException.Reason.REFUSED, "no");
-    byte[] bytes = Frames.bytesOf(List.of(failure));
-    PeerFrameDecoder decoder = Frames.decoder();
-    decoder.use(1);
-    EmbeddedChannel channel = channel(decoder);
-    assertThatThrownBy(() -> channel.writeInbound(Unpooled.copiedBuffer(bytes)))
-        .isInstanceOf(MalformedFrameException.class)
-        .hasMessageContaining("version 1 has no message of kind 11");
-    FrameSender sender = new FrameSender(channel);
-    sender.use(1);
-    assertThatThrownBy(() -> sender.send(failure)).isInstanceOf(IllegalArgumentException.class);
-    sender.use(2);
-    sender.send(failure);
-    channel.finishAndReleaseAll();
-  }
-
-  @Test
   void nothingIsDecodedAfterADamagedFrame() {
     PeerFrame ping = new PingFrame(0);
     byte[] bytes = Frames.bytesOf(List.of(ping, ping, ping));

@@ -63,7 +63,7 @@ class PeerMessagesTest {
             lanes,
             NioSocketChannel.class,
             peer -> Optional.of(link.address()));
-    messages = new PeerMessages(server, links, lane, "echo", 2);
+    messages = new PeerMessages(server, links, lane, "echo");
     messages.serve(
         (from, request) -> {
           request.release();

@@ -30,14 +30,12 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.Random;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /** The serving side, told byte for byte what a peer, or something that isn't one, sends. */
@@ -130,7 +128,7 @@ class ServingHandlerTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1, 1, 1", "1, 2, 2", "2, 2, 2", "1, 9, 7"})
+  @CsvSource({"1, 6, 6", "6, 7, 7", "7, 7, 7", "1, 9, 7"})
   void theHighestVersionThatBothSpeakIsUsed(int oldest, int newest, int used) {
     EmbeddedChannel channel = channel();
     HelloFrame hello = new Handshake(PEER, SECRET, new PeerVersions(oldest, newest)).hello("");
@@ -139,46 +137,24 @@ class ServingHandlerTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"0, 0, version 0", "8, 8, version 8", "8, 9, versions 8 to 9"})
+  @CsvSource({"8, 8, version 8", "8, 9, versions 8 to 9"})
   void aPeerThatSpeaksNoneOfOursIsRefusedInWords(int oldest, int newest, String words) {
     EmbeddedChannel channel = channel();
     Frames.deliver(
         channel, new Handshake(PEER, SECRET, new PeerVersions(oldest, newest)).hello(""));
     assertRefused(
         channel,
-        "server b speaks versions 1 to 7 of the peer protocol, and server a speaks " + words);
+        "server b speaks versions 6 to 7 of the peer protocol, and server a speaks " + words);
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {1, 2})
-  void aFailedCallIsAnsweredAsTheVersionHasIt(int version) {
-    server.topics().serve("no", 1, (from, request) -> refusal(request));
-    server.topics().serve("newer", 2, (from, request) -> refusal(request));
-    EmbeddedChannel channel = served(new PeerVersions(1, version));
-    assertThat(failure(channel, "no")).isEqualTo("REFUSED not today");
-    assertThat(failure(channel, "unknown")).isEqualTo("UNKNOWN_TOPIC ");
-    assertThat(failure(channel, "newer"))
-        .isEqualTo(
-            version == 1
-                ? "REFUSED server a has an older version than server b; upgrade it first"
-                : "REFUSED not today");
-    channel.finishAndReleaseAll();
-  }
-
-  private static CompletableFuture<byte[]> refusal(ByteBuf request) {
-    request.release();
-    return CompletableFuture.failedFuture(
-        new PeerException(PeerException.Reason.REFUSED, "not today"));
-  }
-
-  private static String failure(EmbeddedChannel channel, String topic) {
-    Frames.deliver(channel, new CallFrame(5, topic, Frames.text("request")));
-    PeerFrame answer = receive(channel);
-    CallFailedFrame failure =
-        answer instanceof AnswerFrame old
-            ? CallFailedFrame.ofVersion1(old)
-            : (CallFailedFrame) answer;
-    return failure.reason() + " " + failure.sentence();
+  @Test
+  void aPeerFromBeforeThePreviousReleaseIsRefusedWithTheWayToUpgrade() {
+    EmbeddedChannel channel = channel();
+    Frames.deliver(channel, new Handshake(PEER, SECRET, new PeerVersions(1, 5)).hello(""));
+    assertRefused(
+        channel,
+        "server a runs a release before 0.5 (versions 1 to 5 of the peer protocol), which is too"
+            + " old to work with servers after 0.5; install 0.5 on every server first");
   }
 
   @Test
@@ -367,12 +343,8 @@ class ServingHandlerTest {
   }
 
   private EmbeddedChannel served() {
-    return served(PeerVersions.OURS);
-  }
-
-  private EmbeddedChannel served(PeerVersions versions) {
     EmbeddedChannel channel = channel();
-    Handshake peer = new Handshake(PEER, SECRET, versions);
+    Handshake peer = new Handshake(PEER, SECRET, PeerVersions.OURS);
     HelloFrame hello = peer.hello("");
     WelcomeFrame welcome = greet(channel, hello);
     assertThat(peer.objection(SELF, hello, welcome)).isNull();

@@ -1,18 +1,26 @@
 package io.sandrift.server.net.versions;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sandrift.load.ensemble.FreshZooKeeper;
 import io.sandrift.load.membership.Member;
+import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.net.peer.Feature;
+import io.sandrift.server.node.setup.DataIdentity;
+import io.sandrift.server.settings.NodeSettings;
+import io.sandrift.server.settings.ServerSettings;
+import io.sandrift.server.settings.SettingsReader;
 import io.sandrift.volume.catalog.DeletionMarks;
+import io.sandrift.volume.catalog.Znodes;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 import org.apache.curator.framework.CuratorFramework;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,91 +29,79 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("S12")
 class ClusterVersionsTest {
 
-  private static final ServerId OTHER = new ServerId("other");
+  private static final ServerId SELF = new ServerId("self");
 
   @RegisterExtension static final FreshZooKeeper ENSEMBLE = new FreshZooKeeper();
 
   private final CuratorFramework zookeeper = ENSEMBLE.client();
-
-  private long now;
-  private boolean isEmptied;
-  private final ClusterVersions versions =
-      new ClusterVersions(zookeeper, id -> isEmptied, () -> now);
+  private final Membership membership = new Membership(zookeeper);
 
   @BeforeEach
-  void anotherServerHasBeenHere() throws Exception {
-    zookeeper.create().creatingParentsIfNeeded().forPath(DeletionMarks.SERVERS + "/" + OTHER);
+  void thisServerHasBeenHere() throws Exception {
+    zookeeper.create().creatingParentsIfNeeded().forPath(DeletionMarks.SERVERS + "/" + SELF);
   }
 
   @Test
-  void absentOlderServerIsWaitedForUntilItIsRemoved() {
-    assertThat(areAllNew()).isFalse();
-    isEmptied = true;
-    assertThat(areAllNew()).isTrue();
+  void aServerDoesNotStartBesideOneFromBeforeThePreviousRelease() throws Exception {
+    register("other", "0.4.0", "peer-5");
+    ServerId fresh = new ServerId("fresh");
+    NodeSettings settings =
+        new SettingsReader().flag(ServerSettings.ZOOKEEPER_SESSION_TIMEOUT, "2s").conclude();
+
+    assertThatThrownBy(() -> DataIdentity.verify(zookeeper, fresh, new UUID(0, 1), settings))
+        .hasMessageContaining("server other runs release 0.4.0")
+        .hasMessageContaining("install 0.5 on every server first");
+    assertThat(Znodes.children(zookeeper, DeletionMarks.SERVERS)).containsExactly(SELF.value());
   }
 
   @Test
-  void absentNewServerDelaysNothing() throws Exception {
-    ClusterVersions.note(zookeeper, OTHER);
-    assertThat(areAllNew()).isTrue();
+  void thePreviousReleaseIsNoObstacle() throws Exception {
+    register("other", "0.5.0", "peer-6");
+    assertThat(ClusterVersions.obstacles(zookeeper, SELF, Duration.ZERO)).isEmpty();
   }
 
   @Test
-  void downgradedServerCountsAsOlderWhileAbsent() throws Exception {
-    ClusterVersions.note(zookeeper, OTHER);
-    areAllNew();
-    areAllNew(member(OTHER.value(), Set.of()));
-    assertThat(areAllNew()).isFalse();
+  void itsOwnFormerProcessIsNoObstacle() throws Exception {
+    register(SELF.value(), "0.4.0", "peer-5");
+    assertThat(ClusterVersions.obstacles(zookeeper, SELF, Duration.ZERO)).isEmpty();
   }
 
   @Test
-  void onlyAServerWithoutANoteMayReturnOlder() throws Exception {
-    assertThat(versions.mayReturnWithout(Feature.REPLICAS, OTHER)).isTrue();
-    ClusterVersions.note(zookeeper, OTHER);
-    assertThat(versions.mayReturnWithout(Feature.REPLICAS, OTHER)).isFalse();
+  void aStrayOldServerPreventsNoRestart() throws Exception {
+    ClusterVersions.note(zookeeper, SELF);
+    register("other", "0.4.0", "peer-5");
+    assertThat(ClusterVersions.obstacles(zookeeper, SELF, Duration.ZERO)).isEmpty();
   }
 
   @Test
-  void runningAndAbsentServersAreNamedOnlyForWhatTheyLack() throws Exception {
-    zookeeper.create().forPath(DeletionMarks.SERVERS + "/" + OTHER + "/peer-2");
-    List<Member> members =
-        List.of(member("second", Set.of("peer-2")), member("latest", Feature.abilities()));
-    assertThat(versions.lacking(Feature.REPLICAS, members)).isEmpty();
-    assertThat(versions.lacking(Feature.TRASH, members))
-        .containsExactly(OTHER, new ServerId("second"));
-  }
+  void thisServerAnnouncesAndNotesAllThatReleasedServersLookFor() throws Exception {
+    List<String> versions = List.of("peer-2", "peer-3", "peer-4", "peer-5", "peer-6", "peer-7");
+    ClusterVersions.note(zookeeper, SELF);
 
-  @Test
-  void oneFeatureIsEverywhereWhileALaterOneIsAwaited() throws Exception {
-    zookeeper.create().forPath(DeletionMarks.SERVERS + "/" + OTHER + "/peer-2");
-    assertThat(versions.isEverywhere(Feature.REPLICAS, List.of())).isTrue();
-    assertThat(versions.isEverywhere(Feature.TRASH, List.of())).isFalse();
-  }
-
-  @Test
-  void thisServerAnnouncesEveryFeatureAndTheNamesThatReleasedServersLookFor() {
+    assertThat(Znodes.children(zookeeper, DeletionMarks.SERVERS + "/" + SELF))
+        .containsAll(versions);
     assertThat(Feature.abilities())
-        .contains("peer-2", "peer-3", "naa-6", "history-1", "backup-1", "disks", "notify-1");
-    assertThat(Feature.values())
-        .allMatch(feature -> feature.isKnownTo(member("self", Feature.abilities())));
+        .containsAll(versions)
+        .contains("naa-6", "history-1", "backup-1", "disks", "notify-1");
   }
 
-  private static Member member(String id, Set<String> abilities) {
-    return new Member(
-        new ServerId(id),
-        new UUID(0, 0),
-        List.of("127.0.0.1:3260"),
-        "",
-        "",
-        1,
-        Set.of(),
-        "",
-        Instant.EPOCH,
-        abilities);
+  @AfterEach
+  void leave() {
+    membership.close();
   }
 
-  private boolean areAllNew(Member... members) {
-    now += TimeUnit.SECONDS.toNanos(1);
-    return versions.isEverywhere(Feature.REPLICAS, List.of(members));
+  private void register(String id, String release, String ability) {
+    membership.register(
+        new Member(
+            new ServerId(id),
+            new UUID(0, 0),
+            List.of("127.0.0.1:3260"),
+            "",
+            "",
+            1,
+            Set.of(),
+            release,
+            Instant.EPOCH,
+            Set.of(ability)));
   }
 }

@@ -359,7 +359,7 @@ class RecoveryPlanTest {
                         .put("partitions", 1)))
             .volume();
     maps.findOrPlace(LineageSpec.of(volume), () -> List.of(PartitionEntry.first(List.of(servers))));
-    new MapMigration(zookeeper, catalog).advance(server -> true);
+    new MapMigration(zookeeper).advance(catalog.list());
     return volume;
   }
 

@@ -61,24 +61,6 @@ class SecondaryReadsTest {
   }
 
   @Test
-  void anOlderPrimaryIsNotAsked() {
-    List<Message> questions = questionsIn(scene);
-    scene.world.olderVersion = scene.a.id;
-
-    assertThat(scene.readAsSecondary(scene.b)).isCompletedWithValue(RequestOutcome.MOVED);
-    assertThat(questions).isEmpty();
-  }
-
-  @Test
-  void noLeaseIsGivenWhileAnOlderMemberCouldTakeOver() {
-    Scene three = new Scene(3, SafetyRule.Book.ALL);
-    three.world.olderVersion = third(three).id;
-
-    assertThat(three.readAsSecondary(three.b)).isCompletedWithValue(RequestOutcome.DONE);
-    assertThat(three.replica(three.b).hasReadLease()).isFalse();
-  }
-
-  @Test
   void aReadThatWaitsForADeadPrimaryEndsWithTheTakeover() {
     scene.world.swallows = (to, message) -> message instanceof Message.AskReadLease;
     CompletableFuture<RequestOutcome> read = scene.readAsSecondary(scene.b);

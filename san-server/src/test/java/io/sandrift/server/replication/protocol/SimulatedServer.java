@@ -466,16 +466,6 @@ final class SimulatedServer implements ReplicaEnvironment {
   }
 
   @Override
-  public boolean knowsReadLeases(ServerId server) {
-    return !server.equals(world.olderVersion);
-  }
-
-  @Override
-  public boolean knowsLoggedWrites(ServerId server) {
-    return !server.equals(world.olderVersion);
-  }
-
-  @Override
   public boolean hasLeft(ServerId server) {
     return server.equals(world.left);
   }

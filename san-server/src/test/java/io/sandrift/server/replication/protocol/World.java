@@ -85,9 +85,6 @@ final class World {
 
   int minInSync = 1;
 
-  /** A server that doesn't know read leases. */
-  ServerId olderVersion;
-
   /** Whether servers know which others run, and so can judge their own links. */
   boolean listsServers;
 

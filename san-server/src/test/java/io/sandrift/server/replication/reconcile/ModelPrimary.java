@@ -55,7 +55,6 @@ final class ModelPrimary implements ReplicaControl, ClusterView, PeerCalls {
   final MoveOrders orders = new MoveOrders(() -> this.isHeldBack, () -> {});
   long roomBytes = 1L << 30;
   Map<VolumeId, Set<ServerId>> withoutRoom = Map.of();
-  boolean isUpgraded = true;
   boolean isRepairing;
   boolean isFailing;
   Set<ServerId> inMaintenance = Set.of();
@@ -223,11 +222,6 @@ final class ModelPrimary implements ReplicaControl, ClusterView, PeerCalls {
   @Override
   public Set<ServerId> withoutClass(LineageSpec volume) {
     return withoutClass;
-  }
-
-  @Override
-  public boolean isUpgraded() {
-    return isUpgraded;
   }
 
   @Override

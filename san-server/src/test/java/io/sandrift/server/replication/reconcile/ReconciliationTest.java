@@ -28,13 +28,6 @@ class ReconciliationTest {
   }
 
   @Test
-  void nothingGrowsUntilAllServersAreUpgraded() {
-    ModelPrimary primary = new ModelPrimary(2, 0, "a/a");
-    primary.isUpgraded = false;
-    assertThat(primary.after(3)).containsExactly("a");
-  }
-
-  @Test
   void noReplicaIsDroppedWhileDamageIsBeingRepaired() {
     ModelPrimary primary = new ModelPrimary(2, 0, "acb/abc");
     primary.isRepairing = true;

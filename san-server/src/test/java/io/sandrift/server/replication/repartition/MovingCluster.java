@@ -112,11 +112,6 @@ final class MovingCluster implements ClusterView, AutoCloseable {
     return false;
   }
 
-  @Override
-  public boolean isUpgraded() {
-    return !a.isOlder && !b.isOlder;
-  }
-
   private SystemLoad load() {
     return SystemLoad.of(Instant.EPOCH, List.of(a.load(), b.load()));
   }
@@ -146,9 +141,6 @@ final class MovingCluster implements ClusterView, AutoCloseable {
     volatile double pressure;
     volatile boolean isDraining;
 
-    /** Registered by an older version. */
-    volatile boolean isOlder;
-
     /** Registered, and answers no call. */
     volatile boolean isSilent;
 
@@ -175,7 +167,6 @@ final class MovingCluster implements ClusterView, AutoCloseable {
               new Repartitioner.Servers(
                   calls,
                   cluster::members,
-                  List::of,
                   cluster::load,
                   cluster::isDraining,
                   diskClass -> Set.of(),
@@ -259,7 +250,7 @@ final class MovingCluster implements ClusterView, AutoCloseable {
           Set.of(),
           "",
           Instant.EPOCH,
-          isOlder ? Set.of() : Feature.abilities());
+          Feature.abilities());
     }
 
     private ServerLoad load() {

@@ -162,7 +162,6 @@ class PlanInputsTest {
         new Repartitioner.Servers(
             new Wire(self),
             () -> List.of(member(A, 1), member(B, 2), member(SILENT, 1)),
-            List::of,
             () -> SystemLoad.of(Instant.EPOCH, List.of(load(A, 0.5))),
             B::equals,
             diskClass -> Set.of(),

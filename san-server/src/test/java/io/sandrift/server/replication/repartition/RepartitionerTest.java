@@ -20,7 +20,6 @@ import io.sandrift.volume.repartition.Move;
 import io.sandrift.volume.repartition.MoveReport;
 import io.sandrift.volume.repartition.Plan;
 import io.sandrift.volume.repartition.PlanRecord;
-import io.sandrift.volume.repartition.PlanRecords;
 import io.sandrift.volume.repartition.PlanRequest;
 import io.sandrift.volume.repartition.PlanState;
 import io.sandrift.volume.repartition.Planning;
@@ -237,7 +236,7 @@ class RepartitionerTest {
 
   @Test
   void aPlanThatNamesACloneMovesItsLineageAndOutlivesTheLineagesName() {
-    new MapMigration(zookeeper, cluster.catalog).advance(any -> true);
+    new MapMigration(zookeeper).advance(cluster.catalog.list());
     Lineages lineages = new Lineages(zookeeper, InstantSource.system());
     SnapshotName snapshot = SnapshotName.parse("v:monday");
     lineages.finish(lineages.begin(List.of(snapshot), ""));
@@ -340,32 +339,6 @@ class RepartitionerTest {
         .isInstanceOf(Planning.Refused.class);
     b.freeBytes++;
     begun(a, plan, SLOW);
-  }
-
-  @Test
-  void noPlanBeginsBeforeAllServersAreUpgraded() {
-    Plan plan = plan(PlanRequest.removing(a.id));
-    b.isOlder = true;
-    assertRefused(plan, "still to be upgraded: b");
-    b.isOlder = false;
-    begun(a, plan, SLOW);
-  }
-
-  @Test
-  void aPlanThatAnOlderServerBeganWaitsForTheEndOfTheUpgradeAndSaysSo() {
-    Plan plan = plan(PlanRequest.removing(a.id));
-    b.isOlder = true;
-    PlanRecords ofOlder = new PlanRecords(zookeeper, InstantSource.system());
-    PlanRecord begun = ((PlanRecords.Beginning.Begun) ofOlder.begin(plan, 0, "olga")).record();
-    await()
-        .atMost(SOON)
-        .until(
-            () -> progress(begun).reports(),
-            reports ->
-                reports.stream().anyMatch(report -> report.activity().endsWith("upgraded: b")));
-    assertThat(cluster.holders()).containsExactly("a", "a");
-    b.isOlder = false;
-    awaitState(begun, PlanState.DONE);
   }
 
   @Test

@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
     },
     exitCodeList = {
       "3:there is no such server",
-      "4:its stop would make hosts wait, it is being removed, or an upgrade is under way"
+      "4:its stop would make hosts wait, or it is being removed"
     },
     footer = {
       "  sandrift server maintenance server-2 --for 4h",

@@ -5,7 +5,6 @@ import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.OutputFormat;
 import io.sandrift.volume.cli.TextTable;
-import io.sandrift.volume.cli.snapshot.SnapshotViews;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -34,11 +33,6 @@ final class TrashListCommand implements Runnable {
   }
 
   private static String whyOff(JsonNode trash) {
-    if (!trash.path("olderServers").isEmpty()) {
-      return " Deletions are final until you have upgraded "
-          + SnapshotViews.listed(trash.path("olderServers"))
-          + ".";
-    }
     return trash.path("retentionSeconds").asLong() == 0
         ? " Deletions are final, since volume.trash is 0s."
         : "";

@@ -11,8 +11,6 @@ import io.sandrift.volume.cli.Consent;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.NameConverter;
 import io.sandrift.volume.text.Words;
-import java.util.ArrayList;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -99,17 +97,8 @@ final class VolumeDeleteCommand implements Runnable {
     try {
       trash = server.get(TrashCommand.PATH + "?volume=" + name);
     } catch (CommandFailure e) {
-      // An older server has no trash, and a platform's token may not see it.
+      // A platform's token may not see the trash.
       return;
-    }
-    List<String> older = new ArrayList<>();
-    trash.path("olderServers").forEach(id -> older.add(id.asText()));
-    if (!older.isEmpty()) {
-      spec.commandLine()
-          .getErr()
-          .printf(
-              "It can't be restored: there is no trash until you upgrade or remove %s.%n",
-              Words.listed(older));
     }
     JsonNode newest = trash.path("volumes").path(0);
     if (trash.path("retentionSeconds").asLong() > 0

@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
       "Its target's name and its disk's identity stay, and so do its snapshots, schedules, access list and limits."
           + " A new volume that takes the old name gets a target with a suffix."
     },
-    exitCodeList = {ExitCode.NOT_FOUND_LINE, "4:the new name is taken, or a server isn't upgraded"},
+    exitCodeList = {ExitCode.NOT_FOUND_LINE, "4:the new name is taken"},
     footer = {"  sandrift volume rename scratch reports"})
 final class VolumeRenameCommand implements Runnable {
   @Parameters(

@@ -33,8 +33,7 @@ const SNAPSHOT_COLUMNS = [
   ),
 ];
 
-function about({ retentionSeconds, olderServers }) {
-  if (olderServers.length) return `Deletions are final until you have upgraded ${olderServers.join(", ")}.`;
+function about({ retentionSeconds }) {
   return retentionSeconds
     ? `A deleted volume stays for ${duration(retentionSeconds)}, unless its space is needed. That space counts as free.`
     : "Deletions are final, since the setting volume.trash is 0s.";
