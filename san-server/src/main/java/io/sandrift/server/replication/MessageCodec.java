@@ -194,14 +194,18 @@ final class MessageCodec {
       case ASK_READ_LEASE ->
           new Message.AskReadLease(partition, WireFields.link(in), in.readBoolean());
       case RETURN_READ_LEASE -> new Message.ReturnReadLease(partition, WireFields.link(in));
-      case OPEN ->
-          new Message.Open(
-              partition,
-              WireFields.link(in),
-              in.readLong(),
-              WireFields.entry(in),
-              in.readLong(),
-              WireFields.ids(in));
+      case OPEN -> {
+        Message open =
+            new Message.Open(
+                partition,
+                WireFields.link(in),
+                in.readLong(),
+                WireFields.entry(in),
+                in.readLong(),
+                WireFields.ids(in));
+        in.skipBytes(1); // only a server of 0.5 needs it
+        yield open;
+      }
       case SKIP -> new Message.Skip(partition, WireFields.link(in), GrainSetCodec.runs(in));
       case COMPLETE ->
           new Message.Complete(

@@ -130,7 +130,7 @@ final class FrameSender {
     }
   }
 
-  private void flush() {
+  void flush() {
     unflushedBytes = 0;
     shipHeaders();
     channel.flush();

@@ -274,6 +274,7 @@ final class ServingHandler extends ChannelInboundHandlerAdapter {
         "Refusing the connection from {}: {}", ctx.channel().remoteAddress(), refusal.sentence());
     closed();
     sender.send(refusal);
+    sender.flush();
     ctx.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
   }
 }
