@@ -136,7 +136,7 @@ final class DiskServer implements AutoCloseable {
       LineageSpec spec = LineageSpec.of(volume);
       new PartitionMaps(zookeeper)
           .findOrPlace(spec, () -> cluster.places().place(spec, copies, Map.of()));
-      new MapMigration(zookeeper, catalog).advance(server -> true);
+      new MapMigration(zookeeper).advance(catalog.list());
       return volume;
     }
   }

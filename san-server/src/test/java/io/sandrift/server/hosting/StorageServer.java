@@ -11,7 +11,6 @@ import io.sandrift.server.block.StripedDevice;
 import io.sandrift.server.block.WriteLease;
 import io.sandrift.server.net.Trace;
 import io.sandrift.server.net.peer.CallLinks;
-import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.net.peer.Lanes;
 import io.sandrift.server.net.peer.PeerLimits;
 import io.sandrift.server.net.peer.PeerLinks;
@@ -102,8 +101,7 @@ public final class StorageServer implements AutoCloseable {
             new EntryChanges(zookeeper),
             new TrustedCatalog(),
             new Replication.Peers(
-                new PeerMessages(
-                    peers, links, replicaLoop.next(), "replica", Feature.REPLICAS.version()),
+                new PeerMessages(peers, links, replicaLoop.next(), "replica"),
                 new CallLinks(peers, links, io.next()),
                 addresses::keySet,
                 links::suspect,
@@ -128,7 +126,6 @@ public final class StorageServer implements AutoCloseable {
                         Set.of(),
                         ClassSpace.UNKNOWN,
                         ClusterSpace.UNKNOWN),
-                members -> true,
                 new TrustedCatalog()),
             lineage -> {});
   }
