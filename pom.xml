@@ -508,6 +508,8 @@
               <test.machinePath>${env.PATH}</test.machinePath>
               <test.skipped>${test.skipped}</test.skipped>
               <sandrift.version>${project.version}</sandrift.version>
+              <!-- For the servers inside a test's process: see the class Sensors. -->
+              <sandrift.calm-readings>true</sandrift.calm-readings>
               <!-- For the classes with @SideBySide. -->
               <junit.jupiter.execution.parallel.enabled>true</junit.jupiter.execution.parallel.enabled>
               <junit.jupiter.execution.parallel.config.strategy>fixed</junit.jupiter.execution.parallel.config.strategy>

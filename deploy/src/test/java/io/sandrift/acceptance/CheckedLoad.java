@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Writes and reads blocks all over a device, on its own thread, until it is closed. Each read must
@@ -38,6 +39,7 @@ public final class CheckedLoad implements AutoCloseable {
   private final AtomicReference<Throwable> failure = new AtomicReference<>();
   private final Thread thread = new Thread(this::run, "checked-load");
   private volatile boolean isClosed;
+  private volatile long pauseNanos;
 
   /** Starts the load. Closing the load also closes the device and its initiator. */
   public CheckedLoad(Initiator initiator, BlockDevice device, long bytes) {
@@ -46,6 +48,12 @@ public final class CheckedLoad implements AutoCloseable {
     this.spread = bytes / PLACES / BLOCK * BLOCK;
     thread.setDaemon(true);
     thread.start();
+  }
+
+  /** Pauses after each round from now on, for a test that mostly waits for something else. */
+  public CheckedLoad paced() {
+    pauseNanos = TimeUnit.MILLISECONDS.toNanos(100);
+    return this;
   }
 
   private void run() {
@@ -75,6 +83,7 @@ public final class CheckedLoad implements AutoCloseable {
           check(random.nextInt(PLACES));
         }
         rounds.incrementAndGet();
+        LockSupport.parkNanos(pauseNanos);
       }
     } catch (Throwable e) {
       failure.set(e);

@@ -38,7 +38,9 @@ public final class ClassArchive {
     return OPTIONS;
   }
 
-  /** A script that runs {@code sandrift} with these options, and SANDRIFT_JAVA_OPTS. */
+  /**
+   * A script that runs {@code sandrift} with these options, calm sensors and SANDRIFT_JAVA_OPTS.
+   */
   public static Path launcher() {
     return LAUNCHER;
   }
@@ -157,7 +159,7 @@ public final class ClassArchive {
   private static void writeLauncher(List<String> options) throws IOException {
     Files.writeString(
         LAUNCHER,
-        Stream.concat(Stream.of(JAVA), options.stream())
+        Stream.concat(Stream.of(JAVA, Sensors.CALM), options.stream())
             .map(word -> "'" + word.replace("'", "'\\''") + "'")
             .collect(
                 Collectors.joining(

@@ -87,20 +87,26 @@ public final class RawLogin implements AutoCloseable {
   public static RawLogin to(String portal, String target, String initiator, long isid)
       throws Exception {
     RawLogin login = new RawLogin(isid);
+    login.logIn(portal, target, initiator);
+    return login;
+  }
+
+  /** The same for this object, whose earlier connection is closed. */
+  public void logIn(String portal, String target, String initiator) throws Exception {
     for (String at = portal; ; ) {
-      login.connect(at);
+      connect(at);
       LoginResponse response =
-          login.exchange(
+          exchange(
               true,
               "InitiatorName=%s\0SessionType=Normal\0TargetName=%s\0AuthMethod=None\0"
                   .formatted(initiator, target));
       TextPairs text = TextPairs.parse(response.data(), TextLimits.DEFAULT);
       response.release();
       if (response.status() == LoginStatus.SUCCESS) {
-        return login;
+        return;
       }
       if (!response.status().isRedirection()) {
-        login.close();
+        socket.close();
         throw new IOException("the login ended with " + response.status());
       }
       TargetAddress to = TargetAddress.parse(String.valueOf(text.get("TargetAddress")));

@@ -510,7 +510,8 @@ public final class RunningCluster implements AutoCloseable {
             "-XX:MaxDirectMemorySize=384m",
             "-XX:TieredStopAtLevel=1",
             "-XX:+UseSerialGC",
-            "-Djava.net.preferIPv4Stack=true"));
+            "-Djava.net.preferIPv4Stack=true",
+            Sensors.CALM));
     command.addAll(jvm);
     List<String> arguments = new ArrayList<>();
     arguments.addAll(

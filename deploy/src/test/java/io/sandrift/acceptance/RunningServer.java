@@ -13,6 +13,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * {@code sandrift demo} as a process of its own, on ports that the system chose. Closing it ends
@@ -56,30 +57,41 @@ public final class RunningServer implements AutoCloseable {
     return launch(jvm, dataDirectory, arguments);
   }
 
-  /** As {@link #start}, with three servers; the portal is their group portal. */
+  /** As {@link #start}, with three servers and real sensors; the portal is their group portal. */
   public static RunningServer startThree(Path dataDirectory, String... moreArguments)
       throws Exception {
     List<String> arguments =
         new ArrayList<>(List.of("demo", "--portal", "127.0.0.1:0", "--admin", "127.0.0.1:0"));
     arguments.addAll(List.of(moreArguments));
-    return launch(ClassArchive.options(), dataDirectory, arguments);
+    return launch(measuring(), dataDirectory, arguments);
+  }
+
+  /** The options of Java for a server with real {@link Sensors}. */
+  public static List<String> measuring() {
+    return Stream.concat(Stream.of(Sensors.REAL), ClassArchive.options().stream()).toList();
   }
 
   /** Starts {@code sandrift server}, on the data of a demo that was there before. */
   public static RunningServer startWithSettings(Path dataDirectory, String... flags)
       throws Exception {
+    return startWithSettings(ClassArchive.options(), dataDirectory, flags);
+  }
+
+  /** The same with other options of Java, among them the class path. */
+  public static RunningServer startWithSettings(
+      List<String> jvm, Path dataDirectory, String... flags) throws Exception {
     List<String> arguments =
         new ArrayList<>(
             List.of("server", "--portals", "127.0.0.1:0", "--admin-address", "127.0.0.1:0"));
     arguments.addAll(List.of(flags));
-    return launch(ClassArchive.options(), dataDirectory.resolve("server-1"), arguments);
+    return launch(jvm, dataDirectory.resolve("server-1"), arguments);
   }
 
   private static RunningServer launch(List<String> jvm, Path dataDirectory, List<String> arguments)
       throws Exception {
     List<String> command = new ArrayList<>();
     command.add(ClassArchive.JAVA);
-    command.addAll(List.of("-Xmx512m", "-XX:MaxDirectMemorySize=512m"));
+    command.addAll(List.of("-Xmx512m", "-XX:MaxDirectMemorySize=512m", Sensors.CALM));
     command.addAll(jvm);
     command.add("io.sandrift.deploy.Sandrift");
     command.addAll(arguments);

@@ -22,9 +22,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -51,7 +54,10 @@ class FencingIT {
 
   @TempDir static Path directory;
   private static RunningCluster cluster;
-  private final List<RawLogin> logins = new ArrayList<>();
+
+  private record Way(Server server, String target, String initiator) {}
+
+  private final Map<RawLogin, Way> logins = new HashMap<>();
 
   @BeforeAll
   static void start() throws Exception {
@@ -70,7 +76,7 @@ class FencingIT {
     for (Server server : cluster.servers()) {
       server.resume();
     }
-    for (RawLogin login : logins) {
+    for (RawLogin login : logins.keySet()) {
       login.close();
     }
   }
@@ -502,26 +508,47 @@ class FencingIT {
   }
 
   private RawLogin login(Server server, String volume, String host) {
+    String target = "iqn.2026-11.io.sandrift:" + volume;
     RawLogin login =
         await()
             .atMost(PATIENCE)
             .ignoreExceptions()
-            .until(
-                () -> RawLogin.to(server.portal(), "iqn.2026-11.io.sandrift:" + volume, host, 1),
-                Objects::nonNull);
-    logins.add(login);
+            .until(() -> RawLogin.to(server.portal(), target, host, 1), Objects::nonNull);
+    logins.put(login, new Way(server, target, host));
     return login;
   }
 
-  private static void write(RawLogin host, int block, int value) {
-    await()
-        .atMost(PATIENCE)
-        .until(() -> host.command(writeCommand(block), filled(value)).equals(GOOD));
+  private void write(RawLogin host, int block, int value) {
+    repeat(host, () -> host.command(writeCommand(block), filled(value)), GOOD::equals);
   }
 
-  private static int read(RawLogin host, int block) {
+  private int read(RawLogin host, int block) {
     String cdb = "28" + writeCommand(block).substring(2);
-    return await().atMost(PATIENCE).until(() -> host.read(cdb, 512), data -> data.length > 0)[0];
+    return repeat(host, () -> host.read(cdb, 512), data -> data.length > 0)[0];
+  }
+
+  /**
+   * If the machine stalls for two seconds, a server may hear nobody, and rightly drops the sessions
+   * of replicated volumes. The host then logs in again. No other loss of a session is forgiven.
+   */
+  private <T> T repeat(RawLogin host, Callable<T> command, Predicate<T> hasSucceeded) {
+    Way way = logins.get(host);
+    String cutOff = way.target() + " closed: this server is cut off";
+    return await()
+        .atMost(PATIENCE)
+        .ignoreExceptionsInstanceOf(IOException.class)
+        .until(
+            () -> {
+              try {
+                return command.call();
+              } catch (IOException lost) {
+                if (way.server().output().contains(cutOff)) {
+                  host.logIn(way.server().portal(), way.target(), way.initiator());
+                }
+                throw lost;
+              }
+            },
+            hasSucceeded::test);
   }
 
   private static String writeCommand(int block) {

@@ -136,6 +136,7 @@ class JoinIT {
   }
 
   @Test
+  @Tag("long")
   void aMachineKeepsItsDataAtNewAddressesUntilItIsReset() throws Exception {
     a.init();
     a.admin("volume create db --size 8MiB --partitions 2");

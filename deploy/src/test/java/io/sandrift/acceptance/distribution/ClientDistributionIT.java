@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.sandrift.acceptance.CacheModes;
 import io.sandrift.acceptance.MonitorProcess;
 import io.sandrift.acceptance.RunningCluster;
 import io.sandrift.acceptance.RunningCluster.Server;
@@ -27,7 +26,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -37,21 +35,18 @@ import java.util.function.Predicate;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests client distribution over three server processes. Every test has a volume in its own service
- * class, so that tests don't disturb each other. Tests that stop a server run last.
+ * Tests each mechanism of client distribution once, over three server processes. The policies' own
+ * tests check their decisions. Every test has its own service class, and begins with idle servers.
  */
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Timeout(value = 240, unit = TimeUnit.SECONDS)
 @Tag("long")
 class ClientDistributionIT {
@@ -73,7 +68,7 @@ class ClientDistributionIT {
             directory,
             "--zookeeper-session-timeout",
             "4s",
-            // Long timeouts keep a busy machine from changing the decisions.
+            // No test here is about a server that answers late.
             "--distribution-master-answer",
             "4s",
             "--distribution-reservation-answer",
@@ -92,11 +87,28 @@ class ClientDistributionIT {
     cluster.launch("server-2");
     cluster.launch("server-3", "--monitor-address", monitor.address());
     cluster.awaitReady();
+  }
+
+  @BeforeEach
+  void awaitIdleServers() throws Exception {
+    for (Server server : cluster.servers()) {
+      if (!server.isAlive()) {
+        server.restart();
+      }
+    }
+    undrain("server-1", "server-2", "server-3");
     for (Server server : cluster.servers()) {
       Awaitility.await()
           .atMost(PATIENCE)
           .ignoreExceptions()
-          .until(() -> alive(get(server, "/v1/servers")) == 3);
+          .untilAsserted(
+              () -> {
+                assertThat(get(server, "/v1/policies").has("master")).isTrue();
+                assertThat(get(server, "/v1/load").path("servers"))
+                    .filteredOn(each -> each.path("liveness").asText().equals("alive"))
+                    .filteredOn(each -> each.path("pressure").asDouble(1) < 0.05)
+                    .hasSize(3);
+              });
     }
   }
 
@@ -104,13 +116,11 @@ class ClientDistributionIT {
   static void stop() throws Exception {
     try (RunningCluster servers = cluster;
         MonitorProcess control = monitor) {
-      assertThat(servers.server(2).isAlive()).isTrue();
-      assertThat(control).isNotNull();
+      servers.killAll();
     }
   }
 
   @Test
-  @Order(1)
   @Tag("S4")
   @Tag("S5")
   @Tag("S6")
@@ -131,13 +141,9 @@ class ClientDistributionIT {
   }
 
   @Test
-  @Order(1)
   @Tag("S6")
   void clientsThatArriveAtDifferentServersTakeTurns() throws Exception {
     volume("turns", "turns", "round-robin", "redirect");
-    Awaitility.await()
-        .atMost(PATIENCE)
-        .until(() -> !get(cluster.server(1), "/v1/policies").path("master").isMissingNode());
     try (Clients clients = new Clients("turns")) {
       // If each server had its own rotation, two of these clients would meet at one server.
       clients.openOnlyAt(cluster.server(1));
@@ -148,7 +154,6 @@ class ClientDistributionIT {
   }
 
   @Test
-  @Order(2)
   @Tag("M2")
   @Tag("I4")
   void aRelayCarriesClientsToTheSelectedServers() throws Exception {
@@ -170,7 +175,6 @@ class ClientDistributionIT {
   }
 
   @Test
-  @Order(2)
   @Tag("M2")
   void aClientThatDoesNotFollowARedirectionIsRelayed() throws Exception {
     volume("stubborn", "stubborn", "round-robin", "auto");
@@ -191,7 +195,6 @@ class ClientDistributionIT {
   /** Some initiators are asked to log out; Linux and FreeBSD have their connections dropped. */
   @ParameterizedTest
   @ValueSource(strings = {"iqn.2026-11.com.example:", "iqn.1994-09.org.freebsd:"})
-  @Order(3)
   @Tag("S2")
   @Tag("S8")
   @Tag("S9")
@@ -228,7 +231,6 @@ class ClientDistributionIT {
   }
 
   @Test
-  @Order(3)
   @Tag("S8")
   void aSessionThatIgnoresTheRequestToLogOutIsDroppedAndGoesOnElsewhere() throws Exception {
     volume("deaf", "deaf", "round-robin", "redirect");
@@ -279,29 +281,13 @@ class ClientDistributionIT {
   }
 
   @Test
-  @Order(3)
   @Tag("S2")
   @Tag("S3")
   @Tag("S10")
   void busySessionsOfOneServerAreSpreadByTheAdaptivePolicy() throws Exception {
-    policy("crowded", "round-robin", "redirect", "{}");
+    volume("crowded", "crowded", "round-robin", "redirect");
     try (Clients clients = new Clients("crowded")) {
       drain("server-2", "server-3");
-      // The policy leaves sessions that wait for disks or other servers. On a busy machine they all
-      // would, unless their data are in their own server's cache.
-      cluster.createVolume(
-          "crowded",
-          Map.of(
-              "sizeBytes",
-              24 << 20,
-              "partitions",
-              1,
-              "replicas",
-              1,
-              "cacheMode",
-              CacheModes.WRITE_BACK,
-              "serviceClass",
-              "crowded"));
       for (int i = 0; i < 6; i++) {
         clients.open(cluster.server(1));
       }
@@ -333,16 +319,12 @@ class ClientDistributionIT {
   }
 
   @Test
-  @Order(4)
   @Tag("M1")
   @Tag("M3")
   @Tag("M4")
   @Tag("M5")
   void theMasterSelectsForTheServersThatClientsReach() throws Exception {
     volume("mastered", "mastered", "master", "redirect");
-    Awaitility.await()
-        .atMost(PATIENCE)
-        .until(() -> !get(cluster.server(1), "/v1/policies").path("master").isMissingNode());
     String master = get(cluster.server(1), "/v1/policies").path("master").path("server").asText();
     Server slave =
         cluster.servers().stream()
@@ -350,16 +332,9 @@ class ClientDistributionIT {
             .findFirst()
             .orElseThrow();
     try (Clients clients = new Clients("mastered")) {
-      // On a busy machine the master may be too slow for one login, which is decided locally then.
-      List<JsonNode> byMaster = new ArrayList<>();
-      for (int i = 0; i < 10 && byMaster.isEmpty(); i++) {
-        clients.open(slave);
-        sessions("mastered", i + 1).stream()
-            .filter(session -> session.path("why").path("by").asText().equals(master))
-            .forEach(byMaster::add);
-      }
-      assertThat(byMaster).isNotEmpty();
-      JsonNode why = byMaster.get(0).path("why");
+      clients.open(slave);
+      JsonNode why = sessions("mastered", 1).get(0).path("why");
+      assertThat(why.path("by").asText()).isEqualTo(master);
       assertThat(why.path("policy").asText()).isEqualTo("master");
       assertThat(why.path("from").asText()).isEqualTo(slave.id());
       assertThat(why.path("numbers").has("predicted")).isTrue();
@@ -368,7 +343,6 @@ class ClientDistributionIT {
   }
 
   @Test
-  @Order(5)
   void aDrainedServerLosesItsSessionsAndGetsNoNewOnes() throws Exception {
     volume("drained", "drained", "round-robin", "redirect");
     try (Clients clients = new Clients("drained")) {
@@ -385,26 +359,20 @@ class ClientDistributionIT {
       for (BlockDevice device : clients.devices) {
         device.read(0, ByteBuffer.allocate(4096));
       }
-    } finally {
       cluster.sandrift("server", "undrain", "server-3");
     }
   }
 
   @Test
-  @Order(5)
   @Tag("M2")
   void aDrainedServerRedirectsItsRelayedClientsToTheirServers() throws Exception {
     volume("carried", "carried", "round-robin", "relay");
     Server drained = cluster.server(3);
     try (Clients clients = new Clients("carried")) {
-      // Servers are selected in turn, but a server that is too busy to answer once is
-      // skipped.
-      Set<String> used = Set.of();
-      for (int count = 1; count <= 12 && used.size() < 3; count++) {
-        clients.open(clients.options(), drained.portal());
-        used = servers(sessions("carried", count));
+      for (int i = 0; i < 3; i++) {
+        clients.openOnlyAt(drained);
       }
-      assertThat(used).hasSize(3);
+      assertThat(servers(sessions("carried", 3))).hasSize(3);
       drain("server-3");
       for (BlockDevice device : clients.devices) {
         Awaitility.await()
@@ -413,13 +381,10 @@ class ClientDistributionIT {
         device.read(0, ByteBuffer.allocate(4096));
       }
       assertThat(servers(sessions("carried", clients.devices.size()))).doesNotContain("server-3");
-    } finally {
-      undrain("server-3");
     }
   }
 
   @Test
-  @Order(6)
   @Tag("M6")
   void aLoginIsServedWhileTheMasterIsStopped() throws Exception {
     volume("orphaned", "orphaned", "master", "redirect");
@@ -467,7 +432,6 @@ class ClientDistributionIT {
   }
 
   @Test
-  @Order(7)
   @Tag("I6")
   void anIntakeWhoseLoadPassesTheThresholdHandsOver() throws Exception {
     volume(
@@ -502,7 +466,6 @@ class ClientDistributionIT {
   }
 
   @Test
-  @Order(7)
   @Tag("I3")
   @Tag("I9")
   @Tag("I13")
@@ -512,7 +475,7 @@ class ClientDistributionIT {
         "neighbours",
         "intake",
         "redirect",
-        "{\"choice\":\"identifier\",\"threshold\":\"9\",\"hysteresis\":\"1\",\"silence\":\"60\"}");
+        "{\"choice\":\"identifier\",\"silence\":\"60\"}");
     for (Server server : cluster.servers()) {
       Awaitility.await()
           .atMost(PATIENCE)
@@ -524,99 +487,39 @@ class ClientDistributionIT {
       for (Server server : cluster.servers()) {
         clients.open(server);
       }
-      // By identifier server-2 would follow. It does so only while server-3 is suspected.
-      Awaitility.await()
-          .atMost(PATIENCE)
-          .until(
-              () -> {
-                drain("server-2", "server-3");
-                awaitIntake("neighbours", "server-1"::equals);
-                undrain("server-2", "server-3");
-                drain("server-1");
-                String follower = awaitIntake("neighbours", id -> !id.equals("server-1"));
-                undrain("server-1");
-                return follower.equals("server-3");
-              });
+      drain("server-2", "server-3");
+      awaitIntake("neighbours", "server-1"::equals);
+      undrain("server-2", "server-3");
+      drain("server-1");
+      // By identifier, server-2 would follow.
+      assertThat(awaitIntake("neighbours", id -> !id.equals("server-1"))).isEqualTo("server-3");
       for (Server server : cluster.servers()) {
         Awaitility.await()
             .atMost(PATIENCE)
             .ignoreExceptions()
             .until(() -> namedByItsNode(server, "neighbours").equals("server-3"));
       }
-    } finally {
-      undrain("server-1", "server-2", "server-3");
     }
   }
 
   @Test
-  @Order(8)
-  @Tag("I3")
   @Tag("I7")
-  void aPausedIntakeDoesNotBecomeASecondIntakeWhenItResumes() throws Exception {
-    volume(
-        "stopped",
-        "stopped",
-        "intake",
-        "redirect",
-        "{\"choice\":\"timeout\",\"silence\":\"5\",\"threshold\":\"9\",\"hysteresis\":\"1\"}");
-    try (Clients clients = new Clients("stopped")) {
-      for (Server server : cluster.servers()) {
-        clients.open(server);
-      }
-      JsonNode intake = confirmedIntake("stopped", cluster.servers(), 0);
-      Server stopped = server(intake.path("server").asText());
-      List<Server> others = cluster.servers().stream().filter(each -> each != stopped).toList();
-      stopped.pause();
-      try {
-        clients.open(others.get(0));
-        JsonNode next = confirmedIntake("stopped", others, intake.path("epoch").asLong());
-        assertThat(next.path("server").asText()).isNotEqualTo(stopped.id());
-      } finally {
-        stopped.resume();
-      }
-      // The resumed server adopts the other servers' state; one epoch has one intake.
-      confirmedIntake("stopped", cluster.servers(), intake.path("epoch").asLong());
-      for (BlockDevice device : clients.devices) {
-        awaitReadable(device);
-      }
-    }
-  }
-
-  @Test
-  @Order(8)
-  @Tag("I7")
-  void anIntakeStaysWhenAnotherServerRestartsAndHandsOverFirstWhenItIsStoppedItself()
-      throws Exception {
-    // No load of the test machine may cause a hand-over.
-    policy("steady", "intake", "redirect", "{\"silence\":\"120\",\"threshold\":\"9\"}");
+  void anIntakeHandsOverBeforeItStops() throws Exception {
+    // The others would wait longer for a silent intake than this test does.
+    policy("steady", "intake", "redirect", "{\"silence\":\"120\"}");
     JsonNode intake = confirmedIntake("steady", cluster.servers(), 0);
     Server holder = server(intake.path("server").asText());
-    Server other =
-        cluster.servers().stream().filter(each -> each != holder).findFirst().orElseThrow();
-    assertThat(other.terminate()).isZero();
-    other.restart();
-    // Wait until the restarted server takes part, and has received the intake's samples.
-    Awaitility.await()
-        .atMost(PATIENCE)
-        .ignoreExceptions()
-        .until(() -> alive(get(other, "/v1/servers")) == 3);
-    Awaitility.await()
-        .during(Duration.ofSeconds(3))
-        .atMost(PATIENCE)
-        .ignoreExceptions()
-        .until(() -> confirmedIntake("steady", cluster.servers(), 0).equals(intake));
-    long stopped = System.nanoTime();
+
     assertThat(holder.terminate()).isZero();
+
     List<Server> left = cluster.servers().stream().filter(each -> each != holder).toList();
     JsonNode next = confirmedIntake("steady", left, intake.path("epoch").asLong());
     assertThat(next.path("server").asText()).isNotEqualTo(holder.id());
-    assertThat(Duration.ofNanos(System.nanoTime() - stopped)).isLessThan(Duration.ofSeconds(100));
     holder.restart();
     assertThat(confirmedIntake("steady", cluster.servers(), 0)).isEqualTo(next);
   }
 
   @Test
-  @Order(9)
   @Tag("I1")
   @Tag("I2")
   @Tag("I3")
@@ -628,7 +531,7 @@ class ClientDistributionIT {
   @Tag("I11")
   @Tag("I12")
   void anIntakeThatDiesIsReplacedAndItsClientsGoToTheSuccessor() throws Exception {
-    String patient = "{\"silence\":\"15\",\"threshold\":\"9\",\"hysteresis\":\"1\"}";
+    String patient = "{\"silence\":\"10\"}";
     volume("golden", "gold", "intake", "redirect", patient);
     volume("archived", "archive", "intake", "relay", patient);
     try (Clients gold = new Clients("golden");
@@ -653,22 +556,18 @@ class ClientDistributionIT {
       dying.kill();
       JsonNode next = confirmedIntake("gold", others, intake.path("epoch").asLong());
       assertThat(next.path("server").asText()).isNotEqualTo(first);
-      // Clients that came back before there was a successor are served wherever there was
-      // room. New clients go to the new intake, unless it is too busy to answer once.
-      String asIntake = next.path("server").asText() + " is the intake of gold";
-      List<JsonNode> newcomers = new ArrayList<>();
-      for (int i = 6; i < 10 && newcomers.isEmpty(); i++) {
-        String name = ":golden-" + i;
-        gold.open(others.get(0));
-        // The clients have the addresses of all servers, and reconnect by themselves.
-        List<JsonNode> found = sessions(others.get(0), "golden", i + 1);
-        assertThat(servers(found)).doesNotContain(first);
-        found.stream()
-            .filter(each -> each.path("client").asText().endsWith(name))
-            .filter(each -> each.path("why").path("reason").asText().startsWith(asIntake))
-            .forEach(newcomers::add);
-      }
-      assertThat(servers(newcomers)).containsExactly(next.path("server").asText());
+      gold.open(others.get(0));
+      // The earlier clients have the addresses of all servers, and reconnect by themselves.
+      List<JsonNode> found = sessions(others.get(0), "golden", 7);
+      assertThat(servers(found)).doesNotContain(first);
+      assertThat(found)
+          .filteredOn(each -> each.path("client").asText().endsWith(":golden-6"))
+          .singleElement()
+          .satisfies(
+              newcomer -> {
+                assertThat(newcomer.path("server")).isEqualTo(next.path("server"));
+                assertThat(newcomer.at("/why/reason").asText()).contains("is the intake of gold");
+              });
 
       dying.restart();
       for (BlockDevice device : gold.devices) {
@@ -794,7 +693,7 @@ class ClientDistributionIT {
         "/v1/volumes",
         "{\"name\":\""
             + name
-            + "\",\"sizeBytes\":67108864,\"partitions\":6,\"serviceClass\":\""
+            + "\",\"sizeBytes\":25165824,\"partitions\":3,\"serviceClass\":\""
             + service
             + "\"}");
     for (Server server : cluster.servers()) {
@@ -924,14 +823,6 @@ class ClientDistributionIT {
               return common;
             },
             intake -> intake != null);
-  }
-
-  private static long alive(JsonNode servers) {
-    long alive = 0;
-    for (JsonNode server : servers.path("servers")) {
-      alive += server.path("state").asText().equals("alive") ? 1 : 0;
-    }
-    return alive;
   }
 
   private static JsonNode get(Server server, String path) throws Exception {

@@ -59,7 +59,7 @@ class LoadIT {
 
   @BeforeAll
   static void start() throws Exception {
-    server = RunningServer.start(data.resolve("first"));
+    server = RunningServer.startWith(RunningServer.measuring(), data.resolve("first"));
     Path second = data.resolve("second");
     RunningServer.start(second).close();
     int zookeeper = Ports.next();

@@ -13,7 +13,6 @@ import io.sandrift.load.json.Json;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -43,32 +42,20 @@ class LocalityIT {
 
   @Test
   void aLoginGoesToTheHomeServerOfALocalVolume() throws Exception {
-    // A server that counts as slow becomes no home, and on a busy machine all may.
-    AtomicInteger attempts = new AtomicInteger();
-    String near =
-        await()
-            .atMost(PATIENCE)
-            .until(
-                () -> {
-                  String name = create("near-" + attempts.incrementAndGet(), "local");
-                  return locality(name).has("homeServer") ? name : "";
-                },
-                name -> !name.isEmpty());
-    try (CheckedLoad load = use(near)) {
+    try (CheckedLoad load = use("near", "local")) {
       load.awaitRounds(1);
+      assertThat(locality("near").has("homeServer")).isTrue();
       assertThat(
               cluster.sandrift(
-                  "session",
-                  "show",
-                  get("/v1/sessions?volume=" + near).at("/sessions/0/id").asText()))
+                  "session", "show", get("/v1/sessions?volume=near").at("/sessions/0/id").asText()))
           .contains("home server");
-      awaitForwarding(near, false);
+      awaitForwarding("near", false);
     }
   }
 
   @Test
   void aStripedVolumeGathersAtItsSessionOnceItIsLocal() throws Exception {
-    try (CheckedLoad load = use(create("far", "striped"))) {
+    try (CheckedLoad load = use("far", "striped")) {
       awaitForwarding("far", true);
 
       cluster.sandrift("volume", "set", "far", "--locality", "local");
@@ -79,7 +66,7 @@ class LocalityIT {
     }
   }
 
-  private static String create(String name, String locality) throws Exception {
+  private static CheckedLoad use(String name, String locality) throws Exception {
     cluster.createVolume(
         name,
         Map.of(
@@ -93,13 +80,10 @@ class LocalityIT {
             locality,
             "cacheMode",
             "write-back"));
-    return name;
-  }
-
-  private static CheckedLoad use(String name) throws Exception {
     Initiator initiator = new Initiator(InitiatorOptions.DEFAULT);
     return new CheckedLoad(
-        initiator, initiator.open(DeviceUrl.parse(cluster.server(1).url(name))), BYTES);
+            initiator, initiator.open(DeviceUrl.parse(cluster.server(1).url(name))), BYTES)
+        .paced();
   }
 
   private static void awaitForwarding(String volume, boolean isExpected) {

@@ -40,8 +40,7 @@ class PrimariesFollowIT {
       cluster.launch("server-2", "--server-zone", "east");
       cluster.launch("server-3", "--server-zone", "west");
       cluster.awaitReady();
-      // So that the load of the machine moves neither copies nor the session.
-      cluster.sandrift("balance", "set", "roles");
+      // A policy that weighs load could move the session.
       cluster.sandrift("policy", "set", "default", "round-robin");
       cluster.createVolume("db", BYTES);
       cluster.awaitWhole("db");
@@ -59,7 +58,8 @@ class PrimariesFollowIT {
       Initiator initiator = new Initiator(InitiatorOptions.DEFAULT);
       try (CheckedLoad load =
           new CheckedLoad(
-              initiator, initiator.open(DeviceUrl.parse(cluster.server(1).url("db"))), BYTES)) {
+                  initiator, initiator.open(DeviceUrl.parse(cluster.server(1).url("db"))), BYTES)
+              .paced()) {
         JsonNode first = get(cluster, "/v1/sessions").at("/sessions/0");
         String session = first.path("id").asText();
         if (!first.path("server").asText().equals(server)) {

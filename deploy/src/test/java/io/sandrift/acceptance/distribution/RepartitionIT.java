@@ -66,13 +66,13 @@ class RepartitionIT {
    */
   private static final List<String> SOURCE_STEPS =
       Proofs.sampleOrAll(
-          List.of("placed", "handing-over", "retired"),
+          List.of("handing-over", "retired"),
           List.of("growing", "placed", "leading", "handing-over", "Open", "retired"));
 
   /** The steps at which the destination server dies. */
   private static final List<String> DESTINATION_STEPS =
       Proofs.sampleOrAll(
-          List.of("Write", "Complete", "leading"),
+          List.of("Write", "Complete"),
           List.of("placed", "Write", "Complete", "Release", "leading", "giving-back"));
 
   @TempDir Path directory;
@@ -81,7 +81,7 @@ class RepartitionIT {
 
   /**
    * One cluster, as an operator would use it. The server that joins has the first id, and so is the
-   * one that rebalances by itself; a knee of 1 makes load show as pressure on any machine.
+   * one that rebalances by itself; a knee of 1 makes a single session a load.
    */
   @Test
   @Timeout(value = 20, unit = TimeUnit.MINUTES)

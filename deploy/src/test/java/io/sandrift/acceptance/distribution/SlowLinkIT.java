@@ -35,6 +35,7 @@ class SlowLinkIT {
     RunningServer.start(data).close();
     try (RunningServer server =
             RunningServer.startWithSettings(
+                RunningServer.measuring(),
                 data,
                 "--zookeeper-embedded-port",
                 "0",

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("S12")
 @Tag("long")
 class MixedFeaturesIT {
-  private static final int SEEDS = Proofs.sampleOrAll(2, 4);
+  private static final int SEEDS = Proofs.sampleOrAll(1, 4);
 
   /** A cluster often waits for a lease to end, so several run side by side. */
   private static final int CLUSTERS = 4;

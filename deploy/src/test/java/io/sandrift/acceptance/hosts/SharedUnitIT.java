@@ -3,6 +3,7 @@ package io.sandrift.acceptance.hosts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.sandrift.acceptance.Proofs;
 import io.sandrift.acceptance.RunningCluster;
 import io.sandrift.acceptance.Tool;
 import io.sandrift.client.BlockDevice;
@@ -41,7 +42,8 @@ class SharedUnitIT {
   private static final Pattern FAILED = Pattern.compile("(?<!\\[)FAILED\\s*$", Pattern.MULTILINE);
 
   /** Each is a durable write to two copies, and the writers collide from the first on. */
-  private static final int INCREMENTS = Integer.getInteger("sandrift.increments", 2_000);
+  private static final int INCREMENTS =
+      Integer.getInteger("sandrift.increments", Proofs.sampleOrAll(400, 2_000));
 
   private static final int BLOCK = 512;
 

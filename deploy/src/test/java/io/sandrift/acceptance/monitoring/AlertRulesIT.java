@@ -10,6 +10,7 @@ import io.sandrift.acceptance.Rot;
 import io.sandrift.acceptance.RunningCluster;
 import io.sandrift.acceptance.RunningCluster.Server;
 import io.sandrift.acceptance.Sandrift;
+import io.sandrift.acceptance.Sensors;
 import io.sandrift.acceptance.Tool;
 import io.sandrift.client.BlockDevice;
 import io.sandrift.client.DeviceUrl;
@@ -94,7 +95,7 @@ class AlertRulesIT {
     }
     cluster =
         RunningCluster.startCuttable(
-            List.of("-Dsandrift.hurry-alerts=true"),
+            List.of("-Dsandrift.hurry-alerts=true", Sensors.REAL),
             id -> disks.get(id).environment(),
             3,
             directory,

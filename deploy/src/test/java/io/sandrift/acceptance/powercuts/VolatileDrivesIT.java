@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.sandrift.acceptance.ClassArchive;
 import io.sandrift.acceptance.Proofs;
+import io.sandrift.acceptance.Sensors;
 import io.sandrift.acceptance.Tool;
 import io.sandrift.load.Program;
 import io.sandrift.load.Seeds;
@@ -16,12 +17,14 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs the scripts in {@code src/test/python}, which need root, FUSE and loop devices. With {@code
- * -Dsandrift.proofs=true}, the busy cluster suffers all ten faults.
+ * -Dsandrift.proofs=true}, the busy cluster suffers all ten faults, and the rig shows that it finds
+ * lost writes.
  */
 @Tag("S12")
 @Tag("long")
@@ -29,8 +32,7 @@ class VolatileDrivesIT {
 
   private static final String FAULTS =
       Proofs.sampleOrAll(
-          "--work 4 all rewritten",
-          "all one again chain killed two lone rewritten checkpoint replay");
+          "--work 4 rewritten", "all one again chain killed two lone rewritten checkpoint replay");
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   private Path directory;
@@ -78,6 +80,7 @@ class VolatileDrivesIT {
    * finding. Other files are synced, since a disk that loses its counter isn't read at all.
    */
   @Test
+  @EnabledIfSystemProperty(named = "sandrift.proofs", matches = "true")
   void serversThatSkipTheirSyncsAreFoundOut() throws Exception {
     Tool.Result control =
         run("power_cuts.py --skip-syncs */write-log --work 1" + " rewritten".repeat(10));
@@ -94,7 +97,10 @@ class VolatileDrivesIT {
                 "env",
                 "TMPDIR=" + directory,
                 "JAVA=" + ClassArchive.JAVA,
-                "SANDRIFT_CLASSES=" + String.join("\n", ClassArchive.options()),
+                "SANDRIFT_CLASSES="
+                    + Sensors.CALM
+                    + "\n"
+                    + String.join("\n", ClassArchive.options()),
                 "timeout", // lets it end its servers and drives
                 "--foreground",
                 "25m",

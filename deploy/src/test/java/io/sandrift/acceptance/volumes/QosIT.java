@@ -9,6 +9,7 @@ import io.sandrift.acceptance.FaultyDisk;
 import io.sandrift.acceptance.RunningCluster;
 import io.sandrift.acceptance.RunningCluster.Server;
 import io.sandrift.acceptance.Sandrift;
+import io.sandrift.acceptance.Sensors;
 import io.sandrift.client.BlockDevice;
 import io.sandrift.client.DeviceUrl;
 import io.sandrift.client.Initiator;
@@ -62,7 +63,9 @@ class QosIT {
     for (String id : List.of("server-1", "server-2")) {
       disks.put(id, new FaultyDisk(library, home.resolve(id)));
     }
-    cluster = RunningCluster.startCuttable(List.of(), id -> disks.get(id).environment(), 2, home);
+    cluster =
+        RunningCluster.startCuttable(
+            List.of(Sensors.REAL), id -> disks.get(id).environment(), 2, home);
     initiator = new Initiator(InitiatorOptions.DEFAULT);
     for (Server server : cluster.servers()) {
       await()

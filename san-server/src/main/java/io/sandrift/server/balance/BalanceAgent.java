@@ -1,6 +1,7 @@
 package io.sandrift.server.balance;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.sample.CalmReadings;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.HostedLineages;
@@ -188,7 +189,7 @@ public final class BalanceAgent implements SlowCopies, AutoCloseable {
             local.service.entries.get().stream()
                 .map(entry -> load(entry, copies, orders.wantsCopies()))
                 .toList(),
-            link.latePeers(),
+            CalmReadings.ARE_ON ? List.of() : link.latePeers(),
             link.speed(),
             volumeLoads(),
             local.volumes.allHosted().stream().anyMatch(this::lacksCopies),

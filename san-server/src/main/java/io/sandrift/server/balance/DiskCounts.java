@@ -1,5 +1,6 @@
 package io.sandrift.server.balance;
 
+import io.sandrift.load.sample.CalmReadings;
 import io.sandrift.server.store.DiskMeter;
 import io.sandrift.server.store.DiskMeter.Kind;
 import io.sandrift.server.store.DiskMeter.Waits;
@@ -28,6 +29,9 @@ record DiskCounts(DiskMeter.Totals store, DiskMeter.Totals probe, List<Long> dev
 
   /** Has the waits of the slowest kind of request that kept the disk mostly busy, or of all. */
   Activity activitySince(DiskCounts before, double heat) {
+    if (CalmReadings.ARE_ON) {
+      return new Activity(0, 0, 0, heat);
+    }
     long nanos = Math.max(1, store.atNanos() - before.store.atNanos());
     Waits all = store.all().minus(before.store.all());
     Kind worst =

@@ -6,6 +6,7 @@ import io.sandrift.load.pressure.Impairments;
 import io.sandrift.load.pressure.Learned;
 import io.sandrift.load.pressure.PressureFormula;
 import io.sandrift.load.pressure.TypicalServer;
+import io.sandrift.load.sample.CalmReadings;
 import io.sandrift.load.sample.ResourceLoad;
 import io.sandrift.load.sample.Sample;
 import io.sandrift.load.sample.SessionLoad;
@@ -111,7 +112,7 @@ public final class ServerSampler implements Sampler {
     this.impairments =
         new Impairments(PressureFormula.DEFAULT, options.networkBitsPerSecond() / 8.0);
     this.networkBits =
-        options.networkBitsPerSecond() > 0
+        options.networkBitsPerSecond() > 0 || CalmReadings.ARE_ON
             ? options.networkBitsPerSecond()
             : Machine.networkBitsPerSecond();
     this.totals = totals(System.nanoTime());
@@ -139,7 +140,7 @@ public final class ServerSampler implements Sampler {
     if (!isQuiet) {
       lastCommands = measureCommands(before, now, seconds, cpu);
     }
-    long flushes = now.store().flushes() - before.store().flushes();
+    long flushes = CalmReadings.ARE_ON ? 0 : now.store().flushes() - before.store().flushes();
     double read = (now.bytesRead() - before.bytesRead()) / seconds;
     double written = (now.bytesWritten() - before.bytesWritten()) / seconds;
     StoreUsage usage = server.storeUsage();
@@ -187,7 +188,7 @@ public final class ServerSampler implements Sampler {
             partitions,
             lastCommands.clients(),
             server.guaranteedIops(),
-            waited);
+            CalmReadings.ARE_ON ? Waits.NONE : waited);
     Sample sample = impairments.judge(measured, typical);
     last = sample;
     return sample;
@@ -208,7 +209,7 @@ public final class ServerSampler implements Sampler {
     Histogram times = commands.turn();
     double p50 = 0;
     double p99 = 0;
-    if (operations > 0) {
+    if (operations > 0 && !CalmReadings.ARE_ON) {
       p50 = times.getValueAtPercentile(50) / NANOS_PER_MICRO;
       p99 = times.getValueAtPercentile(99) / NANOS_PER_MICRO;
       double othersCpu = machine.cpuInUse() - cpu;
@@ -299,8 +300,8 @@ public final class ServerSampler implements Sampler {
         commands.bytesRead(),
         commands.bytesWritten(),
         commands.busyNanos(),
-        machine.cpuNanos(),
-        machine.gcMillis(),
+        CalmReadings.ARE_ON ? 0 : machine.cpuNanos(),
+        CalmReadings.ARE_ON ? 0 : machine.gcMillis(),
         server.storeActivity());
   }
 
