@@ -82,8 +82,7 @@ class LocalityIT {
             "write-back"));
     Initiator initiator = new Initiator(InitiatorOptions.DEFAULT);
     return new CheckedLoad(
-            initiator, initiator.open(DeviceUrl.parse(cluster.server(1).url(name))), BYTES)
-        .paced();
+        initiator, initiator.open(DeviceUrl.parse(cluster.server(1).url(name))), BYTES);
   }
 
   private static void awaitForwarding(String volume, boolean isExpected) {
