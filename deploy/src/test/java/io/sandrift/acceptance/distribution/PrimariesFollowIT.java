@@ -40,6 +40,8 @@ class PrimariesFollowIT {
       cluster.launch("server-2", "--server-zone", "east");
       cluster.launch("server-3", "--server-zone", "west");
       cluster.awaitReady();
+      // The planner waits until the test has seen reads cross.
+      cluster.sandrift("balance", "set", "off");
       // A policy that weighs load could move the session.
       cluster.sandrift("policy", "set", "default", "round-robin");
       cluster.createVolume("db", BYTES);
@@ -66,6 +68,8 @@ class PrimariesFollowIT {
           cluster.sandrift("session", "move", session, "--to", server);
         }
         await().atMost(PATIENCE).until(() -> zones(cluster).path("crossingShare").asDouble() > 0);
+
+        cluster.sandrift("balance", "set", "full");
 
         await()
             .atMost(PATIENCE)
