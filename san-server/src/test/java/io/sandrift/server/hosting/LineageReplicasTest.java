@@ -425,6 +425,34 @@ class LineageReplicasTest {
   }
 
   @Test
+  @Tag("D6")
+  void aCopyThatYieldsOneVolumeLeavesAtItsNextWrite() {
+    place(A, B);
+
+    servers.get(B).yieldsTo.add(A);
+    write(0, SIZE);
+
+    awaitInSync(1);
+    assertCopies(A);
+  }
+
+  @Test
+  @Tag("D6")
+  void aPrimaryThatCannotRemoveALostMemberGivesWay() {
+    place(A, B, C);
+    servers.get(A).handsOverTo.add(new ServerId("nobody"));
+    servers.get(B).close();
+    CompletableFuture<Void> written = CompletableFuture.runAsync(() -> write(0, BLOCK));
+    await().during(Duration.ofSeconds(2)).until(() -> !written.isDone());
+
+    servers.get(A).handsOverTo.add(C);
+
+    assertThat(written).succeedsWithin(Duration.ofSeconds(30));
+    soon(() -> map().entry(0).primary().equals(C));
+    assertCopies(C);
+  }
+
+  @Test
   void anOrderlyStopHandsTheLeadOver() {
     place(A, B);
 

@@ -26,6 +26,7 @@ import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.StoreOptions;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.EntryChanges;
 import io.sandrift.volume.placement.Candidates;
 import io.sandrift.volume.placement.ClassSpace;
@@ -38,10 +39,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.apache.curator.framework.CuratorFramework;
+import org.jspecify.annotations.Nullable;
 
 /** A server up to the block layer, inside the test: a real store, ledger and peer port. */
 public final class StorageServer implements AutoCloseable {
@@ -49,6 +52,37 @@ public final class StorageServer implements AutoCloseable {
   final ServerId id;
   public final ExtentStore store;
   public final Replication replication;
+
+  /** The servers to which this one leaves its volume, though it keeps others. */
+  public final Set<ServerId> yieldsTo = ConcurrentHashMap.newKeySet();
+
+  public final Set<ServerId> handsOverTo = ConcurrentHashMap.newKeySet();
+
+  private final class ScriptedSplits implements Splits {
+    @Override
+    public CompletableFuture<?> beforeRemoving(ServerId server, VolumeId volume) {
+      // As without ZooKeeper.
+      return handsOverTo.isEmpty()
+          ? CompletableFuture.completedFuture(null)
+          : new CompletableFuture<>();
+    }
+
+    @Override
+    public boolean yieldsToAny() {
+      return !yieldsTo.isEmpty() || !handsOverTo.isEmpty();
+    }
+
+    @Override
+    public boolean yieldsTo(ServerId server, @Nullable VolumeId volume) {
+      return volume != null && yieldsTo.contains(server);
+    }
+
+    @Override
+    public boolean handsOverTo(ServerId server, VolumeId volume) {
+      return handsOverTo.contains(server);
+    }
+  }
+
   private final EventLoopGroup io = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
   private final EventLoopGroup replicaLoop =
       new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
@@ -105,7 +139,7 @@ public final class StorageServer implements AutoCloseable {
                 new CallLinks(peers, links, io.next()),
                 addresses::keySet,
                 links::suspect,
-                Splits.NONE),
+                new ScriptedSplits()),
             hasLeases,
             Duration.ofMinutes(5));
     replication.start();
