@@ -2,21 +2,20 @@ package io.sandrift.server.disks;
 
 import static java.util.Objects.requireNonNull;
 
-import io.sandrift.load.task.Worker;
 import io.sandrift.server.disks.DiskBalance.Shedding;
 import io.sandrift.server.disks.DiskBalance.Site;
-import io.sandrift.server.disks.MovePolicy.Action;
+import io.sandrift.server.disks.MovePolicy.Duty;
 import io.sandrift.server.disks.MovePolicy.Health;
 import io.sandrift.server.disks.MovePolicy.State;
 import io.sandrift.server.disks.MovePolicy.Step;
 import io.sandrift.server.replication.FaultPoint;
+import io.sandrift.server.replication.disks.Bugs;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.replication.disks.Locations;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.balance.Mode;
 import io.sandrift.volume.catalog.ByteSize;
-import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionEntry;
@@ -24,21 +23,20 @@ import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.redundancy.PartitionCopies;
 import io.sandrift.volume.space.Admission;
 import io.sandrift.volume.space.Fullness.Level;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
@@ -74,35 +72,32 @@ final class DiskMover {
   private final Disks disks;
   private final DiskRegistry registry;
   private final Duration rebuildAfter;
-  private final Worker thread;
   private final LongSupplier clock;
+  private final LongConsumer pause;
   private final Leftovers leftovers;
   private final LocalRebuilds rebuilds;
   private final RandomGenerator random = new SplittableRandom();
   private final Map<Integer, DiskWork> byDisk = new ConcurrentHashMap<>();
 
-  /** Completes on the mover's thread, once the last move has freed its source or failed to. */
-  private CompletableFuture<Boolean> lastMove = CompletableFuture.completedFuture(true);
-
   private volatile boolean isFollowingPlan;
 
   /**
    * @param saveSpares saves the catalog on the added disks
-   * @param thread the mover's own, on which its methods are called unless they say otherwise
    * @param clock in nanoseconds
+   * @param pause blocks for so many nanoseconds
    */
   DiskMover(
       LocalCopies copies,
       DiskRegistry registry,
       Duration rebuildAfter,
       Runnable saveSpares,
-      Worker thread,
-      LongSupplier clock) {
+      LongSupplier clock,
+      LongConsumer pause) {
     this.copies = copies;
     this.disks = copies.disks();
     this.registry = registry;
     this.rebuildAfter = rebuildAfter;
-    this.thread = thread;
+    this.pause = pause;
     this.clock = clock;
     this.leftovers = new Leftovers(copies, disks, registry, saveSpares, clock);
     this.rebuilds =
@@ -143,10 +138,7 @@ final class DiskMover {
   boolean round(
       Function<VolumeId, List<PartitionCopies>> survey, boolean isInMaintenance, Mode mode) {
     byDisk.keySet().retainAll(registry.disks());
-    // A move holds up the disks that come after it, so they are the first in the next round.
-    List<DiskList.Entry> entries = new ArrayList<>(registry.list().disks());
-    entries.sort(Comparator.comparingLong(entry -> work(entry.number()).relievedAt));
-    for (DiskList.Entry entry : entries) {
+    for (DiskList.Entry entry : registry.list().disks()) {
       DiskWork work = work(entry.number());
       Disk disk = disks.find(work.number).filter(Disk::isWorking).orElse(null);
       Health health = work.observe(disk, clock.getAsLong(), rebuildAfter);
@@ -156,9 +148,9 @@ final class DiskMover {
         work.state = state;
         work.pass.clear();
       }
-      guarded(work, () -> turn(work, disk, mode, survey));
+      turn(work, disk, mode, survey);
     }
-    return !lastMove.isDone() || byDisk.values().stream().anyMatch(work -> !work.pass.isEmpty());
+    return byDisk.values().stream().anyMatch(work -> !work.pass.isEmpty());
   }
 
   private void turn(
@@ -166,66 +158,47 @@ final class DiskMover {
       @Nullable Disk disk,
       Mode mode,
       Function<VolumeId, List<PartitionCopies>> survey) {
-    Action action = Action.WAIT;
-    do {
-      action =
-          MovePolicy.next(
-              action,
-              new MovePolicy.Facts(
-                  work.state,
-                  disk != null,
-                  mode,
-                  !lastMove.isDone(),
-                  work.isResting(clock.getAsLong()),
-                  !work.pass.isEmpty(),
-                  disk != null && disk.equals(work.swept)));
-      switch (action) {
-        case WAIT -> {}
-        case FOLLOW_PLAN -> followPlan(work, requireNonNull(disk));
-        case PASS -> pass(work, disk, survey);
-        case SHED, SHED_IF_FULL -> {
-          work.problem = null;
-          boolean isFull = disks.fullness(requireNonNull(disk)).isAbove(Level.FULL);
-          if (isFull || action == Action.SHED) {
-            shed(work, disk, isFull);
-          }
+    if (disk != null) {
+      followPlan(work, disk);
+    }
+    Duty duty =
+        MovePolicy.duty(work.state, mode, work.isResting(clock.getAsLong()), !work.pass.isEmpty());
+    switch (duty) {
+      case WAIT -> {}
+      case PASS -> pass(work, disk, survey);
+      case SHED, SHED_IF_FULL -> {
+        work.problem = null;
+        boolean isFull = disks.fullness(requireNonNull(disk)).isAbove(Level.FULL);
+        if (isFull || duty == Duty.SHED) {
+          shed(work, disk, isFull);
         }
-        case SWEEP -> leftovers.sweep(work, requireNonNull(disk));
       }
-    } while (action != Action.WAIT);
-  }
-
-  /** Reports a bug, which must not keep the other lineages and disks from their turns. */
-  private void guarded(DiskWork work, Runnable task) {
-    try {
-      task.run();
-    } catch (RuntimeException e) {
-      LOG.error("The work for disk {} has failed", registry.nameOf(work.number), e);
-      work.pass.poll();
-      fail(work, "its copies can't move; see the server's log: " + e);
+    }
+    if (duty != Duty.WAIT && disk != null && !disk.equals(work.swept)) {
+      leftovers.sweep(work, disk);
     }
   }
 
-  /** Makes a failure that may pass the disk's problem. */
+  /** Makes a lineage's failure the disk's problem. Not even a bug holds up the other lineages. */
   private void attempt(DiskWork work, VolumeId id, Task task) {
     try {
       task.run();
-    } catch (StoreException | CatalogException | UncheckedIOException e) {
+    } catch (StoreException | RuntimeException e) {
       String name = copies.spec(id).map(spec -> spec.name().toString()).orElse(id.toString());
-      String problem = "volume '%s' can't move: %s".formatted(name, e.getMessage());
-      if (work.problem == null && !thread.isClosed()) {
+      String why = Bugs.report("A move", e) ? "see the server's log: " + e : e.getMessage();
+      String problem = "volume '%s' can't move: %s".formatted(name, why);
+      if (work.problem == null && !isStopping()) {
         LOG.warn("{}", problem);
       }
       LOG.debug("A move has failed", e);
       work.pass.remove(id);
-      fail(work, problem);
+      work.hasPassFailed = true;
+      work.fail(problem, clock.getAsLong());
     }
   }
 
-  private void fail(DiskWork work, String problem) {
-    work.problem = problem;
-    work.hasPassFailed = true;
-    work.rest(clock.getAsLong());
+  private boolean isStopping() {
+    return copies.isStopping().getAsBoolean();
   }
 
   /** Moves those partitions that the planner wants on another disk of this server. */
@@ -235,10 +208,10 @@ final class DiskMover {
       Map<Integer, Integer> targets = new TreeMap<>(disks.planned().getOrDefault(id, Map.of()));
       targets.keySet().removeIf(partition -> locations.diskOf(partition) != work.number);
       targets.values().removeIf(to -> to == work.number || !registry.takesCopies(to));
-      if (!targets.isEmpty() && lastMove.isDone() && !work.isResting(clock.getAsLong())) {
+      if (!targets.isEmpty() && !work.isResting(clock.getAsLong())) {
         isFollowingPlan = true;
-        guarded(work, () -> attempt(work, id, () -> followPlan(work, disk, id, targets)));
-        isFollowingPlan = !lastMove.isDone();
+        attempt(work, id, () -> followPlan(work, disk, id, targets));
+        isFollowingPlan = false;
       }
     }
   }
@@ -263,10 +236,7 @@ final class DiskMover {
       work.hasPassFailed = false;
     }
     long end = clock.getAsLong() + TURN.toNanos();
-    while (!work.pass.isEmpty()
-        && lastMove.isDone()
-        && clock.getAsLong() - end < 0
-        && !thread.isClosed()) {
+    while (!work.pass.isEmpty() && clock.getAsLong() - end < 0 && !isStopping()) {
       VolumeId id = work.pass.getFirst();
       attempt(work, id, () -> takeSteps(work, disk, id, survey));
     }
@@ -369,36 +339,23 @@ final class DiskMover {
   }
 
   /** Sheds from the disks that have refused writes. Tells whether such a write may fit now. */
-  CompletableFuture<Boolean> makeRoom() {
+  boolean makeRoom() {
     List<Disk> full =
         disks.working().stream()
             .filter(disk -> disk.store().hasRefusedSpaceWithin(LATELY))
             .toList();
     if (full.isEmpty() || disks.working().size() == 1) {
-      return CompletableFuture.completedFuture(false);
+      return false;
     }
     try {
       measure(disks.takingCopies());
     } catch (StoreException e) {
       LOG.debug("A disk doesn't tell its space: {}", e.getMessage());
     }
-    CompletableFuture<Boolean> done = lastMove;
-    for (Disk disk : full) {
-      DiskWork work = work(disk.number());
-      // A disk that is reclaiming space has room again in a moment.
-      done =
-          done.thenCompose(
-              before -> {
-                guarded(work, () -> shed(work, disk, disk.usage().reclaiming() == 0));
-                return lastMove;
-              });
-    }
-    return done.thenApply(
-        all ->
-            full.stream()
-                .anyMatch(
-                    disk ->
-                        work(disk.number()).relievedAt > clock.getAsLong() - RECLAIMING.toNanos()));
+    // A disk that is reclaiming space has room again in a moment.
+    full.forEach(disk -> shed(work(disk.number()), disk, disk.usage().reclaiming() == 0));
+    long lately = clock.getAsLong() - RECLAIMING.toNanos();
+    return full.stream().anyMatch(disk -> work(disk.number()).relievedAt > lately);
   }
 
   /**
@@ -490,52 +447,33 @@ final class DiskMover {
     PartitionMap before = copies.map(id);
     Disk swept = work.swept;
     work.swept = null;
-    Relocation.Arrival arrival = new Relocation.Arrival();
-    try {
-      relocation.move(destinations, arrival, copies.goOn(id, isWanted));
-    } catch (StoreException | RuntimeException e) {
-      arrival.close();
-      targets.values().forEach(to -> work(to).swept = null);
-      throw e;
+    try (Relocation.Arrival arrival = new Relocation.Arrival()) {
+      try {
+        relocation.move(destinations, arrival, copies.goOn(id, isWanted));
+      } catch (StoreException | RuntimeException e) {
+        targets.values().forEach(to -> work(to).swept = null);
+        throw e;
+      }
+      awaitRejoined(id, before, targets.keySet());
+      FaultPoint.reach(copies.self(), "home-rejoined");
+      work.swept = leftovers.sweep(work, from, id, arrival) ? swept : null;
     }
+    work.relievedAt = clock.getAsLong();
+    measure(Stream.concat(Stream.of(from), destinations.values().stream()).distinct().toList());
+  }
+
+  /** Holds up further moves, so that only a few partitions lack a replica at any time. */
+  private void awaitRejoined(VolumeId id, PartitionMap before, Set<Integer> partitions) {
     Predicate<PartitionMap> haveRejoined =
         now ->
-            destinations.keySet().stream()
+            partitions.stream()
                 .allMatch(
                     p -> MovePolicy.hasRejoined(before.entry(p), now.entry(p), copies.self()));
     long end = clock.getAsLong() + REJOIN_LIMIT.toNanos();
-    Task free =
-        () -> {
-          try (arrival) {
-            FaultPoint.reach(copies.self(), "home-rejoined");
-            work.swept = leftovers.sweep(work, from, id, arrival) ? swept : null;
-          }
-          work.relievedAt = clock.getAsLong();
-          measure(
-              Stream.concat(Stream.of(from), destinations.values().stream()).distinct().toList());
-        };
-    lastMove = new CompletableFuture<>();
-    endMove(
-        () ->
-            copies.volumes().mapOf(id).map(haveRejoined::test).orElse(true)
-                || clock.getAsLong() - end >= 0,
-        () -> guarded(work, () -> attempt(work, id, free)));
-  }
-
-  private void endMove(BooleanSupplier isDue, Runnable end) {
-    boolean waits = false;
-    try {
-      waits = !isDue.getAsBoolean();
-      if (waits) {
-        thread.after(LOOK, () -> endMove(isDue, end));
-      } else {
-        end.run();
-      }
-    } finally {
-      if (!waits) {
-        isFollowingPlan = false;
-        lastMove.complete(true);
-      }
+    while (!copies.volumes().mapOf(id).map(haveRejoined::test).orElse(true)
+        && clock.getAsLong() - end < 0
+        && !isStopping()) {
+      pause.accept(LOOK.toNanos());
     }
   }
 

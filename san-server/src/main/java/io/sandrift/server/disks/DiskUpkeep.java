@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -86,7 +87,12 @@ final class DiskUpkeep {
     this.copies = new LocalCopies(setup.server(), disks, hosting, volumes, moves::isClosed);
     this.mover =
         new DiskMover(
-            copies, registry, setup.rebuildAfter(), spares::save, moves, System::nanoTime);
+            copies,
+            registry,
+            setup.rebuildAfter(),
+            spares::save,
+            System::nanoTime,
+            LockSupport::parkNanos);
   }
 
   /** Begins the rounds, once there is an added disk. May be called again. */
@@ -112,7 +118,7 @@ final class DiskUpkeep {
   /** All who ask share one answer, since a long move may hold the thread. */
   synchronized CompletableFuture<Boolean> makeRoom() {
     if (isStarted.get() && makingRoom.isDone()) {
-      makingRoom = moves.submit(mover::makeRoom).thenCompose(answer -> answer);
+      makingRoom = moves.submit(mover::makeRoom);
     }
     return makingRoom;
   }

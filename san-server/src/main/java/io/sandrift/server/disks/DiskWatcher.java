@@ -1,6 +1,7 @@
 package io.sandrift.server.disks;
 
 import io.sandrift.load.task.Worker;
+import io.sandrift.server.replication.disks.Bugs;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.store.file.StoreException;
@@ -217,6 +218,7 @@ final class DiskWatcher implements AutoCloseable {
         return true;
       }
     } catch (IOException | StoreException | RuntimeException e) {
+      Bugs.report("Opening " + mount, e);
       refuse(entry, mount + " can't be opened: " + e.getMessage());
     }
     if (added != null) {

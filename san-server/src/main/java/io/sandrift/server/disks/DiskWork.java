@@ -57,6 +57,11 @@ final class DiskWork {
     return now - outSince < patience.toNanos() ? Health.OUT : Health.OVERDUE;
   }
 
+  void fail(String why, long now) {
+    problem = why;
+    rest(now);
+  }
+
   void rest(long now) {
     restsUntil = now + REST.toNanos();
   }

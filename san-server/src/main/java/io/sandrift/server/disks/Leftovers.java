@@ -3,16 +3,15 @@ package io.sandrift.server.disks;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.KnownLineage;
 import io.sandrift.server.replication.FaultPoint;
+import io.sandrift.server.replication.disks.Bugs;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.replication.disks.Locations;
 import io.sandrift.server.replication.protocol.LocationChoice.Verdict;
 import io.sandrift.server.store.file.StoreException;
-import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionEntry;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -45,9 +44,15 @@ record Leftovers(
   /** Returns whether the lineage has no leftover there that must be looked at again. */
   boolean sweep(DiskWork work, Disk disk, VolumeId id, Relocation.Arrival arrival) {
     KnownLineage known = copies.volumes().known().find(id).orElse(null);
+    if (known == null) {
+      return true;
+    }
     try {
-      return known == null || (hasTrueLocations(known) && judge(work, disk, known.spec(), arrival));
-    } catch (StoreException | CatalogException | UncheckedIOException e) {
+      return hasTrueLocations(known) && judge(work, disk, known.spec(), arrival);
+    } catch (StoreException | RuntimeException e) {
+      if (Bugs.report("Freeing leftovers", e)) {
+        work.fail(kept(known.spec(), "see the server's log: " + e), clock.getAsLong());
+      }
       LOG.debug("Leftovers of volume {} are freed later: {}", id, e.toString());
       return false;
     }
@@ -79,8 +84,8 @@ record Leftovers(
     // A spare catalog must not name a location whose data are gone.
     saveSpares.run();
 
-    HostedLineage volume = Relocation.await(copies.volumes().open(spec.id()));
-    Relocation.await(volume.refreshBeforeFreeing().orTimeout(REFRESH_SECONDS, TimeUnit.SECONDS));
+    HostedLineage volume = copies.volumes().open(spec.id()).join();
+    volume.refreshBeforeFreeing().orTimeout(REFRESH_SECONDS, TimeUnit.SECONDS).join();
     boolean isDone = true;
     for (int partition : strays) {
       if (copies.isStopping().getAsBoolean() || !disk.answers()) {
@@ -99,8 +104,7 @@ record Leftovers(
           FaultPoint.reach(copies.self(), "home-freed");
         } catch (StoreException e) {
           isDone = false;
-          work.problem = kept(spec, String.valueOf(e.getMessage()));
-          work.rest(clock.getAsLong());
+          work.fail(kept(spec, String.valueOf(e.getMessage())), clock.getAsLong());
         }
       } else if (verdict == Verdict.PRESERVE) {
         work.preserved.add(spec.id());

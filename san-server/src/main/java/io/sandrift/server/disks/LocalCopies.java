@@ -92,8 +92,8 @@ record LocalCopies(
   }
 
   Relocation open(VolumeId id) throws StoreException {
-    Relocation.await(volumes.open(id));
-    ClosableLineage volume = Relocation.await(hosting.open(id, KEEP_OPEN));
+    volumes.open(id).join();
+    ClosableLineage volume = hosting.open(id, KEEP_OPEN).join();
     return new Relocation(
         self,
         disks,

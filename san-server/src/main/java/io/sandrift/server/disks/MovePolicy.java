@@ -33,15 +33,13 @@ public final class MovePolicy {
     OVERDUE
   }
 
-  /** One part of a disk's turn. A turn begins after {@code WAIT}, and ends with it. */
-  public enum Action {
+  /** What a disk does in its turn. */
+  public enum Duty {
     WAIT,
-    FOLLOW_PLAN,
     /** Takes the {@link Step} of each copy, one lineage after the other. */
     PASS,
     SHED,
-    SHED_IF_FULL,
-    SWEEP
+    SHED_IF_FULL
   }
 
   /** What becomes of a copy. A released one loses its location, and is a leftover from then on. */
@@ -50,20 +48,6 @@ public final class MovePolicy {
     MOVE,
     RELEASE
   }
-
-  /**
-   * @param mode in {@code full} the planner evens the disks out, and only full ones shed
-   * @param isMoving whether any disk of the server has a move whose replicas have yet to rejoin
-   * @param isResting whether the work for this disk has lately failed, or found nothing to do
-   */
-  public record Facts(
-      State state,
-      boolean isWorking,
-      Mode mode,
-      boolean isMoving,
-      boolean isResting,
-      boolean isInPass,
-      boolean isSwept) {}
 
   private MovePolicy() {}
 
@@ -80,25 +64,16 @@ public final class MovePolicy {
     };
   }
 
-  /** Nothing is done during a move, so that only a few partitions lack a replica at any time. */
-  public static Action next(Action last, Facts disk) {
-    if (disk.isMoving) {
-      return Action.WAIT;
+  /**
+   * @param mode in {@code full} the planner evens the disks out, and only full ones shed
+   * @param isResting whether the work for this disk has lately failed, or found nothing to do
+   */
+  public static Duty duty(State state, Mode mode, boolean isResting, boolean isInPass) {
+    if (state == State.AWAITED || (isResting && !isInPass)) {
+      return Duty.WAIT;
     }
-    return switch (last) {
-      case WAIT -> disk.isWorking && !disk.isResting ? Action.FOLLOW_PLAN : duty(disk);
-      case FOLLOW_PLAN -> duty(disk);
-      case PASS, SHED, SHED_IF_FULL -> disk.isWorking && !disk.isSwept ? Action.SWEEP : Action.WAIT;
-      case SWEEP -> Action.WAIT;
-    };
-  }
-
-  private static Action duty(Facts disk) {
-    if (disk.state == State.AWAITED || (disk.isResting && !disk.isInPass)) {
-      return Action.WAIT;
-    }
-    Action shed = disk.mode == Mode.FULL ? Action.SHED_IF_FULL : Action.SHED;
-    return disk.state == State.SERVING ? shed : Action.PASS;
+    Duty shed = mode == Mode.FULL ? Duty.SHED_IF_FULL : Duty.SHED;
+    return state == State.SERVING ? shed : Duty.PASS;
   }
 
   /** A copy that is in sync is never released. */

@@ -19,18 +19,13 @@ import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -220,7 +215,7 @@ final class Relocation {
       throws StoreException {
     try {
       suspend(partitions);
-      await(volume.refreshBeforeFreeing().orTimeout(QUIET_LIMIT.toMillis(), TimeUnit.MILLISECONDS));
+      volume.refreshBeforeFreeing().orTimeout(QUIET_LIMIT.toMillis(), TimeUnit.MILLISECONDS).join();
       PartitionMap map = volume.map();
       Map<Integer, Integer> locations =
           partitions.stream()
@@ -242,7 +237,7 @@ final class Relocation {
     try {
       suspend(partitions);
       awaitQuiet(partitions);
-      await(volume.refreshBeforeFreeing().orTimeout(QUIET_LIMIT.toMillis(), TimeUnit.MILLISECONDS));
+      volume.refreshBeforeFreeing().orTimeout(QUIET_LIMIT.toMillis(), TimeUnit.MILLISECONDS).join();
       Map<Integer, Integer> locations = disks.foundElsewhere(extents.spec(), volume.map());
       locations.keySet().retainAll(partitions);
       if (!locations.isEmpty()) {
@@ -291,11 +286,11 @@ final class Relocation {
   private void awaitQuiet(Collection<Integer> partitions) throws StoreException {
     long end = System.nanoTime() + QUIET_LIMIT.toNanos();
     while (!partitions.stream().allMatch(volume.owned()::isQuiet)
-        || !await(
-            volume
-                .replicas()
-                .areStopped(partitions)
-                .completeOnTimeout(false, 1, TimeUnit.SECONDS))) {
+        || !volume
+            .replicas()
+            .areStopped(partitions)
+            .completeOnTimeout(false, 1, TimeUnit.SECONDS)
+            .join()) {
       if (System.nanoTime() - end > 0) {
         throw new StoreException("its requests don't end");
       }
@@ -330,22 +325,6 @@ final class Relocation {
     }
     LockSupport.parkNanos(RETRY.toNanos());
     return false;
-  }
-
-  /** Waits for a result. A failure stays unchecked only if it is a bug. */
-  static <T> T await(CompletableFuture<T> result) throws StoreException {
-    try {
-      return result.join();
-    } catch (CompletionException e) {
-      Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
-      if (cause instanceof CatalogException
-          || cause instanceof UncheckedIOException
-          || cause instanceof RejectedExecutionException
-          || !(cause instanceof RuntimeException || cause instanceof Error)) {
-        throw new StoreException(String.valueOf(e.getMessage()), cause);
-      }
-      throw e;
-    }
   }
 
   private void resume(Collection<Integer> partitions) {

@@ -54,9 +54,6 @@ final class StoredCopy implements LocalCopy {
   private final Stage unlogged;
   private volatile boolean isClosed;
 
-  /** The write that {@link #prepareSync} has just counted. It goes on as a cached one. */
-  private @Nullable Range syncedInPlace;
-
   /**
    * @param isHeldBack whether writes with data are refused, as on a full disk
    */
@@ -123,12 +120,7 @@ final class StoredCopy implements LocalCopy {
       facts = (store.extents().prepareLog() ? 0 : WriteWay.NO_LOG) | factsOfDisk();
     }
     WriteWay way = WriteWay.choose(facts | WriteWay.DURABLE | WriteWay.MAY_SYNC);
-    if (!way.isSynced() || (way.reliesOnMarks() && !markOverwrite(range))) {
-      return false;
-    }
-    count(way, range);
-    syncedInPlace = range;
-    return true;
+    return way.isSynced() && (!way.reliesOnMarks() || markOverwrite(range));
   }
 
   private int factsOfDisk() {
@@ -144,15 +136,12 @@ final class StoredCopy implements LocalCopy {
         && mark(range, Writer.CACHED);
   }
 
-  private void count(WriteWay way, Range range) {
-    if (!range.equals(syncedInPlace)) {
-      store.location().disk().store().writes(way).increment();
-    }
-    syncedInPlace = null;
+  private void count(WriteWay way) {
+    store.location().disk().store().writes(way).increment();
   }
 
   @Override
-  public Content prepare(Range range, Content content, boolean wantsDurability) {
+  public Content prepare(Range range, Content content, Durability durability) {
     if (isClosed
         || !isPossible(range)
         || !(content instanceof Payload payload)
@@ -160,7 +149,9 @@ final class StoredCopy implements LocalCopy {
       return content;
     }
     int facts = payload.isZeros() ? WriteWay.LARGE : WriteWay.ofLength(range.length());
+    boolean wantsDurability = durability != Durability.BY_LATER_FLUSH;
     facts |= wantsDurability ? WriteWay.DURABLE | factsOfDisk() : 0;
+    facts |= durability == Durability.BY_SYNC ? WriteWay.MAY_SYNC : 0;
     WriteWay way = WriteWay.choose(facts);
     if (way.reliesOnMarks()
         && !(wantsDurability ? markOverwrite(range) : mark(range, Writer.CACHED))) {
@@ -174,13 +165,13 @@ final class StoredCopy implements LocalCopy {
       }
       LoggedWrite write = append(range, payload);
       if (write != null) {
-        count(way, range);
+        count(way);
         loop.afterTurn(write::commit);
         return new LoggedPayload(payload, write);
       }
       way = WriteWay.choose(facts | WriteWay.NO_LOG);
     }
-    count(way, range);
+    count(way);
     if (!way.reliesOnMarks()) {
       mark(range);
     }
@@ -219,11 +210,7 @@ final class StoredCopy implements LocalCopy {
   }
 
   @Override
-  public void readToCopy(
-      Range range,
-      boolean mergesGrains,
-      @Nullable Content after,
-      Consumer<@Nullable Content> then) {
+  public void readToCopy(Range range, @Nullable Content after, Consumer<@Nullable Content> then) {
     long unit = unitAt(range.offset());
     if (range.length() == layout.unitBytes()
         && after == null
@@ -242,7 +229,7 @@ final class StoredCopy implements LocalCopy {
         .readHistory(
             unit,
             place,
-            mergesGrains ? end : place.grain() + 1,
+            end,
             history -> {
               if (history == null) {
                 loop.run(() -> then.accept(null));

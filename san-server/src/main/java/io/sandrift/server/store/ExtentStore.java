@@ -82,7 +82,7 @@ public final class ExtentStore implements AutoCloseable {
   private final StoreLog log;
   private final WriteProbe probe;
   private final DiskWaits waits;
-  private final Map<WriteWay, LongAdder> writes = new EnumMap<>(WriteWay.class);
+  private volatile Map<WriteWay, LongAdder> writes = new EnumMap<>(WriteWay.class);
 
   private final LongAdder unflushedBytes = new LongAdder();
 
@@ -433,6 +433,11 @@ public final class ExtentStore implements AutoCloseable {
   /** Counts the writes of this run that have taken a way. */
   public LongAdder writes(WriteWay way) {
     return Objects.requireNonNull(writes.get(way));
+  }
+
+  /** Shares the counters of another store, so that a server has one set. */
+  public void countWritesWith(ExtentStore other) {
+    writes = other.writes;
   }
 
   public DiskMeter meter() {

@@ -3,7 +3,6 @@ package io.sandrift.server.disks;
 import static io.sandrift.server.disks.DiskServer.PARTITIONS;
 import static io.sandrift.server.disks.DiskServer.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.sandrift.load.ensemble.FreshZooKeeper;
 import io.sandrift.load.task.Worker;
@@ -18,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.curator.framework.CuratorFramework;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -62,8 +62,8 @@ class DiskMoverTest {
             server.registry,
             DiskServer.REBUILD_AFTER,
             () -> beforeErasing.run(),
-            thread,
-            clock::get);
+            clock::get,
+            LockSupport::parkNanos);
   }
 
   @AfterEach
@@ -91,7 +91,8 @@ class DiskMoverTest {
     start("a", "b");
     use(Disk.FIRST, DiskList.Use.DRAINING);
 
-    await().atMost(SOON).until(() -> !round() && mover.isSwept(Disk.FIRST));
+    assertThat(thread.submit(() -> mover.round(id -> List.of(), false, Mode.FULL)))
+        .succeedsWithin(SOON);
 
     assertIsDrained();
   }
@@ -147,7 +148,7 @@ class DiskMoverTest {
     start("a");
     assertThat(server.write(volume, DiskServer.UNITS + 1)).isNotEqualTo(IoStatus.OK);
 
-    assertThat(thread.submit(mover::makeRoom).join()).succeedsWithin(SOON).isEqualTo(true);
+    assertThat(thread.submit(mover::makeRoom)).succeedsWithin(SOON).isEqualTo(true);
 
     assertThat(server.locations(volume)).contains(0, 1);
     server.assertHas(volume, DiskServer.UNITS / 2);

@@ -3,14 +3,13 @@ package io.sandrift.server.disks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.disks.MovePolicy.Action;
+import io.sandrift.server.disks.MovePolicy.Duty;
 import io.sandrift.server.disks.MovePolicy.Health;
 import io.sandrift.server.disks.MovePolicy.State;
 import io.sandrift.server.disks.MovePolicy.Step;
 import io.sandrift.volume.balance.Mode;
 import io.sandrift.volume.partition.PartitionEntry;
 import java.util.List;
-import java.util.StringJoiner;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -42,41 +41,20 @@ class MovePolicyTest {
   @CsvSource(
       textBlock =
           """
-          SERVING,  working swept,           FOLLOW_PLAN SHED WAIT
-          SERVING,  working swept planner,   FOLLOW_PLAN SHED_IF_FULL WAIT
-          SERVING,  working,                 FOLLOW_PLAN SHED SWEEP WAIT
-          SERVING,  working resting,         WAIT
-          SERVING,  working moving,          WAIT
-          SLOW,     working swept,           FOLLOW_PLAN PASS WAIT
-          DRAINING, working,                 FOLLOW_PLAN PASS SWEEP WAIT
-          DRAINING, working resting,         WAIT
-          DRAINING, working resting passing, PASS SWEEP WAIT
-          DRAINING, working passing moving,  WAIT
-          AWAITED,  out,                     WAIT
-          DEAD,     out,                     PASS WAIT
-          DEAD,     out resting,             WAIT
-          DEAD,     out resting passing,     PASS WAIT
-          GIVEN_UP, out,                     PASS WAIT
-          GIVEN_UP, out moving,              WAIT
+          # state,  planner, resting, in a pass, duty
+          SERVING,  OFF,     false,   false,     SHED
+          SERVING,  FULL,    false,   false,     SHED_IF_FULL
+          SERVING,  OFF,     true,    false,     WAIT
+          SLOW,     OFF,     false,   false,     PASS
+          DRAINING, OFF,     false,   false,     PASS
+          DRAINING, OFF,     true,    false,     WAIT
+          DRAINING, OFF,     true,    true,      PASS
+          AWAITED,  OFF,     false,   true,      WAIT
+          DEAD,     OFF,     false,   false,     PASS
+          GIVEN_UP, OFF,     false,   false,     PASS
           """)
-  void aTurnHasTheseActions(State state, String facts, String expected) {
-    MovePolicy.Facts disk =
-        new MovePolicy.Facts(
-            state,
-            facts.contains("working"),
-            facts.contains("planner") ? Mode.FULL : Mode.OFF,
-            facts.contains("moving"),
-            facts.contains("resting"),
-            facts.contains("passing"),
-            facts.contains("swept"));
-    StringJoiner turn = new StringJoiner(" ");
-    Action action = Action.WAIT;
-    do {
-      action = MovePolicy.next(action, disk);
-      turn.add(action.name());
-    } while (action != Action.WAIT);
-
-    assertThat(turn).hasToString(expected);
+  void eachStateHasItsDuty(State state, Mode mode, boolean isResting, boolean isInPass, Duty duty) {
+    assertThat(MovePolicy.duty(state, mode, isResting, isInPass)).isEqualTo(duty);
   }
 
   @ParameterizedTest

@@ -114,18 +114,23 @@ public final class Disk implements AutoCloseable {
     Path path = opener.directory().resolve("ledger");
     ExtentStore store =
         opener.open(id -> Files.exists(path) && Ledger.hasNotedFailedSync(files, path, id));
+    Ledger ledger = null;
     try {
       Files.createDirectories(path);
       DurableFiles.syncDirectory(opener.directory());
       String id = Superblock.readOrCreate(path.resolveSibling("store.json"), false).id();
       RunRecord run = store.run();
       Ledger.Store described =
-          new Ledger.Store(id, store.volumes(), store::isHealthy, run.hasUnreportedLoss());
-      Ledger ledger = Ledger.open(files, path, described, run.cacheId());
-      ledger.timeWith(store.waits().sync);
+          new Ledger.Store(
+              id, store.volumes(), store::isHealthy, run.hasUnreportedLoss(), store.waits().sync);
+      ledger = Ledger.open(files, path, described, run.cacheId());
       store.log().start(ledger.loggedMarks());
       return new Disk(number, store, ledger);
     } catch (IOException | StoreException | RuntimeException e) {
+      Bugs.report("Opening " + path, e);
+      if (ledger != null) {
+        ledger.close();
+      }
       store.close();
       throw new StoreException("the ledger in " + path + " can't be opened: " + e, e);
     }
@@ -249,6 +254,7 @@ public final class Disk implements AutoCloseable {
       }
     } catch (ExecutionException e) {
       Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+      Bugs.report("Work on disk " + number, cause);
       throw new StoreException(String.valueOf(cause.getMessage()), cause);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

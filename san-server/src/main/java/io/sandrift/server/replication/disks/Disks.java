@@ -23,7 +23,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -75,9 +74,6 @@ public final class Disks {
 
   /** The lineages of which ZooKeeper may have a correction that has failed. Guarded by this. */
   private final Set<VolumeId> inDoubt = new HashSet<>();
-
-  /** The writes of disks that were removed. Guarded by itself. */
-  private final Map<WriteWay, Long> formerWrites = new EnumMap<>(WriteWay.class);
 
   public Disks(ServerId self, Disk first, LocationRecords records) {
     this.self = self;
@@ -200,6 +196,7 @@ public final class Disks {
    * next.
    */
   public void add(Disk disk) {
+    disk.store().countWritesWith(first.store());
     open.put(disk.number(), disk);
     listeners.forEach(Runnable::run);
   }
@@ -212,13 +209,7 @@ public final class Disks {
   }
 
   public void remove(Disk disk) {
-    synchronized (formerWrites) {
-      if (open.remove(disk.number(), disk)) {
-        for (WriteWay way : WriteWay.values()) {
-          formerWrites.merge(way, disk.store().writes(way).sum(), Long::sum);
-        }
-      }
-    }
+    open.remove(disk.number(), disk);
     setState(disk, Disk.State.GONE);
   }
 
@@ -794,10 +785,7 @@ public final class Disks {
 
   /** How many writes have taken a way since the server's start. */
   public long writes(WriteWay way) {
-    synchronized (formerWrites) {
-      return formerWrites.getOrDefault(way, 0L)
-          + all().stream().mapToLong(disk -> disk.store().writes(way).sum()).sum();
-    }
+    return first.store().writes(way).sum();
   }
 
   /** The flushes of all disks. The server counts as stalled only if all that take copies are. */

@@ -38,9 +38,14 @@ public final class Ledger implements AutoCloseable {
    * @param volumes the volumes in the store at startup; the ledgers of others are dropped
    * @param isHealthy false from the store's first failed sync on
    * @param hasLostWrites whether unsynced writes of an earlier run may be lost
+   * @param syncs counts the commits as waits for the store's disk, since writes wait for them
    */
   public record Store(
-      String id, Set<VolumeId> volumes, BooleanSupplier isHealthy, boolean hasLostWrites) {}
+      String id,
+      Set<VolumeId> volumes,
+      BooleanSupplier isHealthy,
+      boolean hasLostWrites,
+      DiskWaits.Wait syncs) {}
 
   private Ledger(
       Path directory,
@@ -76,7 +81,7 @@ public final class Ledger implements AutoCloseable {
     LedgerTables tables = LedgerTables.open(layer, directory, store.id());
     try {
       RunRow run = RunRow.running(cacheId);
-      LedgerWriter writer = new LedgerWriter(tables, run.boot(), store.isHealthy());
+      LedgerWriter writer = new LedgerWriter(tables, run.boot(), store);
       Map<VolumeId, LineageLedger> volumes = new LedgerRecovery(tables, writer, store).run(run);
       Ledger ledger = new Ledger(directory, tables, writer, volumes);
       writer.start(ledger::releaseIdleRegions);
@@ -175,11 +180,6 @@ public final class Ledger implements AutoCloseable {
     for (LineageLedger volume : volumes.values()) {
       volume.unpacked().forEach(partition -> partition.marked().releaseIfIdle());
     }
-  }
-
-  /** Counts the commits as waits for that disk from now on, since writes wait for them. */
-  public void timeWith(DiskWaits.Wait waits) {
-    writer.timeWith(waits);
   }
 
   /** False while something can't be written, on a disk that has failed or is full. */

@@ -56,7 +56,9 @@ final class LedgerRecovery {
     boolean areRegionsWhole =
         tables.regions().read((row, content) -> spans.put(row, RegionRow.read(content)));
     restoreFlags(lastRun != null && lastRun.hasFlags());
-    hasLostWrites |= lastRun == null; // without that row, nothing vouches for the others
+    // Without that row, nothing vouches for the others. The ledger's last sync may fail after the
+    // store has closed.
+    hasLostWrites |= lastRun == null || lastRun.state() == RunRow.State.SYNC_FAILED;
     arePagesLost = hasLostWrites || lastRun == null || !lastRun.leftGrainMarksTo(thisRun);
     if (!areRecordsWhole && (lastRun != null || !volumes.isEmpty())) {
       LOG.error(

@@ -40,7 +40,7 @@ final class LedgerWriter {
   private final ResyncMarkBudget budget = new ResyncMarkBudget();
   private final AtomicBoolean isWoken = new AtomicBoolean();
   private final Worker thread = new Worker("ledger");
-  private volatile DiskWaits.Wait waits = DiskWaits.Wait.UNCOUNTED;
+  private final DiskWaits.Wait waits;
   private volatile boolean isHealthy = true;
   private boolean isStarted;
   private boolean isUsed;
@@ -51,10 +51,11 @@ final class LedgerWriter {
     void run() throws IOException;
   }
 
-  LedgerWriter(LedgerTables tables, UUID boot, BooleanSupplier isStoreHealthy) {
+  LedgerWriter(LedgerTables tables, UUID boot, Ledger.Store store) {
     this.tables = tables;
     this.boot = boot;
-    this.isStoreHealthy = isStoreHealthy;
+    this.isStoreHealthy = store.isHealthy();
+    this.waits = store.syncs();
     this.records = new GroupCommit(tables.records(), this::wake);
     this.regions = new GroupCommit(tables.regions(), this::wake, tables.grains()::syncExact);
     this.flags = new GroupCommit(tables.clean(), this::wake);
@@ -91,10 +92,6 @@ final class LedgerWriter {
 
   ResyncMarkBudget budget() {
     return budget;
-  }
-
-  void timeWith(DiskWaits.Wait ofDisk) {
-    waits = ofDisk;
   }
 
   boolean isHealthy() {

@@ -48,16 +48,11 @@ final class DurableWrite {
     this.epoch = replica.entry().epoch();
     this.isPossible = isSetUnchanged();
     // While a link opens, a resumed primary would take a new mark for a difference.
-    boolean allLog = !isPossible || !replica.store().prepareSync(range);
-    for (SecondaryLink member : set.members()) {
-      isPossible &= replica.environment().knowsDurableWrites(member.server);
-      allLog &= replica.environment().knowsLoggedWrites(member.server);
-    }
-    this.usesLogs = allLog;
+    this.usesLogs = !isPossible || !replica.store().prepareSync(range);
   }
 
-  boolean usesLogs() {
-    return usesLogs;
+  LocalCopy.Durability way() {
+    return usesLogs ? LocalCopy.Durability.BY_LOG : LocalCopy.Durability.BY_SYNC;
   }
 
   /** Tells whether one replica, which has answered the write, has it in its log. */

@@ -100,7 +100,7 @@ final class GrainCopier {
    * @param then gets whether it is undamaged, and its last part if that could be read
    */
   void inspect(Range grain, BiConsumer<Boolean, @Nullable Content> then) {
-    replica.store().readToCopy(grain, true, null, first -> inspectFrom(first, grain, true, then));
+    replica.store().readToCopy(grain, null, first -> inspectFrom(first, grain, true, then));
   }
 
   /** Reads all further parts, since the first one pins the layers until the last. */
@@ -113,9 +113,7 @@ final class GrainCopier {
     if (part == null || part.isLastPart()) {
       then.accept(isSound, part);
     } else {
-      replica
-          .store()
-          .readToCopy(grain, true, part, next -> inspectFrom(next, grain, isSound, then));
+      replica.store().readToCopy(grain, part, next -> inspectFrom(next, grain, isSound, then));
     }
   }
 
@@ -178,7 +176,7 @@ final class GrainCopier {
       if (member.isClosed()) {
         then.ended(Result.FAILED, null);
       } else {
-        replica.store().readToCopy(grain, true, after, this::hasRead);
+        replica.store().readToCopy(grain, after, this::hasRead);
       }
     }
 

@@ -37,12 +37,10 @@ public interface LocalCopy {
    * Reads the next part of a {@link #run} for a resync, snapshots included. A replica that has
    * written all parts has identical grains.
    *
-   * @param mergesGrains whether a part may have several grains
    * @param after the previous part; null for the first
    * @param then gets null if the part can't be read
    */
-  void readToCopy(
-      Range run, boolean mergesGrains, @Nullable Content after, Consumer<@Nullable Content> then);
+  void readToCopy(Range run, @Nullable Content after, Consumer<@Nullable Content> then);
 
   /**
    * Reads the undamaged sectors of a range, in the given view.
@@ -91,7 +89,15 @@ public interface LocalCopy {
    *
    * @return what to write: the same content, or a {@link Logged} one
    */
-  Content prepare(Range range, Content content, boolean wantsDurability);
+  Content prepare(Range range, Content content, Durability durability);
+
+  /** How a write is meant to become durable. */
+  enum Durability {
+    BY_LATER_FLUSH,
+    BY_LOG,
+    /** As {@link #prepareSync} has advised. */
+    BY_SYNC
+  }
 
   /**
    * Marks grains that aren't written.

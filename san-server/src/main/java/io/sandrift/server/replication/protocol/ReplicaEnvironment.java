@@ -34,16 +34,6 @@ public interface ReplicaEnvironment {
     return false;
   }
 
-  /** Whether a server's version understands {@link Message.Sync}. */
-  default boolean knowsDurableWrites(ServerId server) {
-    return true;
-  }
-
-  /** Whether a server takes a {@link Message.Write} that wants durability. */
-  default boolean knowsLoggedWrites(ServerId server) {
-    return true;
-  }
-
   /**
    * Whether a write that its host may have given up is still under way here. Until it ends, nobody
    * may read the partition.

@@ -1,5 +1,6 @@
 package io.sandrift.server.replication.protocol;
 
+import io.sandrift.server.replication.protocol.LocalCopy.Durability;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -48,8 +49,10 @@ final class ReplicatedWrites {
     private final WhenFull whenFull;
     private final List<SecondaryLink> awaited = new ArrayList<>(2);
 
-    /** Null unless the write is to become durable by the logs. */
+    /** Null unless the write is to become durable. */
     private final @Nullable DurableWrite durable;
+
+    private final Durability durability;
 
     /** What {@link LocalCopy#prepare} has returned, until it is written or abandoned. */
     private @Nullable Content prepared;
@@ -66,6 +69,7 @@ final class ReplicatedWrites {
         @Nullable DurableWrite durable,
         Consumer<LocalCopy.Written> then) {
       this.durable = durable;
+      this.durability = durable == null ? Durability.BY_LATER_FLUSH : durable.way();
       this.write = write;
       this.whenFull = whenFull;
       this.then = then;
@@ -110,17 +114,17 @@ final class ReplicatedWrites {
           write.range(),
           write.content(),
           write.id(),
-          durable != null);
+          durability == Durability.BY_LOG);
     }
 
     private void noteLogged(boolean isLogged) {
-      if (durable != null) {
+      if (durable != null && durability == Durability.BY_LOG) {
         durable.logged(isLogged);
       }
     }
 
     private Content prepare() {
-      return replica.store().prepare(write.range(), write.content(), durable != null);
+      return replica.store().prepare(write.range(), write.content(), durability);
     }
 
     /** Revokes the record of a write that won't reach the primary's replica, if it has one. */
@@ -237,7 +241,7 @@ final class ReplicatedWrites {
         new UnderWay(
             new Message.Write(replica.partition(), LinkId.NONE, number, number, range, content, id),
             whenFull,
-            durable != null && durable.usesLogs() ? durable : null,
+            durable,
             then);
     underWay.add(write);
     for (SecondaryLink member : members) {

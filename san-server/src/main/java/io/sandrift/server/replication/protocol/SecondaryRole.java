@@ -1,6 +1,7 @@
 package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.replication.protocol.LocalCopy.Durability;
 import io.sandrift.volume.partition.PartitionEntry;
 import java.util.List;
 import java.util.function.Consumer;
@@ -128,8 +129,8 @@ final class SecondaryRole {
     }
     FollowedPrimary from = following;
     UnfinishedWrites.Received received = from == null ? null : from.unfinished.add(write);
-    Content content =
-        replica.store().prepare(write.range(), write.content(), write.wantsDurability());
+    Durability durability = write.wantsDurability() ? Durability.BY_LOG : Durability.BY_LATER_FLUSH;
+    Content content = replica.store().prepare(write.range(), write.content(), durability);
     copy.write(
         write.range(),
         content,

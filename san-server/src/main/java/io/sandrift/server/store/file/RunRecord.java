@@ -53,14 +53,15 @@ public final class RunRecord {
   /**
    * Whether all that the last run wrote is still there, synced or not. To be called first.
    *
-   * @param isFailureNoted whether the ledger has a note of a failed sync
+   * @param isFailureNoted whether the ledger has a note of a failed sync. If the store has closed,
+   *     that sync was the ledger's own.
    */
   public synchronized boolean hasKeptAllWrites(boolean isFailureNoted) throws IOException {
     List<String> lines = read();
     boolean isClosed = lines.contains(CLOSED);
     // The last run may have died, or found its disk failing, before it could record a failed sync.
     boolean hasSyncFailed =
-        (!lines.isEmpty() && !isClosed && layer.takeWriteFailure(path)) || isFailureNoted;
+        !isClosed && ((!lines.isEmpty() && layer.takeWriteFailure(path)) || isFailureNoted);
     boolean hasKept = !hasSyncFailed && (isClosed || (isSameBoot(lines) && isSameMount(lines)));
     followsFailedSync =
         hasSyncFailed || lines.contains(SYNC_FAILED) || lines.contains(staleCache());

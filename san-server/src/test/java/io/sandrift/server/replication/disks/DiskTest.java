@@ -3,7 +3,9 @@ package io.sandrift.server.replication.disks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.server.replication.ledger.Ledger;
+import io.sandrift.server.store.DiskWaits.Wait;
 import io.sandrift.server.store.StoreOptions;
+import io.sandrift.server.store.file.RunRecord;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.server.store.file.Superblock;
 import io.sandrift.server.store.file.SystemFiles;
@@ -68,14 +70,29 @@ class DiskTest {
   @Test
   void aFailedSyncThatOnlyTheLedgerHasNotedIsALossOfTheStoreToo() throws Exception {
     reportLoss();
-    String id = Superblock.readOrCreate(directory.resolve("store.json"), false).id();
-    Ledger.Store failed = new Ledger.Store(id, Set.of(), () -> false, false);
-    Ledger.open(new SystemFiles(), directory.resolve("ledger"), failed, "").close();
+    new RunRecord(new SystemFiles(), directory.resolve("run")).noteRunning();
+    noteFailedSyncInLedger();
 
     try (Disk disk = open()) {
       assertThat(disk.store().run().hasUnreportedLoss()).isTrue();
       assertThat(disk.store().run().followsFailedSync()).isTrue();
     }
+  }
+
+  @Test
+  void aStoreThatHasClosedLosesNothingByTheLedgersLastSync() throws Exception {
+    reportLoss();
+    noteFailedSyncInLedger();
+
+    try (Disk disk = open()) {
+      assertThat(disk.store().run().hasUnreportedLoss()).isFalse();
+    }
+  }
+
+  private void noteFailedSyncInLedger() throws Exception {
+    String id = Superblock.readOrCreate(directory.resolve("store.json"), false).id();
+    Ledger.Store failed = new Ledger.Store(id, Set.of(), () -> false, false, Wait.UNCOUNTED);
+    Ledger.open(new SystemFiles(), directory.resolve("ledger"), failed, "").close();
   }
 
   /** A new disk has no record of a last run, which counts as a loss. */

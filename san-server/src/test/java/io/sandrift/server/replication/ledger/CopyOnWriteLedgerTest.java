@@ -3,6 +3,7 @@ package io.sandrift.server.replication.ledger;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.server.drives.ScriptedDrive;
+import io.sandrift.server.store.DiskWaits.Wait;
 import io.sandrift.volume.catalog.VolumeId;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -63,7 +64,7 @@ class CopyOnWriteLedgerTest {
         Ledger.open(
             files,
             Path.of("ledger"),
-            new Ledger.Store("store", Set.of(VOLUME), () -> true, false),
+            new Ledger.Store("store", Set.of(VOLUME), () -> true, false, Wait.UNCOUNTED),
             "boot");
   }
 

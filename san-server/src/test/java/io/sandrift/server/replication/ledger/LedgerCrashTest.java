@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sandrift.load.Seeds;
 import io.sandrift.server.drives.ScriptedDrive;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
+import io.sandrift.server.store.DiskWaits.Wait;
 import io.sandrift.volume.catalog.VolumeId;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -23,7 +24,7 @@ class LedgerCrashTest {
 
   private static final VolumeId VOLUME = new VolumeId(new UUID(0, 1));
   private static final Ledger.Store STORE =
-      new Ledger.Store("store", Set.of(VOLUME), () -> true, false);
+      new Ledger.Store("store", Set.of(VOLUME), () -> true, false, Wait.UNCOUNTED);
 
   @Test
   void nothingThatWasDurableIsLost() {
@@ -42,7 +43,8 @@ class LedgerCrashTest {
       CompletableFuture<Boolean> death =
           files.dieAfter(random.nextInt(random.nextBoolean() ? 30 : 200));
       Ledger.Store store =
-          new Ledger.Store(STORE.id(), STORE.volumes(), () -> true, hasStoreLostWrites);
+          new Ledger.Store(
+              STORE.id(), STORE.volumes(), () -> true, hasStoreLostWrites, Wait.UNCOUNTED);
       try (Ledger ledger = Ledger.open(files, Path.of("ledger"), store, "boot " + boot)) {
         hasStoreLostWrites = false;
         models.forEach(model -> model.logged.clear());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sandrift.server.replication.protocol.ReplicaRecord;
+import io.sandrift.server.store.DiskWaits.Wait;
 import io.sandrift.server.store.file.SystemFiles;
 import io.sandrift.volume.catalog.VolumeId;
 import java.io.IOException;
@@ -154,7 +155,10 @@ class LedgerFilesTest {
 
   private Ledger open(String store, Set<VolumeId> volumes) throws IOException {
     return Ledger.open(
-        new SystemFiles(), directory, new Ledger.Store(store, volumes, () -> true, false), "boot");
+        new SystemFiles(),
+        directory,
+        new Ledger.Store(store, volumes, () -> true, false, Wait.UNCOUNTED),
+        "boot");
   }
 
   private static PartitionLedger partition(Ledger ledger, int number) {

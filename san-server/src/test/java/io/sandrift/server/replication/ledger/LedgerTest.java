@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.sandrift.server.drives.ScriptedDrive;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
+import io.sandrift.server.store.DiskWaits.Wait;
 import io.sandrift.volume.catalog.VolumeId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -206,7 +207,7 @@ class LedgerTest {
     ledger.closeAfterStore();
     var unused = files.dieAfter(Integer.MAX_VALUE);
     isStoreHealthy.set(true);
-    hasStoreLostWrites = Ledger.hasNotedFailedSync(files, Path.of("ledger"), "store");
+    assertThat(Ledger.hasNotedFailedSync(files, Path.of("ledger"), "store")).isTrue();
     open();
 
     assertThat(partition(0).record()).isEqualTo(RECORD.unsure());
@@ -390,7 +391,8 @@ class LedgerTest {
         Ledger.open(
             files,
             Path.of("ledger"),
-            new Ledger.Store("store", Set.of(VOLUME), isStoreHealthy::get, hasStoreLostWrites),
+            new Ledger.Store(
+                "store", Set.of(VOLUME), isStoreHealthy::get, hasStoreLostWrites, Wait.UNCOUNTED),
             boot);
   }
 

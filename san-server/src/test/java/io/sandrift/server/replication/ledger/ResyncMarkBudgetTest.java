@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sandrift.server.drives.ScriptedDrive;
 import io.sandrift.server.replication.protocol.GrainSet;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
+import io.sandrift.server.store.DiskWaits.Wait;
 import io.sandrift.volume.catalog.VolumeId;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -322,7 +323,7 @@ class ResyncMarkBudgetTest {
         Ledger.open(
             files,
             Path.of("ledger"),
-            new Ledger.Store("store", Set.of(VOLUME), () -> true, hasLostWrites),
+            new Ledger.Store("store", Set.of(VOLUME), () -> true, hasLostWrites, Wait.UNCOUNTED),
             "boot " + boot);
   }
 

@@ -350,13 +350,14 @@ final class SimulatedCopy implements LocalCopy {
 
   /** The log takes most small durable writes, and some cached ones. */
   @Override
-  public Content prepare(Range range, Content content, boolean wantsDurability) {
+  public Content prepare(Range range, Content content, Durability durability) {
     if (!(content instanceof Values values)) {
       return content;
     }
     mark(range);
     boolean isLogged =
-        world.logsAllWrites || (world.writesDurably && world.happens(wantsDurability ? 0.8 : 0.2));
+        world.logsAllWrites
+            || (world.writesDurably && world.happens(durability == Durability.BY_LOG ? 0.8 : 0.2));
     return isLogged && !prepareSync(range) && isKnownToStore && !syncsFail && !values.isEmpty()
         ? new LoggedValue(grainAt(range.offset()), values)
         : content;
@@ -737,7 +738,7 @@ final class SimulatedCopy implements LocalCopy {
   }
 
   @Override
-  public void readToCopy(Range grain, boolean mergesGrains, Content after, Consumer<Content> then) {
+  public void readToCopy(Range grain, Content after, Consumer<Content> then) {
     int first = grainAt(grain.offset());
     int end = grainAt(grain.end());
     later(

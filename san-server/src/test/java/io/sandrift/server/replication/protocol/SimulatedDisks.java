@@ -2,7 +2,7 @@ package io.sandrift.server.replication.protocol;
 
 import io.sandrift.server.disks.DiskList;
 import io.sandrift.server.disks.MovePolicy;
-import io.sandrift.server.disks.MovePolicy.Action;
+import io.sandrift.server.disks.MovePolicy.Duty;
 import io.sandrift.server.disks.MovePolicy.Health;
 import io.sandrift.server.disks.MovePolicy.State;
 import io.sandrift.server.disks.MovePolicy.Step;
@@ -105,19 +105,16 @@ final class SimulatedDisks {
     int steps = world.random(4);
     stop("drains " + partition.number() + " to its other disk, up to step " + steps);
     State state = MovePolicy.state(DiskList.Use.DRAINING, Health.WELL, false);
-    boolean isMoving = false;
-    Action action = Action.WAIT;
-    do {
-      action =
-          MovePolicy.next(
-              action, new MovePolicy.Facts(state, true, Mode.FULL, isMoving, false, false, false));
-      if (action == Action.PASS && step(state, partition) == Step.MOVE) {
-        relocate(partition, steps);
-        isMoving = steps < 3;
-      } else if (action == Action.SWEEP && mayErase(partition)) {
-        erase(partition);
+    if (MovePolicy.duty(state, Mode.FULL, false, false) == Duty.PASS
+        && step(state, partition) == Step.MOVE) {
+      relocate(partition, steps);
+      if (steps < 3) {
+        return; // killed before the sweep
       }
-    } while (action != Action.WAIT);
+    }
+    if (mayErase(partition)) {
+      erase(partition);
+    }
   }
 
   private Step step(State state, PartitionId partition) {
