@@ -21,7 +21,6 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -42,9 +41,9 @@ public final class DiskOptions {
 
   private @Nullable DeviceAddition addition;
 
-  /** Asks the cluster; empty if it is of an older version. */
+  /** Asks the cluster. */
   public interface Inquiry {
-    Optional<JoinMessages.Briefing> ask() throws IOException, GeneralSecurityException;
+    JoinMessages.Briefing ask() throws IOException, GeneralSecurityException;
   }
 
   /**
@@ -68,7 +67,7 @@ public final class DiskOptions {
       } // A container may show no devices.
       throw e;
     }
-    JoinMessages.Briefing briefing = found.isEmpty() ? null : cluster.ask().orElse(null);
+    JoinMessages.Briefing briefing = found.isEmpty() ? null : cluster.ask();
     if (briefing != null && briefing.disks() != null) {
       AwaitedDisks awaited = briefing.disks();
       // A machine whose Sandrift is stopped still has its disks mounted.

@@ -57,18 +57,8 @@ record WipeCheck(String self, List<DiskStatus> listed, Function<String, DiskNeed
   }
 
   private static DiskNeed.OfServer ask(ServerDisks server, String name) {
-    try {
-      return Json.MAPPER.convertValue(
-          server.client().get(DiskCalls.DISKS + "/needs?server=" + name), DiskNeed.OfServer.class);
-    } catch (CommandFailure e) {
-      if (e.exitCode() != ExitCode.NOT_FOUND) {
-        throw e;
-      }
-      throw new CommandFailure(
-          ExitCode.CONFLICT,
-          "the server's older version can't tell whether the cluster needs the device; run 'sandrift server restart' first",
-          e);
-    }
+    return Json.MAPPER.convertValue(
+        server.client().get(DiskCalls.DISKS + "/needs?server=" + name), DiskNeed.OfServer.class);
   }
 
   /** Returns what the device holds. */

@@ -152,7 +152,7 @@ final class JoinCommand implements Runnable {
     }
   }
 
-  private static Optional<JoinMessages.Briefing> briefing(LocalMachine local, JoinToken token)
+  private static JoinMessages.Briefing briefing(LocalMachine local, JoinToken token)
       throws IOException, GeneralSecurityException {
     Machine unnamed =
         new Machine(
@@ -254,13 +254,9 @@ final class JoinCommand implements Runnable {
   private MachineState prepare(
       LocalMachine local, JoinToken token, MachineState bare, boolean hasData)
       throws IOException, GeneralSecurityException, SetupException, SettingsException {
-    Optional<JoinMessages.Briefing> briefing =
-        ask(() -> JoinClient.inquire(token, bare.machine(), false));
+    JoinMessages.Briefing briefing = ask(() -> JoinClient.inquire(token, bare.machine(), false));
     Inheritance from =
-        new Inheritance(
-            bare.machine().name(),
-            briefing.map(JoinMessages.Briefing::machines).orElse(List.of()),
-            LocalAddress.all());
+        new Inheritance(bare.machine().name(), briefing.machines(), LocalAddress.all());
     Machine self =
         from.former()
             .map(former -> returning(bare.machine(), former.machine(), hasData))
@@ -268,24 +264,17 @@ final class JoinCommand implements Runnable {
     MachineState state =
         networks
             .applyTo(networks.inherit(bare.with(self), from, options.reader()))
-            .with(briefing.map(JoinMessages.Briefing::cluster).orElse(bare.cluster()));
+            .with(briefing.cluster());
     Preflight.requireFreePorts(local, state);
     Preflight.requireOpenPorts(token, self);
     if (self.witness()) {
       return state;
     }
-    if (briefing
-        .map(JoinMessages.Briefing::disks)
-        .filter(its -> !its.keys().isEmpty())
-        .isPresent()) {
+    if (briefing.disks() != null && !briefing.disks().keys().isEmpty()) {
       disks.requireEncryption(local);
     }
     NodeSettings settings = options.settings(state);
     GroupOptions.requireUsable(settings, false);
-    if (briefing.isEmpty() && state.networks().hosts().isEmpty()) {
-      local.tell(
-          "Note: the cluster's older version doesn't tell its networks. If hosts have their own, run 'sandrift cluster address --host-address' afterwards.");
-    }
     local.tell(
         "Hosts will log in at %s, and administrators at %s%s."
             .formatted(

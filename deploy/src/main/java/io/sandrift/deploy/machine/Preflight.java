@@ -4,6 +4,7 @@ import com.sun.management.OperatingSystemMXBean;
 import io.sandrift.deploy.local.LocalMachine;
 import io.sandrift.load.ensemble.roster.Machine;
 import io.sandrift.server.node.member.JoinClient;
+import io.sandrift.server.node.member.JoinMessages;
 import io.sandrift.server.node.member.JoinToken;
 import io.sandrift.server.node.member.MachinePorts;
 import io.sandrift.server.node.setup.MachineState;
@@ -104,15 +105,12 @@ final class Preflight {
       for (int port : MachinePorts.BETWEEN_MACHINES) {
         listeners.add(listen(new HostPort(self.address(), port)));
       }
-      JoinClient.inquire(token, self, true)
-          .ifPresent(
-              answer -> {
-                requireNone(answer.closedPorts(), answer.from(), self.address());
-                requireNone(
-                    MachinePorts.closedAt(answer.from(), List.of(Machine.CLIENT_PORT)),
-                    self.address(),
-                    answer.from());
-              });
+      JoinMessages.Briefing answer = JoinClient.inquire(token, self, true);
+      requireNone(answer.closedPorts(), answer.from(), self.address());
+      requireNone(
+          MachinePorts.closedAt(answer.from(), List.of(Machine.CLIENT_PORT)),
+          self.address(),
+          answer.from());
     } finally {
       for (ServerSocket each : listeners) {
         each.close();

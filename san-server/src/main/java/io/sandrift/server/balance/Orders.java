@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param shifts those under way that concern this server
  * @param evensSpace whether the planner moves data off filling disks; only servers of 0.3.0 read it
  * @param wantedLineage of which the report is to list all copies
- * @param followingLineages further such lineages; null from an earlier version
+ * @param followingLineages further such lineages; null from release 0.5
  */
 record Orders(
     Set<Part> tests,

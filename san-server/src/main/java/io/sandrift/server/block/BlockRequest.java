@@ -38,12 +38,6 @@ public class BlockRequest {
     /** Writes from the buffer; allocates the extent if it must. */
     WRITE,
     /**
-     * Writes so that no concurrent request sees or leaves a part of it (SBC-3 WRITE ATOMIC). This
-     * version doesn't offer it to hosts, since a power cut may tear the write. Servers of older
-     * versions do, and send such requests to the primaries.
-     */
-    WRITE_ATOMIC,
-    /**
      * Makes the range read as zeros and gives back what space it can: a whole unit's extent is
      * freed; part of one is filled with zeros.
      */
@@ -80,18 +74,10 @@ public class BlockRequest {
       return this != FLUSH && this != ALLOCATION;
     }
 
-    /**
-     * Whether the request may extend beyond its first unit, provided that all its units are on one
-     * server.
-     */
-    public boolean mayCrossUnits() {
-      return this == WRITE_ATOMIC || this == COMPARE_AND_WRITE || this == OR;
-    }
-
     /** How many bytes of the buffer are sent to the primary. */
     public int bytesOut(int length) {
       return switch (this) {
-        case WRITE, WRITE_ATOMIC, OR -> length;
+        case WRITE, OR -> length;
         case COMPARE_AND_WRITE -> 2 * length;
         case READ, ZERO, FLUSH, ALLOCATION -> 0;
       };

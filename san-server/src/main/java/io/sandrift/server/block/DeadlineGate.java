@@ -36,14 +36,14 @@ public final class DeadlineGate implements Stage {
   private final LongSupplier nanoClock;
   private final Stage next;
 
-  /** For each partition, and last for the writes that cross units. Each is replaced as a whole. */
+  /** For each partition. Each is replaced as a whole. */
   private final AtomicReferenceArray<List<Batch>> batches;
 
   DeadlineGate(StripeLayout layout, LongSupplier nanoClock, Stage next) {
     this.layout = layout;
     this.nanoClock = nanoClock;
     this.next = next;
-    this.batches = new AtomicReferenceArray<>(layout.partitions() + 1);
+    this.batches = new AtomicReferenceArray<>(layout.partitions());
     for (int i = 0; i < batches.length(); i++) {
       batches.setPlain(i, List.of());
     }
@@ -55,11 +55,8 @@ public final class DeadlineGate implements Stage {
       next.submit(request);
       return;
     }
-    int crossing = layout.partitions();
-    boolean crosses =
-        !request.operation().concernsBytes()
-            || (long) request.offset() + request.length() > layout.unitBytes();
-    int partition = crosses ? crossing : layout.partitionOf(request.unit());
+    boolean isInOneUnit = request.operation().concernsBytes();
+    int partition = layout.partitionOf(request.unit());
     Batch batch = null;
     if (request.deadlineNanos() != BlockRequest.NO_DEADLINE) {
       batch = batch(partition, request.deadlineNanos() & -STEP_NANOS);
@@ -69,9 +66,7 @@ public final class DeadlineGate implements Stage {
     }
     long now = nanoClock.getAsLong();
     if ((batch != null && batch.isOverdue(now))
-        || (crosses
-            ? hasOverdueAnywhere(now)
-            : hasOverdue(partition, now) || hasOverdue(crossing, now))) {
+        || (isInOneUnit ? hasOverdue(partition, now) : hasOverdueAnywhere(now))) {
       request.setLate(true);
       request.end(IoStatus.UNAVAILABLE);
     } else {
@@ -80,8 +75,7 @@ public final class DeadlineGate implements Stage {
   }
 
   boolean hasOverdue(int partition) {
-    long now = nanoClock.getAsLong();
-    return hasOverdue(partition, now) || hasOverdue(layout.partitions(), now);
+    return hasOverdue(partition, nanoClock.getAsLong());
   }
 
   private boolean hasOverdueAnywhere(long now) {

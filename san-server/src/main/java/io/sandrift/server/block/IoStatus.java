@@ -29,10 +29,7 @@ public enum IoStatus {
    * Hosts never see this status: {@link Route} finds the primary and retries.
    */
   MOVED,
-  /**
-   * An atomic request spans units that have different primaries. Nothing was done, and a retry
-   * would fail too.
-   */
+  /** A request reaches beyond its unit. Nothing was done, and a retry would fail too. */
   SPLIT,
   /** A request that must not be carried out twice may have taken effect, and no replica knows. */
   IN_DOUBT,

@@ -255,11 +255,6 @@ public final class LineageGates {
 
   /** Whether a peer's request is within the limits of {@link BlockRequest}. */
   public boolean allows(BlockRequest.Operation operation, int offset, int length) {
-    if (!operation.concernsBytes()) {
-      return true;
-    }
-    return operation.mayCrossUnits()
-        ? offset < layout.unitBytes()
-        : (long) offset + length <= layout.unitBytes();
+    return !operation.concernsBytes() || (long) offset + length <= layout.unitBytes();
   }
 }

@@ -38,10 +38,9 @@ final class PartitionGates implements Stage, EndListener {
       toAll(request);
       return;
     }
-    PartitionGate first = of(request.unit());
-    if (!first.enter(request.epoch())) {
+    if (!of(request.unit()).enter(request.epoch())) {
       request.end(IoStatus.MOVED);
-    } else if (enterTheRest(request)) {
+    } else {
       request.onEnd(this);
       next.submit(request);
     }
@@ -49,10 +48,9 @@ final class PartitionGates implements Stage, EndListener {
 
   @Override
   public void ended(BlockRequest request, IoStatus status) {
-    PartitionGate first = of(request.unit());
-    first.count(request);
-    first.leave();
-    leaveTheRest(request, partitions(request));
+    PartitionGate gate = of(request.unit());
+    gate.count(request);
+    gate.leave();
     request.end(status);
   }
 
@@ -68,42 +66,6 @@ final class PartitionGates implements Stage, EndListener {
       }
     }
     next.submit(request);
-  }
-
-  /**
-   * An atomic request may extend into further units, and must pass their partitions' gates too. If
-   * those partitions aren't all here, no server can execute it.
-   */
-  private boolean enterTheRest(BlockRequest request) {
-    int partitions = partitions(request);
-    for (int i = 1; i < partitions; i++) {
-      PartitionGate gate = of(request.unit() + i);
-      if (!gate.enter(gate.epoch())) {
-        of(request.unit()).leave();
-        leaveTheRest(request, i);
-        request.end(IoStatus.SPLIT);
-        return false;
-      }
-    }
-    return true;
-  }
-
-  /** How many partitions a request reaches into; neighbouring units are in different ones. */
-  private int partitions(BlockRequest request) {
-    if (!request.operation().mayCrossUnits()) {
-      return 1;
-    }
-    long units = 1 + (request.offset() + request.length() - 1L) / layout.unitBytes();
-    return (int) Math.min(units, gates.length);
-  }
-
-  /**
-   * @param partitions that it has entered, the first included
-   */
-  private void leaveTheRest(BlockRequest request, int partitions) {
-    for (int i = 1; i < partitions; i++) {
-      of(request.unit() + i).leave();
-    }
   }
 
   private PartitionGate of(long unit) {

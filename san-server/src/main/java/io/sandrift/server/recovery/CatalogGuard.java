@@ -124,15 +124,9 @@ public final class CatalogGuard implements CatalogChecks, AutoCloseable {
     return check.save(lineage);
   }
 
-  /**
-   * While a server of an earlier version holds data, a failure is hidden: as a primary, that server
-   * would take the refusal for a failed copy.
-   */
   @Override
   public CompletableFuture<?> raiseCounter() {
-    return check.counted().containsAll(holders())
-        ? rounds.raise()
-        : rounds.raise().handle((done, failure) -> true);
+    return rounds.raise();
   }
 
   @Override

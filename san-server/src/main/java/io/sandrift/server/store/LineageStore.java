@@ -73,7 +73,7 @@ public final class LineageStore implements Stage, ExtentUsage {
     this.records = new UnitRecords(store, summary, syncedGeneration);
     this.io = new UnitIo(id, records, store.layers(), store.failures());
     this.reads = new StoreReads(store, id, io, heat);
-    this.atomic = new AtomicRequests(io, summary.unitBytes(), store.gate());
+    this.atomic = new AtomicRequests(io, store.gate());
     this.log = new LineageLog(this, store.log(), store.syncer());
   }
 
@@ -122,10 +122,7 @@ public final class LineageStore implements Stage, ExtentUsage {
   }
 
   private IoStatus written(long unit, int offset, int length, IoStatus status) {
-    // An atomic request of an older server may go on into the next units.
-    for (int i = 0; i == 0 || i * records.unitBytes() < offset + length; i++) {
-      log.changed(unit + i, offset - i * records.unitBytes(), length);
-    }
+    log.changed(unit, offset, length);
     return tellListener(unit, offset, length, status);
   }
 
@@ -169,7 +166,6 @@ public final class LineageStore implements Stage, ExtentUsage {
     switch (request.operation()) {
       case READ -> reads.read(request);
       case WRITE -> write(request, null);
-      case WRITE_ATOMIC -> pooled(request, () -> atomic.write(request));
       case ZERO -> zero(request);
       case COMPARE_AND_WRITE -> pooled(request, () -> atomic.compareAndWrite(request));
       case OR -> pooled(request, () -> atomic.or(request));

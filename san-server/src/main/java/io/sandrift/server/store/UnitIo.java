@@ -81,7 +81,7 @@ final class UnitIo {
   /** All later work ends with UNAVAILABLE, and none is under way when this returns. */
   void retire() {
     isRetired = true;
-    locks.lock(0, Integer.MAX_VALUE).close();
+    locks.awaitHolders();
   }
 
   boolean isRetired() {

@@ -1,6 +1,5 @@
 package io.sandrift.server.store;
 
-import java.util.Arrays;
 import java.util.concurrent.locks.StampedLock;
 
 /**
@@ -23,31 +22,10 @@ final class UnitLocks {
     return locks[(int) (unit % COUNT)];
   }
 
-  /**
-   * Locks the units from {@code first} to {@code last} exclusively, in an order that can't
-   * deadlock.
-   */
-  Held lock(long first, long last) {
-    int count = (int) Math.min(COUNT, last - first + 1);
-    int[] indexes = new int[count];
-    for (int i = 0; i < count; i++) {
-      indexes[i] = (int) ((first + i) % COUNT);
+  /** Returns once all who hold a lock now have released it. */
+  void awaitHolders() {
+    for (StampedLock lock : locks) {
+      lock.unlockWrite(lock.writeLock());
     }
-    Arrays.sort(indexes);
-    long[] stamps = new long[count];
-    for (int i = 0; i < count; i++) {
-      stamps[i] = locks[indexes[i]].writeLock();
-    }
-    return () -> {
-      for (int i = count - 1; i >= 0; i--) {
-        locks[indexes[i]].unlockWrite(stamps[i]);
-      }
-    };
-  }
-
-  /** Locks that are held until closed. */
-  interface Held extends AutoCloseable {
-    @Override
-    void close();
   }
 }

@@ -72,22 +72,6 @@ class DeadlineGateTest {
   }
 
   @Test
-  void anOverdueWriteThatCrossesUnitsHoldsUpTheNextPartitionToo() {
-    writeAcrossUnits(0);
-    now += 7 * SECOND;
-    write(1, now + 6 * SECOND);
-    assertThat(admitted).hasSize(1);
-  }
-
-  @Test
-  void aWriteThatCrossesUnitsDoesNotOvertakeAnOverdueOneInTheNextPartition() {
-    write(1, now + 6 * SECOND);
-    now += 7 * SECOND;
-    writeAcrossUnits(0);
-    assertThat(admitted).hasSize(1);
-  }
-
-  @Test
   void noBlockIsCalledUnmappedWhileAnOverdueWriteMayMapIt() {
     write(1, now + 6 * SECOND);
     now += 7 * SECOND;
@@ -112,14 +96,6 @@ class DeadlineGateTest {
 
   private void read(long unit) {
     gate.submit(Requests.read(unit, 0, Unpooled.buffer(1), 0, 1, ends::add));
-  }
-
-  private void writeAcrossUnits(long unit) {
-    BlockRequest request =
-        Requests.writeAtomic(
-            unit, StripeLayout.MIN_UNIT_BYTES - 1, Unpooled.buffer(2), 0, 2, ends::add);
-    request.setDeadlineNanos(now + 6 * SECOND);
-    gate.submit(request);
   }
 
   private void write(long unit, long deadline) {

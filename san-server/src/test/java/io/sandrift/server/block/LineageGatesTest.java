@@ -87,40 +87,6 @@ class LineageGatesTest {
   }
 
   @Test
-  void anAtomicRequestOverPartitionsThatAreAllHereIsCarriedOut() {
-    ProbeRequest atomic = submit(atomic(0));
-    assertThat(atomic.ends()).containsExactly(IoStatus.OK);
-    assertThat(byteAt(1)).isEqualTo((byte) 9);
-    assertThat(volume.partitionNumber(1).underWay()).isZero();
-  }
-
-  @Test
-  void anAtomicRequestThatReachesIntoAnotherServersPartitionIsRefusedWhole() {
-    ProbeRequest atomic = submit(atomic(1));
-    assertThat(atomic.ends()).containsExactly(IoStatus.SPLIT);
-    assertThat(memory.allocatedUnits()).isZero();
-    assertThat(volume.partitionNumber(1).underWay()).isZero();
-  }
-
-  @Test
-  void anAtomicRequestOverMoreUnitsThanPartitionsEntersEachOnce() {
-    PartitionMap two = new PartitionMap(VolumeId.random(), 0, List.of(entry(HERE), entry(HERE)));
-    LineageGates small = new LineageGates(HERE, new StripeLayout(UNIT, 2), kept -> {}, two);
-    List<NexusGate> opened = new ArrayList<>();
-    small.open("n", 1, 0, null, opened::add);
-    ProbeRequest atomic =
-        new ProbeRequest(
-            Operation.WRITE_ATOMIC, 1, 1, Unpooled.buffer(4 * UNIT), 4 * UNIT, () -> {});
-    opened.get(0).submit(atomic);
-    assertThat(small.partitionNumber(0).underWay()).isOne();
-    assertThat(small.partitionNumber(1).underWay()).isOne();
-    atomic.end(IoStatus.OK);
-    assertThat(atomic.ends()).containsExactly(IoStatus.OK);
-    assertThat(small.partitionNumber(0).underWay()).isZero();
-    assertThat(small.partitionNumber(1).underWay()).isZero();
-  }
-
-  @Test
   void allocationQueryReachesTheStore() {
     ByteBuf one = Unpooled.wrappedBuffer(new byte[] {1});
     memory.write(1, 0, one, 0, 1, status -> {});
@@ -177,8 +143,7 @@ class LineageGatesTest {
     assertThat(volume.allows(Operation.WRITE, UNIT - 4, 4)).isTrue();
     assertThat(volume.allows(Operation.WRITE, UNIT - 4, 5)).isFalse();
     assertThat(volume.allows(Operation.READ, Integer.MAX_VALUE, Integer.MAX_VALUE)).isFalse();
-    assertThat(volume.allows(Operation.WRITE_ATOMIC, UNIT - 4, 5)).isTrue();
-    assertThat(volume.allows(Operation.WRITE_ATOMIC, UNIT, 5)).isFalse();
+    assertThat(volume.allows(Operation.COMPARE_AND_WRITE, UNIT - 4, 5)).isFalse();
   }
 
   @Test
@@ -257,15 +222,10 @@ class LineageGatesTest {
     return new ProbeRequest(operation, 0, 0, Unpooled.wrappedBuffer(data), 1, () -> {});
   }
 
-  /** Two bytes: the last of {@code unit} and the first of the next. */
+  /** Two bytes: the last of {@code unit}. */
   private static ProbeRequest atomic(long unit) {
     return new ProbeRequest(
-        Operation.WRITE_ATOMIC,
-        unit,
-        UNIT - 1,
-        Unpooled.wrappedBuffer(new byte[] {9, 9}),
-        2,
-        () -> {});
+        Operation.OR, unit, UNIT - 2, Unpooled.wrappedBuffer(new byte[] {9, 9}), 2, () -> {});
   }
 
   private ProbeRequest flush(int version) {

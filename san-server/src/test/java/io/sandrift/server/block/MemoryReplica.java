@@ -107,7 +107,6 @@ public final class MemoryReplica implements Stage, ExtentUsage {
       case READ ->
           buffer.setBytes(index, units.getOrDefault(unit, new byte[unitBytes]), offset, length);
       case WRITE -> buffer.getBytes(index, allocated(unit), offset, length);
-      case WRITE_ATOMIC -> put(unit, offset, buffer, index, length);
       case ZERO -> zero(unit, offset, length);
       case COMPARE_AND_WRITE -> {
         for (int i = 0; i < length; i++) {

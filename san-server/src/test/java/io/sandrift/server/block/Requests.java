@@ -18,11 +18,6 @@ public final class Requests {
     return new BlockRequest(Operation.WRITE, unit, offset, source, index, length, ended);
   }
 
-  public static BlockRequest writeAtomic(
-      long unit, int offset, ByteBuf source, int index, int length, IoCompletion ended) {
-    return new BlockRequest(Operation.WRITE_ATOMIC, unit, offset, source, index, length, ended);
-  }
-
   public static BlockRequest or(
       long unit, int offset, ByteBuf source, int index, int length, IoCompletion ended) {
     return new BlockRequest(Operation.OR, unit, offset, source, index, length, ended);

@@ -73,17 +73,16 @@ class RouteTest {
     Route routed = routed(PATIENT);
     ByteBuf buffer = Unpooled.buffer(16);
     List<CompletableFuture<IoStatus>> ends = new ArrayList<>();
-    for (int i = 0; i < 6; i++) {
+    for (int i = 0; i < 5; i++) {
       ends.add(new CompletableFuture<>());
     }
     routed.submit(Requests.read(1, 10, buffer, 3, 5, ends.get(0)::complete));
     routed.submit(Requests.write(1, 11, buffer, 3, 5, ends.get(1)::complete));
-    routed.submit(Requests.writeAtomic(1, 12, buffer, 3, 5, ends.get(2)::complete));
     routed.submit(Requests.zero(1, 13, 5, ends.get(3)::complete));
     routed.submit(Requests.or(1, 14, buffer, 3, 5, ends.get(4)::complete));
     routed.submit(
         Requests.compareAndWrite(
-            1, 15, buffer, 3, 5, (request, status) -> ends.get(5).complete(status)));
+            1, 15, buffer, 3, 5, (request, status) -> ends.get(2).complete(status)));
     for (CompletableFuture<IoStatus> end : ends) {
       assertThat(get(end)).isEqualTo(IoStatus.OK);
     }
@@ -102,7 +101,6 @@ class RouteTest {
         .containsExactly(
             "READ 10 3 5 0",
             "WRITE 11 3 5 5",
-            "WRITE_ATOMIC 12 3 5 5",
             "ZERO 13 0 5 0",
             "OR 14 3 5 5",
             "COMPARE_AND_WRITE 15 3 5 10");

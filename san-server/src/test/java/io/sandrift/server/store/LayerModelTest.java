@@ -231,10 +231,7 @@ class LayerModelTest {
     int grain =
         any(List.of(512, 512, BlockMasks.BYTES, BlockMasks.BYTES, BlockMasks.BYTES, unitBytes));
     int at = random.nextInt(SIZE / grain) * grain;
-    int length =
-        Math.min(
-            (1 + random.nextInt(20)) * grain,
-            operation.mayCrossUnits() ? SIZE - at : unitBytes - at % unitBytes);
+    int length = Math.min((1 + random.nextInt(20)) * grain, unitBytes - at % unitBytes);
     for (int block = at / atomBytes; block * atomBytes < at + length; block++) {
       beforeLastChange.add(new Version(volume, block, block(bytes, block)));
     }

@@ -135,17 +135,6 @@ class StoreLogTest {
   }
 
   @Test
-  void aReplayUndoesNoChangeThatCameFromTheUnitBefore() throws Exception {
-    log(UNIT, 2);
-    store.run(Operation.WRITE_ATOMIC, View.PLAIN, UNIT - BLOCK, 2 * BLOCK, filled(2 * BLOCK, 3));
-    store.flush();
-
-    cutPower();
-
-    assertThat(valueAt(UNIT)).isEqualTo(3);
-  }
-
-  @Test
   void revokedRecordsLeaveTheirChecksums() throws Exception {
     log(0, 2);
     assertThat(store.volume.flushAndWait()).isEqualTo(IoStatus.OK);

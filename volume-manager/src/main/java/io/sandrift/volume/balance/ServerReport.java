@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param link the last probe of its link to the other servers, in bytes; 0 if the server stalled
  * @param volumes those in use here: first those with a minimum, then the busiest
  * @param lacksCopies whether a partition that it leads lacks a copy that isn't on a slow part
- * @param listed the lineage of which the disks list all copies; always null from an earlier version
+ * @param listed the lineage of which the disks list all copies
  */
 public record ServerReport(
     ServerId server,
@@ -46,7 +46,7 @@ public record ServerReport(
    *
    * @param rate in all, with the hosts' work, which may be of an easier kind
    * @param provenRate as far as the probe's own work bears that out
-   * @param work null for a link, and from a server of an earlier version
+   * @param work null for a link
    */
   public record Speed(double rate, double provenRate, double ageSeconds, @Nullable Work work) {
     public Speed(double rate, double provenRate, double ageSeconds) {
@@ -159,8 +159,7 @@ public record ServerReport(
    * @param replicas the partition's servers, the preferred primary first
    * @param settled whether just the wanted copies exist, and all are in sync
    * @param diskClass that the volume asks for; empty for any
-   * @param fullBytes what it would take if its volume were written in full; 0 from an earlier
-   *     version
+   * @param fullBytes what it would take if its volume were written in full
    */
   public record CopyLoad(
       VolumeId lineage,
@@ -193,7 +192,7 @@ public record ServerReport(
    * @param name of a volume or a published snapshot
    * @param waiting the mean number of its commands under way, without those that a limit holds.
    *     With no IOPS, those that have waited for the whole round
-   * @param mount null for a snapshot, and from an earlier version
+   * @param mount null for a snapshot
    */
   public record VolumeLoad(
       String name,
@@ -220,8 +219,7 @@ public record ServerReport(
    * A volume's sessions at the reporting server, and how far its data are from them.
    *
    * @param ledElsewhere how many partitions prefer another server as their primary
-   * @param zone null unless several zones are named, and no host is known to stand in another; also
-   *     from an earlier version
+   * @param zone null unless several zones are named, and no host is known to stand in another
    */
   public record Mount(
       int sessions,

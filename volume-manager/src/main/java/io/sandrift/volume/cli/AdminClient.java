@@ -172,8 +172,7 @@ public final class AdminClient {
   public String begin(String path, JsonNode body) {
     String operation = exchange("POST", path, body).location();
     if (operation == null) {
-      throw new CommandFailure(
-          ExitCode.FAILURE, server + " names no operation; is it of an older version?");
+      throw new CommandFailure(ExitCode.FAILURE, server + " names no operation");
     }
     return operation;
   }

@@ -307,7 +307,7 @@ public final class RedundancyQuery {
     question.path("lineages").forEach(id -> asked.add(id.asText()));
     Map<String, Report> reports =
         new HashMap<>(own.apply(id -> !question.has("lineages") || asked.contains(id.toString())));
-    // An older server uses the answer for recovery too, and needs all of it.
+    // Recovery needs the whole answer, and so doesn't ask for that.
     if (question.has("abridge")
         && reports.values().stream().mapToInt(report -> report.replicas().size()).sum()
             > MOST_REPLICAS) {

@@ -72,19 +72,10 @@ final class ClusterUptime {
             });
   }
 
-  /**
-   * Asks one server for its uptime. A server of an earlier version has all units open, and so has
-   * already dropped the state that a power loss ends.
-   */
   private CompletableFuture<Long> ask(ServerId server) {
     return peers
         .ask(server, TOPIC, new byte[0], ANSWER_LIMIT)
-        .thenApply(answer -> ByteBuffer.wrap(answer).getLong())
-        .exceptionallyCompose(
-            failure ->
-                UnitBroadcast.isUnknownTopic(failure)
-                    ? CompletableFuture.completedFuture(0L)
-                    : CompletableFuture.failedFuture(failure));
+        .thenApply(answer -> ByteBuffer.wrap(answer).getLong());
   }
 
   private void lower(long time) {

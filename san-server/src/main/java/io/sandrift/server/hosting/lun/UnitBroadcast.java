@@ -5,7 +5,6 @@ import io.sandrift.load.task.Worker;
 import io.sandrift.server.hosting.lun.UnitMessage.Answer;
 import io.sandrift.server.hosting.lun.UnitMessage.Kind;
 import io.sandrift.server.net.peer.PeerCalls;
-import io.sandrift.server.net.peer.PeerException;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.volume.catalog.VolumeId;
 import java.time.Duration;
@@ -134,11 +133,6 @@ final class UnitBroadcast {
         answers.values().stream().anyMatch(answer -> answer.join() == Answer.DONE_BY_WITNESS));
   }
 
-  static boolean isUnknownTopic(Throwable failure) {
-    return failure.getCause() instanceof PeerException refusal
-        && refusal.reason() == PeerException.Reason.UNKNOWN_TOPIC;
-  }
-
   /** The notification of one server, with retries. */
   private final class Telling {
 
@@ -165,11 +159,6 @@ final class UnitBroadcast {
               (answer, failure) -> {
                 if (failure == null) {
                   outcome.complete(answer);
-                } else if (kind == Kind.FENCE && isUnknownTopic(failure)) {
-                  // The peer runs an earlier version. Waiting for it would block all resets during
-                  // an
-                  // upgrade.
-                  outcome.complete(Answer.NOT_SERVED);
                 } else {
                   askWhetherItMatters(failure);
                 }

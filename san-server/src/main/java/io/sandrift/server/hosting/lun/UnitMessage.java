@@ -17,7 +17,7 @@ record UnitMessage(Kind kind, VolumeId volume, long revision, byte[] content) {
   /** The topic of these calls. */
   static final Topic<byte[], byte[]> TOPIC = Topic.binary("unit.state");
 
-  /** The topic of {@link Kind#FENCE}, which older versions don't know. */
+  /** The topic of {@link Kind#FENCE}. */
   static final Topic<byte[], byte[]> FENCE_TOPIC = Topic.binary("unit.fence");
 
   private static final int HEADER_BYTES = 25;

@@ -115,8 +115,8 @@ public final class VolumeWatches implements AutoCloseable {
                 .missing()
                 .put(
                     id,
-                    isOlder(e)
-                        ? "server " + id + " is starting, or has an older version"
+                    isStarting(e)
+                        ? "server " + id + " is starting"
                         : String.valueOf(cause(e).getMessage()));
           }
         });
@@ -153,13 +153,13 @@ public final class VolumeWatches implements AutoCloseable {
         .whenComplete(
             (answer, failure) -> {
               long nanos = System.nanoTime() - began;
-              if (failure == null || isOlder(failure)) {
+              if (failure == null || isStarting(failure)) {
                 thread.execute(() -> watch.pinged(peer, nanos));
               }
             });
   }
 
-  private static boolean isOlder(Throwable failure) {
+  private static boolean isStarting(Throwable failure) {
     return cause(failure) instanceof PeerException refusal
         && refusal.reason() == PeerException.Reason.UNKNOWN_TOPIC;
   }

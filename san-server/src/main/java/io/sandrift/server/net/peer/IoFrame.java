@@ -5,6 +5,7 @@ import io.netty.buffer.Unpooled;
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.BlockRequest.Operation;
 import io.sandrift.server.block.RetryToken;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -46,12 +47,12 @@ record IoFrame(
 
   private static final int MAX_UNIT_BYTES = 16 << 20;
 
-  /** By their number on the wire. */
-  private static final List<Operation> OPERATIONS =
-      List.of(
+  /** By their number on the wire. Number 2 is reserved: it was an atomic write. */
+  private static final List<@Nullable Operation> OPERATIONS =
+      Arrays.asList(
           Operation.READ,
           Operation.WRITE,
-          Operation.WRITE_ATOMIC,
+          null,
           Operation.ZERO,
           Operation.COMPARE_AND_WRITE,
           Operation.OR,
@@ -68,14 +69,15 @@ record IoFrame(
       operation = OPERATIONS.indexOf(Operation.COMPARE_AND_WRITE);
       ticket = new RetryToken(data.readLong(), data.readLong());
     }
-    if (operation >= OPERATIONS.size()) {
+    Operation known = operation < OPERATIONS.size() ? OPERATIONS.get(operation) : null;
+    if (known == null) {
       throw new MalformedFrameException("there is no operation " + operation);
     }
     IoFrame io =
         new IoFrame(
             FrameHeader.id(header, at),
             header.getInt(at + 8),
-            OPERATIONS.get(operation),
+            known,
             header.getLong(at + 16),
             header.getLong(at + 24),
             header.getInt(at + 32),

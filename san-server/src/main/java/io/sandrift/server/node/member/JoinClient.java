@@ -43,12 +43,11 @@ public final class JoinClient {
     return Objects.requireNonNull(askAny(token, request).welcome());
   }
 
-  /** Asks like {@link #join}, but changes nothing. Returns empty if an older version answers. */
-  public static Optional<JoinMessages.Briefing> inquire(
-      JoinToken token, Machine joiner, boolean listens)
+  /** Asks like {@link #join}, but changes nothing. */
+  public static JoinMessages.Briefing inquire(JoinToken token, Machine joiner, boolean listens)
       throws IOException, GeneralSecurityException {
     JoinMessages.Inquiry inquiry = new JoinMessages.Inquiry(token.secret(), listens);
-    return Optional.ofNullable(
+    return Objects.requireNonNull(
         askAny(token, new JoinMessages.Request("", joiner, "", "", "", inquiry)).briefing());
   }
 
@@ -59,9 +58,6 @@ public final class JoinClient {
     for (String address : token.addresses()) {
       try {
         JoinMessages.Answer answer = ask(tls, address, request, ANSWER_MILLIS);
-        if (request.inquiry() != null && answer.millis() != null) {
-          return answer;
-        }
         return switch (answer.outcome()) {
           case ADMITTED -> answer;
           case BAD_TOKEN -> throw new JoinRefusedException(true, answer.reason());

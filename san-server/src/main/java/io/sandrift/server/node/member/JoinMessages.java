@@ -67,8 +67,7 @@ public final class JoinMessages {
       Machine machine, MachineState.Cluster cluster, MachineKeys.Shared keys, List<Seat> seats) {}
 
   /**
-   * A question before the join, which leaves the token unused. An older version answers only with
-   * its time.
+   * A question before the join, which leaves the token unused.
    *
    * @param listens whether the joiner listens at {@link MachinePorts#BETWEEN_MACHINES}, so that
    *     they can be tried
@@ -105,7 +104,7 @@ public final class JoinMessages {
   }
 
   /**
-   * @param millis the sender's clock; null from older versions
+   * @param millis the sender's clock; null unless the request has asked only for that
    */
   record Answer(
       Outcome outcome,

@@ -182,7 +182,7 @@ record RecoveryPlan(
     if (!registered.isEmpty()) {
       return "still registered in ZooKeeper: "
           + Words.listed(new TreeSet<>(registered))
-          + "; repeat in a few seconds, and stop servers of an earlier version";
+          + "; repeat in a few seconds";
     }
     return RecoveryOutlook.missing(servers);
   }

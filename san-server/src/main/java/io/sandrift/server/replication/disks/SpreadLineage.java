@@ -177,8 +177,6 @@ public final class SpreadLineage implements Stage, ExtentUsage {
           now.locations().diskOf(partition) == Locations.NONE
               ? IoStatus.MOVED
               : IoStatus.UNAVAILABLE);
-    } else if (crossesDisks(now, request, location)) {
-      request.end(IoStatus.SPLIT);
     } else if (location.disk().isFirst()) {
       location.extents().submit(request);
     } else if (request.operation() == BlockRequest.Operation.READ) {
@@ -188,15 +186,6 @@ public final class SpreadLineage implements Stage, ExtentUsage {
       (request.wantsDurability() ? waits.behindSync : waits.write).until(request);
       location.extents().submit(request);
     }
-  }
-
-  private boolean crossesDisks(Layout now, BlockRequest request, Location location) {
-    if (!request.operation().mayCrossUnits()) {
-      return false;
-    }
-    long last = request.unit() + (request.offset() + request.length() - 1L) / stripes.unitBytes();
-    return LongStream.rangeClosed(request.unit() + 1, last)
-        .anyMatch(unit -> !location.equals(now.of(stripes.partitionOf(unit))));
   }
 
   /**

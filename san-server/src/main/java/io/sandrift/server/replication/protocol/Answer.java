@@ -53,7 +53,7 @@ public sealed interface Answer {
   /**
    * To {@link Message.AskSalvage}.
    *
-   * @param record the receiver's; {@link ReplicaRecord#NONE} from versions before 0.5
+   * @param record the receiver's
    * @param isMarked whether it has marked the range's grain
    */
   record Salvaged(SalvagedRange salvage, ReplicaRecord record, boolean isMarked)

@@ -207,7 +207,7 @@ final class RangeRepair {
       send();
     }
 
-    /** A resyncing replica is asked over its link, on which older versions answer too. */
+    /** A resyncing replica is asked over its link. */
     private void askOldCopy(ServerId server, Consumer<Answer> reply) {
       SecondaryLink member = primaryRole.membership().member(server);
       if (member != null && member.isCatchingUp()) {

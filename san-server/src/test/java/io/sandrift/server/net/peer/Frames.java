@@ -50,7 +50,7 @@ final class Frames {
     for (Operation operation : Operation.values()) {
       ByteBuf data =
           switch (operation) {
-            case WRITE, WRITE_ATOMIC, OR -> text("12345678");
+            case WRITE, OR -> text("12345678");
             case COMPARE_AND_WRITE -> text("12345678abcdefgh");
             case READ, ZERO, FLUSH, ALLOCATION -> Unpooled.EMPTY_BUFFER;
           };

@@ -152,7 +152,7 @@ class PeersOverLoopbackTest {
     ByteBuf bits = Unpooled.wrappedBuffer(new byte[] {1, 1});
     assertThat(ended(done -> routed.submit(Requests.or(1, 0, bits, 0, 2, done::complete))))
         .isEqualTo(IoStatus.OK);
-    assertThat(ended(done -> routed.submit(Requests.writeAtomic(2, 0, data, 0, 8, done::complete))))
+    assertThat(ended(done -> routed.submit(Requests.write(2, 0, data, 0, 8, done::complete))))
         .isEqualTo(IoStatus.OK);
     assertThat(allocated(routed)).containsExactly(0, 1, 2);
     assertThat(ended(done -> routed.submit(Requests.zero(1, 0, UNIT, done::complete))))

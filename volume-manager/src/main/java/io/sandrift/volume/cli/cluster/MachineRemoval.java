@@ -26,18 +26,10 @@ final class MachineRemoval {
 
   /** Returns empty if Sandrift runs no member on such a machine. */
   Optional<JsonNode> find() {
-    try {
-      return StreamSupport.stream(
-              client.get(ClusterMembersCommand.PATH).path("machines").spliterator(), false)
-          .filter(machine -> machine.path("name").asText().equals(name))
-          .findFirst();
-    } catch (CommandFailure e) {
-      if (e.exitCode() == ExitCode.NOT_FOUND) {
-        // The server is of an older version.
-        return Optional.empty();
-      }
-      throw e;
-    }
+    return StreamSupport.stream(
+            client.get(ClusterMembersCommand.PATH).path("machines").spliterator(), false)
+        .filter(machine -> machine.path("name").asText().equals(name))
+        .findFirst();
   }
 
   /** Removes a machine that has no server. */

@@ -6,9 +6,7 @@ import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminOption;
 import io.sandrift.volume.cli.ApiPaths;
-import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.Consent;
-import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.OperationWatch;
 import io.sandrift.volume.cli.RateConverter;
 import java.io.PrintWriter;
@@ -89,15 +87,7 @@ public final class ServerRemoveCommand implements Runnable {
   }
 
   private static boolean hasTrash(AdminClient client) {
-    try {
-      return !client.get("/v1/trash").path("volumes").isEmpty();
-    } catch (CommandFailure e) {
-      if (e.exitCode() == ExitCode.NOT_FOUND) {
-        // The server is of an older version.
-        return false;
-      }
-      throw e;
-    }
+    return !client.get("/v1/trash").path("volumes").isEmpty();
   }
 
   private boolean isRunning(AdminClient client) {

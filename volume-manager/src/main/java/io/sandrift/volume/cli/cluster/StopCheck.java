@@ -12,8 +12,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Whether a server may stop now. It is judged from answers that older servers give too, since an
- * upgrade asks those.
+ * Whether a server may stop now. It is judged from answers that the previous release gives too,
+ * since an upgrade asks that.
  *
  * @param obstacles what must pass or be mended first
  * @param costs what hosts would notice even then

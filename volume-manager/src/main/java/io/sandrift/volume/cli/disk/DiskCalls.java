@@ -66,10 +66,8 @@ public final class DiskCalls {
     return List.of(parts);
   }
 
-  /** Older servers refuse the field, so it is there only if it is true. */
   static ObjectNode consent(boolean allowsPlain) {
-    ObjectNode request = JsonNodeFactory.instance.objectNode();
-    return allowsPlain ? request.put("allowPlain", true) : request;
+    return JsonNodeFactory.instance.objectNode().put("allowPlain", allowsPlain);
   }
 
   public static ObjectNode addition(
