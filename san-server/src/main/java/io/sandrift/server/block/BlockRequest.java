@@ -205,8 +205,7 @@ public class BlockRequest {
 
   /**
    * The time, by this server's {@link DeadlineClock}, from which a change must not begin, since its
-   * host may have given it up. {@link #NO_DEADLINE} for all other requests, and for those of older
-   * servers.
+   * host may have given it up. {@link #NO_DEADLINE} for all other requests.
    */
   public final long deadlineNanos() {
     return deadlineNanos;

@@ -249,10 +249,6 @@ public final class LineageGates {
     return activity;
   }
 
-  PartitionGate partitionNumber(int partition) {
-    return partitions.get(partition);
-  }
-
   /** Whether a peer's request is within the limits of {@link BlockRequest}. */
   public boolean allows(BlockRequest.Operation operation, int offset, int length) {
     return !operation.concernsBytes() || (long) offset + length <= layout.unitBytes();

@@ -1,7 +1,6 @@
 package io.sandrift.server.distribution;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.net.peer.PeerException;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.peer.Topic;
 import java.time.Duration;
@@ -75,18 +74,12 @@ final class MoveClaim {
         .whenCompleteAsync(
             (claimed, failure) -> {
               isClaiming = false;
-              if (failure == null ? claimed.ok() : isOlderVersion(failure)) {
+              if (failure == null && claimed.ok()) {
                 outcome.complete(Optional.of(id));
               }
               claimNext();
             },
             thread);
-  }
-
-  /** Such a destination recognises the login by itself once it is sent there. */
-  private static boolean isOlderVersion(Throwable failure) {
-    return failure instanceof PeerException refusal
-        && refusal.reason() == PeerException.Reason.UNKNOWN_TOPIC;
   }
 
   private <Q> CompletableFuture<DistributionMessages.Done> ask(

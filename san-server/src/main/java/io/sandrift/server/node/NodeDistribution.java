@@ -23,7 +23,6 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -218,18 +217,10 @@ final class NodeDistribution implements DistributionEnvironment {
     return targets.homeServerOf(targetName, volumes);
   }
 
-  /**
-   * An older server names a portal on all interfaces as such; it is reached where that listens for
-   * other servers.
-   */
   private static List<TargetAddress> portals(Member member) {
-    List<TargetAddress> portals = new ArrayList<>();
-    for (String text : member.portals()) {
-      HostPort portal = HostPort.parse(text);
-      boolean isAny = portal.host().equals("0.0.0.0") || portal.host().equals("::");
-      String host = isAny ? HostPort.parse(member.peer()).host() : portal.host();
-      portals.add(new TargetAddress(host, portal.port(), PortalGroup.COMMON));
-    }
-    return portals;
+    return member.portals().stream()
+        .map(HostPort::parse)
+        .map(portal -> new TargetAddress(portal.host(), portal.port(), PortalGroup.COMMON))
+        .toList();
   }
 }

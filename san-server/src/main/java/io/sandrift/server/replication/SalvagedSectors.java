@@ -12,7 +12,7 @@ import java.util.function.IntFunction;
 /**
  * The sectors that a store can read of a range, in the view with that number. On the wire: the
  * number, then the bytes, the lost sectors and the doubted ones, each preceded by its length. Only
- * an answer has the last, and only since version 0.5.
+ * an answer has the last.
  */
 record SalvagedSectors(long view, ReadableSectors sectors) implements SalvagedRange {
 

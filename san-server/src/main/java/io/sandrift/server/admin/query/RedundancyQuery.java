@@ -307,10 +307,8 @@ public final class RedundancyQuery {
     question.path("lineages").forEach(id -> asked.add(id.asText()));
     Map<String, Report> reports =
         new HashMap<>(own.apply(id -> !question.has("lineages") || asked.contains(id.toString())));
-    // Recovery needs the whole answer, and so doesn't ask for that.
-    if (question.has("abridge")
-        && reports.values().stream().mapToInt(report -> report.replicas().size()).sum()
-            > MOST_REPLICAS) {
+    if (reports.values().stream().mapToInt(report -> report.replicas().size()).sum()
+        > MOST_REPLICAS) {
       reports.replaceAll(
           (id, report) ->
               volumes
@@ -330,7 +328,7 @@ public final class RedundancyQuery {
     private Assessments.@Nullable Round round;
 
     private Survey(ObjectNode question) {
-      question.put("abridge", true);
+      question.put("abridge", true); // release 0.5 abridges only if asked
       ServerId self = status.self().id();
       List<ServerId> asked = new ArrayList<>();
       for (Member member : status.members()) {

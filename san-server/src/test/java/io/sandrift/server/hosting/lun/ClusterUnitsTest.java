@@ -445,18 +445,6 @@ class ClusterUnitsTest {
   }
 
   @Test
-  void aServerOfAnEarlierVersionHoldsUpNoPreemption() {
-    Initiator one = a.login("one");
-    Initiator two = b.login("two");
-    register(one, 1);
-    register(two, 2);
-    b.isOfAnEarlierVersion = true;
-
-    assertThat(out(one, PREEMPT_AND_ABORT, 1, 2, 0)).isEqualTo("GOOD");
-    assertThat(b.areLoginsRevoked).isFalse();
-  }
-
-  @Test
   void loginsAndWritesGoOnWhileAChangeWaitsForAServerThatHangs() {
     Initiator one = a.login("one");
     Initiator two = b.login("two");

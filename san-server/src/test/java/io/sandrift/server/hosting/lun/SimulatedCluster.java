@@ -176,7 +176,6 @@ final class SimulatedCluster {
 
     final ServerId id;
     boolean isCutFromZooKeeper;
-    boolean isOfAnEarlierVersion;
     boolean isPrimary;
     boolean areLoginsRevoked;
 
@@ -423,10 +422,6 @@ final class SimulatedCluster {
                   new PeerException(PeerException.Reason.NO_ANSWER, "no answer from " + to)));
       Server peer =
           servers.stream().filter(server -> server.id.equals(to)).findFirst().orElseThrow();
-      if (peer.isOfAnEarlierVersion && topic.equals(UnitMessage.FENCE_TOPIC.name())) {
-        return CompletableFuture.failedFuture(
-            new PeerException(PeerException.Reason.UNKNOWN_TOPIC, topic));
-      }
       if (isCut(peer) || !peer.isAlive) {
         self.later(
             latency(),

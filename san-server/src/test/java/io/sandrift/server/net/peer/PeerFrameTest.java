@@ -140,6 +140,20 @@ class PeerFrameTest {
   }
 
   @Test
+  void theReservedOperationIsRefused() {
+    String atomicWrite =
+        "06020000010203040000000300000000000000000000000200000000000005060000100000000008"
+            + "000000086087809a433a48cc3132333435363738";
+    EmbeddedChannel channel = channel(Frames.decoder());
+    assertThatThrownBy(
+            () ->
+                channel.writeInbound(Unpooled.wrappedBuffer(HexFormat.of().parseHex(atomicWrite))))
+        .isInstanceOf(MalformedFrameException.class)
+        .hasMessageContaining("no operation 2");
+    channel.finishAndReleaseAll();
+  }
+
+  @Test
   void nothingIsDecodedAfterADamagedFrame() {
     PeerFrame ping = new PingFrame(0);
     byte[] bytes = Frames.bytesOf(List.of(ping, ping, ping));
