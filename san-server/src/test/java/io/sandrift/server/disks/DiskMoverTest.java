@@ -132,6 +132,28 @@ class DiskMoverTest {
   }
 
   @Test
+  void aBugInOneLineageDoesNotEndTheSweep() throws Exception {
+    Volume other = DiskServer.createVolume(zookeeper, DiskServer.cluster("a"), "other");
+    start("a");
+    assertThat(server.write(other, PARTITIONS)).isEqualTo(IoStatus.OK);
+    AtomicLong erasures = new AtomicLong();
+    beforeErasing =
+        () -> {
+          // The erasure after each move fails, and so does the sweep's first.
+          if (erasures.incrementAndGet() <= 3) {
+            throw new IllegalStateException("a bug");
+          }
+        };
+    use(Disk.FIRST, DiskList.Use.DRAINING);
+
+    round();
+
+    assertThat(List.of(volume, other))
+        .map(each -> server.bytesOn(Disk.FIRST, each) > 0)
+        .containsExactlyInAnyOrder(true, false);
+  }
+
+  @Test
   void onlyThePlannedPartitionMoves() throws Exception {
     start("a");
     server.disks.setPlanned(Map.of(volume.lineage(), Map.of(2, 1)));

@@ -118,6 +118,11 @@ final class DiskServer implements AutoCloseable {
 
   /** Makes a volume with a copy at each server. */
   static Volume createVolume(CuratorFramework zookeeper, HostingServer.Cluster cluster) {
+    return createVolume(zookeeper, cluster, "db");
+  }
+
+  static Volume createVolume(
+      CuratorFramework zookeeper, HostingServer.Cluster cluster, String name) {
     int copies = cluster.places().weights().size();
     try (ZooKeeperVolumeCatalog catalog =
         new ZooKeeperVolumeCatalog(zookeeper, Clock.systemUTC())) {
@@ -125,7 +130,7 @@ final class DiskServer implements AutoCloseable {
           catalog
               .create(
                   VolumeProperties.read(
-                      new VolumeName("db"),
+                      new VolumeName(name),
                       JsonNodeFactory.instance
                           .objectNode()
                           .put("sizeBytes", 2 * UNITS * UNIT)
