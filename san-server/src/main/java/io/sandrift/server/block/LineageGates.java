@@ -249,17 +249,8 @@ public final class LineageGates {
     return activity;
   }
 
-  PartitionGate partitionNumber(int partition) {
-    return partitions.get(partition);
-  }
-
   /** Whether a peer's request is within the limits of {@link BlockRequest}. */
   public boolean allows(BlockRequest.Operation operation, int offset, int length) {
-    if (!operation.concernsBytes()) {
-      return true;
-    }
-    return operation.mayCrossUnits()
-        ? offset < layout.unitBytes()
-        : (long) offset + length <= layout.unitBytes();
+    return !operation.concernsBytes() || (long) offset + length <= layout.unitBytes();
   }
 }
