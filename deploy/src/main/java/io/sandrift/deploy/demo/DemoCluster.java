@@ -147,8 +147,7 @@ final class DemoCluster implements AutoCloseable {
     Member member =
         membership
             .find(server.id())
-            .orElseThrow(
-                () -> new IOException(server.id() + " isn't registered; its log says why"));
+            .orElseThrow(() -> new IOException(server.id() + " is down; its log says why"));
     return Banner.server(member, server.process().pid());
   }
 

@@ -79,7 +79,7 @@ class DashboardAdminIT {
     try {
       dashboard.awaitText("#who", "bob (operator)");
       dashboard.open("/volumes/db");
-      assertThat(dashboard.text("nav")).contains("Replicas").doesNotContain("Users");
+      assertThat(dashboard.text("nav")).contains("Copies").doesNotContain("Users");
       assertThat(dashboard.text(".tabs")).doesNotContain("History");
 
       dashboard.open("/users");

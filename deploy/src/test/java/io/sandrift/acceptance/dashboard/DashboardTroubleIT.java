@@ -69,6 +69,16 @@ class DashboardTroubleIT {
   }
 
   @Test
+  @Order(0)
+  void theManualsSearchLeadsToASection() throws Exception {
+    dashboard.open("/manual?search=OOM-kill+dmesg");
+
+    browser.click("#page a[href='#/manual/operating/a-server-is-down']");
+
+    dashboard.awaitText("#page h1", "Operating a cluster");
+  }
+
+  @Test
   @Order(1)
   void aStoppedServerIsOneLineForAllItsVolumes() throws Exception {
     cluster.awaitOutput("cluster status", "4 whole", Duration.ofMinutes(1));

@@ -62,7 +62,7 @@ public final class RemovalWords {
     return names.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            "too few servers are left for the replicas of "
+            "too few servers are left for the copies of "
                 + Words.listed(names)
                 + "; add a server, or ask for fewer by 'sandrift volume replicas'");
   }

@@ -28,7 +28,7 @@ public record ReplicaLimits(int servers) {
     }
     if (replicas > servers) {
       return Optional.of(
-          "%d replicas need %d servers, and the cluster has %d; add a server, or ask for fewer"
+          "%d copies need %d servers, and the cluster has %d; add a server, or ask for fewer"
               .formatted(replicas, replicas, servers));
     }
     return Optional.empty();

@@ -228,13 +228,13 @@ public final class PlanMaker {
     VolumeName volume = standing.volumes().get(stuck.volume()).name();
     int replicas = draft.partition(stuck).replicas().size();
     if (replicas <= left) {
-      return "replicas of volume '" + volume + "' are being moved or dropped; repeat after that";
+      return "copies of volume '" + volume + "' are being moved or dropped; repeat after that";
     }
     return "volume '"
         + volume
         + "' has "
         + replicas
-        + " replicas, each on a server of its own, and only "
+        + " copies, each on a server of its own, and only "
         + (left == 1 ? "1 server" : left + " servers")
         + " would be left; add a server, or keep fewer: 'sandrift volume replicas "
         + volume

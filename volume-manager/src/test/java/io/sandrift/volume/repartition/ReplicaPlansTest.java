@@ -48,7 +48,7 @@ class ReplicaPlansTest {
   @Test
   void tooFewServersForTheReplicasAreRefusedWithARemedy() {
     assertThat(((Planning.Refused) plan("xy", removing("a"), "ab")).reason())
-        .contains("has 2 replicas", "only 1 server", "'sandrift volume replicas v 1'");
+        .contains("has 2 copies", "only 1 server", "'sandrift volume replicas v 1'");
   }
 
   @Test

@@ -76,7 +76,7 @@ final class VolumeMapCommand implements Runnable {
 
   private static TextTable partitions(JsonNode map) {
     TextTable table =
-        TextTable.headed("PARTITION", "SERVER", "EPOCH", "REPLICAS", "IN SYNC", "STATE");
+        TextTable.headed("PARTITION", "SERVER", "EPOCH", "COPIES", "IN SYNC", "STATE");
     for (JsonNode partition : map.path("partitions")) {
       table.row(
           partition.path("partition").asText(),

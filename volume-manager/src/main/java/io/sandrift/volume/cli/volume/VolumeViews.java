@@ -79,10 +79,14 @@ final class VolumeViews {
     lineage(table, volume);
     VolumeProperties.ALL.stream()
         .filter(property -> volume.has(property.field()) && !property.isLimit())
+        .filter(property -> !property.field().equals("replicas"))
         .forEach(
             property -> table.row(property.title(), property.shown(volume.path(property.field()))));
     PlaceViews.addTo(table, volume);
     LimitViews.addTo(table, volume);
+    if (!volume.has("redundancy")) {
+      table.row("Copies", volume.path("replicas").asText());
+    }
     redundancy(table, volume.path("redundancy"))
         .row("Created", volume.path("created").asText())
         .row("Id", volume.path("id").asText())

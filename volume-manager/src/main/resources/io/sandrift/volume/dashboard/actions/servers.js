@@ -172,7 +172,7 @@ export const removeServer = {
         notes: [
           ...(cost ? [`Warning: ${cost}.`] : []),
           moves?.summary ??
-            "Its copies are given up, and made anew from the other replicas. That is refused if it has the only copy of a volume in use. Volumes in the trash that have data only there are purged.",
+            "Its copies are given up, and made anew from the others. That is refused if it has the only copy of a volume in use. Volumes in the trash that have data only there are purged.",
         ],
         command: ["server", "remove", id],
         async run() {

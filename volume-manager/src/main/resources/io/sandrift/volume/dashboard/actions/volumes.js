@@ -60,7 +60,7 @@ async function create(spec) {
   const { open } = await get(`/v1/volumes/${name}/access`);
   const mayAllow = hasRole("admin");
   return {
-    text: `Volume ${name} is created: ${size(sizeBytes)}, ${many(replicas, "replica")}.`,
+    text: `Volume ${name} is created: ${size(sizeBytes)}, ${many(replicas, "copy", "copies")}.`,
     notes: [open ? "Every host may mount it." : `No host may mount it until ${mayAllow ? "you allow" : "an admin allows"} one.`],
     warnings,
     next: open || !mayAllow ? link(`#/volumes/${name}`, `Open ${name}`) : link(`#/volumes/${name}/access`, "Allow a host"),
@@ -76,7 +76,7 @@ export const createVolume = {
     fields: [
       nameField(),
       textField("wanted", "Size", { value: "10 GiB", hint: "It takes space only as it is written." }),
-      choiceField("replicas", "Replicas", COPIES, {
+      choiceField("replicas", "Copies", COPIES, {
         value: (await get("/v1/volume-defaults")).replicas,
         hint: "Copies, each on another server.",
       }),
@@ -102,7 +102,7 @@ export const createVolume = {
       return {
         numbers: [promised],
         warnings,
-        notes: [replicas === "1" && "With one replica, the volume is unavailable while any of its servers is down."],
+        notes: [replicas === "1" && "With one copy, the volume is unavailable while any of its servers is down."],
         command: ["volume", "create", name, flags],
         run: () =>
           create({ name, sizeBytes, replicas: Number(replicas), serviceClass, multipath, cacheMode, ...pinned, ...(open && { open }) }),
@@ -313,19 +313,19 @@ function replicaProgress(name) {
 
 export const setReplicas = {
   id: "replicas",
-  label: "Change replicas",
+  label: "Change copies",
   role: "operator",
   async open(name) {
     const volume = await getVolume(name);
     const counts = (after) => [
-      ["Replicas", volume.replicas, after.replicas],
+      ["Copies", volume.replicas, after.replicas],
       ["Needed in sync for writes", volume.minInSync, after.minInSync],
     ];
     const data = usedBytesOf(volume.countedAt ? await getVolume(volume.countedAt) : volume);
     return {
-      title: `Replicas of ${name}`,
+      title: `Copies of ${name}`,
       fields: [
-        choiceField("replicas", "Replicas", COPIES, { value: volume.replicas }),
+        choiceField("replicas", "Copies", COPIES, { value: volume.replicas }),
         choiceField("minInSync", "Minimum in sync", COPIES, {
           value: volume.minInSync,
           hint: "Writes wait while fewer are in sync.",
@@ -333,7 +333,7 @@ export const setReplicas = {
       ],
       async plan(values) {
         const wanted = { replicas: Number(values.replicas), minInSync: Number(values.minInSync) };
-        if (wanted.minInSync > wanted.replicas) throw new Error("The minimum in sync can't be more than the replicas.");
+        if (wanted.minInSync > wanted.replicas) throw new Error("The minimum in sync can't be more than the copies.");
         const added = wanted.replicas - volume.replicas;
         const { promised, warnings } = await promising(added * volume.sizeBytes);
         return {
@@ -345,7 +345,7 @@ export const setReplicas = {
           notes: [added > 0 && `${size(added * data)} is copied while the volume stays in use.`],
           warnings: [
             ...warnings,
-            added < 0 && wanted.replicas === 1 && "With one replica, a lost disk means lost data.",
+            added < 0 && wanted.replicas === 1 && "With one copy, a lost disk means lost data.",
             wanted.minInSync > volume.replicas && "Writes wait until the new copies are in sync.",
             volume.relatives &&
               `It shares its copies with ${many(volume.relatives.count, "related volume")}, which change with it.`,
@@ -354,7 +354,7 @@ export const setReplicas = {
           async run() {
             const changed = await send("PATCH", `/v1/volumes/${name}`, wanted);
             return {
-              text: `${name} is set to ${many(changed.replicas, "replica")}.`,
+              text: `${name} is set to ${many(changed.replicas, "copy", "copies")}.`,
               numbers: counts(changed),
               warnings: changed.warnings,
               live: () => replicaProgress(name),

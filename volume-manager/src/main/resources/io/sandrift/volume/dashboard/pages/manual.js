@@ -1,14 +1,19 @@
 // The manual, to which alerts link. Knows only the Markdown that the manual uses.
 import { redraw } from "../data/queries.js";
+import { route } from "../data/route.js";
 import { at, box, make } from "../ui/dom.js";
-import { link, loading, notFound } from "../ui/widgets.js";
+import { searchBox } from "../ui/table.js";
+import { link, loading, notFound, small, soft } from "../ui/widgets.js";
 
 const INLINE = /(`[^`]+`|!?\[[^\]]*\]\([^)]+\)|\*\*.+?\*\*|\*\w[^*]*\*)/;
 const BLOCK = /^```[^]*?^```|^#.*|^ {4}.*(?:\n+ {4}.*)*|^.+(?:\n(?!- |\d+\. ).+)*/gm;
+const PAGE = /^(?:(?:\.\.\/|docs\/|contributing\/)?(?!CONTRIBUTING)([\w-]+)\.md)?(?:#([\w-]+))?$/;
 
-/** Links that leave the manual's folder stay text. */
+const anchorOf = (heading) => heading.toLowerCase().replace(/[^\w -]/g, "").replaceAll(" ", "-");
+
+/** The manual is served as one folder, with the changelog and the pages for contributors. Other links stay text. */
 function reference(words, target, page) {
-  const [, name = page, heading = ""] = target.match(/^(?:([\w-]+)\.md)?(?:#([\w-]+))?$/) ?? [null, null];
+  const [, name = page, heading = ""] = target.match(PAGE) ?? [null, null];
   return name ? link(`#/manual/${name}/${heading}`, words) : words;
 }
 
@@ -38,29 +43,59 @@ function block(text, page) {
   if (!mark) return make("p", {}, inline(text, page));
   if (mark === "-") return make("ul", {}, make("li", {}, inline(rest, page)));
   if (mark.endsWith(".")) return make("ol", { start: parseInt(mark, 10) }, make("li", {}, inline(rest, page)));
-  const anchor = rest.toLowerCase().replace(/[^\w -]/g, "").replaceAll(" ", "-");
-  return make(`h${mark.length}`, { id: `manual-${anchor}` }, inline(rest, page));
+  return make(`h${mark.length}`, { id: `manual-${anchorOf(rest)}` }, inline(rest, page));
 }
 
-let shown = {};
+const pages = new Map();
+let hasScrolled = false;
 
-addEventListener("hashchange", () => (shown = {}));
+addEventListener("hashchange", () => {
+  hasScrolled = false;
+  for (const [page, blocks] of pages) if (blocks === null) pages.delete(page);
+});
 
-async function load(wanted) {
-  wanted.text = await fetch(`manual/${encodeURIComponent(wanted.page)}.md`)
+async function load(page) {
+  pages.set(page, undefined);
+  const text = await fetch(`manual/${encodeURIComponent(page)}.md`)
     .then((answer) => (answer.ok ? answer.text() : null))
     .catch(() => null);
+  pages.set(page, text?.match(BLOCK) ?? null);
   redraw();
 }
 
-export function manualPage(page = "README", heading = "") {
-  if (shown.page !== page) {
-    shown = { page };
-    load(shown);
+/** Undefined while the page loads, and null if that has failed. */
+function blocksOf(page) {
+  if (!pages.has(page)) load(page);
+  return pages.get(page);
+}
+
+function sectionsOf(page) {
+  const sections = [];
+  for (const text of blocksOf(page) ?? []) {
+    if (text.startsWith("#")) sections.push({ page, heading: text.replace(/^#+ /, ""), text });
+    else if (sections.length > 0) sections.at(-1).text += ` ${text}`;
   }
-  if (shown.text === undefined) return loading();
-  if (shown.text === null) return notFound("This page of the manual can't be loaded.", link("#/manual", "See the contents"));
-  if (!shown.isDrawn) queueMicrotask(() => at(`manual-${heading}`)?.scrollIntoView());
-  shown.isDrawn = true;
-  return box("panel manual", shown.text.match(BLOCK).map((text) => block(text, page)));
+  return sections;
+}
+
+/** The sections with all the words, on the pages that the contents name. Those with the words in their heading come first. */
+function found(search) {
+  const names = [...(blocksOf("README") ?? []).join().matchAll(/\]\((.+?)\)/g)].flatMap(([, target]) => target.match(PAGE)?.[1] ?? []);
+  if (["README", ...names].map(blocksOf).includes(undefined)) return loading();
+  const matches = (text) => search.toLowerCase().split(" ").every((word) => text.toLowerCase().includes(word));
+  const hits = [...new Set(names)]
+    .flatMap(sectionsOf)
+    .filter(({ text }) => matches(text))
+    .sort((a, b) => matches(b.heading) - matches(a.heading));
+  const line = ({ page, heading }) => make("p", {}, link(`#/manual/${page}/${anchorOf(heading)}`, inline(heading, page)), " ", small(page));
+  return hits.length > 0 ? hits.map(line) : soft("No section has all of these words.");
+}
+
+export function manualPage(page = "README", heading = "") {
+  const [blocks, { search }] = [blocksOf(page), route().query];
+  if (blocks === undefined) return loading();
+  if (blocks === null) return notFound("This page of the manual can't be loaded.", link("#/manual", "See the contents"));
+  if (!hasScrolled && !search) queueMicrotask(() => at(`manual-${heading}`)?.scrollIntoView());
+  hasScrolled = true;
+  return box("panel manual", searchBox("Search the manual"), search ? found(search) : blocks.map((text) => block(text, page)));
 }

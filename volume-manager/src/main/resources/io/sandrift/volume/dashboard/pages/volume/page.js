@@ -22,7 +22,7 @@ const TABS = new Map([
   ["access", ["Hosts", accessTab]],
   ["snapshots", ["Snapshots", snapshotsTab]],
   ["backups", ["Backups", backupsTab]],
-  ["replicas", ["Replicas", replicasTab]],
+  ["replicas", ["Copies", replicasTab]],
   ["history", ["History", (volume) => eventLog(volume.name), "admin"]],
 ]);
 

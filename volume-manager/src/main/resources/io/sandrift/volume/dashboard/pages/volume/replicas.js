@@ -87,7 +87,7 @@ function safetyPanel({ name, redundancy, replicas, minInSync, allocatedBytes, co
     actionButton(setReplicas, name),
     facts({
       State: redundancy?.summary,
-      Replicas: `${replicas}; writes need ${minInSync} in sync`,
+      Copies: `${replicas}; writes need ${minInSync} in sync`,
       "If a server is lost": redundancy?.nextLoss.summary,
       Zones: sharing > 0 && `copies share a zone in ${many(sharing, "partition")}`,
       "Used by all copies": !countedAt && size(allocatedBytes),

@@ -101,7 +101,7 @@ function propertiesPanel(volume) {
     [labelVolume, setClass, setCacheMode, setDiskClass, setLocality].map((action) => actionButton(action, volume.name)),
     facts({
       Size: `${size(volume.sizeBytes)}, in blocks of ${size(volume.blockBytes)}`,
-      Replicas: volume.redundancy?.summary ?? volume.replicas,
+      Copies: volume.redundancy?.summary ?? volume.replicas,
       "Service class": link("#/classes", volume.serviceClass),
       Labels: labelLinks(volume),
       Snapshots: volume.snapshots,
