@@ -82,11 +82,13 @@ function sectionsOf(page) {
 function found(search) {
   const names = [...(blocksOf("README") ?? []).join().matchAll(/\]\((.+?)\)/g)].flatMap(([, target]) => target.match(PAGE)?.[1] ?? []);
   if (["README", ...names].map(blocksOf).includes(undefined)) return loading();
-  const matches = (text) => search.toLowerCase().split(" ").every((word) => text.toLowerCase().includes(word));
+  // Without its last e, "replace" also finds "replacing".
+  const words = search.toLowerCase().split(" ").map((word) => word.replace(/e$/, ""));
+  const wordsIn = (text) => words.filter((word) => text.toLowerCase().includes(word)).length;
   const hits = [...new Set(names)]
     .flatMap(sectionsOf)
-    .filter(({ text }) => matches(text))
-    .sort((a, b) => matches(b.heading) - matches(a.heading));
+    .filter(({ text }) => wordsIn(text) === words.length)
+    .sort((a, b) => wordsIn(b.heading) - wordsIn(a.heading));
   const line = ({ page, heading }) => make("p", {}, link(`#/manual/${page}/${anchorOf(heading)}`, inline(heading, page)), " ", small(page));
   return hits.length > 0 ? hits.map(line) : soft("No section has all of these words.");
 }
