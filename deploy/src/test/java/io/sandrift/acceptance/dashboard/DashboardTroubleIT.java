@@ -59,6 +59,8 @@ class DashboardTroubleIT {
   void aMissingDiskShowsAtItsServerAndInTheCountOfAlerts() throws Exception {
     Path disk = Files.createDirectories(directory.resolve("disks/d2"));
     cluster.sandrift("disk", "add", "--directory", disk.toString());
+    // A first disk drains an empty data directory, which the other tests need for their copies.
+    cluster.sandrift("disk", "undrain", "server-1:data-dir");
     Files.move(disk, directory.resolve("unplugged"));
 
     dashboard.open("/");
