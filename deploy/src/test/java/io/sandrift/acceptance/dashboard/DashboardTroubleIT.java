@@ -59,6 +59,8 @@ class DashboardTroubleIT {
   void aMissingDiskShowsAtItsServerAndInTheCountOfAlerts() throws Exception {
     Path disk = Files.createDirectories(directory.resolve("disks/d2"));
     cluster.sandrift("disk", "add", "--directory", disk.toString());
+    // A first disk drains an empty data directory, which the other tests need for their copies.
+    cluster.sandrift("disk", "undrain", "server-1:data-dir");
     Files.move(disk, directory.resolve("unplugged"));
 
     dashboard.open("/");
@@ -66,6 +68,16 @@ class DashboardTroubleIT {
     dashboard.awaitText("#page", "d2 missing");
     dashboard.awaitText("nav a[href='#/alerts'] small", "1");
     cluster.sandrift("disk", "remove", "server-1:d2");
+  }
+
+  @Test
+  @Order(0)
+  void theManualsSearchLeadsToASection() throws Exception {
+    dashboard.open("/manual?search=OOM-kill+dmesg");
+
+    browser.click("#page a[href='#/manual/operating/a-server-is-down']");
+
+    dashboard.awaitText("#page h1", "Operating a cluster");
   }
 
   @Test
