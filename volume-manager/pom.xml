@@ -63,6 +63,17 @@
           <include>*.svg</include>
         </includes>
       </resource>
+      <resource>
+        <directory>../docs/contributing</directory>
+        <targetPath>io/sandrift/volume/dashboard/manual</targetPath>
+      </resource>
+      <resource>
+        <directory>..</directory>
+        <targetPath>io/sandrift/volume/dashboard/manual</targetPath>
+        <includes>
+          <include>CHANGELOG.md</include>
+        </includes>
+      </resource>
     </resources>
   </build>
 </project>

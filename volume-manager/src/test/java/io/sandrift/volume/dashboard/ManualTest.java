@@ -20,6 +20,12 @@ class ManualTest {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = {"CHANGELOG.md", "rules.md"})
+  void linkedPagesFromOtherFoldersAreFound(String name) {
+    assertThat(Manual.file(name)).isPresent();
+  }
+
+  @ParameterizedTest
   @ValueSource(strings = {"../Manual.class", "absent.md", ""})
   void nothingButTheManualIsFound(String name) {
     assertThat(Manual.file(name)).isEmpty();
