@@ -84,6 +84,25 @@ final class IscsiRecords {
     return directories("ifaces").stream().anyMatch(each -> Files.exists(each.resolve(iface)));
   }
 
+  /**
+   * Copies an iface to each database with node records. The upgrade to Debian 13 moves only these,
+   * and without the iface, iscsiadm refuses every command about its records and sessions.
+   */
+  void restoreIface(String iface) {
+    inEach(
+        "nodes",
+        nodes -> {
+          Path wanted = nodes.resolveSibling("ifaces").resolve(iface);
+          for (Path directory : directories("ifaces")) {
+            String text = text(directory.resolve(iface));
+            if (!text.isEmpty() && Files.notExists(wanted)) {
+              Files.createDirectories(nodes.resolveSibling("ifaces"));
+              DurableFiles.replacePrivate(wanted, text.getBytes(StandardCharsets.ISO_8859_1), null);
+            }
+          }
+        });
+  }
+
   void deleteIface(String iface) {
     inEach("ifaces", directory -> Files.deleteIfExists(directory.resolve(iface)));
   }

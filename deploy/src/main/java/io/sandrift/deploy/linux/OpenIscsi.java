@@ -116,6 +116,7 @@ public final class OpenIscsi implements HostDisks {
 
   @Override
   public void rescan(Disk disk) {
+    records.restoreIface(disk.key());
     List<IscsiSessions.Session> paths = of(disk.key());
     paths.forEach(
         path ->
@@ -178,6 +179,7 @@ public final class OpenIscsi implements HostDisks {
     if (!records.hasIface(key)) {
       return;
     }
+    records.restoreIface(key);
     List<IscsiSessions.Session> others = sessions.matching(key::equals);
     for (String target : records.targetsOf(key)) {
       if (owner.map(own -> own.target().equals(target)).orElse(isNamedFor(key, target))) {
@@ -283,6 +285,7 @@ public final class OpenIscsi implements HostDisks {
       iscsiadm("-m", "iface");
     } else {
       mend();
+      records.restoreIface(key);
     }
     records.writeIface(key, login.initiator(), owner);
     // A discovery through an earlier version's iface may have replaced these records.
@@ -360,6 +363,7 @@ public final class OpenIscsi implements HostDisks {
   }
 
   private void logOut(IscsiSessions.Session session) {
+    records.restoreIface(session.iface());
     tolerant(
         iscsiadm("-m", "session", "-r", session.number(), "--logout"),
         "log out of " + session.target());

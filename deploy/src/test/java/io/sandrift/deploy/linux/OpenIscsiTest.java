@@ -144,6 +144,39 @@ class OpenIscsiTest {
     assertThat(host.commands).noneMatch(line -> line.contains("hush"));
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aVolumeIsDetachedAfterOpenIscsiHasMovedItsRecords(boolean hasRebooted) throws IOException {
+    host.moveRecords();
+    if (hasRebooted) {
+      host.files.clear();
+    }
+
+    disks.disconnect(KEY);
+
+    assertThat(disks.find(KEY)).isEmpty();
+    assertThat(host.record(TARGET)).doesNotExist();
+    assertThat(new IscsiRecords(host).hasIface(KEY)).isFalse();
+  }
+
+  @Test
+  void aVolumeIsConnectedAgainAfterOpenIscsiHasMovedItsRecords() throws IOException {
+    host.moveRecords();
+    host.files.put("/sys/class/iscsi_session/session1/recovery_tmo", "15");
+    host.files.put("/sys/class/iscsi_session/session2/recovery_tmo", "15");
+
+    assertThat(disks.connect(KEY, LOGIN, "").portals()).hasSize(2);
+  }
+
+  @Test
+  void aVolumeGrowsAfterOpenIscsiHasMovedItsRecords() throws IOException {
+    host.moveRecords();
+
+    disks.rescan(disks.find(KEY).orElseThrow());
+
+    assertThat(host.commands).contains("multipathd resize map mpatha");
+  }
+
   @Test
   void aCutOffLeavesNoMapThatQueues() {
     disks.cutOff(disks.find(KEY).orElseThrow());
@@ -191,6 +224,7 @@ class OpenIscsiTest {
     private final Map<String, String> files = new TreeMap<>();
     final List<String> commands = new ArrayList<>();
     Path root;
+    String database = "etc/iscsi";
     boolean isQueueing = true;
     boolean isRemovalDeferred;
     int commandsUntilDeath = -1;
@@ -220,7 +254,15 @@ class OpenIscsiTest {
     }
 
     Path record(String target) {
-      return root.resolve("etc/iscsi/nodes").resolve(target).resolve("192.0.2.1,3260");
+      return root.resolve(database + "/nodes").resolve(target).resolve("192.0.2.1,3260");
+    }
+
+    /** As the upgrade to Debian 13 does. */
+    void moveRecords() throws IOException {
+      database = "var/lib/iscsi";
+      Files.move(
+          root.resolve("etc/iscsi/nodes"),
+          Files.createDirectories(root.resolve(database)).resolve("nodes"));
     }
 
     void addRecord(String target) throws IOException {
@@ -250,7 +292,10 @@ class OpenIscsiTest {
     public Result runBeside(String daemon, Duration limit, List<String> command) {
       String line = String.join(" ", command);
       commands.add(line);
-      if (line.endsWith("--login")) {
+      if (line.startsWith("iscsiadm")
+          && Files.notExists(root.resolve(database + "/ifaces/" + KEY))) {
+        return new Result(3, "", "Could not read iface info");
+      } else if (line.endsWith("--login")) {
         addSession("9", TARGET);
         files.put("/sys/class/block/sd9/device/wwid", "naa.1234");
       } else if (line.startsWith("iscsiadm -m node -T ")) {
@@ -264,7 +309,7 @@ class OpenIscsiTest {
       } else if (line.endsWith("--logout")) {
         removePath("sd" + command.get(4));
         files.keySet().removeIf(path -> path.contains("/session" + command.get(4) + "/"));
-      } else if (!line.matches("multipathd (show daemon|del map mpatha)")) {
+      } else if (!line.matches("multipathd (show daemon|(del|resize) map mpatha)|.* --rescan")) {
         throw new IllegalArgumentException(line);
       }
       if (--commandsUntilDeath == 0) {
