@@ -51,6 +51,7 @@ public record DiskList(List<Entry> disks, int nextNumber) {
    * @param wasFailing whether it was drained for its health; that happens once, so undrain holds
    * @param firstErrors the uncorrected errors of its drives when they were first seen, by serial
    *     number
+   * @param firstReplaced their replaced sectors then
    * @param allowsPlain whether it may hold copies without encryption in a cluster that encrypts
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -64,30 +65,63 @@ public record DiskList(List<Entry> disks, int nextNumber) {
       @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Drive> drives,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean wasFailing,
       @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Long> firstErrors,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Long> firstReplaced,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean allowsPlain) {
     public Entry {
       firstErrors = Map.copyOf(Objects.requireNonNullElse(firstErrors, Map.of()));
+      firstReplaced = Map.copyOf(Objects.requireNonNullElse(firstReplaced, Map.of()));
       drives = List.copyOf(Objects.requireNonNullElse(drives, List.of()));
     }
 
     public Entry(
         int number, UUID id, String name, String path, Use use, @Nullable String diskClass) {
-      this(number, id, name, path, use, diskClass, List.of(), false, Map.of(), false);
+      this(number, id, name, path, use, diskClass, List.of(), false, Map.of(), Map.of(), false);
     }
 
     private Entry with(String path, Use use, @Nullable String diskClass) {
       return new Entry(
-          number, id, name, path, use, diskClass, drives, wasFailing, firstErrors, allowsPlain);
+          number,
+          id,
+          name,
+          path,
+          use,
+          diskClass,
+          drives,
+          wasFailing,
+          firstErrors,
+          firstReplaced,
+          allowsPlain);
     }
 
-    private Entry with(List<Drive> drives, Map<String, Long> firstErrors) {
+    private Entry with(
+        List<Drive> drives, Map<String, Long> firstErrors, Map<String, Long> firstReplaced) {
       return new Entry(
-          number, id, name, path, use, diskClass, drives, wasFailing, firstErrors, allowsPlain);
+          number,
+          id,
+          name,
+          path,
+          use,
+          diskClass,
+          drives,
+          wasFailing,
+          firstErrors,
+          firstReplaced,
+          allowsPlain);
     }
 
     private Entry with(Use use, boolean wasFailing, boolean allowsPlain) {
       return new Entry(
-          number, id, name, path, use, diskClass, drives, wasFailing, firstErrors, allowsPlain);
+          number,
+          id,
+          name,
+          path,
+          use,
+          diskClass,
+          drives,
+          wasFailing,
+          firstErrors,
+          firstReplaced,
+          allowsPlain);
     }
   }
 
@@ -126,8 +160,12 @@ public record DiskList(List<Entry> disks, int nextNumber) {
     return changed(number, old -> old.with(mount.toString(), Use.ERASING, old.diskClass));
   }
 
-  DiskList withDrives(int number, List<Drive> drives, Map<String, Long> firstErrors) {
-    return changed(number, old -> old.with(drives, firstErrors));
+  DiskList withDrives(
+      int number,
+      List<Drive> drives,
+      Map<String, Long> firstErrors,
+      Map<String, Long> firstReplaced) {
+    return changed(number, old -> old.with(drives, firstErrors, firstReplaced));
   }
 
   DiskList allowingPlain(int number, boolean isAllowed) {

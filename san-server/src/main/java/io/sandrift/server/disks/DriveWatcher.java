@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntFunction;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,6 +45,7 @@ final class DriveWatcher {
   private final Map<String, SmartReport> reports = new ConcurrentHashMap<>();
 
   private final Map<String, Long> firstErrors = new ConcurrentHashMap<>();
+  private final Map<String, Long> firstReplaced = new ConcurrentHashMap<>();
 
   /**
    * @param devices a disk's block devices in sysfs
@@ -74,7 +76,9 @@ final class DriveWatcher {
                 reportOf(drive)
                     .flatMap(
                         its ->
-                            its.warning(firstErrors.getOrDefault(drive.identity(), Long.MAX_VALUE)))
+                            its.warning(
+                                firstErrors.getOrDefault(drive.identity(), Long.MAX_VALUE),
+                                firstReplaced.getOrDefault(drive.identity(), Long.MAX_VALUE)))
                     .map(
                         its ->
                             hasOneDrive(disk)
@@ -173,7 +177,11 @@ final class DriveWatcher {
     registry
         .list()
         .find(entry -> entry.number() == disk)
-        .ifPresent(entry -> entry.firstErrors().forEach(firstErrors::putIfAbsent));
+        .ifPresent(
+            entry -> {
+              entry.firstErrors().forEach(firstErrors::putIfAbsent);
+              entry.firstReplaced().forEach(firstReplaced::putIfAbsent);
+            });
     drives.getOrDefault(disk, List.of()).stream()
         .collect(Collectors.groupingBy(Drive::identity))
         .forEach(
@@ -186,6 +194,9 @@ final class DriveWatcher {
                           report
                               .errors()
                               .ifPresent(errors -> firstErrors.putIfAbsent(drive, errors));
+                          report
+                              .replaced()
+                              .ifPresent(sectors -> firstReplaced.putIfAbsent(drive, sectors));
                           reports.put(drive, report);
                         },
                         () -> reports.remove(drive)));
@@ -195,14 +206,21 @@ final class DriveWatcher {
   private void record() {
     drives.forEach(
         (disk, found) -> {
-          // A device's name may be another drive's after a restart.
-          Map<String, Long> errors = new HashMap<>(firstErrors);
-          errors.keySet().retainAll(found.stream().map(Drive::serial).toList());
-          if (disk != Disk.FIRST
-              && !registry.list().withDrives(disk, found, errors).equals(registry.list())) {
-            registry.change(list -> list.withDrives(disk, found, errors));
+          UnaryOperator<DiskList> change =
+              list ->
+                  list.withDrives(
+                      disk, found, bySerial(firstErrors, found), bySerial(firstReplaced, found));
+          if (disk != Disk.FIRST && !change.apply(registry.list()).equals(registry.list())) {
+            registry.change(change);
           }
         });
+  }
+
+  /** A device's name may be another drive's after a restart. */
+  private static Map<String, Long> bySerial(Map<String, Long> counts, List<Drive> drives) {
+    Map<String, Long> kept = new HashMap<>(counts);
+    kept.keySet().retainAll(drives.stream().map(Drive::serial).toList());
+    return kept;
   }
 
   private boolean hasOneDrive(int disk) {

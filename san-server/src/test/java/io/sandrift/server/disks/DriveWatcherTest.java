@@ -133,6 +133,24 @@ class DriveWatcherTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"7200, 2199, 2", "7200, 2200, 1", "7200, 20000, 1", "0, 20000, 2"})
+  void aHardDiskThatKeepsReplacingSectorsIsDrainedAlsoAfterARestart(
+      int rotations, int replaced, int inUse) throws IOException {
+    String json =
+        """
+        {"smart_status": {"passed": true}, "rotation_rate": %d, "ata_smart_attributes":
+          {"table": [{"name": "Reallocated_Sector_Ct", "raw": {"value": %d}}]}}
+        """;
+    report("{\"smart_status\":{\"passed\":true}}", "sd1");
+    report(json.formatted(rotations, 2000), "sd1");
+    watcher = newWatcher();
+
+    report(json.formatted(rotations, replaced), "sd1");
+
+    assertThat(disks.takingCopies()).hasSize(inUse);
+  }
+
+  @ParameterizedTest
   @CsvSource({"S8, 1", "S9, 2"})
   void twoPathsAreOneDriveAndTwoDrivesARaid(String secondSerial, int inUse) throws IOException {
     Files.writeString(

@@ -22,6 +22,9 @@ public record SmartReport(JsonNode json, Instant time) {
   /** More than the retries of one bad block. */
   private static final int MANY_NEW_ERRORS = 20;
 
+  /** More than one scratch costs a hard disk. An SSD retires whole blocks, as planned. */
+  private static final int MANY_NEW_SECTORS = 200;
+
   /** Bits of NVMe's critical warning. */
   private static final int TEMPERATURE = 2;
 
@@ -75,10 +78,22 @@ public record SmartReport(JsonNode json, Instant time) {
         .findFirst();
   }
 
+  /** The sectors that it has replaced in its lifetime; empty if it doesn't count them. */
+  public OptionalLong replaced() {
+    JsonNode defects = json.path("scsi_grown_defect_list");
+    return defects.isNumber()
+        ? OptionalLong.of(defects.asLong())
+        : LongStream.concat(
+                count(REPLACED).stream(),
+                statistic("Number of Reallocated Logical Sectors").stream())
+            .max();
+  }
+
   /**
    * @param firstErrors its {@link #errors} when it was first seen
+   * @param firstReplaced its {@link #replaced} sectors then
    */
-  public Optional<SmartWarning> warning(long firstErrors) {
+  public Optional<SmartWarning> warning(long firstErrors, long firstReplaced) {
     if (failsForItsMedium()) {
       return failing("it fails its own health check");
     }
@@ -87,10 +102,16 @@ public record SmartReport(JsonNode json, Instant time) {
       return failing(
           "its uncorrected errors have grown from %d to %d".formatted(firstErrors, errors));
     }
+    long replaced = replaced().orElse(0);
+    boolean isSsd = json.path("rotation_rate").asInt(-1) == 0;
+    if (!isSsd && replaced - firstReplaced >= MANY_NEW_SECTORS) {
+      return failing(
+          "its replaced sectors have grown from %d to %d".formatted(firstReplaced, replaced));
+    }
     long pending = most(count(PENDING), statistic("Number of Realloc. Candidate Logical Sectors"));
     long unreadable = Math.max(pending, count(OFFLINE).orElse(0));
     // Some SSDs count their reads in attribute 198, and only the database knows which.
-    boolean isUnknownSsd = !isInDatabase() && json.path("rotation_rate").asInt(-1) == 0;
+    boolean isUnknownSsd = isSsd && !isInDatabase();
     if (unreadable > 0) {
       return Optional.of(
           new SmartWarning(
@@ -100,9 +121,6 @@ public record SmartReport(JsonNode json, Instant time) {
     if (errors > 0) {
       return worn("it has had " + Words.counted(errors, "uncorrected error"));
     }
-    long replaced =
-        most(count(REPLACED), statistic("Number of Reallocated Logical Sectors"))
-            + json.path("scsi_grown_defect_list").asLong();
     if (replaced >= MANY_SECTORS) {
       return worn("it has replaced " + replaced + " sectors");
     }
@@ -132,7 +150,10 @@ public record SmartReport(JsonNode json, Instant time) {
             LongStream.of(
                 nvme("percentage_used").asLong(),
                 json.path("scsi_percentage_used_endurance_indicator").asLong(),
-                json.at("/endurance_used/current_percent").asLong(),
+                // For ATA, smartctl only guesses this from the attributes.
+                json.has("ata_smart_attributes")
+                    ? 0
+                    : json.at("/endurance_used/current_percent").asLong(),
                 statistic("Percentage Used Endurance Indicator").orElse(0)),
             attributes().filter(each -> isInDatabase()).mapToLong(each -> 100 - percentLeft(each)))
         .max()

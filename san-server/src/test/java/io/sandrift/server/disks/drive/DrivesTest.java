@@ -75,6 +75,9 @@ class DrivesTest {
           worn    | {"in_smartctl_database":true,"ata_smart_attributes":{"table":[{"id":233,"name":"Media_Wearout_Indicator","value":1}]}}
           well    | {"in_smartctl_database":true,"ata_smart_attributes":{"table":[{"name":"SSD_Life_Left","value":3,"raw":{"value":97}}]}}
           worn    | {"in_smartctl_database":true,"ata_smart_attributes":{"table":[{"name":"SSD_Life_Left","value":3,"raw":{"value":0}}]}}
+          well    | {"endurance_used":{"current_percent":100},"ata_smart_attributes":{"table":[{"name":"SSD_Life_Left","value":0,"raw":{"value":100}}]}}
+          worn    | {"endurance_used":{"current_percent":90}}
+          failing | {"scsi_grown_defect_list":200}
           well    | {"smart_status":{"passed":false,"scsi":{"asc":11,"ascq":2}}}
           failing | {"smart_status":{"passed":false,"scsi":{"asc":11,"ascq":5}}}
           failing | {"smart_status":{"passed":false},"nvme_smart_health_information_log":{"critical_warning":3}}
@@ -88,7 +91,7 @@ class DrivesTest {
     assertThat(
             new Drives(top, top)
                 .reportOf(SDB)
-                .flatMap(its -> its.warning(0))
+                .flatMap(its -> its.warning(0, 0))
                 .map(its -> its.isFailing() ? "failing" : "worn")
                 .orElse("well"))
         .isEqualTo(verdict);
