@@ -44,6 +44,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -68,6 +69,8 @@ import picocli.CommandLine.HelpCommand;
 public final class Sandrift {
 
   public static void main(String[] arguments) {
+    // Files and arguments must not get another language's digits or rules of case.
+    Locale.setDefault(Locale.US);
     // Under a name of its own: a library on the class path brings a logback.xml along.
     if (System.getProperty("logback.configurationFile") == null) {
       System.setProperty("logback.configurationFile", "sandrift-logging.xml");

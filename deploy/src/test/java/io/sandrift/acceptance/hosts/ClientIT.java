@@ -15,6 +15,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code sandrift client}, with both engines, against a demo server. */
 @Tag("S11")
@@ -83,6 +85,61 @@ class ClientIT {
     result = Sandrift.call("client", "info", server.url("nothing"));
     assertThat(result.exitCode()).isEqualTo(5);
     assertThat(result.output()).contains("there is no target");
+  }
+
+  @Test
+  void theCommandWritesAsciiDigitsInAnyLanguage() throws Exception {
+    String url = server.url().replace("iscsi://", "iscsi://ann%short@");
+
+    assertThat(abroad(io.sandrift.deploy.Sandrift.class, "client", "info", url).output())
+        .contains("has 5 bytes");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"sandrift", "jscsi"})
+  void theLibraryWorksInAProgramOfAnyLanguage(String engine) throws Exception {
+    Path back = files.resolve("back");
+
+    abroad(
+            OtherProgram.class,
+            "client",
+            "read",
+            server.url(),
+            "--engine",
+            engine,
+            "--length",
+            "4096",
+            "--output",
+            back.toString())
+        .expectSuccess();
+
+    assertThat(back).hasSize(4096);
+  }
+
+  /** Uses the client, and leaves the locale as it is. */
+  static final class OtherProgram {
+    private OtherProgram() {}
+
+    public static void main(String[] arguments) {
+      Tool.Result result = Sandrift.execute(arguments);
+      System.out.println(result.output());
+      System.exit(result.exitCode());
+    }
+  }
+
+  /** Runs a program with Turkish rules of case, and Persian digits. */
+  private static Tool.Result abroad(Class<?> program, String... arguments) throws Exception {
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                Sandrift.command().get(0),
+                "-Duser.language=tr",
+                "-Duser.extensions=u-nu-arabext",
+                "-cp",
+                System.getProperty("java.class.path"),
+                program.getName()));
+    command.addAll(List.of(arguments));
+    return Tool.run(Sandrift.DEADLINE, command.toArray(new String[0]));
   }
 
   private void copyThereAndBack(String engine, String offset) throws Exception {
