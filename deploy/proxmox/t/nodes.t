@@ -280,6 +280,16 @@ for my $kind (sort keys %others) {
     };
 }
 
+subtest 'active disks outlast the move of the node records' => sub {
+    my ($growing, $leaving) = map { allocate($_) } 270, 271;
+    activate('a', $_) for $growing, $leaving;
+    node('a')->move_records;
+    on('a')->volume_resize($scfg, 'san', $growing, 2 * $MIB, 1);
+    is -s path_of('a', $growing), 2 * $MIB, 'one grows';
+    deactivate('a', $_) for $growing, $leaving;
+    is_deeply [node('a')->logins], [], 'both are logged out';
+};
+
 refused sub { on('a')->on_add_hook('san', { %$scfg, 'sandrift-adopt' => 0 }, 'sandrift-token' => $ENV{SANDRIFT_TOKEN}) },
     qr/already\ has\ disks/x, "a second Proxmox cluster doesn't take over these disks";
 

@@ -36,7 +36,7 @@ sub logins ($self) {
 sub leftovers ($self) {
     return [
         (map { keys $self->{$_}->%* } qw(records logins)),
-        $self->names('/etc/iscsi/ifaces', qr/\w.*/x),
+        (map { $self->names("$_/iscsi/ifaces", qr/\w.*/x) } qw(/etc /var/lib)),
         $self->names('/sys/class/block', qr/dm-.*/x),
         $self->names('/dev/sandrift/san', qr/\w.*/x),
         $self->names('/run/sandrift-proxmox', qr/.*secret/x),
@@ -77,25 +77,39 @@ sub run ($self, $program, @words) {
     return $self->_qemu($login, qw(qemu-img convert -n -f raw --target-image-opts), $file, _image($login));
 }
 
+# As the upgrade to Proxmox VE 9 does.
+sub move_records ($self) {
+    make_path($self->path('/var/lib/iscsi'));
+    rename $self->path('/etc/iscsi/nodes'), $self->path('/var/lib/iscsi/nodes') or die "$!\n";
+    return;
+}
+
+sub _database ($self) {
+    return -d $self->path('/var/lib/iscsi') ? '/var/lib/iscsi' : '/etc/iscsi';
+}
+
 sub _iscsiadm ($self, @words) {
     my (%option, %values);
     while (my $word = shift @words) {
         $option{$word} = $word =~ /\A--/x ? 1 : shift @words;
         $values{ $option{'-n'} } = $option{'-v'} if $word eq '-v';
     }
+    my $database = $self->_database;
     if ($option{'-m'} eq 'session') {
         my $login = $self->{logins}{ $option{'-r'} } or return (21, 'no session');
+        my $used = $self->text("/sys/class/iscsi_session/session$login->{number}/ifacename");
+        return (3, 'no iface') if !$self->text("$database/ifaces/$used");
         return $option{'--logout'} ? $self->_log_out($login) : $self->_scan($login);
     }
     if ($option{'-m'} eq 'iface') {
-        make_path($self->path('/etc/iscsi/ifaces'));
+        make_path($self->path("$database/ifaces"));
         return (0, q{});
     }
     my ($iface, $target) = @option{qw(-I -T)};
-    return (3, 'no iface') if !$self->text("/etc/iscsi/ifaces/$iface");
+    return (3, 'no iface') if !$self->text("$database/ifaces/$iface");
     my $table = $self->{records};
     my $key = join q{ }, $iface, $target, $option{'-p'} // q{};
-    my $file = "/etc/iscsi/nodes/$target/portal/$iface";
+    my $file = "$database/nodes/$target/portal/$iface";
     my $operation = $option{'-o'} // 'login';
     if ($operation eq 'delete') {
         delete $table->@{ grep { index($_, $key) == 0 } keys %$table };
@@ -125,7 +139,7 @@ sub _log_in ($self, $entry, $iface, $target, $portal) {
         map => q{},
         target => $target,
         portal => $portal,
-        initiator => $self->text("/etc/iscsi/ifaces/$iface") =~ /initiatorname\ =\ (.+)/x ? $1 : q{},
+        initiator => $self->text($self->_database . "/ifaces/$iface") =~ /initiatorname\ =\ (.+)/x ? $1 : q{},
         settings => $entry,
         map { $_ => $entry->{"node.session.auth.$_"} } qw(username password),
     };

@@ -82,6 +82,7 @@ sub log_in ($self, $iface, $login) {
 sub await_size ($self, $iface, $bytes) {
     my $host = $self->{host};
     my $fits = sub ($device) { 512 * ($host->text("/sys/class/block/$device/size") || 0) >= $bytes };
+    $self->{records}->restore_iface($iface);
     for my $path (grep { $_->{is_up} && !$fits->($_->{device}) } $self->sessions($iface)) {
         $self->_must("rescan $path->{target}", qw(iscsiadm -m session -r), $path->{number}, '--rescan');
     }
@@ -185,6 +186,7 @@ sub _shows ($session, $owner) {
 }
 
 sub _end_session ($self, $path) {
+    $self->{records}->restore_iface($path->{iface});
     my ($code, $output) = $self->{host}->run(qw(iscsiadm -m session -r), $path->{number}, '--logout');
     die "can't log out of $path->{target}: $output\n" if $code && $code != $NO_SUCH_RECORD;
     return;
@@ -204,6 +206,7 @@ sub _remove_records ($self, $iface, $owner) {
     my $records = $self->{records};
     my @others = map { $_->{target} } $self->_all_sessions($iface);
     $records->hide_ifaces;
+    $records->restore_iface($iface);
     for my $target (grep { $owner && $_ eq $owner->{target} } $records->targets_of($iface)) {
         $self->{host}->run(qw(iscsiadm -m node -T), $target, '-I', $iface, qw(-o delete))
             if none { $_ eq $target } @others;
@@ -226,6 +229,7 @@ sub _add_sessions ($self, $iface, $login, @sessions) {
         $self->{host}->run(qw(iscsiadm -m iface));
     }
     $self->{records}->write_iface($iface, $login);
+    $self->{records}->restore_iface($iface);
     my $node = sub ($portal) {
         return (qw(iscsiadm -m node -T), $login->{target}, '-p', $portal, '-I', $iface);
     };

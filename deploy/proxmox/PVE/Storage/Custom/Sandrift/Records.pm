@@ -40,6 +40,16 @@ sub owner_of ($self, $iface) {
     return;
 }
 
+# Copies an iface to each database with node records. The upgrade to Proxmox VE 9 moves only these, and
+# without the iface, iscsiadm refuses every command about its records and sessions.
+sub restore_iface ($self, $iface) {
+    my $host = $self->{host};
+    my ($text) = grep { $_ } map { $host->text("$_/ifaces/$iface") } @DATABASES or return;
+    $host->save($_, $text)
+        for grep { !$host->text($_) } map { s/nodes\z/ifaces\/$iface/xr } $self->_directories('nodes');
+    return;
+}
+
 sub delete_iface ($self, $iface) {
     $self->{host}->remove("$_/$iface") for $self->_directories('ifaces');
     return;
