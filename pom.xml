@@ -33,7 +33,7 @@
     <protobuf.version>4.36.2</protobuf.version>
     <netty.version>4.2.22.Final</netty.version>
     <curator.version>5.9.0</curator.version>
-    <zookeeper.version>3.9.6</zookeeper.version>
+    <zookeeper.version>3.9.7</zookeeper.version>
     <snappy.version>1.1.10.13</snappy.version>
     <rocksdb.version>11.14.0</rocksdb.version>
     <jna.version>5.19.1</jna.version>
