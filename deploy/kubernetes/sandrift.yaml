@@ -126,6 +126,10 @@ spec:
         runAsGroup: 10001
         fsGroup: 10001
         fsGroupChangePolicy: OnRootMismatch
+        # Servers find faulty links by pings, and have no capabilities.
+        sysctls:
+          - name: net.ipv4.ping_group_range
+            value: 10001 10001
         seccompProfile:
           type: RuntimeDefault
       affinity:

@@ -106,6 +106,21 @@ class ManifestsTest {
   }
 
   @Test
+  void serversInKubernetesMayPing() throws Exception {
+    Node rights =
+        named("StatefulSet", "sandrift")
+            .map("spec")
+            .map("template")
+            .map("spec")
+            .map("securityContext");
+    Object group = rights.get("runAsGroup");
+
+    assertThat(rights.get("sysctls"))
+        .isEqualTo(
+            List.of(Map.of("name", "net.ipv4.ping_group_range", "value", group + " " + group)));
+  }
+
+  @Test
   void everySecretThatComposeMountsIsMade() throws Exception {
     String giving =
         madeForCompose()

@@ -14,6 +14,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.InterfaceAddress;
 import java.net.NetworkInterface;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
@@ -318,10 +319,14 @@ public final class PathWatch implements AutoCloseable {
     Probe probe = new Probe();
     InetAddress address = NetUtil.createInetAddressFromIpAddressString(text);
     try {
-      if (mayPing
-          && address != null
-          && !address.isLoopbackAddress()
-          && NetworkInterface.getByInetAddress(address) == null) {
+      if (!mayPing || text.equals("localhost")) {
+        return probe;
+      }
+      if (address == null) {
+        // A look-up may block, and a name that moves would make a sound link look faulty.
+        throw new UnknownHostException("it is a name");
+      }
+      if (!address.isLoopbackAddress() && NetworkInterface.getByInetAddress(address) == null) {
         NetworkInterface link =
             NetworkInterface.networkInterfaces()
                 .filter(
@@ -337,7 +342,7 @@ public final class PathWatch implements AutoCloseable {
       if (!hasWarned) {
         hasWarned = true;
         LOG.warn(
-            "The path to {} isn't watched: {}. Pings need a route and CAP_NET_RAW",
+            "The path to {} isn't watched: {}. Pings need an IP address, a route and CAP_NET_RAW",
             text,
             e.getMessage());
       }
