@@ -2,13 +2,12 @@ package io.sandrift.volume.cli;
 
 import io.sandrift.volume.files.SecretFile;
 import io.sandrift.volume.files.TextFile;
+import io.sandrift.volume.text.PastedToken;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
@@ -17,8 +16,6 @@ import picocli.CommandLine.Spec;
 
 /** The options for the server's address and the user's credentials. */
 public final class AdminOption {
-
-  private static final Pattern USER_TOKEN = Pattern.compile("\\s*sdt_(?:\\s*[\\w-]){43}(?!\\S)");
 
   @Option(
       names = "--admin",
@@ -100,13 +97,10 @@ public final class AdminOption {
     return Files.isReadable(usual) ? read(usual) : null;
   }
 
-  /** The first line without "Bearer", or a user's token that was wrapped over several lines. */
+  /** A user's token, or else the first line: the token in a server's settings may be any text. */
   static String pasted(String text) {
-    String bare = text.replaceFirst("(?i)^\\h*Bearer\\s+", "");
-    Matcher token = USER_TOKEN.matcher(bare);
-    return token.lookingAt()
-        ? token.group().replaceAll("\\s", "")
-        : TextFile.firstLine(bare).strip();
+    return PastedToken.ofUser(text)
+        .orElseGet(() -> TextFile.firstLine(text.replaceFirst("(?i)^\\h*Bearer\\s+", "")).strip());
   }
 
   /** Reads a token from a file that only its owner can read. */

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.sandrift.server.admin.http.Tokens;
 import io.sandrift.volume.files.Authorities;
+import io.sandrift.volume.text.PastedToken;
 import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.List;
@@ -36,7 +37,7 @@ public record HostToken(
 
   /** Whether the text is meant as one. No volume's name has an underscore. */
   public static boolean isMeant(String typed) {
-    return JoinToken.unwrapped(typed).startsWith(PREFIX);
+    return PastedToken.unwrapped(typed).startsWith(PREFIX);
   }
 
   /**
@@ -44,7 +45,7 @@ public record HostToken(
    * @throws IllegalArgumentException if it is damaged; the message doesn't quote it
    */
   public static HostToken parse(String typed) {
-    byte[] bytes = JoinToken.decoded(JoinToken.unwrapped(typed).substring(PREFIX.length()), 0);
+    byte[] bytes = JoinToken.decoded(PastedToken.unwrapped(typed).substring(PREFIX.length()), 0);
     String[] parts = new String(bytes, ISO_8859_1).split("\n", 2);
     List<String> words = List.of(parts[0].split(" "));
     if (parts.length < 2 || words.size() < 4) {

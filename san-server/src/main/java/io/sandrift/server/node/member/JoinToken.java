@@ -1,5 +1,6 @@
 package io.sandrift.server.node.member;
 
+import io.sandrift.volume.text.PastedToken;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -42,7 +43,7 @@ public record JoinToken(List<String> addresses, String fingerprint, String secre
    * @throws IllegalArgumentException if it is no token; the message doesn't quote it
    */
   public static JoinToken parse(String typed) {
-    String text = unwrapped(typed);
+    String text = PastedToken.unwrapped(typed);
     if (!text.startsWith(PREFIX)) {
       throw new IllegalArgumentException(
           "this is no join token: one begins with "
@@ -56,11 +57,6 @@ public record JoinToken(List<String> addresses, String fingerprint, String secre
             new String(bytes, HEAD_BYTES, end - HEAD_BYTES, StandardCharsets.US_ASCII).split(",")),
         HexFormat.of().formatHex(bytes, 0, FINGERPRINT_BYTES),
         HexFormat.of().formatHex(bytes, FINGERPRINT_BYTES, HEAD_BYTES));
-  }
-
-  /** Terminals and mail programs wrap long lines, and editors add a byte-order mark. */
-  static String unwrapped(String typed) {
-    return typed.replaceAll("[\\h\\v\\x{feff}]", "");
   }
 
   /** Returns the bytes before the checksum, which are more than a head. */

@@ -24,6 +24,15 @@ class HostTokenTest {
   }
 
   @Test
+  void aTokenInQuotesIsRecognised() {
+    HostToken token = new HostToken("db", true, false, CLUSTER, SECRET);
+    String quoted = "'" + token.text() + "'";
+
+    assertThat(HostToken.isMeant(quoted)).isTrue();
+    assertThat(HostToken.parse(quoted)).isEqualTo(token);
+  }
+
+  @Test
   void aTokenThatIsCutShortSaysSo() {
     String text = new HostToken("db", true, false, CLUSTER, SECRET).text();
 

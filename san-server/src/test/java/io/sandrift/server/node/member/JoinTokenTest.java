@@ -18,6 +18,11 @@ class JoinTokenTest {
   }
 
   @Test
+  void aTokenInQuotesIsAccepted() {
+    assertThat(JoinToken.parse('"' + token.text() + "\"\n")).isEqualTo(token);
+  }
+
+  @Test
   void aTokenIsReadAsItWasPrinted() {
     assertThat(JoinToken.parse(token.text() + "\n")).isEqualTo(token);
   }
