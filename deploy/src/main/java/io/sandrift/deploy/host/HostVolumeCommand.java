@@ -8,6 +8,8 @@ import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.lineage.SnapshotName;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import picocli.CommandLine.Parameters;
@@ -16,11 +18,12 @@ import picocli.CommandLine.Parameters;
 abstract class HostVolumeCommand implements Runnable {
 
   @Parameters(
-      index = "0",
+      arity = "1..*", // A pasted token may be broken by spaces.
+      hideParamSyntax = true,
       paramLabel = "VOLUME[:NAME]",
       description =
           "A volume or a snapshot. To attach, also a token from 'sandrift attachment token'.")
-  private String typed = "";
+  private List<String> words = new ArrayList<>();
 
   private final Function<String, HostVolume> volumes;
 
@@ -32,12 +35,13 @@ abstract class HostVolumeCommand implements Runnable {
 
   /** The token that was given in place of a name. */
   Optional<HostToken> token() {
+    String typed = String.join(" ", words);
     return HostToken.isMeant(typed) ? Optional.of(HostToken.parse(typed)) : Optional.empty();
   }
 
   private String name() {
     try {
-      String text = token().map(HostToken::volume).orElse(typed);
+      String text = token().map(HostToken::volume).orElse(String.join(" ", words));
       return VolumeName.ofTarget(text)
           .map(VolumeName::value)
           .orElseGet(

@@ -238,6 +238,24 @@ class HostAttachIT {
   }
 
   @Test
+  void aTokenMayBeBrokenByASpace() {
+    String token = token("");
+
+    one.alone(0, "attach", token.substring(0, 40), token.substring(40));
+  }
+
+  @Test
+  void aVolumeIsRolledBackBetweenDetachAndAttach() {
+    one.alone(0, "attach", token(""), "--format=ext4", "--mount=" + one.point);
+    admin("snapshot create " + volume + ":monday");
+    one.alone(0, "detach", volume);
+
+    admin("snapshot rollback " + volume + ":monday --yes");
+
+    one.alone(0, "attach", token(""), "--mount=" + one.point);
+  }
+
+  @Test
   void aTokenWorksOnce() {
     String token = token(" --shared");
     one.alone(0, "attach", token);
