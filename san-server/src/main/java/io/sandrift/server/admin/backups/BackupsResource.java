@@ -262,6 +262,7 @@ public final class BackupsResource implements AdminResource {
             : backups
                 .restores()
                 .beginInto(order, source, backup, into, () -> consumers.vacate(into, isForced));
+    concerns(exchange, begun.job());
     ObjectNode view = BackupOperations.view(begun.job());
     Optional.ofNullable(begun.before()).ifPresent(name -> view.put("before", name.toString()));
     begun.warnings().forEach(view.withArray("warnings")::add);
@@ -370,7 +371,11 @@ public final class BackupsResource implements AdminResource {
   }
 
   private void removeSchedule(Exchange exchange) {
-    backups.removeSchedule(exchange.path("id"));
+    String id = exchange.path("id");
+    backups.schedules().stream()
+        .filter(schedule -> schedule.id().equals(id))
+        .forEach(schedule -> exchange.concerns(views.schedule(schedule).path("volume").asText()));
+    backups.removeSchedule(id);
     exchange.done();
   }
 
@@ -388,6 +393,7 @@ public final class BackupsResource implements AdminResource {
   }
 
   private void cancel(Exchange exchange) {
+    backups.job(exchange.path("id")).ifPresent(job -> concerns(exchange, job));
     backups.cancel(exchange.path("id"));
     exchange.done();
   }
@@ -416,7 +422,12 @@ public final class BackupsResource implements AdminResource {
                     404, "there is no volume '" + name + "'; 'sandrift volume list' shows all"));
   }
 
+  private static void concerns(Exchange exchange, BackupJob job) {
+    job.parts().forEach(part -> exchange.concerns(part.name()));
+  }
+
   private static void accepted(Exchange exchange, BackupJob job) {
+    concerns(exchange, job);
     ObjectNode view = BackupOperations.view(job);
     view.putArray("warnings");
     exchange.accepted(job.operation(), view);

@@ -46,6 +46,7 @@ public final class CatalogRecoveryResource implements AdminResource {
         recovery.recover(
             servers(body.texts("isOff")),
             outlook -> {
+              outlook.atRisk().forEach(volume -> exchange.concerns(volume.value()));
               if (!outlook.obstacle().isEmpty()) {
                 throw new Problem(409, "recovery-refused", outlook.obstacle());
               }

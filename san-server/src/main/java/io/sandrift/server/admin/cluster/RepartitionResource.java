@@ -113,6 +113,7 @@ public final class RepartitionResource implements AdminResource {
   private void run(Exchange exchange) {
     PlanBody body =
         exchange.planBody("plan", "bytesPerSecond", "add", "remove", "rebalance", "volumes");
+    body.rest().texts("volumes").forEach(exchange::concerns);
     long rate = body.rest().amount("bytesPerSecond", 0);
     Plan plan = body.plan() == null ? made(request(body.rest())) : body.plan();
     PlanRecord begun = done(repartitioner.run(plan, rate, exchange.caller().name()));

@@ -203,11 +203,11 @@ public final class AdminServer implements AutoCloseable {
     try {
       exchange = new Exchange(context, entry.caller(context, route.rule()), entry, route);
     } catch (Problem problem) {
-      Caller stranger = new Caller("", Role.ANYONE, context.req().getRemoteAddr());
+      Exchange refused = new Exchange(context, entry.refusedCaller(context), entry, route);
       if (route.changes()) {
-        changes.refused(new Exchange(context, stranger, entry, route), problem);
+        changes.refused(refused, problem);
       } else if (problem.status() == 401 && context.header("Authorization") != null) {
-        changes.refusedToken(new Exchange(context, stranger, entry, route), problem);
+        changes.refusedToken(refused, problem);
       }
       throw problem;
     }

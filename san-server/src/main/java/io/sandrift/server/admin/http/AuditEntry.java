@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.net.Trace;
 import io.sandrift.volume.text.Visible;
 import java.time.Instant;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param target the values of the route's variables
  * @param request method, path and query, as they were sent, without secrets
  * @param body the body's JSON, without secrets; empty if there was none
+ * @param volumes the names of those that it concerns
  * @param status the answer's HTTP status
  * @param detail why it was refused; empty if it wasn't
  * @param changes see {@link Differences}; null if the route doesn't report them
@@ -31,6 +33,7 @@ record AuditEntry(
     String target,
     String request,
     String body,
+    List<String> volumes,
     int status,
     String detail,
     @Nullable JsonNode changes) {
@@ -45,6 +48,7 @@ record AuditEntry(
         exchange.target(),
         exchange.shownLine(),
         exchange.shownBody(),
+        exchange.volumes(status >= 400),
         status,
         detail,
         exchange.changes());
@@ -61,6 +65,7 @@ record AuditEntry(
         Exchange.shortened(target),
         Exchange.shortened(request),
         body,
+        volumes,
         status,
         detail,
         changes);
@@ -83,6 +88,7 @@ record AuditEntry(
             .put("request", Visible.line(request))
             .put("body", Visible.line(body))
             .put("detail", Visible.line(detail));
+    volumes.forEach(view.putArray("volumes")::add);
     return changes == null ? view : view.set("changes", changes);
   }
 }

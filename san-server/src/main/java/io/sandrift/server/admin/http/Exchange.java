@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.javalin.http.Context;
+import io.sandrift.server.monitoring.audit.AuditJson;
 import io.sandrift.server.monitoring.audit.Differences;
 import io.sandrift.server.net.Trace;
 import io.sandrift.volume.text.Times;
@@ -16,6 +17,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -53,6 +55,7 @@ public final class Exchange {
   private final RequestAuthenticator entry;
   private final AdminRoutes.Route route;
   private final Trace trace = Trace.begin();
+  private final List<String> concerned = new ArrayList<>();
   private byte @Nullable [] bytes;
   private @Nullable RequestBody body;
   private @Nullable Answer answered;
@@ -282,6 +285,28 @@ public final class Exchange {
     changes = Differences.between(before, after);
   }
 
+  /** Tells the audit log of a volume that the request doesn't name, such as that of a session. */
+  public void concerns(String volume) {
+    concerned.add(volume);
+  }
+
+  /** The volumes that the request concerns. If a user was refused early, this reads the body. */
+  List<String> volumes(boolean isRefused) {
+    byte[] read = bytes;
+    if (isRefused
+        && !caller.name().isEmpty()
+        && context.req().getContentLengthLong() > 0
+        && !isLong()) {
+      try {
+        read = bytes();
+      } catch (Problem unreadable) {
+        // The path may still name a volume.
+      }
+    }
+    String text = read == null || isLong() ? "" : new String(read, StandardCharsets.UTF_8);
+    return AuditJson.volumes(line(), AuditJson.parse(text), concerned);
+  }
+
   @Nullable JsonNode changes() {
     return changes;
   }
@@ -401,7 +426,7 @@ public final class Exchange {
   }
 
   /**
-   * The raw body. It is read on first use, which is after the role check.
+   * The raw body. It is read on first use, and never for a stranger.
    *
    * @throws Problem 413 if it is longer than the route allows
    */

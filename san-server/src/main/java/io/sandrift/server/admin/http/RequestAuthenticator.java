@@ -163,6 +163,16 @@ public final class RequestAuthenticator {
     return caller;
   }
 
+  /** The sender of a request that {@link #caller} has refused. A stranger has no name. */
+  Caller refusedCaller(Context context) {
+    Caller stranger = new Caller("", Role.ANYONE, context.req().getRemoteAddr());
+    try {
+      return token(context).map(token -> known(token, stranger.address())).orElse(stranger);
+    } catch (Problem malformed) {
+      return stranger;
+    }
+  }
+
   /**
    * @throws Problem 429 or 503 if there are too many streams, this user's or all, to open another
    */

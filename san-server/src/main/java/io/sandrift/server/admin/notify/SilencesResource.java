@@ -126,6 +126,9 @@ public final class SilencesResource implements AdminResource {
   private void remove(Exchange exchange) {
     zookeeper.require();
     String id = exchange.path("silence");
+    tables.silences(clock.instant()).stream()
+        .filter(silence -> silence.id().equals(id))
+        .forEach(silence -> exchange.concerns(silence.volume()));
     if (!tables.removeSilence(id)) {
       throw new Problem(
           404,

@@ -40,6 +40,7 @@ public final class DisconnectResource implements AdminResource {
                         "there is no session '"
                             + Exchange.shortened(id)
                             + "'; 'sandrift session list' shows the ids"));
+    exchange.concerns(session.volume());
     String reason = "disconnected by " + exchange.caller().name();
     if (!ending.end(session, reason)) {
       throw new Problem(

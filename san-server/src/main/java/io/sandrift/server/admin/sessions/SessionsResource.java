@@ -176,6 +176,8 @@ public final class SessionsResource implements AdminResource {
       throw new Problem(422, String.valueOf(e.getMessage()));
     }
     String id = exchange.path("id");
+    DistributionCalls.within(distribution.session(id), QUESTION_LIMIT)
+        .ifPresent(session -> exchange.concerns(session.volume()));
     String reason = body.text("reason", "asked for by an administrator");
     if (exchange.isInAHurry()) {
       ObjectNode session = detailed(id);

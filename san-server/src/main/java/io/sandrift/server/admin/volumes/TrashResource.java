@@ -141,6 +141,7 @@ public final class TrashResource implements AdminResource {
     List<Volume> unheld = trash.unheld(all);
     // The first held volume ends the request with its refusal, so the others go before it.
     for (Volume volume : Stream.concat(unheld.stream(), all.stream()).distinct().toList()) {
+      exchange.concerns(volume.deletion().name().value());
       purged += trash.purge(volume, exchange.caller().name() + " has emptied the trash") ? 1 : 0;
     }
     exchange.answer(JsonNodeFactory.instance.objectNode().put("purged", purged));
@@ -156,6 +157,7 @@ public final class TrashResource implements AdminResource {
           "the trash has no volume '%s'; 'sandrift trash list' shows what it has"
               .formatted(Exchange.shortened(text)));
     }
+    exchange.concerns(found.get(0).deletion().name().value());
     return found;
   }
 

@@ -24,7 +24,14 @@ import java.util.stream.Stream;
  */
 public final class AuditJson {
   private static final Pattern VOLUME_IN_PATH =
-      Pattern.compile("^\\w+ /v1/(?:volumes|snapshots)/([a-z0-9.-]{1,63})");
+      Pattern.compile(
+          "^\\w+ /v1/(?:volumes|snapshots|trash|backup-(?:standbys|losses|targets/[^/]+/backups))/([a-z0-9.-]+)");
+  private static final Pattern VOLUME_NAME = Pattern.compile("[a-z0-9.-]{1,63}");
+  private static final List<String> VOLUME_FIELDS =
+      List.of("volume", "volumes", "names", "as", "into");
+
+  /** Keeps a refused request from filling the log. */
+  private static final int MOST_NAMES_IN_FIELD = 256;
 
   private AuditJson() {}
 
@@ -50,13 +57,13 @@ public final class AuditJson {
   }
 
   /**
-   * Whether the entry is a change requested by an unauthenticated client. A user whose role is too
-   * low counts as authenticated.
+   * Whether the entry is a change requested without a valid token. A user whose role is too low has
+   * one.
    */
   public static boolean isStrangers(JsonNode entry) {
+    int status = entry.path("status").asInt();
     return AuditKind.of(entry) == AuditKind.CHANGE
-        && entry.path("user").asText().isEmpty()
-        && entry.path("status").asInt() != 403;
+        && (status == 401 || (entry.path("user").asText().isEmpty() && status != 403));
   }
 
   /** Returns the entry's time; {@code Instant.EPOCH} if it has none. */
@@ -69,7 +76,7 @@ public final class AuditJson {
   }
 
   /** Parses JSON; returns a missing node if the text is damaged or truncated. */
-  static JsonNode parse(String text) {
+  public static JsonNode parse(String text) {
     try {
       return Json.MAPPER.readTree(text);
     } catch (JsonProcessingException e) {
@@ -77,7 +84,7 @@ public final class AuditJson {
     }
   }
 
-  /** Adds a change's kind, summary and volumes. They are derived, so older entries get them too. */
+  /** Adds a change's kind and summary, and its volumes if it was stored without them. */
   static JsonNode completed(JsonNode entry) {
     if (entry.has("kind") || !entry.isObject()) {
       return entry;
@@ -87,7 +94,10 @@ public final class AuditJson {
     change
         .put("kind", AuditKind.CHANGE.toString())
         .put("summary", sentence(entry.path("request").asText(), entry, body));
-    volumes(entry, body).forEach(change.putArray("volumes")::add);
+    if (!entry.has("volumes")) {
+      volumes(entry.path("request").asText(), body, List.of())
+          .forEach(change.putArray("volumes")::add);
+    }
     return change;
   }
 
@@ -150,22 +160,32 @@ public final class AuditJson {
             + (detail.isEmpty() ? "" : " (" + detail + ")"));
   }
 
-  private static List<String> volumes(JsonNode entry, JsonNode body) {
+  /**
+   * The volumes that a request names, also by their snapshots, and the others.
+   *
+   * @param request its method and path
+   */
+  public static List<String> volumes(String request, JsonNode body, List<String> others) {
     List<String> names = new ArrayList<>();
-    Matcher path = VOLUME_IN_PATH.matcher(entry.path("request").asText());
+    Matcher path = VOLUME_IN_PATH.matcher(request);
     if (path.find()) {
       names.add(path.group(1));
     }
-    String action = entry.path("action").asText();
-    if (action.equals("POST /v1/volumes")) {
-      names.add(body.path("name").asText());
-      names.add(body.path("from").asText());
-    } else if (action.equals("POST /v1/snapshots")) {
-      body.path("names").forEach(name -> names.add(name.asText()));
+    List<String> fields = new ArrayList<>(VOLUME_FIELDS);
+    // Elsewhere, these two name users, channels, servers and senders.
+    if (request.matches("\\w+ /v1/volumes(/[^/]+/name)?/?(\\?.*)?")) {
+      fields.addAll(List.of("name", "from"));
     }
-    return names.stream()
+    for (String field : fields) {
+      JsonNode value = body.path(field);
+      (value.isArray() ? value.valueStream() : Stream.of(value))
+          .filter(JsonNode::isTextual)
+          .limit(MOST_NAMES_IN_FIELD)
+          .forEach(name -> names.add(name.asText()));
+    }
+    return Stream.concat(names.stream(), others.stream())
         .map(name -> name.split(":", 2)[0])
-        .filter(name -> !name.isEmpty())
+        .filter(VOLUME_NAME.asMatchPredicate())
         .distinct()
         .toList();
   }

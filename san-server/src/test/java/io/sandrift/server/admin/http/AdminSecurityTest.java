@@ -523,6 +523,7 @@ class AdminSecurityTest {
         "",
         request,
         "",
+        List.of(),
         status,
         "",
         null);

@@ -59,6 +59,14 @@ class AuditTrailTest {
   }
 
   @Test
+  void aRestoreThatWasStoredWithoutItsVolumesIsFoundByThem() {
+    trail.record(
+        change(0, "ann", "POST /v1/backup-targets/nas/restores")
+            .put("body", "{\"volume\":\"db\",\"into\":\"test\"}"));
+    assertThat(summaries(query("", "", "test"))).hasSize(1);
+  }
+
+  @Test
   void aChangeRecordsOldAndNewValuesButNoSecret() {
     JsonNode changes =
         Differences.between(
