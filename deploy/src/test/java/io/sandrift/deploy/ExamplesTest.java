@@ -27,6 +27,19 @@ class ExamplesTest {
       examples = files.filter(file -> file.toString().endsWith(".java")).toList();
     }
     assertThat(examples).isNotEmpty();
+    assertCompiles(examples);
+  }
+
+  @Test
+  void theExampleOfTheApiPageCompiles() throws Exception {
+    String page = Files.readString(Path.of("..", "docs", "api.md"));
+    int start = page.indexOf("```java\n") + "```java\n".length();
+    String example = page.substring(start, page.indexOf("```", start));
+
+    assertCompiles(List.of(Files.writeString(classes.resolve("FirstBlock.java"), example)));
+  }
+
+  private void assertCompiles(List<Path> examples) throws Exception {
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
     StringWriter said = new StringWriter();
     try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, null)) {

@@ -13,8 +13,8 @@ import java.util.concurrent.ExecutionException;
  * <pre>{@code
  * try (Initiator initiator = new Initiator(InitiatorOptions.DEFAULT);
  *     BlockDevice disk = initiator.open(DeviceUrl.parse("iscsi://127.0.0.1:3260/iqn.2026-11.io.sandrift:demo/0"))) {
- *   disk.write(0, ByteBuffer.wrap(new byte[4096]));
- *   disk.flush();
+ *   ByteBuffer block = ByteBuffer.allocate(disk.blockBytes());
+ *   disk.read(0, block);
  * }
  * }</pre>
  *

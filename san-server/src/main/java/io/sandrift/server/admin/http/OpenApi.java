@@ -81,6 +81,7 @@ final class OpenApi {
     operation.put("x-role", role.toString());
     ObjectNode responses = operation.withObject("/responses");
     if (role != Role.ANYONE) {
+      operation.putArray("security").addObject().putArray("token");
       responses.withObject("/401").put("$ref", PROBLEM);
       responses.withObject("/403").put("$ref", PROBLEM);
     }
