@@ -174,8 +174,12 @@ record RecoveryPlan(
 
   private static String obstacle(
       Map<ServerId, ServerState> servers, Set<ServerId> registered, Set<ServerId> off) {
+    // An unknown name may be a witness's. If it is mistyped, the real server is still missing.
     List<ServerId> wrong =
-        off.stream().filter(server -> servers.get(server) != ServerState.OFF).sorted().toList();
+        off.stream()
+            .filter(server -> servers.getOrDefault(server, ServerState.OFF) != ServerState.OFF)
+            .sorted()
+            .toList();
     if (!wrong.isEmpty()) {
       return RecoveryOutlook.notOff(wrong);
     }

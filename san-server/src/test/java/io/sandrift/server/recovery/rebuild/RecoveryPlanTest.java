@@ -105,6 +105,18 @@ class RecoveryPlanTest {
   }
 
   @Test
+  void aWitnessMayBeNamedAsOff() {
+    assertThat(plan(Set.of(B, new ServerId("witness")), ahead(A, first)).outlook().obstacle())
+        .isEmpty();
+  }
+
+  @Test
+  void aMistypedNameLeavesItsServerMissing() {
+    assertThat(plan(Set.of(new ServerId("bb")), ahead(A, first)).outlook().obstacle())
+        .contains("no answer from b;");
+  }
+
+  @Test
   void aServerThatAnswersCannotBeOff() {
     assertThat(plan(Set.of(B), ahead(A, first), ahead(B, first)).outlook().obstacle())
         .contains("--is-off names b");
