@@ -147,7 +147,7 @@ final class Admission {
     }
     if (known.isPresent()) {
       throw conflict(
-          "the cluster knows a server %s, whose data aren't here; mount its disks, or choose another --name. If they are lost for good, set store.replaces=%s"
+          "the cluster knows a server %s, whose data aren't here; mount its disks, as 'sandrift disk mount' does, or choose another --name. If they are lost for good, set store.replaces=%s"
               .formatted(name, known.get()));
     }
     return false;
