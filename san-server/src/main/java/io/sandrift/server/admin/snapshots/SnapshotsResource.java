@@ -62,7 +62,8 @@ public final class SnapshotsResource implements AdminResource {
         detachments.detachAll(volume);
       } else {
         detachments.requireNone(
-            volume, "detach it first, or repeat with --force (force=true in a request)");
+            volume,
+            "detach it first, as with 'sandrift host detach' on the host; for a dead host, repeat with --force (force=true in a request)");
         mounts.requireNone(volume);
       }
     }

@@ -72,7 +72,7 @@ final class BackupRestoreCommands {
         names = "--into",
         paramLabel = "NAME",
         converter = NameConverter.class,
-        description = "Overwrite this existing volume, after a snapshot. Log its hosts out first.")
+        description = "Overwrite this existing volume, after a snapshot. Detach its hosts first.")
     private @Nullable VolumeName into;
 
     @Option(

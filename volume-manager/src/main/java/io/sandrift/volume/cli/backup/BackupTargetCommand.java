@@ -215,6 +215,11 @@ final class BackupTargetCommand {
         // After other failures the target may have been made with the key, so it must stay.
         if (isNewKey && e.exitCode() != ExitCode.FAILURE && e.exitCode() != ExitCode.UNREACHABLE) {
           Files.delete(file);
+        } else if (isNewKey) {
+          shared.warn(
+              "the new key stays in "
+                  + file
+                  + ", since the target may have it already; a repetition uses it");
         }
         throw e;
       }
