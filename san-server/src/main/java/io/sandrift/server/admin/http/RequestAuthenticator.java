@@ -167,7 +167,9 @@ public final class RequestAuthenticator {
   Caller refusedCaller(Context context) {
     Caller stranger = new Caller("", Role.ANYONE, context.req().getRemoteAddr());
     try {
-      return token(context).map(token -> known(token, stranger.address())).orElse(stranger);
+      Optional<String> token = token(context);
+      Caller user = token.isEmpty() ? null : known(token.get(), stranger.address());
+      return user == null ? stranger : user;
     } catch (Problem malformed) {
       return stranger;
     }
