@@ -283,9 +283,11 @@ public final class Replication implements ReplicaControl, AutoCloseable {
 
   /** A lease covers all volumes, so a server that keeps some refuses only the others' changes. */
   private boolean isRefusedInASplit(ServerId from, Message message) {
-    return message instanceof Message.Open
+    boolean isChange =
+        message instanceof Message.Open
             || message instanceof Message.Write
-            || message instanceof Message.Sync
+            || message instanceof Message.Sync;
+    return isChange
         ? splits.yieldsTo(from, ((Message.OfPartition) message).partition().volume())
         : message instanceof Message.AskLease && splits.yieldsTo(from, null);
   }

@@ -37,7 +37,6 @@ public final class Reconciler implements AutoCloseable {
   private static final long RESTING_PAUSE_NANOS = Duration.ofSeconds(5).toNanos();
   private static final long LONGEST_SWEEPING_PAUSE_NANOS = Duration.ofSeconds(5).toNanos();
 
-  private final ClusterView cluster;
   private final ReplicaControl control;
   private final LeftoverSweeper sweeper;
   private final PeerRpc calls;
@@ -84,7 +83,6 @@ public final class Reconciler implements AutoCloseable {
     ReplicaBuilder builds = new ReplicaBuilder(control, calls, System::nanoTime);
     this.reconciliation =
         new Reconciliation(self, volumes, cluster, control, orders, builds, rebuildAfter);
-    this.cluster = cluster;
     this.control = control;
     this.sweeper = new LeftoverSweeper(volumes);
     control.onChange(
