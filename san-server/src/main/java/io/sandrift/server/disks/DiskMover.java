@@ -68,7 +68,7 @@ final class DiskMover {
     void run() throws StoreException;
   }
 
-  private final LocalCopies copies;
+  private final MovableCopies copies;
   private final Disks disks;
   private final DiskRegistry registry;
   private final Duration rebuildAfter;
@@ -87,7 +87,7 @@ final class DiskMover {
    * @param pause blocks for so many nanoseconds
    */
   DiskMover(
-      LocalCopies copies,
+      MovableCopies copies,
       DiskRegistry registry,
       Duration rebuildAfter,
       Runnable saveSpares,

@@ -31,7 +31,7 @@ final class DiskReports {
 
   private final DiskSetup setup;
   private final Disks disks;
-  private final LocalCopies copies;
+  private final MovableCopies copies;
   private final DiskRegistry registry;
   private final DiskWatcher watcher;
   private final DriveWatcher drives;
@@ -45,7 +45,7 @@ final class DiskReports {
 
   DiskReports(
       DiskSetup setup,
-      LocalCopies copies,
+      MovableCopies copies,
       DiskRegistry registry,
       DiskWatcher watcher,
       DriveWatcher drives,

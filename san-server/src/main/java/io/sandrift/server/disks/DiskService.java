@@ -60,7 +60,7 @@ public final class DiskService implements AutoCloseable {
   private final NewDisks newDisks;
   private final DiskWatcher watcher;
   private final DiskUpkeep upkeep;
-  private final LocalCopies copies;
+  private final MovableCopies copies;
   private final DriveWatcher drives;
   private final DiskReports reports;
   private final Worker driveLooks = new Worker("disk-drives");

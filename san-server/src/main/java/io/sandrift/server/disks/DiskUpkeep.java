@@ -42,7 +42,7 @@ final class DiskUpkeep {
   private static final Duration PAUSE = Duration.ofMillis(500);
   private static final Duration BUSY_PAUSE = Duration.ofMillis(50);
 
-  final LocalCopies copies;
+  final MovableCopies copies;
   final DiskMover mover;
 
   private final Disks disks;
@@ -84,7 +84,7 @@ final class DiskUpkeep {
     this.watcher = watcher;
     this.commands = commands;
     this.spares = new SpareCatalogs(setup.server(), setup.catalogFile(), disks, watcher::mountOf);
-    this.copies = new LocalCopies(setup.server(), disks, hosting, volumes, moves::isClosed);
+    this.copies = new MovableCopies(setup.server(), disks, hosting, volumes, moves::isClosed);
     this.mover =
         new DiskMover(
             copies,

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * Carries out the verdicts on what moves have left on a disk. Used by the mover's thread; blocks.
  */
 record Leftovers(
-    LocalCopies copies,
+    MovableCopies copies,
     Disks disks,
     DiskRegistry registry,
     Runnable saveSpares,

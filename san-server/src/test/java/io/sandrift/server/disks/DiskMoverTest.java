@@ -53,7 +53,7 @@ class DiskMoverTest {
     server.addDisk("d1");
     mover =
         new DiskMover(
-            new LocalCopies(
+            new MovableCopies(
                 server.id,
                 server.disks,
                 server.hosting.hosting,

@@ -24,7 +24,7 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /** Finds this server's copies on its disks, and opens them for a move. Safe for all threads. */
-record LocalCopies(
+record MovableCopies(
     ServerId self,
     Disks disks,
     Hosting hosting,
