@@ -86,7 +86,7 @@ public record SmartReport(JsonNode json, Instant time) {
         : LongStream.concat(
                 count(REPLACED).stream(),
                 statistic("Number of Reallocated Logical Sectors").stream())
-            .max();
+            .findFirst(); // the two may count in different units
   }
 
   /**
