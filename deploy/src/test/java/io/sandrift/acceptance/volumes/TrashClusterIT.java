@@ -46,7 +46,7 @@ class TrashClusterIT {
       assertThat(run(cluster, 1, "trash empty --yes")).contains("server-2");
       assertThat(run(cluster, 0, "trash list")).contains("db");
 
-      run(cluster, 0, "cluster recover --is-off server-2 --yes");
+      run(cluster, 0, "cluster recover --is-off server-2,witness --yes");
       assertThat(run(cluster, 0, "server remove server-2")).contains("isn't running");
       assertThat(run(cluster, 0, "trash list")).contains("empty");
     }

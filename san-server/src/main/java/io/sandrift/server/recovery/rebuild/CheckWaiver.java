@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * The recovery at a running server. ZooKeeper needs no rebuilding there; the recovery only stops
@@ -40,8 +41,9 @@ public final class CheckWaiver implements CatalogRecovery {
             servers.put(server, off.contains(server) ? ServerState.OFF : ServerState.MISSING));
     Map<VolumeName, VolumeState> volumes = new TreeMap<>();
     guard.waitingVolumes().forEach(name -> volumes.put(name, VolumeState.WAITING));
+    // An unknown name may be a witness's.
     List<ServerId> wrong =
-        off.stream().filter(server -> !unchecked.contains(server)).sorted().toList();
+        off.stream().filter(server -> servers.get(server) == ServerState.ANSWERS).sorted().toList();
     return new RecoveryOutlook(
         RecoveryOutlook.State.UNCONFIRMED,
         "only "
@@ -57,7 +59,7 @@ public final class CheckWaiver implements CatalogRecovery {
     RecoveryOutlook outlook = preview(off);
     approve.accept(outlook);
     if (outlook.state() == RecoveryOutlook.State.UNCONFIRMED) {
-      guard.waive(off);
+      guard.waive(off.stream().filter(outlook.servers()::containsKey).collect(Collectors.toSet()));
     }
     return outlook;
   }
