@@ -32,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  * serves the request.
  */
 public final class Exchange {
+  /** Keeps refused requests from filling the audit log. */
+  private static final int MOST_REFUSED_VOLUMES = 64;
 
   private static final Pattern SECRET_IN_QUERY =
       Pattern.compile(
@@ -304,7 +306,8 @@ public final class Exchange {
       }
     }
     String text = read == null || isLong() ? "" : new String(read, StandardCharsets.UTF_8);
-    return AuditJson.volumes(line(), AuditJson.parse(text), concerned);
+    List<String> all = AuditJson.volumes(line(), AuditJson.parse(text), concerned);
+    return isRefused ? all.stream().limit(MOST_REFUSED_VOLUMES).toList() : all;
   }
 
   @Nullable JsonNode changes() {

@@ -30,9 +30,6 @@ public final class AuditJson {
   private static final List<String> VOLUME_FIELDS =
       List.of("volume", "volumes", "names", "as", "into");
 
-  /** Keeps a refused request from filling the log. */
-  private static final int MOST_NAMES_IN_FIELD = 256;
-
   private AuditJson() {}
 
   /** An entry for something that no user asked for. */
@@ -180,7 +177,6 @@ public final class AuditJson {
       JsonNode value = body.path(field);
       (value.isArray() ? value.valueStream() : Stream.of(value))
           .filter(JsonNode::isTextual)
-          .limit(MOST_NAMES_IN_FIELD)
           .forEach(name -> names.add(name.asText()));
     }
     return Stream.concat(names.stream(), others.stream())

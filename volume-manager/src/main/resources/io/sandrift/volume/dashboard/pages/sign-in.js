@@ -9,7 +9,7 @@ let refusal = "";
 
 async function onsubmit(event) {
   event.preventDefault();
-  const typed = at("token").value.trim().replace(/^["'](.*)["']$/s, "$1").replace(/^bearer\s+/i, "");
+  const typed = at("token").value.trim().replace(/^["'](.*sdt_.*)["']$/s, "$1").replace(/^bearer\s+/i, "");
   setToken(typed.startsWith("sdt_") ? typed.replace(/\s/g, "") : typed);
   try {
     await get("/v1/whoami");
