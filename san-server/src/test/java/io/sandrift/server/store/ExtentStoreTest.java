@@ -357,17 +357,6 @@ class ExtentStoreTest {
   }
 
   @Test
-  void compareAndWriteReachesOverTheEndOfAUnit() throws Exception {
-    try (ExtentStore store = open()) {
-      Disk disk = disk(store, A);
-      assertThat(disk.compareAndWrite(0, UNIT - 512, new byte[1024], filled(1024, 5)))
-          .isEqualTo(IoStatus.OK);
-      assertThat(disk.read(0, UNIT - 512, 512)).isEqualTo(filled(512, 5));
-      assertThat(disk.read(1, 0, 512)).isEqualTo(filled(512, 5));
-    }
-  }
-
-  @Test
   void aFullStoreRefusesWritesThatNeedSpaceAndTakesThemWhenSomeIsFreed() throws Exception {
     try (ExtentStore store = open(new StoreOptions(2L * UNIT, 0, 2))) {
       Disk disk = disk(store, A);

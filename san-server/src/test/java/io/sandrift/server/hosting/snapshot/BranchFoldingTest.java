@@ -50,7 +50,7 @@ class BranchFoldingTest implements PeerCalls {
           }
           return true;
         };
-    assertThatThrownBy(this::empty).hasMessageContaining("c is busy, away");
+    assertThatThrownBy(this::empty).hasMessageContaining("c is busy or away");
   }
 
   @Test
