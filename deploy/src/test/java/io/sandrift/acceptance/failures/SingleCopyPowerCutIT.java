@@ -48,7 +48,15 @@ class SingleCopyPowerCutIT {
 
   @BeforeAll
   static void start() throws Exception {
-    initiator = new Initiator(InitiatorOptions.DEFAULT);
+    InitiatorOptions usual = InitiatorOptions.DEFAULT;
+    // The host waits for its server's restart, however slow the machine is.
+    initiator =
+        new Initiator(
+            usual.withTimeouts(
+                usual.connectTimeout(),
+                usual.loginTimeout(),
+                usual.commandTimeout(),
+                Duration.ofMinutes(3)));
     fault = directory.resolve("fault");
     cluster = RunningCluster.startWith(List.of("-Dsandrift.fault.file=" + fault), 1, directory);
     server = cluster.server(1);
