@@ -93,6 +93,7 @@ with cleaning_up():
     boot("abc")
     do("POST", "disks", {"server": "b", "paths": [added.path]})
     do("POST", "disks/b/data-dir/drain", {})
-    try_commands("remounted", "b", lambda: remount(added), ["sense 3/0c00"])  # the drive fails the flush
+    # The drive fails the flush, and the read of a copy's source if that comes late.
+    try_commands("remounted", "b", lambda: remount(added), ["sense 3/0c00", "sense 3/1100"])
     try_commands("single", "c", lambda: reboot("c"))
     try_commands("mirrored", "bc", lambda: reboot("bc"))
