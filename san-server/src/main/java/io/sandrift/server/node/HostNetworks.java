@@ -19,6 +19,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -122,14 +123,15 @@ record HostNetworks(List<LocalAddress> own, String peerHost, List<String> groupH
   }
 
   /** Where another server is pinged. One whose peers are on loopback has no network to watch. */
-  PathWatch.Addresses addressesOf(Member server) {
-    String peer = HostPort.parse(server.peer()).host();
+  PathWatch.Addresses addressesOf(Member server, UnaryOperator<String> addressOf) {
+    String peer = addressOf.apply(HostPort.parse(server.peer()).host());
     boolean isHere =
         peer.equals("localhost")
             || Portals.isLoopback(new TargetAddress(peer, MachineSettings.PEER_PORT));
     return new PathWatch.Addresses(
         spelled(peer),
         hostsOf(server.portals()).stream()
+            .map(addressOf)
             .filter(host -> !isHere && own.stream().anyMatch(each -> each.adjoins(host)))
             .map(HostNetworks::spelled)
             .toList());

@@ -9,6 +9,7 @@ import io.sandrift.server.net.path.PathWatch;
 import java.net.InetAddress;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /** Tells the watch of paths what to ping. Safe for all threads. */
@@ -16,10 +17,12 @@ record NodePaths(ServerId self, ClusterStage cluster, NodeData data, IsolationWa
     implements PathWatch.Surroundings {
 
   @Override
-  public Map<ServerId, PathWatch.Addresses> servers() {
+  public Map<ServerId, PathWatch.Addresses> servers(UnaryOperator<String> addressOf) {
     return cluster.membership().members().stream()
         .filter(member -> !member.id().equals(self))
-        .collect(Collectors.toMap(Member::id, cluster.portals().networks()::addressesOf));
+        .collect(
+            Collectors.toMap(
+                Member::id, member -> cluster.portals().networks().addressesOf(member, addressOf)));
   }
 
   @Override

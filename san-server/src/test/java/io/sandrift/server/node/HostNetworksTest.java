@@ -2,10 +2,18 @@ package io.sandrift.server.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.load.membership.Member;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.net.path.PathWatch;
 import io.sandrift.server.node.setup.LocalAddress;
 import io.sandrift.server.settings.HostPort;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -16,6 +24,27 @@ class HostNetworksTest {
           new LocalAddress("10.2.0.11", 24),
           new LocalAddress("10.1.0.11", 24),
           new LocalAddress("fd00::11", 64));
+
+  @Test
+  void aServerWithNamesIsPingedAtTheirAddresses() {
+    Map<String, String> dns = Map.of("b", "10.2.0.12", "b-hosts", "10.1.0.12", "far", "10.7.0.12");
+    Member server =
+        new Member(
+            new ServerId("b"),
+            new UUID(0, 0),
+            List.of("b-hosts:3260", "far:3260"),
+            "b:3261",
+            "b:8480",
+            1,
+            Set.of(),
+            "",
+            Instant.EPOCH,
+            Set.of(),
+            "");
+
+    assertThat(new HostNetworks(OWN, "10.2.0.11", List.of()).addressesOf(server, dns::get))
+        .isEqualTo(new PathWatch.Addresses("10.2.0.12", List.of("10.1.0.12")));
+  }
 
   @ParameterizedTest
   @CsvSource({

@@ -14,7 +14,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.InterfaceAddress;
 import java.net.NetworkInterface;
-import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
@@ -26,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFramework;
@@ -62,8 +62,8 @@ public final class PathWatch implements AutoCloseable {
   /** What the watch needs to know of its server. Called on {@code paths}. */
   public interface Surroundings {
 
-    /** The other servers that are registered. */
-    Map<ServerId, Addresses> servers();
+    /** The other servers that are registered. The function gives a host name's address. */
+    Map<ServerId, Addresses> servers(UnaryOperator<String> addressOf);
 
     boolean isRemoved(ServerId server);
 
@@ -118,6 +118,7 @@ public final class PathWatch implements AutoCloseable {
   private final ZnodeTable<PathReport> table;
   private final Worker thread = new Worker("paths");
   private final Worker waiting = new Worker("paths-zk");
+  private final Names names = new Names(InetAddress::getByName);
   private final Map<String, Probe> probes = new HashMap<>();
   private final NavigableMap<ServerId, Seen> servers = new TreeMap<>();
   private final Map<String, Long> hostsSeen = new HashMap<>();
@@ -176,12 +177,14 @@ public final class PathWatch implements AutoCloseable {
           thread.close();
         });
     waiting.close();
+    names.close();
     table.close();
   }
 
   private boolean round(Surroundings around, Runnable onFaults) {
     round++;
-    Map<ServerId, Addresses> running = around.servers();
+    Map<ServerId, Addresses> running = around.servers(mayPing ? names::addressOf : host -> host);
+    names.endRound();
     running.forEach((server, addresses) -> servers.put(server, new Seen(addresses, round)));
     servers.values().removeIf(seen -> round - seen.round() > MEMORY_ROUNDS);
     servers.keySet().removeIf(server -> !running.containsKey(server) && around.isRemoved(server));
@@ -319,14 +322,10 @@ public final class PathWatch implements AutoCloseable {
     Probe probe = new Probe();
     InetAddress address = NetUtil.createInetAddressFromIpAddressString(text);
     try {
-      if (!mayPing || text.equals("localhost")) {
-        return probe;
-      }
-      if (address == null) {
-        // A look-up may block, and a name that moves would make a sound link look faulty.
-        throw new UnknownHostException("it is a name");
-      }
-      if (!address.isLoopbackAddress() && NetworkInterface.getByInetAddress(address) == null) {
+      if (mayPing
+          && address != null
+          && !address.isLoopbackAddress()
+          && NetworkInterface.getByInetAddress(address) == null) {
         NetworkInterface link =
             NetworkInterface.networkInterfaces()
                 .filter(
@@ -342,7 +341,7 @@ public final class PathWatch implements AutoCloseable {
       if (!hasWarned) {
         hasWarned = true;
         LOG.warn(
-            "The path to {} isn't watched: {}. Pings need an IP address, a route and CAP_NET_RAW",
+            "The path to {} isn't watched: {}. Pings need a route and CAP_NET_RAW",
             text,
             e.getMessage());
       }
