@@ -280,7 +280,10 @@ final class AttachCommand extends HostVolumeCommand {
         result,
         () ->
             TextTable.ofPairs()
-                .row("Attached", volume.name + " to " + attachment.host() + ", with CHAP")
+                .row("Attached", volume.name + " to this machine, with CHAP")
+                .row(
+                    "Known as",
+                    attachment.host() + ": its name, and a random end for each attachment")
                 .row("Device", attachment.device())
                 .row("Portals", String.join(", ", disk.portals()))
                 .row("Mounted at", point.isEmpty() ? "-" : point)

@@ -122,6 +122,12 @@ class HostAttachIT {
   }
 
   @Test
+  void attachExplainsTheHostsName() {
+    assertThat(one.sandrift(0, "attach"))
+        .containsPattern("Known as +\\S*[0-9a-f]{6}: its name, and a random end");
+  }
+
+  @Test
   void aSecondMachineOfTheSameNameIsRefused() {
     one.sandrift(0, "attach");
 
