@@ -11,6 +11,7 @@ import io.sandrift.server.node.setup.MachineState;
 import io.sandrift.server.recovery.ClusterIdentity;
 import io.sandrift.volume.catalog.DeletionMarks;
 import io.sandrift.volume.catalog.Znodes;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -130,12 +131,22 @@ final class Admission {
   /**
    * Returns whether the joiner is a known server that has its data, or is allowed to replace them.
    */
-  private boolean checkData(JoinMessages.Request request) {
+  private boolean checkData(JoinMessages.Request request) throws IOException {
     String name = request.machine().name();
     Optional<String> known =
         Znodes.find(zookeeper, DeletionMarks.SERVERS + "/" + name)
             .map(znode -> new String(znode.getData(), StandardCharsets.US_ASCII));
-    if (known.isPresent() && List.of(request.dataId(), request.replaces()).contains(known.get())) {
+    boolean isReturning =
+        known.isPresent() && List.of(request.dataId(), request.replaces()).contains(known.get());
+    // A witness would end the removal, and the cluster would wait for that server again.
+    if (known.isPresent()
+        && (request.machine().witness() || (!isReturning && request.dataId().isEmpty()))
+        && isRemoved(name)) {
+      throw conflict(
+          "server %s was removed, and its name stays tied to its old disks; choose another with --name"
+              .formatted(name));
+    }
+    if (isReturning) {
       return true;
     }
     // Until a new ensemble is recovered, it knows no server. Their starts compare the data then.
@@ -155,12 +166,15 @@ final class Admission {
 
   /** A server that is still marked as removed would leave again at once. */
   private void endRemoval(String name) throws Exception {
-    String path = ZnodeTree.DRAINING.path() + "/" + name;
-    Optional<ChildData> drain = Znodes.find(zookeeper, path);
-    if (drain.isPresent()
-        && Json.MAPPER.readTree(drain.get().getData()).path("removal").asBoolean()) {
-      zookeeper.delete().quietly().forPath(path);
+    if (isRemoved(name)) {
+      zookeeper.delete().quietly().forPath(ZnodeTree.DRAINING.path() + "/" + name);
     }
+  }
+
+  private boolean isRemoved(String name) throws IOException {
+    Optional<ChildData> drain = Znodes.find(zookeeper, ZnodeTree.DRAINING.path() + "/" + name);
+    return drain.isPresent()
+        && Json.MAPPER.readTree(drain.get().getData()).path("removal").asBoolean();
   }
 
   private static JoinRefusedException conflict(String reason) {
