@@ -1,6 +1,7 @@
 # Sourced after servers.sh by the scripts that need an S3 server: SeaweedFS on loopback, with the bucket "bench". Defines
 #   start_s3, stop_s3       its data stay; $s3 is its URL, and $weed its process
 #   s3_with_tls             makes the next start use TLS, with the authority $work/ca.pem
+#   s3_for_any_clock        makes the next start check no signatures, which are valid for only 15 minutes
 #   s3_far_away MS          changes $s3 to a link on which each answer comes that late
 #   s3_request PATH CURL-OPTION...      a signed request
 #   s3_shell COMMAND...     runs commands of weed's shell
@@ -17,6 +18,8 @@ s3_with_tls() {
   s3=https://127.0.0.1:$s3_port s3_options=(-s3.cert.file="$work/s3.pem" -s3.key.file="$work/s3.key")
 }
 
+s3_for_any_clock() { s3_access=-s3.iam=false; }
+
 s3_shell() { printf '%s\n' "$@" | weed shell -master="127.0.0.1:$((s3_port + 1))" >>"$work/weed.out" 2>&1; }
 
 s3_request() {
@@ -31,9 +34,9 @@ start_s3() {
   mkdir -p "$work/s3"
   jq -n '{identities: [{name: "bench", actions: ["Admin", "Read", "Write", "List"],
     credentials: [{accessKey: env.AWS_ACCESS_KEY_ID, secretKey: env.AWS_SECRET_ACCESS_KEY}]}]}' >"$work/s3.json"
-  (cd "$work/s3" && exec weed server -dir=. -ip=127.0.0.1 -master.telemetry=false -master.volumeSizeLimitMB=1024 -volume.max=100 \
+  (cd "$work/s3" && exec env -u AWS_ACCESS_KEY_ID -u AWS_SECRET_ACCESS_KEY weed server -dir=. -ip=127.0.0.1 -master.telemetry=false -master.volumeSizeLimitMB=1024 -volume.max=100 \
     -volume.preStopSeconds=0 -master.port=$((s3_port + 1)) -volume.port=$((s3_port + 2)) -filer.port=$((s3_port + 3)) \
-    -s3 -s3.port=$s3_port -s3.port.iceberg=0 -s3.config="$work/s3.json" "${s3_options[@]}") >>"$work/weed.out" 2>&1 &
+    -s3 -s3.port=$s3_port -s3.port.iceberg=0 "${s3_access:--s3.config=$work/s3.json}" "${s3_options[@]}") >>"$work/weed.out" 2>&1 &
   weed=$!
   pids+=("$weed")
   await 90 has_bucket
