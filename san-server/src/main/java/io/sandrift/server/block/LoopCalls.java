@@ -1,5 +1,6 @@
 package io.sandrift.server.block;
 
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,4 +32,12 @@ public interface LoopCalls {
 
   /** Queues a call. Only for this thread itself, while it is open. */
   void add(Call call);
+
+  /**
+   * Has the loop call a listener each time that an eventfd is signalled, until it returns false.
+   * Also for use within a call.
+   *
+   * @return the eventfd; -1 if the loop can't watch one
+   */
+  int onSignal(BooleanSupplier listener);
 }

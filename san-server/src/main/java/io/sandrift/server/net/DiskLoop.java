@@ -4,6 +4,7 @@ import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.SingleThreadIoEventLoop;
+import io.netty.channel.epoll.EpollIoHandle;
 import io.netty.util.concurrent.FastThreadLocalThread;
 import io.netty.util.internal.ThreadExecutorMap;
 import io.sandrift.server.block.LoopCalls;
@@ -16,6 +17,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -72,6 +74,9 @@ public final class DiskLoop extends SingleThreadIoEventLoop {
   private volatile boolean isDriven;
   private volatile int idleLooks;
   private volatile String threadName = "";
+
+  /** Made on first use. Guarded by this. */
+  private @Nullable LoopSignal signal;
 
   // Owned by the driver.
   private final Queue<Call> calls = new ArrayDeque<>();
@@ -204,6 +209,13 @@ public final class DiskLoop extends SingleThreadIoEventLoop {
     }
   }
 
+  private synchronized LoopSignal signal() {
+    if (signal == null) {
+      signal = LoopSignal.on(this);
+    }
+    return signal;
+  }
+
   private final class Driver extends FastThreadLocalThread implements LoopCalls {
 
     /** During a call the thread is no part of the loop. Once it is replaced, that lasts. */
@@ -226,6 +238,11 @@ public final class DiskLoop extends SingleThreadIoEventLoop {
     @Override
     public void add(Call call) {
       calls.add(call);
+    }
+
+    @Override
+    public int onSignal(BooleanSupplier listener) {
+      return isCompatible(EpollIoHandle.class) ? signal().listen(listener) : -1;
     }
   }
 }

@@ -1,17 +1,17 @@
 package io.sandrift.server.store;
 
+import io.sandrift.server.block.IoStatus;
+import io.sandrift.server.block.LoopCalls;
 import io.sandrift.server.store.file.AioQueue;
-import java.util.ArrayDeque;
-import java.util.Queue;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
-import org.jspecify.annotations.Nullable;
+import io.sandrift.volume.catalog.VolumeId;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * Reads past the page cache while nearly all short reads miss it, since filling it costs more
- * processor time than the rest of such a read. One thread keeps all of a disk's in flight. Some
- * reads still go through the cache: they warm it, and show when it begins to pay. Safe for all
- * threads; a lost count costs only time.
+ * processor time than the rest of such a read. An event loop begins those of its turn together, and
+ * ends them itself. Some reads still go through the cache: they warm it, and show when it begins to
+ * pay. Safe for all threads; a lost count costs only time.
  */
 final class DirectReads {
   /** The cache counts as cold if at most {@link #FEW_HITS} of so many reads found their data. */
@@ -20,30 +20,27 @@ final class DirectReads {
   private static final int FEW_HITS = WINDOW / 8;
   private static final int SAMPLE_EVERY = 16;
 
-  /** With fewer reads at the disk, the way through the cache has the shorter wait. */
-  static final int DEPTH = 12;
-
+  /** A read, for which no call throws. */
   interface Read {
-    /** Adds itself to the queue, or else ends in another way. Doesn't throw. */
-    void begin(@Nullable AioQueue queue);
+    /** Returns whether it has added itself to the queue. */
+    boolean begin(AioQueue queue);
+
+    void readThroughCache();
   }
 
-  private final Executor threads;
+  private final InlineIo inline;
+
   private volatile boolean isCold;
   private volatile boolean isPossible = true;
   private int tried;
   private int hits;
   private int offered;
 
-  /** For how many more reads the queue counts as deep. They come in bursts, with none between. */
-  private int deepFor;
+  /** Guarded by this. */
+  private List<Read> batch = new ArrayList<>();
 
-  // Guarded by this.
-  private final Queue<Read> waiting = new ArrayDeque<>();
-  private boolean isServed;
-
-  DirectReads(Executor threads) {
-    this.threads = threads;
+  DirectReads(InlineIo inline) {
+    this.inline = inline;
   }
 
   /** Learns whether a read found its data in the cache. */
@@ -61,67 +58,43 @@ final class DirectReads {
     tried(true);
   }
 
-  void noteDepth(long underWay) {
-    if (underWay >= DEPTH) {
-      deepFor = WINDOW;
-    }
-  }
-
   boolean wantsNext() {
-    if (!isCold || !isPossible || deepFor <= 0) {
-      return false;
-    }
-    deepFor--;
-    return ++offered % SAMPLE_EVERY != 0;
+    return isCold
+        && isPossible
+        && LoopCalls.ofThisThread() != null
+        && ++offered % SAMPLE_EVERY != 0;
   }
 
-  /** Returns true if no thread serves the reads. The caller must then see to {@link #handOver}. */
-  synchronized boolean add(Read read) {
-    waiting.add(read);
-    boolean wasServed = isServed;
-    isServed = true;
-    return !wasServed;
-  }
-
-  void handOver() {
-    try {
-      threads.execute(this::serve);
-    } catch (RejectedExecutionException | OutOfMemoryError noThread) {
-      giveUp();
+  void read(VolumeId volume, Read read) {
+    if (add(read)) {
+      List<Read> unbegun = new ArrayList<>();
+      inline.attemptOnLoop(
+          volume,
+          () -> beginAll(unbegun),
+          status -> (status == null ? take() : unbegun).forEach(Read::readThroughCache));
     }
   }
 
-  private void serve() {
-    AioQueue queue = AioQueue.borrow();
-    if (queue == null) {
-      isPossible = false;
-      giveUp();
-      return;
+  private IoStatus beginAll(List<Read> unbegun) {
+    unbegun.addAll(take());
+    AioQueue queue = AioQueue.ofThisThread();
+    isPossible = queue != null;
+    if (queue != null) {
+      unbegun.removeIf(read -> read.begin(queue));
+      queue.submit();
     }
-    while (true) {
-      Read read = queue.isFull() ? null : next(queue.isEmpty());
-      if (read != null) {
-        read.begin(queue);
-      } else if (queue.isEmpty()) {
-        break;
-      } else {
-        queue.advance();
-      }
-    }
-    queue.giveBack();
+    return IoStatus.OK;
   }
 
-  private void giveUp() {
-    for (Read read = next(true); read != null; read = next(true)) {
-      read.begin(null);
-    }
+  /** Returns true if it begins a batch. */
+  private synchronized boolean add(Read read) {
+    batch.add(read);
+    return batch.size() == 1;
   }
 
-  /**
-   * @param mayEnd whether the caller stops serving if there is none
-   */
-  private synchronized @Nullable Read next(boolean mayEnd) {
-    isServed = !mayEnd || !waiting.isEmpty();
-    return waiting.poll();
+  private synchronized List<Read> take() {
+    List<Read> taken = batch;
+    batch = new ArrayList<>();
+    return taken;
   }
 }

@@ -152,7 +152,7 @@ public final class ExtentStore implements AutoCloseable {
         new Scrubber(this::families, layer, directory.resolve("scrub"), InstantSource.system());
     this.ioThreads = new IoThreads(options.ioThreads());
     this.misses = new MissedReads(ioThreads, ioThreads::executeAtOnce, System::nanoTime);
-    this.directReads = new DirectReads(ioThreads::executeAtOnce);
+    this.directReads = new DirectReads(inline);
     for (WriteWay way : WriteWay.values()) {
       writes.put(way, new LongAdder());
     }
@@ -422,7 +422,7 @@ public final class ExtentStore implements AutoCloseable {
     return directReads;
   }
 
-  DiskWatch.Progress waitingReads() {
+  private DiskWatch.Progress waitingReads() {
     return options.isIsolated() ? health.watch().misses : unwatchedMisses;
   }
 

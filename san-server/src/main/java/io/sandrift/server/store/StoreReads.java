@@ -36,9 +36,7 @@ final class StoreReads {
 
   void read(BlockRequest request) {
     if (store.directReads().wantsNext() && suitsDirectRead(request)) {
-      if (store.directReads().add(new Waiting(request, false))) {
-        store.inline().afterTurn(id, store.directReads()::handOver);
-      }
+      store.directReads().read(id, new Waiting(request, false));
     } else if (store.gate().isInline()) {
       store.inline().attempt(id, () -> attempt(request), status -> attempted(request, status));
     } else {
@@ -92,7 +90,6 @@ final class StoreReads {
       this.request = request;
       this.wasTried = wasTried;
       store.waits().miss.begin();
-      store.directReads().noteDepth(store.waitingReads().underWay());
     }
 
     @Override
@@ -118,16 +115,19 @@ final class StoreReads {
     }
 
     @Override
-    public void begin(@Nullable AioQueue queue) {
-      if (queue == null || !io.readDirectly(queue, request, this::hasRead)) {
-        hasRead(null);
-      }
+    public boolean begin(AioQueue queue) {
+      return io.readDirectly(queue, request, this::hasRead);
+    }
+
+    @Override
+    public void readThroughCache() {
+      store.directReads().failed();
+      store.misses().readAlone(this);
     }
 
     private void hasRead(@Nullable ByteBuffer blocks) {
       if (blocks == null) {
-        store.directReads().failed();
-        store.misses().readAlone(this);
+        readThroughCache();
         return;
       }
       endWith(

@@ -5,19 +5,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.netty.buffer.Unpooled;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.Requests;
+import io.sandrift.server.net.DiskLoop;
 import io.sandrift.server.store.file.AioQueue;
 import io.sandrift.server.store.file.SystemFiles;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.View;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -33,6 +41,13 @@ class DirectReadsTest {
   private static final View SNAPSHOT = new View(0, 1, 1, null);
   private static final View AFTER = new View(0, 1, View.NOW, null);
   private static final byte[] LEFT_TO_THE_CACHE = {};
+
+  private final DiskLoop.Group loops =
+      new DiskLoop.Group(
+          1,
+          new DefaultThreadFactory("test", true),
+          Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+  private final AtomicInteger cachedReads = new AtomicInteger();
 
   @TempDir Path directory;
   private volatile CompletableFuture<Void> answers = CompletableFuture.completedFuture(null);
@@ -51,30 +66,44 @@ class DirectReadsTest {
                   if (method.equals("directDescriptor")) {
                     answers.join();
                   }
+                  if (method.startsWith("read") && file.toString().contains("extents-")) {
+                    cachedReads.incrementAndGet();
+                  }
                 }));
     assumeTrue(Set.of("ext4", "xfs").contains(Files.getFileStore(directory).type()));
-    AioQueue queue = AioQueue.borrow();
-    assumeTrue(queue != null, "the system allows asynchronous I/O");
-    queue.giveBack();
+    assumeTrue(
+        loops.submit(() -> AioQueue.ofThisThread() != null).get(),
+        "the system allows asynchronous I/O");
     volume = store.replica(VolumeId.random(), UNIT);
     disk(View.PLAIN).write(0, 0, filled(UNIT, 1));
     volume.records().mainExtent(0); // loads the map
+    volume.flushAndWait();
   }
 
   @AfterEach
   void close() {
+    stopLoops();
     store.close();
   }
 
   @Test
-  void aReadSeesWritesThatWereNotFlushed() {
+  void aReadGivesWhatTheDiskHas() {
     assertThat(read(View.PLAIN, 2 * BLOCK, () -> {})).isEqualTo(filled(2 * BLOCK, 1));
+  }
+
+  @Test
+  void aReadSeesWritesThatWereNotFlushed() throws Exception {
+    disk(View.PLAIN).write(0, 0, filled(BLOCK, 2));
+    miss();
+
+    assertThat(submit(0).get(1, TimeUnit.MINUTES)).isEqualTo(filled(BLOCK, 2));
   }
 
   @Test
   void eachViewReadsItsOwnLayer() throws Exception {
     disk(AFTER).write(0, 0, filled(BLOCK, 2));
     volume.records().resolve(0, SNAPSHOT, false);
+    volume.flushAndWait();
 
     assertThat(read(SNAPSHOT, BLOCK, () -> {})).isEqualTo(filled(BLOCK, 1));
     assertThat(read(AFTER, BLOCK, () -> {})).isEqualTo(filled(BLOCK, 2));
@@ -84,6 +113,9 @@ class DirectReadsTest {
   @Test
   void aDamagedBlockIsNotReturned() throws Exception {
     StoppedStore.flip(directory.resolve("extents-64k-0"), BLOCK + 7);
+    try (FileChannel file = FileChannel.open(directory.resolve("extents-64k-0"))) {
+      file.force(false);
+    }
 
     assertThat(read(View.PLAIN, 2 * BLOCK, () -> {})).isEqualTo(LEFT_TO_THE_CACHE);
   }
@@ -94,32 +126,37 @@ class DirectReadsTest {
   }
 
   @Test
+  void aColdCacheIsPassedBy() throws Exception {
+    miss();
+    cachedReads.set(0);
+
+    assertThat(submit(0).get(1, TimeUnit.MINUTES)).isEqualTo(filled(BLOCK, 1));
+    assertThat(cachedReads).hasValue(0);
+  }
+
+  @Test
   void moreReadsThanTheQueueHoldsEachGetTheirOwnBlock() throws Exception {
-    List<CompletableFuture<Byte>> reads = new ArrayList<>();
-    for (int unit = 0; unit < 100; unit++) {
+    for (int unit = 0; unit < 200; unit++) {
       disk(View.PLAIN).write(unit, 0, filled(BLOCK, unit));
-      BlockRequest request = Requests.read(unit, 0, Unpooled.EMPTY_BUFFER, 0, BLOCK, status -> {});
-      CompletableFuture<Byte> read = new CompletableFuture<>();
-      reads.add(read);
-      store
-          .directReads()
-          .add(queue -> io().readDirectly(queue, request, blocks -> read.complete(blocks.get(0))));
     }
+    volume.flushAndWait();
+    miss();
 
-    store.directReads().handOver();
+    List<CompletableFuture<byte[]>> reads =
+        loops.submit(() -> IntStream.range(0, 200).mapToObj(this::begin).toList()).get();
 
-    for (byte unit = 0; unit < reads.size(); unit++) {
-      assertThat(reads.get(unit).get(1, TimeUnit.MINUTES)).isEqualTo(unit);
+    for (int unit = 0; unit < reads.size(); unit++) {
+      assertThat(reads.get(unit).get(1, TimeUnit.MINUTES)).isEqualTo(filled(BLOCK, unit));
     }
   }
 
   @Test
   void aHungDirectReadIsNoticedAndHoldsNoLoop() throws Exception {
     miss();
-
     answers = new CompletableFuture<>();
-    CompletableFuture<byte[]> read = submit(0);
 
+    CompletableFuture<byte[]> read = submit(0);
+    loops.schedule(() -> {}, 1, TimeUnit.MILLISECONDS).get(1, TimeUnit.MINUTES);
     store.health().watch().isWell(0);
     boolean isWell = store.health().watch().isWell(TimeUnit.SECONDS.toNanos(2));
     answers.complete(null);
@@ -129,21 +166,61 @@ class DirectReadsTest {
   }
 
   @Test
-  void readsReturnToACacheThatBeginsToPay() {
+  void aReadEndsAlthoughItsLoopHasEnded() throws Exception {
     miss();
-    assertThat(IntStream.range(0, 160).filter(i -> store.directReads().wantsNext())).hasSize(150);
+    answers = new CompletableFuture<>();
+
+    CompletableFuture<byte[]> read = submit(0);
+    stopLoops();
+    answers.complete(null);
+
+    assertThat(read.get(1, TimeUnit.MINUTES)).isEqualTo(filled(BLOCK, 1));
+  }
+
+  @Test
+  void withoutEpollTheStoresThreadsRead() throws Exception {
+    DiskLoop.Group nio =
+        new DiskLoop.Group(1, new DefaultThreadFactory("nio", true), NioIoHandler.newFactory());
+    miss();
+
+    try {
+      assertThat(nio.submit(() -> begin(0)).get().get(1, TimeUnit.MINUTES))
+          .isEqualTo(filled(BLOCK, 1));
+    } finally {
+      nio.shutdownGracefully(0, 1, TimeUnit.MINUTES).sync();
+    }
+  }
+
+  @Test
+  void readsReturnToACacheThatBeginsToPay() throws Exception {
+    miss();
+    assertThat(wantedOf(160)).isEqualTo(150);
 
     IntStream.range(0, DirectReads.WINDOW).forEach(i -> store.directReads().tried(i % 5 == 0));
 
-    assertThat(store.directReads().wantsNext()).isFalse();
+    assertThat(wantedOf(160)).isZero();
+  }
+
+  private long wantedOf(int reads) throws Exception {
+    return loops
+        .submit(
+            () -> IntStream.range(0, reads).filter(i -> store.directReads().wantsNext()).count())
+        .get();
+  }
+
+  private void stopLoops() {
+    loops.shutdownGracefully(0, 1, TimeUnit.MINUTES).syncUninterruptibly();
   }
 
   private void miss() {
-    store.directReads().noteDepth(DirectReads.DEPTH);
     IntStream.range(0, DirectReads.WINDOW).forEach(i -> store.directReads().tried(false));
   }
 
-  private CompletableFuture<byte[]> submit(int unit) {
+  private CompletableFuture<byte[]> submit(int unit) throws Exception {
+    return loops.submit(() -> begin(unit)).get();
+  }
+
+  private CompletableFuture<byte[]> begin(int unit) {
     byte[] bytes = new byte[BLOCK];
     CompletableFuture<byte[]> read = new CompletableFuture<>();
     volume.submit(
@@ -155,24 +232,25 @@ class DirectReadsTest {
   private byte[] read(View view, int length, Runnable meanwhile) {
     BlockRequest request = Requests.read(0, 0, Unpooled.EMPTY_BUFFER, 0, length, status -> {});
     request.setView(view);
-    byte[][] found = {LEFT_TO_THE_CACHE};
-    AioQueue queue = AioQueue.borrow();
-
-    io().readDirectly(
-            queue,
-            request,
-            blocks -> {
-              if (blocks != null) {
-                found[0] = new byte[length];
-                blocks.get(0, found[0]);
-              }
-            });
-    meanwhile.run();
-    while (!queue.isEmpty()) {
-      queue.advance();
-    }
-    queue.giveBack();
-    return found[0];
+    CompletableFuture<byte[]> found = new CompletableFuture<>();
+    Consumer<ByteBuffer> then =
+        blocks -> {
+          byte[] bytes = blocks == null ? LEFT_TO_THE_CACHE : new byte[length];
+          if (blocks != null) {
+            blocks.get(0, bytes);
+          }
+          found.complete(bytes);
+        };
+    loops.execute(
+        () -> {
+          AioQueue queue = AioQueue.ofThisThread();
+          if (!io().readDirectly(queue, request, then)) {
+            then.accept(null);
+          }
+          meanwhile.run();
+          queue.submit();
+        });
+    return found.orTimeout(1, TimeUnit.MINUTES).join();
   }
 
   private UnitIo io() {

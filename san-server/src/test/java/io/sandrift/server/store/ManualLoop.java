@@ -3,6 +3,7 @@ package io.sandrift.server.store;
 import io.sandrift.server.block.LoopCalls;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /** The thread of an event loop, whose calls the test makes itself. */
 final class ManualLoop extends Thread implements LoopCalls {
@@ -33,5 +34,10 @@ final class ManualLoop extends Thread implements LoopCalls {
   @Override
   public void add(Call call) {
     calls.add(call);
+  }
+
+  @Override
+  public int onSignal(BooleanSupplier listener) {
+    return -1;
   }
 }

@@ -133,33 +133,44 @@ public final class CheckedFile implements ExtentFile {
   }
 
   /**
-   * Begins a read of whole blocks past the page cache.
+   * Begins a read of whole blocks past the page cache, while nobody changes them.
    *
    * @param then borrows the blocks; gets null if {@link #read} has to look at them
-   * @return false if this file can't be read so
+   * @return false if this file can't be read so, or the sums aren't cached: an event loop ends the
+   *     read, and must not wait for them
    */
   public boolean readDirectly(
       AioQueue queue, long position, int length, Consumer<@Nullable ByteBuffer> then)
       throws IOException {
     int descriptor = data.directDescriptor();
-    if (descriptor >= 0) {
-      sums.get(blockAt(position), 1, false); // so that they are there when the blocks are
-      queue.add(
-          descriptor,
-          position,
-          length,
-          blocks -> then.accept(blocks != null && matches(blocks, position) ? blocks : null));
-    }
-    return descriptor >= 0;
+    long[] expected =
+        descriptor >= 0 && length == lengthInSpan(position, length)
+            ? sums.get(blockAt(position), length / BLOCK_BYTES, false)
+            : null;
+    return expected != null
+        && queue.add(
+            descriptor,
+            position,
+            length,
+            blocks ->
+                then.accept(
+                    blocks != null
+                            && !disk.hasSyncFailed()
+                            && matching(blocks, 0, expected) == expected.length
+                        ? blocks
+                        : null));
   }
 
-  private boolean matches(ByteBuffer blocks, long position) {
-    try {
-      return !disk.hasSyncFailed()
-          && firstMismatch(blocks, 0, position, 0, blocks.capacity(), true) == blocks.capacity();
-    } catch (IOException | RuntimeException | Error e) {
-      return false; // the next read reports it
+  /** How many blocks from an index on match their sums, up to the first that doesn't. */
+  private static int matching(ByteBuffer blocks, int index, long[] expected) {
+    for (int i = 0; i < expected.length; i++) {
+      if (expected[i] != BlockChecksum.NONE
+          && expected[i]
+              != BlockChecksum.of(BlockChecksum.crc(blocks, index + i * BLOCK_BYTES), 0)) {
+        return i;
+      }
     }
+    return expected.length;
   }
 
   private boolean mayBeOutdated(long position, long length) {
@@ -219,15 +230,10 @@ public final class CheckedFile implements ExtentFile {
     for (int done = from; done < length; ) {
       int count = lengthInSpan(position + done, length - done) / BLOCK_BYTES;
       long[] expected = sums.get(blockAt(position + done), count, mayWait);
-      if (expected == null) {
+      int good = expected == null ? 0 : matching(blocks, start + done, expected);
+      done += good * BLOCK_BYTES;
+      if (good < count) {
         return done;
-      }
-      for (long sum : expected) {
-        if (sum != BlockChecksum.NONE
-            && sum != BlockChecksum.of(BlockChecksum.crc(blocks, start + done), 0)) {
-          return done;
-        }
-        done += BLOCK_BYTES;
       }
     }
     return length;

@@ -2,150 +2,208 @@ package io.sandrift.server.store.file;
 
 import com.sun.jna.Native;
 import com.sun.jna.Platform;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.ChannelException;
+import io.netty.util.concurrent.FastThreadLocal;
+import io.sandrift.server.block.LoopCalls;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.util.ArrayDeque;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Queue;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Short reads through Linux's asynchronous I/O, for descriptors with O_DIRECT. They land in the
- * queue's own memory, which is never freed. One thread at a time borrows a queue.
+ * Short reads through Linux's asynchronous I/O, for descriptors with O_DIRECT. Each thread that
+ * drives an event loop has its own queue. It begins reads in one of its {@link LoopCalls}, since
+ * that may block, and the loop ends them when the kernel signals it.
  */
 public final class AioQueue {
   private static final Logger LOG = LoggerFactory.getLogger(AioQueue.class);
 
   public static final int MAX_BYTES = 16 << 10;
-
-  private static final int DEPTH = 64;
+  private static final int DEPTH = 128;
   private static final int ALIGNMENT = 4096;
-  private static final long WAIT_NANOS = 1_000_000;
+  private static final long LOOK_NANOS = Duration.ofMillis(10).toNanos();
 
   // The numbers of the system calls, which the C library doesn't wrap.
   private static final int SETUP = Platform.isIntel() ? 206 : 0;
+  private static final int DESTROY = SETUP + 1;
   private static final int SUBMIT = Platform.isIntel() ? 209 : 2;
   private static final int GET_EVENTS = Platform.isIntel() ? 208 : 4;
 
-  // Where the structures of linux/aio_abi.h lie in the memory, behind the data.
+  /** RWF_NOWAIT: a read fails at once if the cache has newer data, or the file is locked. */
+  private static final int WITHOUT_WAITING = 8;
+
+  /** IOCB_FLAG_RESFD. */
+  private static final int WITH_SIGNAL = 1;
+
+  // Where the structures of linux/aio_abi.h lie in the memory, which begins with the iocbs.
   private static final int IOCB_BYTES = 64;
   private static final int EVENT_BYTES = 32;
-  private static final int IOCBS = DEPTH * MAX_BYTES;
-  private static final int POINTERS = IOCBS + DEPTH * IOCB_BYTES;
+  private static final int POINTERS = DEPTH * IOCB_BYTES;
   private static final int EVENTS = POINTERS + DEPTH * Long.BYTES;
-  private static final int TIMEOUT = EVENTS + DEPTH * EVENT_BYTES;
-  private static final int CONTEXT = TIMEOUT + 2 * Long.BYTES;
-
-  private static final Queue<AioQueue> IDLE = new ConcurrentLinkedQueue<>();
-
-  /** Keeps a queue's memory if its borrower dies while the kernel still reads into it. */
-  private static final Queue<AioQueue> ALL = new ConcurrentLinkedQueue<>();
+  private static final int NO_TIME = EVENTS + DEPTH * EVENT_BYTES;
+  private static final int CONTEXT = NO_TIME + 2 * Long.BYTES;
 
   private static final Set<String> LOGGED = ConcurrentHashMap.newKeySet();
 
-  private final ByteBuffer memory =
-      ByteBuffer.allocateDirect(CONTEXT + 3 * ALIGNMENT)
-          .alignedSlice(ALIGNMENT)
-          .order(ByteOrder.nativeOrder());
-  private final long address = CachedReads.addressOf(memory);
-  private final List<Consumer<@Nullable ByteBuffer>> readers =
-      new ArrayList<>(Collections.nCopies(DEPTH, bytes -> {}));
-  private final Deque<Integer> free = new ArrayDeque<>(IntStream.range(0, DEPTH).boxed().toList());
-  private final List<Integer> unsent = new ArrayList<>();
+  private static final FastThreadLocal<Optional<AioQueue>> OWN =
+      new FastThreadLocal<>() {
+        @Override
+        protected Optional<AioQueue> initialValue() {
+          return Optional.ofNullable(open());
+        }
 
-  private AioQueue() {
-    memory.putLong(TIMEOUT + Long.BYTES, WAIT_NANOS);
+        @Override
+        protected void onRemoval(Optional<AioQueue> own) {
+          own.ifPresent(AioQueue::close);
+        }
+      };
+
+  /** The kernel reads into the blocks, an aligned part of the buffer. */
+  private record Read(ByteBuf buffer, ByteBuffer blocks, Consumer<@Nullable ByteBuffer> then) {
+    void end(boolean isWhole) {
+      try {
+        then.accept(isWhole ? blocks : null);
+      } finally {
+        buffer.release();
+      }
+    }
   }
 
-  /** Null if the system has no such calls, or refuses them. */
-  public static @Nullable AioQueue borrow() {
-    AioQueue queue = IDLE.poll();
-    if (queue != null || LinuxFile.DIRECT == 0) {
-      return queue;
+  private final ByteBuffer memory =
+      ByteBuffer.allocateDirect(CONTEXT + Long.BYTES).order(ByteOrder.nativeOrder());
+  private final long address = CachedReads.addressOf(memory);
+  private volatile boolean isClosed;
+
+  /** By their numbers. Guarded by this, since the loop may have got another thread. */
+  private final Map<Long, Read> reads = new HashMap<>();
+
+  // Owned by the queue's thread.
+  private int signal;
+  private long next;
+  private int unsent;
+
+  private AioQueue() {}
+
+  /** Null if this thread drives no loop, or the system has no such calls, or refuses them. */
+  public static @Nullable AioQueue ofThisThread() {
+    return OWN.get().orElse(null);
+  }
+
+  private static @Nullable AioQueue open() {
+    if (LinuxFile.DIRECT == 0 || !(Thread.currentThread() instanceof LoopCalls loop)) {
+      return null;
     }
     try {
-      queue = new AioQueue();
+      AioQueue queue = new AioQueue();
       if (Calls.syscall(SETUP, DEPTH, queue.address + CONTEXT, 0, 0, 0) != 0) {
         logOnce("io_setup has failed with errno " + Native.getLastError());
         return null;
       }
-      ALL.add(queue);
-      return queue;
-    } catch (LinkageError | OutOfMemoryError e) {
+      queue.signal = loop.onSignal(queue::signalled);
+      if (queue.signal >= 0) {
+        return queue;
+      }
+      logOnce("the event loops don't use epoll");
+      queue.close();
+    } catch (LinkageError | OutOfMemoryError | ChannelException e) {
       logOnce(e.getClass().getSimpleName());
-      return null;
     }
-  }
-
-  /** It must be empty. */
-  public void giveBack() {
-    IDLE.add(this);
-  }
-
-  public boolean isEmpty() {
-    return free.size() == DEPTH;
-  }
-
-  public boolean isFull() {
-    return free.isEmpty();
+    return null;
   }
 
   /**
-   * Adds a read of whole blocks, which the next {@link #advance} begins.
+   * Adds a read of whole blocks, unless the queue is full. {@link #submit} must follow.
    *
-   * @param then borrows the bytes; gets null if not all could be read
+   * @param then borrows the bytes; gets null if not all could be read. It must not block or throw.
    */
-  public void add(int descriptor, long position, int length, Consumer<@Nullable ByteBuffer> then) {
-    int place = free.pop();
-    int iocb = IOCBS + place * IOCB_BYTES;
+  public synchronized boolean add(
+      int descriptor, long position, int length, Consumer<@Nullable ByteBuffer> then) {
+    if (reads.size() == DEPTH) {
+      return false;
+    }
+    ByteBuf buffer = ByteBufAllocator.DEFAULT.directBuffer(length + ALIGNMENT);
+    ByteBuffer blocks =
+        buffer.nioBuffer(0, length + ALIGNMENT).alignedSlice(ALIGNMENT).slice(0, length);
+    int iocb = unsent * IOCB_BYTES;
     memory
-        .putLong(iocb, place) // aio_data
+        .putLong(iocb, next) // aio_data
+        .putInt(iocb + 12, WITHOUT_WAITING) // aio_rw_flags
         .putInt(iocb + 20, descriptor) // aio_fildes
-        .putLong(iocb + 24, address + (long) place * MAX_BYTES) // aio_buf
-        .putLong(iocb + 32, Math.min(length, MAX_BYTES)) // aio_nbytes
+        .putLong(iocb + 24, CachedReads.addressOf(blocks)) // aio_buf
+        .putLong(iocb + 32, length) // aio_nbytes
         .putLong(iocb + 40, position) // aio_offset
-        .putLong(POINTERS + unsent.size() * Long.BYTES, address + iocb);
-    readers.set(
-        place, bytes -> then.accept(bytes != null && bytes.remaining() == length ? bytes : null));
-    unsent.add(place);
+        .putInt(iocb + 56, WITH_SIGNAL) // aio_flags
+        .putInt(iocb + 60, signal) // aio_resfd
+        .putLong(POINTERS + unsent++ * Long.BYTES, address + iocb);
+    reads.put(next++, new Read(buffer, blocks, then));
+    return true;
   }
 
-  /** Begins the added reads, waits up to a millisecond, and ends those that are done. */
-  public void advance() {
-    long context = memory.getLong(CONTEXT);
-    if (!unsent.isEmpty()) {
-      long sent = Calls.syscall(SUBMIT, context, unsent.size(), address + POINTERS, 0, 0);
-      if (sent < 0) {
-        logOnce("io_submit has failed with errno " + Native.getLastError());
+  /** Begins the added reads. May block, as when the device's queue is full. */
+  public void submit() {
+    long sent = unsent == 0 ? 0 : call(SUBMIT, unsent, address + POINTERS, 0, 0);
+    if (sent < 0) {
+      logOnce("io_submit has failed with errno " + Native.getLastError());
+    }
+    long refused = next - unsent + Math.max(0, sent);
+    unsent = 0;
+    for (; refused < next; refused++) {
+      take(refused).end(false);
+    }
+  }
+
+  private synchronized Read take(long number) {
+    return Objects.requireNonNull(reads.remove(number));
+  }
+
+  private boolean signalled() {
+    endDone();
+    return !isClosed;
+  }
+
+  /** Ends the reads that are done, and returns whether others remain. Doesn't wait. */
+  private boolean endDone() {
+    List<Runnable> ends = new ArrayList<>();
+    boolean hasMore;
+    synchronized (this) {
+      long done =
+          reads.isEmpty() ? 0 : call(GET_EVENTS, 0, DEPTH, address + EVENTS, address + NO_TIME);
+      for (int event = EVENTS; done > 0; done--, event += EVENT_BYTES) {
+        Read read = take(memory.getLong(event)); // data
+        boolean isWhole = memory.getLong(event + 16) == read.blocks.capacity(); // res
+        ends.add(() -> read.end(isWhole));
       }
-      unsent.subList((int) Math.max(0, sent), unsent.size()).forEach(place -> end(place, -1));
-      unsent.clear();
+      hasMore = !reads.isEmpty();
     }
-    long done =
-        isEmpty()
-            ? 0
-            : Calls.syscall(GET_EVENTS, context, 1, DEPTH, address + EVENTS, address + TIMEOUT);
-    for (int i = 0; i < done; i++) {
-      int event = EVENTS + i * EVENT_BYTES;
-      end((int) memory.getLong(event), (int) memory.getLong(event + 16)); // data and res
-    }
+    ends.forEach(Runnable::run);
+    return hasMore;
   }
 
-  private void end(int place, int result) {
-    readers
-        .set(place, bytes -> {})
-        .accept(result < 0 ? null : memory.slice(place * MAX_BYTES, result));
-    free.push(place);
+  /** The thread has left its loop, which may have ended too. So it waits for the reads itself. */
+  private void close() {
+    while (endDone()) {
+      LockSupport.parkNanos(LOOK_NANOS);
+    }
+    isClosed = true;
+    call(DESTROY, 0, 0, 0, 0);
+  }
+
+  private long call(int number, long a, long b, long c, long d) {
+    return Calls.syscall(number, memory.getLong(CONTEXT), a, b, c, d);
   }
 
   private static void logOnce(String reason) {

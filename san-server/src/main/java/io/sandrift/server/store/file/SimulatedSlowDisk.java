@@ -21,13 +21,26 @@ public final class SimulatedSlowDisk {
   private static final long ACCESS_NANOS = Duration.ofMillis(100).toNanos();
   private static final Semaphore TURN = new Semaphore(1, true);
 
+  private static volatile long lookedAtNanos = System.nanoTime() - ACCESS_NANOS;
+  private static volatile boolean isMarked;
+
   private SimulatedSlowDisk() {}
 
   static boolean holds(Path file) {
     return MARKER != null
+        && isMarked(MARKER)
         && file.startsWith(MARKER.resolveSibling(""))
-        && !file.resolveSibling("").endsWith("ledger")
-        && Files.exists(MARKER);
+        && !file.resolveSibling("").endsWith("ledger");
+  }
+
+  /** Looks only now and then, or else the demo's other disks would be slower than real ones. */
+  private static boolean isMarked(Path marker) {
+    long now = System.nanoTime();
+    if (now - lookedAtNanos >= ACCESS_NANOS) {
+      isMarked = Files.exists(marker);
+      lookedAtNanos = now;
+    }
+    return isMarked;
   }
 
   /** Waits as long as one access to the file takes. */
