@@ -18,7 +18,9 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
+#include <linux/aio_abi.h>
 #include <pthread.h>
+#include <stdarg.h>
 #include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
@@ -187,6 +189,30 @@ ssize_t preadv2(int fd, const struct iovec *parts, int count, off_t offset, int 
     return -1;
   }
   return syscall(SYS_preadv2, fd, parts, count, offset, 0, flags);
+}
+
+static bool is_faulty(void) {
+  return is_set("full") || is_set("failed") || is_set("hung") || is_set("slow") || is_set("lagging");
+}
+
+/* A faulty disk refuses asynchronous I/O, so the process turns to the calls above. One call is for one disk. */
+long syscall(long number, ...) {
+  static long (*real)(long, ...);
+  long a[6];
+  va_list list;
+  va_start(list, number);
+  for (int i = 0; i < 6; i++) {
+    a[i] = va_arg(list, long);
+  }
+  va_end(list);
+  if (number == SYS_io_submit && is_faulty() && holds((*(struct iocb **)a[2])->aio_fildes)) {
+    errno = EAGAIN;
+    return -1;
+  }
+  if (!real) {
+    real = dlsym(RTLD_NEXT, "syscall");
+  }
+  return real(number, a[0], a[1], a[2], a[3], a[4], a[5]);
 }
 
 int statvfs64(const char *path, struct statvfs64 *status) {

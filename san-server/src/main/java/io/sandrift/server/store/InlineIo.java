@@ -1,11 +1,7 @@
 package io.sandrift.server.store;
 
-import io.netty.util.concurrent.FastThreadLocal;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.LoopCalls;
-import io.sandrift.server.store.log.LogEntry;
-import io.sandrift.server.store.log.LoneWriterDetector;
-import io.sandrift.server.store.log.WriteLog;
 import io.sandrift.volume.catalog.VolumeId;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -28,15 +24,6 @@ final class InlineIo {
 
   private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-  /** One for each loop, across all disks. */
-  private static final FastThreadLocal<LoneWriterDetector> LONE_WRITER =
-      new FastThreadLocal<>() {
-        @Override
-        protected LoneWriterDetector initialValue() {
-          return new LoneWriterDetector();
-        }
-      };
-
   private final boolean isIsolated;
   private final AtomicInteger underWay = new AtomicInteger();
   private final AtomicInteger leftBehind = new AtomicInteger();
@@ -57,7 +44,6 @@ final class InlineIo {
     if (isIsolated) {
       attemptOnLoop(volume, work, then);
     } else {
-      LONE_WRITER.get().noteIo();
       then.accept(guarded(volume, work));
     }
   }
@@ -65,30 +51,31 @@ final class InlineIo {
   /** The same as on an isolated store: only a loop tries it, between its turns. */
   void attemptOnLoop(
       VolumeId volume, Supplier<@Nullable IoStatus> work, Consumer<@Nullable IoStatus> then) {
-    LONE_WRITER.get().noteIo();
-    onLoop(new Call(volume, work, then));
+    onLoop(new Call(() -> guarded(volume, work), then));
   }
 
   /** Runs a task when the calling loop has handled what it has received; elsewhere at once. */
-  void afterTurn(VolumeId volume, Runnable task) {
-    attemptOnLoop(volume, () -> null, none -> task.run());
+  void afterTurn(Runnable task) {
+    onLoop(new Call(() -> null, none -> task.run()));
   }
 
-  /** Has the calling loop commit a record itself, if it has a lone writer. Else returns false. */
-  boolean queueLoneCommit(LogEntry entry, WriteLog<?> log) {
-    if (LoopCalls.ofThisThread() == null || !LONE_WRITER.get().noteWrite(entry.waitedNanos())) {
-      return false;
-    }
-    Runnable[] rest = {log::commit}; // if the call is skipped
+  /**
+   * Has the calling loop make a call between its turns, which may block but must not throw.
+   *
+   * @param otherwise runs instead on other threads, and while a loop waits for this disk
+   */
+  void callOnLoop(Runnable call, Runnable otherwise) {
     onLoop(
         new Call(
-            entry.record().lineage(),
             () -> {
-              rest[0] = log.commitHere();
-              return null;
+              call.run();
+              return IoStatus.OK;
             },
-            none -> rest[0].run()));
-    return true;
+            status -> {
+              if (status == null) {
+                otherwise.run();
+              }
+            }));
   }
 
   /** Turns a bug into a failed request, since each request must end. */
@@ -121,14 +108,12 @@ final class InlineIo {
   }
 
   private final class Call implements LoopCalls.Call {
-    private final VolumeId volume;
     private final Supplier<@Nullable IoStatus> work;
     private final Consumer<@Nullable IoStatus> then;
     private @Nullable IoStatus status;
 
-    Call(VolumeId volume, Supplier<@Nullable IoStatus> work, Consumer<@Nullable IoStatus> then) {
+    Call(Supplier<@Nullable IoStatus> work, Consumer<@Nullable IoStatus> then) {
 
-      this.volume = volume;
       this.work = work;
       this.then = then;
     }
@@ -137,7 +122,7 @@ final class InlineIo {
     public void run() {
       underWay.incrementAndGet();
       if (!isClosed && leftBehind.get() <= 0) {
-        status = guarded(volume, work);
+        status = work.get();
       }
       underWay.decrementAndGet();
     }

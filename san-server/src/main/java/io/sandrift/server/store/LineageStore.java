@@ -237,7 +237,7 @@ public final class LineageStore implements Stage, ExtentUsage {
             request.view(), request.unit(), request.offset(), data(request), LogRecord.Grains.NONE);
     if (write != null) {
       write.written().thenRun(() -> write.apply(request));
-      write.commitAfterTurn();
+      write.commit();
     }
     return write != null;
   }
@@ -255,7 +255,7 @@ public final class LineageStore implements Stage, ExtentUsage {
 
   void writeLogged(BlockRequest request, LoggedWrite logged) {
     store.waits().write.until(request);
-    store.times().follow(id, request, logged.waitedNanos().join());
+    store.times().follow(id, request, logged.waitedNanos());
     write(request, logged);
   }
 

@@ -17,15 +17,13 @@ import io.sandrift.server.store.log.WriteLog;
  */
 public final class LoggedWrite extends LogEntry {
   private final LineageStore lineage;
-  private final InlineIo inline;
   private final WriteLog<LoggedWrite> log;
   private volatile boolean needsNoFlush;
   private volatile boolean isSettled;
 
-  LoggedWrite(LineageStore lineage, InlineIo inline, WriteLog<LoggedWrite> log, LogRecord record) {
+  LoggedWrite(LineageStore lineage, WriteLog<LoggedWrite> log, LogRecord record) {
     super(record);
     this.lineage = lineage;
-    this.inline = inline;
     this.log = log;
   }
 
@@ -39,16 +37,7 @@ public final class LoggedWrite extends LogEntry {
 
   /** Has the record {@link #written}, with all others that wait. */
   public void commit() {
-    if (!inline.queueLoneCommit(this, log)) {
-      log.commit();
-    }
-  }
-
-  /** The same, once the calling loop has appended all that it has received. */
-  void commitAfterTurn() {
-    if (!inline.queueLoneCommit(this, log)) {
-      inline.afterTurn(record().lineage(), log::commit);
-    }
+    log.commit();
   }
 
   /**

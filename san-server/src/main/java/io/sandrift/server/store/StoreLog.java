@@ -195,7 +195,7 @@ public final class StoreLog {
     if (open == null || !store.isHealthy() || store.space().wasFull(lineage.slots())) {
       return null;
     }
-    LoggedWrite write = new LoggedWrite(lineage, store.inline(), open, record);
+    LoggedWrite write = new LoggedWrite(lineage, open, record);
     if (!open.append(write, data)) {
       return null;
     }
@@ -334,7 +334,12 @@ public final class StoreLog {
     }
   }
 
-  private final class Accesses implements WriteLog.Listener {
+  private final class Accesses implements WriteLog.Owner {
+    @Override
+    public void callOnLoop(Runnable call, Runnable otherwise) {
+      store.inline().callOnLoop(call, otherwise);
+    }
+
     @Override
     public void wrote(long nanos) {
       store.syncer().count(nanos);

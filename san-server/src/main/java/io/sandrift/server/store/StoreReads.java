@@ -69,7 +69,7 @@ final class StoreReads {
     } else if (request.length() > MissedReads.MAX_BYTES) {
       store.misses().readAlone(new Waiting(request, true));
     } else if (store.misses().add(new Waiting(request, true))) {
-      store.inline().afterTurn(id, store.misses()::handOver);
+      store.inline().afterTurn(store.misses()::handOver);
     }
   }
 

@@ -1,6 +1,9 @@
 package io.sandrift.server.drives;
 
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import io.sandrift.server.block.StripedDevice;
+import io.sandrift.server.net.DiskLoop;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.store.CopiedStore;
 import io.sandrift.server.store.ExtentStore;
@@ -38,6 +41,8 @@ final class DiskScenario implements Scenario {
   private final Drive drive;
   private final boolean isIsolated;
   private final Host host;
+  private final DiskLoop.Group loop =
+      new DiskLoop.Group(1, new DefaultThreadFactory("session", true), NioIoHandler.newFactory());
   private final TestLineage views = new TestLineage();
   private final Map<Long, ExpectedData> snapshots = new TreeMap<>();
   private long branch;
@@ -78,6 +83,7 @@ final class DiskScenario implements Scenario {
         faults.removeIf(Fault::destroys);
       }
       story.tell("ROUND %d", round);
+      host.sender = random.nextInt(3) == 0 ? Runnable::run : loop; // a backup, or a session
       storm(new Mix(random, faults, rot, true));
     }
   }

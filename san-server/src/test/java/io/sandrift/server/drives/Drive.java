@@ -2,7 +2,11 @@ package io.sandrift.server.drives;
 
 import static io.sandrift.server.drives.DriveFile.PAGE;
 
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.internal.ThreadExecutorMap;
 import io.sandrift.server.store.CopiedStore;
+import io.sandrift.server.store.file.DiskSpace;
 import io.sandrift.server.store.file.FileLayer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -12,6 +16,10 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
@@ -22,6 +30,8 @@ final class Drive {
   private static final Duration HANG = Duration.ofMillis(1500);
   private static final Duration WHILE = Duration.ofMillis(300);
   private static final Duration NOTICE = Duration.ofSeconds(2);
+  private static final Executor KERNEL =
+      Executors.newCachedThreadPool(new DefaultThreadFactory("kernel", true));
 
   /**
    * A fault that comes after so many accesses to some files.
@@ -376,6 +386,38 @@ final class Drive {
         int length = source.remaining();
         write(source, position);
         sync(position, length, (position | length) % PAGE == 0, true);
+      }
+
+      /** Another thread plays the kernel, which now and then refuses. */
+      @Override
+      public CompletableFuture<Boolean> beginDurableWrite(ByteBuffer pages, long position) {
+        EventExecutor loop = ThreadExecutorMap.currentExecutor();
+        CompletableFuture<Boolean> written = new CompletableFuture<>();
+        KERNEL.execute(
+            () -> {
+              Runnable end = writeInKernel(pages, position, written);
+              try {
+                loop.execute(end);
+              } catch (RejectedExecutionException stopped) {
+                end.run();
+              }
+            });
+        return written;
+      }
+
+      private Runnable writeInKernel(
+          ByteBuffer pages, long position, CompletableFuture<Boolean> written) {
+        try {
+          boolean isTaken = position / PAGE % 17 != 0;
+          if (isTaken) {
+            writeDurably(pages, position);
+          }
+          return () -> written.complete(isTaken);
+        } catch (IOException e) {
+          return DiskSpace.isLacking(e)
+              ? () -> written.complete(false)
+              : () -> written.completeExceptionally(e);
+        }
       }
 
       @Override

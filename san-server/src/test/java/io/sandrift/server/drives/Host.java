@@ -8,11 +8,11 @@ import io.sandrift.server.block.IoCompletion;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.StripedDevice;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -41,6 +41,10 @@ final class Host {
   private final Story story;
   private final BooleanSupplier excusesRot;
   ExpectedData expected = new ExpectedData(SECTORS);
+
+  /** Where the commands of one run are sent from. */
+  Executor sender = Runnable::run;
+
   private int writes;
   private StripedDevice session;
   private BooleanSupplier hasEnded;
@@ -60,9 +64,9 @@ final class Host {
 
   /** Sends commands that don't overlap, all at once. */
   void run(List<Command> commands) {
-    List<Runnable> ends = new ArrayList<>();
-    commands.forEach(command -> ends.add(send(command)));
-    ends.forEach(Runnable::run);
+    CompletableFuture.supplyAsync(() -> commands.stream().map(this::send).toList(), sender)
+        .join()
+        .forEach(Runnable::run);
   }
 
   /** Returns the task that waits for the answer, and judges it. */

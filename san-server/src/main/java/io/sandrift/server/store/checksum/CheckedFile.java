@@ -148,7 +148,7 @@ public final class CheckedFile implements ExtentFile {
             ? sums.get(blockAt(position), length / BLOCK_BYTES, false)
             : null;
     return expected != null
-        && queue.add(
+        && queue.addRead(
             descriptor,
             position,
             length,

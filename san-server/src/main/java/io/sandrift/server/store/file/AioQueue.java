@@ -1,6 +1,7 @@
 package io.sandrift.server.store.file;
 
 import com.sun.jna.Native;
+import com.sun.jna.NativeLibrary;
 import com.sun.jna.Platform;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -20,14 +21,15 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Short reads through Linux's asynchronous I/O, for descriptors with O_DIRECT. Each thread that
- * drives an event loop has its own queue. It begins reads in one of its {@link LoopCalls}, since
- * that may block, and the loop ends them when the kernel signals it.
+ * Linux's asynchronous I/O, for descriptors with O_DIRECT. Each thread that drives an event loop
+ * has its own queue. It begins accesses in one of its {@link LoopCalls}, since that may block, and
+ * the loop ends them when the kernel signals it.
  */
 public final class AioQueue {
   private static final Logger LOG = LoggerFactory.getLogger(AioQueue.class);
@@ -42,6 +44,17 @@ public final class AioQueue {
   private static final int DESTROY = SETUP + 1;
   private static final int SUBMIT = Platform.isIntel() ? 209 : 2;
   private static final int GET_EVENTS = Platform.isIntel() ? 208 : 4;
+
+  /** The result of an access that wasn't begun: -EAGAIN. */
+  private static final long REFUSED = -11;
+
+  /** IOCB_CMD_PREAD and IOCB_CMD_PWRITE. */
+  private static final short READ = 0;
+
+  private static final short WRITE = 1;
+
+  /** RWF_DSYNC. A drive that has FUA needs no flush for it. */
+  private static final int DURABLY = 2;
 
   /** RWF_NOWAIT: a read fails at once if the cache has newer data, or the file is locked. */
   private static final int WITHOUT_WAITING = 8;
@@ -72,16 +85,8 @@ public final class AioQueue {
         }
       };
 
-  /** The kernel reads into the blocks, an aligned part of the buffer. */
-  private record Read(ByteBuf buffer, ByteBuffer blocks, Consumer<@Nullable ByteBuffer> then) {
-    void end(boolean isWhole) {
-      try {
-        then.accept(isWhole ? blocks : null);
-      } finally {
-        buffer.release();
-      }
-    }
-  }
+  /** It keeps the bytes from being collected while the kernel uses them. */
+  private record Access(ByteBuffer bytes, LongConsumer then) {}
 
   private final ByteBuffer memory =
       ByteBuffer.allocateDirect(CONTEXT + Long.BYTES).order(ByteOrder.nativeOrder());
@@ -89,7 +94,7 @@ public final class AioQueue {
   private volatile boolean isClosed;
 
   /** By their numbers. Guarded by this, since the loop may have got another thread. */
-  private final Map<Long, Read> reads = new HashMap<>();
+  private final Map<Long, Access> accesses = new HashMap<>();
 
   // Owned by the queue's thread.
   private int signal;
@@ -130,30 +135,53 @@ public final class AioQueue {
    *
    * @param then borrows the bytes; gets null if not all could be read. It must not block or throw.
    */
-  public synchronized boolean add(
+  public boolean addRead(
       int descriptor, long position, int length, Consumer<@Nullable ByteBuffer> then) {
-    if (reads.size() == DEPTH) {
-      return false;
-    }
     ByteBuf buffer = ByteBufAllocator.DEFAULT.directBuffer(length + ALIGNMENT);
     ByteBuffer blocks =
         buffer.nioBuffer(0, length + ALIGNMENT).alignedSlice(ALIGNMENT).slice(0, length);
+    LongConsumer ended =
+        result -> {
+          then.accept(result == length ? blocks : null);
+          buffer.release();
+        };
+    boolean isAdded = add(READ, descriptor, position, new Access(blocks, ended));
+    if (!isAdded) {
+      buffer.release();
+    }
+    return isAdded;
+  }
+
+  /**
+   * The same for a durable write of a whole, aligned buffer.
+   *
+   * @param then gets the number of bytes, or the negative errno
+   */
+  boolean addDurableWrite(int descriptor, long position, ByteBuffer pages, LongConsumer then) {
+    return add(WRITE, descriptor, position, new Access(pages, then));
+  }
+
+  private synchronized boolean add(short operation, int descriptor, long position, Access access) {
+    if (accesses.size() == DEPTH) {
+      return false;
+    }
     int iocb = unsent * IOCB_BYTES;
     memory
         .putLong(iocb, next) // aio_data
-        .putInt(iocb + 12, WITHOUT_WAITING) // aio_rw_flags
+        .putInt(iocb + 12, operation == READ ? WITHOUT_WAITING : DURABLY) // aio_rw_flags
+        .putShort(iocb + 16, operation) // aio_lio_opcode
         .putInt(iocb + 20, descriptor) // aio_fildes
-        .putLong(iocb + 24, CachedReads.addressOf(blocks)) // aio_buf
-        .putLong(iocb + 32, length) // aio_nbytes
+        .putLong(iocb + 24, CachedReads.addressOf(access.bytes)) // aio_buf
+        .putLong(iocb + 32, access.bytes.capacity()) // aio_nbytes
         .putLong(iocb + 40, position) // aio_offset
         .putInt(iocb + 56, WITH_SIGNAL) // aio_flags
         .putInt(iocb + 60, signal) // aio_resfd
         .putLong(POINTERS + unsent++ * Long.BYTES, address + iocb);
-    reads.put(next++, new Read(buffer, blocks, then));
+    accesses.put(next++, access);
     return true;
   }
 
-  /** Begins the added reads. May block, as when the device's queue is full. */
+  /** Begins what was added. May block, as when the device's queue is full. */
   public void submit() {
     long sent = unsent == 0 ? 0 : call(SUBMIT, unsent, address + POINTERS, 0, 0);
     if (sent < 0) {
@@ -162,12 +190,12 @@ public final class AioQueue {
     long refused = next - unsent + Math.max(0, sent);
     unsent = 0;
     for (; refused < next; refused++) {
-      take(refused).end(false);
+      take(refused).accept(REFUSED);
     }
   }
 
-  private synchronized Read take(long number) {
-    return Objects.requireNonNull(reads.remove(number));
+  private synchronized LongConsumer take(long number) {
+    return Objects.requireNonNull(accesses.remove(number)).then;
   }
 
   private boolean signalled() {
@@ -175,25 +203,25 @@ public final class AioQueue {
     return !isClosed;
   }
 
-  /** Ends the reads that are done, and returns whether others remain. Doesn't wait. */
+  /** Ends the accesses that are done, and returns whether others remain. Doesn't wait. */
   private boolean endDone() {
     List<Runnable> ends = new ArrayList<>();
     boolean hasMore;
     synchronized (this) {
       long done =
-          reads.isEmpty() ? 0 : call(GET_EVENTS, 0, DEPTH, address + EVENTS, address + NO_TIME);
+          accesses.isEmpty() ? 0 : call(GET_EVENTS, 0, DEPTH, address + EVENTS, address + NO_TIME);
       for (int event = EVENTS; done > 0; done--, event += EVENT_BYTES) {
-        Read read = take(memory.getLong(event)); // data
-        boolean isWhole = memory.getLong(event + 16) == read.blocks.capacity(); // res
-        ends.add(() -> read.end(isWhole));
+        LongConsumer then = take(memory.getLong(event)); // data
+        long result = memory.getLong(event + 16); // res
+        ends.add(() -> then.accept(result));
       }
-      hasMore = !reads.isEmpty();
+      hasMore = !accesses.isEmpty();
     }
     ends.forEach(Runnable::run);
     return hasMore;
   }
 
-  /** The thread has left its loop, which may have ended too. So it waits for the reads itself. */
+  /** The thread has left its loop, which may have ended too. So it waits for the rest itself. */
   private void close() {
     while (endDone()) {
       LockSupport.parkNanos(LOOK_NANOS);
@@ -208,13 +236,15 @@ public final class AioQueue {
 
   private static void logOnce(String reason) {
     if (LOGGED.add(reason)) {
-      LOG.info("Uncached reads take a slower way than asynchronous I/O: {}", reason);
+      LOG.info(
+          "Small writes and uncached reads take a slower way than asynchronous I/O: {}", reason);
     }
   }
 
   private static final class Calls {
     static {
-      Native.register(Calls.class, Platform.C_LIBRARY_NAME);
+      // Not libc's own: a preloaded library may replace it, as it may Java's writes.
+      Native.register(Calls.class, NativeLibrary.getProcess());
     }
 
     static native long syscall(long number, long a, long b, long c, long d, long e);

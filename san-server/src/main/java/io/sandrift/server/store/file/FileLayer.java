@@ -4,6 +4,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -100,6 +101,17 @@ public interface FileLayer {
     default void writeDurably(ByteBuffer source, long position) throws IOException {
       write(source, position);
       sync();
+    }
+
+    /**
+     * Begins a durable write of a file that is {@linkplain #openInPlace open in place}, in a call
+     * of an event loop. The file must stay open until the write has ended.
+     *
+     * @return completes on the loop: with false if the write has to be repeated in the usual way,
+     *     and with an IOException if the disk has failed it
+     */
+    default CompletableFuture<Boolean> beginDurableWrite(ByteBuffer pages, long position) {
+      return CompletableFuture.completedFuture(false);
     }
 
     /**

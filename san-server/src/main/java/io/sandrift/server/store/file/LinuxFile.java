@@ -282,6 +282,10 @@ final class LinuxFile implements AutoCloseable {
     return result;
   }
 
+  static IOException failure(int errno) {
+    return new IOException(Calls.strerror(errno));
+  }
+
   /** The C library's. Linked when the first of them is called; a LinkageError if that fails. */
   private static final class Calls {
 

@@ -15,7 +15,10 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,6 +27,9 @@ import org.slf4j.LoggerFactory;
 public final class SystemFiles implements FileLayer {
   private static final Logger LOG = LoggerFactory.getLogger(SystemFiles.class);
   private static final int PAGE_BYTES = 4096;
+
+  /** EAGAIN, EINVAL, ENOSPC, EOPNOTSUPP and EDQUOT: they tell of no failed sync. */
+  private static final Set<Long> HARMLESS_ERRORS = Set.of(11L, 22L, 28L, 95L, 122L);
 
   /** By directory, since each look-up reads the table of all mounts. */
   private final Map<Path, String> fileSystems = new ConcurrentHashMap<>();
@@ -210,6 +216,29 @@ public final class SystemFiles implements FileLayer {
         }
       }
       syncName();
+    }
+
+    @Override
+    public CompletableFuture<Boolean> beginDurableWrite(ByteBuffer pages, long position) {
+      CompletableFuture<Boolean> written = new CompletableFuture<>();
+      AioQueue queue = AioQueue.ofThisThread();
+      int descriptor = directDescriptor();
+      LongConsumer ended =
+          result -> {
+            if (result >= 0 || HARMLESS_ERRORS.contains(-result)) {
+              written.complete(result == pages.capacity());
+            } else {
+              written.completeExceptionally(LinuxFile.failure((int) -result));
+            }
+          };
+      if (queue != null
+          && descriptor >= 0
+          && queue.addDurableWrite(descriptor, position, pages, ended)) {
+        queue.submit();
+      } else {
+        written.complete(false);
+      }
+      return written;
     }
 
     @Override

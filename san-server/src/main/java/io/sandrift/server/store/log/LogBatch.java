@@ -85,25 +85,26 @@ final class LogBatch {
   }
 
   /**
-   * Returns false if it lacks space.
+   * Completes the batch for a position, and returns its pages.
    *
-   * @param pageSums the sum of each page of the ring; this batch's pages get theirs
+   * @param pageSums the sum of each page of the ring
    */
-  boolean write(ExtentFile file, LogHeader header, long position, int[] pageSums)
-      throws IOException {
+  ByteBuffer seal(LogHeader header, long position, int[] pageSums) {
     bytes.putInt(LENGTH, length()).putLong(SALT, header.salt()).putLong(POSITION, position);
     bytes.putInt(CONTENT, NEXT_SUM_MARK);
     bytes.putInt(
         CONTENT + Integer.BYTES, pageSums[header.pageOf(header.after(position, length()))]);
     bytes.putInt(0, crc());
+    return bytes.slice(0, LogHeader.inPages(length()));
+  }
+
+  /** Gives this batch's pages their sums, which are unknown unless it was written. */
+  void notePages(LogHeader header, long position, int[] pageSums, boolean isWritten) {
     int stored = LogHeader.inPages(length());
-    boolean isWritten =
-        LogHeader.writeDurably(file, bytes.slice(0, stored), header.offsetOf(position));
     int first = header.pageOf(position);
     for (int i = 0; i < Math.min(stored / LogHeader.PAGE_BYTES, pageSums.length - first); i++) {
       pageSums[first + i] = isWritten ? sumOfPage(bytes, i) : 0;
     }
-    return isWritten;
   }
 
   /** Reads what is at a position: all of a batch of this lap, or else one sector. */

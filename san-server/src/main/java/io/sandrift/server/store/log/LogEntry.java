@@ -10,7 +10,7 @@ public abstract class LogEntry {
   private final CompletableFuture<Boolean> written = new CompletableFuture<>();
 
   private final long beganNanos = System.nanoTime();
-  private final CompletableFuture<Long> waitedNanos = new CompletableFuture<>();
+  private volatile long waitedNanos;
 
   // Guarded by the log.
   @Nullable CompletableFuture<Boolean> revoked;
@@ -31,12 +31,12 @@ public abstract class LogEntry {
   }
 
   final void noteWritten(boolean isDurable) {
-    waitedNanos.complete(System.nanoTime() - beganNanos);
+    waitedNanos = System.nanoTime() - beganNanos;
     written.complete(isDurable);
   }
 
-  /** Completes before {@link #written}, with how long that took. */
-  public final CompletableFuture<Long> waitedNanos() {
+  /** How long it has taken until {@link #written}. */
+  public final long waitedNanos() {
     return waitedNanos;
   }
 

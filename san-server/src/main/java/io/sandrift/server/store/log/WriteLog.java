@@ -13,6 +13,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
@@ -23,6 +24,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Writes records to the ring. Those that arrive during one access share the next. Safe for all
  * threads; one at a time retires records.
+ *
+ * <p>An event loop that commits begins the access asynchronously, and ends it too, so no other
+ * thread is woken. Where that can't be done, the log's thread makes the access.
  *
  * <p>Nobody waits for room, so two servers' full rings can't block each other: a record that
  * doesn't fit is refused. Each record reserves a page for its revocation, which thus always fits.
@@ -46,8 +50,17 @@ public final class WriteLog<E extends LogEntry> {
   /** After a batch has lacked space, writes do without the log for so long. */
   private static final Duration REST = Duration.ofMinutes(1);
 
-  /** Is told of each access, on the thread that has made it. */
-  public interface Listener {
+  /**
+   * A slower disk is left to the thread: it gains little, and its full queue would stall a loop.
+   */
+  private static final long QUICK_NANOS = Duration.ofMillis(5).toNanos();
+
+  /** The store that has the log. */
+  public interface Owner {
+    /** Has the calling loop make a call after its turn. If it can't, the other task runs. */
+    void callOnLoop(Runnable call, Runnable otherwise);
+
+    /** Told of each access. Must not block. */
     void wrote(long nanos);
 
     /** The log takes nothing more. */
@@ -59,10 +72,14 @@ public final class WriteLog<E extends LogEntry> {
 
   /** A batch on its way to the disk. */
   private record Access<E>(
-      List<E> entries, int revocations, LogBatch batch, LogHeader layout, long position) {}
+      List<E> entries, int revocations, LogBatch batch, LogHeader layout, long position) {
+    long offset() {
+      return layout.offsetOf(position);
+    }
+  }
 
   private final ExtentFile file;
-  private final Listener listener;
+  private final Owner owner;
   private final Worker thread = new Worker("store-log");
   private final ByteBuffer headerPage = LogHeader.aligned(PAGE_BYTES);
 
@@ -81,6 +98,7 @@ public final class WriteLog<E extends LogEntry> {
   private long lastNumber;
   private long reservedBytes;
   private boolean isWriting;
+  private CompletableFuture<?> onLoop = CompletableFuture.completedFuture(null);
   private boolean isRefusing;
   private long restsUntilNanos = System.nanoTime();
 
@@ -93,10 +111,9 @@ public final class WriteLog<E extends LogEntry> {
    *
    * @param fillerSum what {@link #fill} has returned for the file
    */
-  public WriteLog(ExtentFile file, int ringBytes, int fillerSum, Listener listener)
-      throws IOException {
+  public WriteLog(ExtentFile file, int ringBytes, int fillerSum, Owner owner) throws IOException {
     this.file = file;
-    this.listener = listener;
+    this.owner = owner;
     this.headSum = fillerSum;
     this.pageSums = new int[ringBytes / PAGE_BYTES];
     Arrays.fill(pageSums, headSum);
@@ -189,63 +206,81 @@ public final class WriteLog<E extends LogEntry> {
     return entry.revoked;
   }
 
-  /** Has the thread write what was appended. Doesn't wait. */
+  /** Has what was appended written, after the turn of the calling loop. Doesn't wait. */
   public void commit() {
-    synchronized (this) {
-      if (isWriting || !hasWork()) {
-        return;
-      }
-      isWriting = true;
+    if (isDue()) {
+      owner.callOnLoop(this::begin, this::handOver);
     }
-    handOver();
   }
 
-  /**
-   * Commits on this thread, if one record is all the log's work. Blocks, and must have returned
-   * before the log is closed.
-   *
-   * @return the rest of the commit, which the caller must run; it answers the writer, and doesn't
-   *     block
-   */
-  public Runnable commitHere() {
-    Access<E> access;
-    synchronized (this) {
-      if (isWriting || appended.size() != 1 || !toRevoke.isEmpty()) {
-        return this::commit;
-      }
-      isWriting = true;
-      access = take();
-    }
-    Runnable answer = perform(access);
-    if (goesOn()) {
+  private synchronized boolean isDue() {
+    return !isWriting && (!appended.isEmpty() || !toRevoke.isEmpty());
+  }
+
+  /** Runs in a call of a loop. */
+  private void begin() {
+    CompletableFuture<?> ended = new CompletableFuture<>();
+    Access<E> access = takeForLoop(ended);
+    if (access == null) {
       handOver();
+      return;
     }
-    return answer;
+    long began = System.nanoTime();
+    // Composed, so that an exception fails the access like a disk's error.
+    CompletableFuture.completedFuture(access)
+        .thenCompose(its -> file.beginDurableWrite(prepare(its), its.offset()))
+        .whenComplete(
+            (isWritten, failure) -> {
+              if (failure == null && isWritten) {
+                noteAccess(access, began, true);
+                finish(access, true);
+                commit();
+              } else {
+                onThread(() -> takeOver(access, failure));
+              }
+              ended.complete(null);
+            });
+  }
+
+  private synchronized @Nullable Access<E> takeForLoop(CompletableFuture<?> ended) {
+    Access<E> access = isRefusing || batchNanos > QUICK_NANOS ? null : take();
+    onLoop = access == null ? onLoop : ended;
+    return access;
+  }
+
+  /** Repeats a loop's access, unless the disk has failed it. */
+  private void takeOver(Access<E> access, @Nullable Throwable failure) {
+    if (failure != null) {
+      fail(Objects.requireNonNullElse(failure.getCause(), failure));
+    }
+    writeFrom(access);
   }
 
   private void handOver() {
-    if (!thread.offer(this::writeAll)) {
-      hasFailed = true; // the log is closed, so this only answers those who wait
-      writeAll();
+    if (isDue()) {
+      onThread(() -> writeFrom(take()));
     }
   }
 
-  private boolean hasWork() {
-    return !appended.isEmpty() || !toRevoke.isEmpty();
+  private void onThread(Runnable work) {
+    if (!thread.offer(work)) {
+      hasFailed = true; // the log is closed, so this only answers those who wait
+      work.run();
+    }
   }
 
-  private void writeAll() {
-    do {
-      perform(take()).run();
-    } while (goesOn());
+  private void writeFrom(@Nullable Access<E> first) {
+    for (Access<E> access = first; access != null; access = take()) {
+      finish(access, !hasFailed && write(access));
+    }
   }
 
-  private synchronized boolean goesOn() {
-    isWriting = hasWork();
-    return isWriting;
-  }
-
-  private synchronized Access<E> take() {
+  /** Null unless an access is due. The caller must {@link #finish} it. */
+  private synchronized @Nullable Access<E> take() {
+    if (!isDue()) {
+      return null;
+    }
+    isWriting = true;
     int revocations = 0;
     for (E entry : toRevoke) {
       revocations += filling.addRevocation(entry.number) ? 1 : 0;
@@ -258,28 +293,39 @@ public final class WriteLog<E extends LogEntry> {
     return access;
   }
 
-  /** Writes a batch, and returns the task that answers those who wait for it. */
-  private Runnable perform(Access<E> access) {
-    boolean isDurable = !hasFailed && write(access);
-    List<CompletableFuture<Boolean>> revoked = isDurable ? advance(access) : drop(access.entries);
-    return () -> {
-      access.entries.forEach(entry -> entry.noteWritten(isDurable));
-      revoked.forEach(each -> each.complete(isDurable));
-    };
+  private ByteBuffer prepare(Access<E> access) {
+    access.entries.forEach(LogEntry::prefetch);
+    return access.batch.seal(access.layout, access.position, pageSums);
   }
 
+  /** Blocks. Returns false if the batch lacks space, or the disk has failed. */
   private boolean write(Access<E> access) {
     long began = System.nanoTime();
+    boolean isWritten = false;
     try {
-      access.entries.forEach(LogEntry::prefetch);
-      return access.batch.write(file, access.layout, access.position, pageSums);
+      isWritten = LogHeader.writeDurably(file, prepare(access), access.offset());
     } catch (IOException | RuntimeException | Error e) {
       fail(e);
-      return false;
-    } finally {
-      batchNanos = System.nanoTime() - began;
-      listener.wrote(batchNanos);
     }
+    noteAccess(access, began, isWritten);
+    return isWritten;
+  }
+
+  private void noteAccess(Access<E> access, long beganNanos, boolean isWritten) {
+    access.batch.notePages(access.layout, access.position, pageSums, isWritten);
+    batchNanos = System.nanoTime() - beganNanos;
+    owner.wrote(batchNanos);
+  }
+
+  /** Lets the next access begin, and answers those who wait for this one. */
+  private void finish(Access<E> access, boolean isDurable) {
+    List<CompletableFuture<Boolean>> revoked;
+    synchronized (this) {
+      revoked = isDurable ? advance(access) : drop(access.entries);
+      isWriting = false;
+    }
+    access.entries.forEach(entry -> entry.noteWritten(isDurable));
+    revoked.forEach(each -> each.complete(isDurable));
   }
 
   /** Returns the revocations that have ended, like the next method. */
@@ -316,7 +362,7 @@ public final class WriteLog<E extends LogEntry> {
     synchronized (this) {
       isRefusing = true;
     }
-    listener.failed(failure);
+    owner.failed(failure);
   }
 
   /**
@@ -396,12 +442,18 @@ public final class WriteLog<E extends LogEntry> {
     return isEmpty;
   }
 
-  /** Writes what was appended, and closes the file. Later revocations fail. */
+  /**
+   * Writes what was appended, and closes the file. Later revocations fail. It outwaits a hung
+   * access, which could otherwise land in the ring of the next run.
+   */
   public void close(Duration limit) throws IOException {
+    CompletableFuture<?> lastOnLoop;
     synchronized (this) {
       isRefusing = true;
+      lastOnLoop = onLoop;
     }
-    commit();
+    lastOnLoop.join();
+    handOver();
     thread.finish();
     thread.awaitEnd(limit);
     file.close();

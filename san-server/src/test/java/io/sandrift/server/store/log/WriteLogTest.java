@@ -1,6 +1,7 @@
 package io.sandrift.server.store.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.sandrift.server.store.file.FileLayer.ExtentFile;
 import io.sandrift.volume.catalog.VolumeId;
@@ -10,14 +11,18 @@ import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Queue;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.function.Executable;
 
 @Tag("S11")
 class WriteLogTest {
@@ -25,15 +30,21 @@ class WriteLogTest {
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
   private WriteLog<Entry> log;
-  private volatile Executable inNextAccess = () -> {};
+  private final Queue<Runnable> calls = new ConcurrentLinkedQueue<>();
+  private final Queue<CompletableFuture<Boolean>> begun = new ConcurrentLinkedQueue<>();
+  private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
+  private final AtomicInteger blockingWrites = new AtomicInteger();
+  private volatile boolean hasLoop;
 
   @BeforeEach
   void open() throws Exception {
-    log = new WriteLog<>(slowFile(), 8 << 20, 0, new Deaf());
+    log = new WriteLog<>(slowFile(), 8 << 20, 0, new Store());
+    blockingWrites.set(0);
   }
 
   @AfterEach
   void close() throws Exception {
+    begun.forEach(access -> access.complete(true));
     log.close(LIMIT);
   }
 
@@ -47,58 +58,98 @@ class WriteLogTest {
   }
 
   @Test
-  void aLoneCommitLeavesTheAnswerToItsCaller() {
+  void aLoopEndsTheAccessThatItHasBegun() {
     Entry entry = append();
+    beginOnLoop();
 
-    Runnable rest = log.commitHere();
     assertThat(entry.written()).isNotDone();
-    rest.run();
+    begun.remove().complete(true);
+
     assertThat(entry.written()).isCompletedWithValue(true);
+    assertThat(blockingWrites).hasValue(0);
   }
 
   @Test
-  void twoRecordsGoToTheLogsThread() {
-    append();
-    var writer = append().written().thenApply(any -> Thread.currentThread().getName());
-
-    log.commitHere().run();
-
-    assertThat(writer).succeedsWithin(LIMIT).asString().startsWith("store-log");
-  }
-
-  @Test
-  void aRecordThatArrivesDuringALoneCommitNeedNotWaitForItsAnswer() {
+  void recordsThatArriveDuringAnAccessShareTheNext() {
     Entry first = append();
-    Entry second = new Entry(4096);
-    inNextAccess =
-        () -> {
-          log.append(second, ByteBuffer.allocate(4096));
-          log.commitHere().run();
-        };
+    beginOnLoop();
+    List<Entry> later = List.of(append(), append());
+    log.commit();
+    assertThat(calls).isEmpty();
 
-    log.commitHere();
+    begun.remove().complete(true);
 
-    assertThat(second.written()).succeedsWithin(LIMIT).isEqualTo(true);
-    assertThat(second.position).isGreaterThan(first.position);
+    assertThat(later).noneMatch(entry -> entry.written().isDone());
+    calls.remove().run();
+    begun.forEach(access -> access.complete(true));
+    later.forEach(entry -> assertThat(entry.written()).succeedsWithin(LIMIT).isEqualTo(true));
+    assertThat(later.get(0).position)
+        .isGreaterThan(first.position)
+        .isEqualTo(later.get(1).position);
   }
 
   @Test
-  void aLoneCommitThatFailsIsNotDurable() {
+  void theThreadRepeatsAnAccessThatTheKernelHasRefused() {
     Entry entry = append();
-    inNextAccess =
-        () -> {
-          throw new IOException("Input/output error");
-        };
+    beginOnLoop();
 
-    log.commitHere().run();
+    begun.remove().complete(false);
 
-    assertThat(entry.written()).isCompletedWithValue(false);
+    assertThat(entry.written()).succeedsWithin(LIMIT).isEqualTo(true);
+    assertThat(blockingWrites).hasValue(1);
+  }
+
+  @Test
+  void anAccessThatTheDiskHasFailedIsNotRepeated() {
+    Entry entry = append();
+    beginOnLoop();
+
+    begun.remove().completeExceptionally(new IOException("Input/output error"));
+
+    assertThat(entry.written()).succeedsWithin(LIMIT).isEqualTo(false);
+    assertThat(failures).singleElement().isInstanceOf(IOException.class);
+    assertThat(blockingWrites).hasValue(0);
+  }
+
+  @Test
+  void aSlowDiskIsLeftToTheThread() throws Exception {
+    write(1, 4096);
+    Entry entry = append();
+
+    beginOnLoop();
+
+    assertThat(begun).isEmpty();
+    assertThat(entry.written()).succeedsWithin(LIMIT).isEqualTo(true);
+  }
+
+  @Test
+  void theFileStaysOpenUntilALoopsAccessHasEnded() throws Exception {
+    append();
+    beginOnLoop();
+    Entry next = append();
+    hasLoop = false;
+    FutureTask<?> closing =
+        new FutureTask<>(
+            () -> {
+              log.close(Duration.ofMinutes(1));
+              return null;
+            });
+    Thread closer = new Thread(closing);
+
+    closer.start();
+    await().until(() -> closing.isDone() || closer.getState() == Thread.State.WAITING);
+
+    assertThat(closing).isNotDone();
+    begun.remove().complete(true);
+    assertThat(closing).succeedsWithin(LIMIT);
+    assertThat(next.written()).isCompletedWithValue(true);
   }
 
   @Test
   void aCheckpointThatWouldRetireAnUnsettledRecordLeavesItAndEndsTheLogging() {
     Entry entry = append();
-    log.commitHere().run();
+    log.commit();
+    entry.written().join();
     entry.isSettled = true;
     WriteLog.Settled<Entry> settled = log.settled();
     entry.isSettled = false;
@@ -113,12 +164,20 @@ class WriteLogTest {
 
   @Test
   void aCheckpointRetiresNoRecordThatItHasNotSynced() {
-    append().isSettled = true;
-    log.commitHere().run();
+    Entry entry = append();
+    entry.isSettled = true;
+    log.commit();
+    entry.written().join();
     WriteLog.Settled<Entry> settled = log.settled();
 
     assertThat(log.retire(new WriteLog.Settled<>(List.of(), settled.end(), settled.endSum())))
         .isFalse();
+  }
+
+  private void beginOnLoop() {
+    hasLoop = true;
+    log.commit();
+    calls.remove().run();
   }
 
   private Entry append() {
@@ -152,10 +211,13 @@ class WriteLogTest {
             ExtentFile.class.getClassLoader(),
             new Class<?>[] {ExtentFile.class},
             (file, method, arguments) -> {
+              if (method.getName().equals("beginDurableWrite")) {
+                CompletableFuture<Boolean> access = new CompletableFuture<>();
+                begun.add(access);
+                return access;
+              }
+              blockingWrites.addAndGet(method.getName().equals("write") ? 1 : 0);
               TimeUnit.MILLISECONDS.sleep(30);
-              Executable action = inNextAccess;
-              inNextAccess = () -> {};
-              action.execute();
               return null;
             });
   }
@@ -178,11 +240,22 @@ class WriteLogTest {
     }
   }
 
-  private static final class Deaf implements WriteLog.Listener {
+  private final class Store implements WriteLog.Owner {
+    @Override
+    public void callOnLoop(Runnable call, Runnable otherwise) {
+      if (hasLoop) {
+        calls.add(call);
+      } else {
+        otherwise.run();
+      }
+    }
+
     @Override
     public void wrote(long nanos) {}
 
     @Override
-    public void failed(Throwable failure) {}
+    public void failed(Throwable failure) {
+      failures.add(failure);
+    }
   }
 }
