@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -69,18 +70,21 @@ record Sides(Map<ServerId, Integer> behind, Map<ServerId, Set<ServerId>> running
   }
 
   /**
-   * The servers that serve a volume: the first side that has a copy in sync of each partition, or
-   * else servers of several sides that hear each other. With a-c and b-d cut, the sides may be ab
-   * and cd, and b and c still serve a volume that only they have whole. Empty if nobody can.
+   * Finds who serves a volume: the first side that has a copy in sync of each partition, or else
+   * servers of several sides that hear each other. With a-c and b-d cut, the sides may be ab and
+   * cd, and b and c still serve a volume that only they have whole. Empty if nobody can.
    */
-  Set<ServerId> serving(List<PartitionEntry> volume, Set<ServerId> registered) {
+  Function<List<PartitionEntry>, Set<ServerId>> serving(Set<ServerId> registered) {
     Map<Integer, Set<ServerId>> sides =
         registered.stream().collect(groupingBy(this::of, TreeMap::new, toSet()));
-    for (Set<ServerId> side : sides.values()) {
-      if (isWhole(volume, side::contains)) {
-        return side;
-      }
-    }
+    return volume ->
+        sides.values().stream()
+            .filter(side -> isWhole(volume, side::contains))
+            .findFirst()
+            .orElseGet(() -> acrossSides(volume, registered));
+  }
+
+  private Set<ServerId> acrossSides(List<PartitionEntry> volume, Set<ServerId> registered) {
     // The search can take twice as long for each server that is behind.
     return running.keySet().stream().filter(registered::contains).count() > Links.MOST_PINGS
         ? Set.of()

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -88,8 +89,10 @@ final class SplitRule {
       Set<ServerId> ahead,
       Map<VolumeId, Group> groups,
       Set<VolumeId> givenUp,
+      boolean servesAny,
       boolean isAside) {
-    static final Standing WHOLE = new Standing(Set.of(), Set.of(), Map.of(), Set.of(), false);
+    static final Standing WHOLE =
+        new Standing(Set.of(), Set.of(), Map.of(), Set.of(), false, false);
 
     boolean yieldsToAny(ServerId self) {
       return !ahead.isEmpty()
@@ -99,8 +102,7 @@ final class SplitRule {
     /** See {@link Splits#yieldsTo}. */
     boolean yields(ServerId self, ServerId other, @Nullable VolumeId volume) {
       if (volume == null) {
-        return ahead.contains(other)
-            && groups.values().stream().noneMatch(group -> group.serving().contains(self));
+        return ahead.contains(other) && !servesAny;
       }
       Group group = groups.getOrDefault(volume, Group.NONE);
       return (group.leaving().contains(self) && !group.leaving().contains(other))
@@ -166,11 +168,7 @@ final class SplitRule {
     long calm = links.where(links::isDown).isEmpty() ? BEFORE_REJOINING : LONGEST_SEARCH;
     Set<ServerId> older =
         links.where(each -> seen.of(each) > own && links.isOlder(each) && links.works(each));
-    Set<ServerId> signed =
-        links.where(links::isConfirmedDown).stream()
-            .sorted(seen.order())
-            .limit(Links.MOST_PINGS)
-            .collect(Collectors.toSet());
+    Set<ServerId> signed = own == 0 ? Set.of() : missedInRecord(seen);
     if (earlier.isPresent() && readyToRejoin >= calm) {
       change = sides -> sides.with(self, earlier.getAsInt());
     } else if (!older.isEmpty()) {
@@ -183,6 +181,14 @@ final class SplitRule {
       return Optional.empty();
     }
     return Optional.of(sides -> sides.of(self) == own ? change.apply(sides) : sides);
+  }
+
+  /** The missed servers that this one names in the verdict: at most a few, of the first sides. */
+  private Set<ServerId> missedInRecord(Sides sides) {
+    return links.where(links::isConfirmedDown).stream()
+        .sorted(sides.order())
+        .limit(Links.MOST_PINGS)
+        .collect(Collectors.toSet());
   }
 
   /**
@@ -281,7 +287,7 @@ final class SplitRule {
       return true;
     }
     Sides sides = facts.sides();
-    Set<ServerId> serving = sides.serving(volume, registered);
+    Set<ServerId> serving = sides.serving(registered).apply(volume);
     boolean goesFirst =
         !serving.contains(server) && (serving.contains(self) || sides.of(self) < sides.of(server));
     // Until the servers behind have said whom they miss, it is open whether any group can serve.
@@ -323,24 +329,19 @@ final class SplitRule {
     registered.add(self);
     // A volume that no group has whole can be served only by a server that reaches all its copies.
     boolean mayBeBridged = !isGuess && registered.size() > 2;
-    Map<VolumeId, Group> groups = new HashMap<>();
+    Map<VolumeId, List<PartitionEntry>> volumes = facts.volumes();
+    Map<VolumeId, Group> groups = groups(volumes, sides, registered);
     Set<VolumeId> givenUp = new HashSet<>();
-    facts
-        .volumes()
-        .forEach(
-            (id, volume) -> {
-              Set<ServerId> serving = sides.serving(volume, registered);
-              Group group = new Group(serving, sides.cutFrom(serving, registered));
-              if (!serving.isEmpty()) {
-                groups.put(id, group);
-              }
-              if ((serving.isEmpty() ? mayBeBridged : !serving.contains(self))
-                  && volume.stream()
-                      .flatMap(entry -> staying(entry, group, sides))
-                      .anyMatch(splitFrom::contains)) {
-                givenUp.add(id);
-              }
-            });
+    volumes.forEach(
+        (id, volume) -> {
+          Group group = groups.getOrDefault(id, Group.NONE);
+          if ((group.serving().isEmpty() ? mayBeBridged : !group.serving().contains(self))
+              && volume.stream()
+                  .flatMap(entry -> staying(entry, group, sides))
+                  .anyMatch(splitFrom::contains)) {
+            givenUp.add(id);
+          }
+        });
     boolean isBehind = !splitFrom(sides, true).isEmpty();
     boolean servesAny = groups.values().stream().anyMatch(each -> each.serving().contains(self));
     boolean isServedElsewhere = givenUp.stream().anyMatch(groups::containsKey);
@@ -349,7 +350,22 @@ final class SplitRule {
         links.where(each -> isBehind && sides.of(each) < sides.of(self)),
         groups,
         givenUp,
+        servesAny,
         servesAny ? isBehind && isServedElsewhere : isServedElsewhere || (isBehind && !isGuess));
+  }
+
+  /** Most volumes share their group, which is worked out once. */
+  private static Map<VolumeId, Group> groups(
+      Map<VolumeId, List<PartitionEntry>> volumes, Sides sides, Set<ServerId> registered) {
+    Function<List<PartitionEntry>, Set<ServerId>> serving = sides.serving(registered);
+    Function<Set<ServerId>, Group> groupOf =
+        servers -> new Group(servers, sides.cutFrom(servers, registered));
+    Map<Set<ServerId>, Group> known = new HashMap<>();
+    Map<VolumeId, Group> groups = new HashMap<>();
+    volumes.forEach(
+        (id, volume) -> groups.put(id, known.computeIfAbsent(serving.apply(volume), groupOf)));
+    groups.values().removeIf(Group.NONE::equals);
+    return groups;
   }
 
   /** Without ZooKeeper, this server assumes that those it misses run, and have gone on. */
