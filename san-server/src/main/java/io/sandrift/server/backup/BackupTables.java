@@ -1,5 +1,8 @@
 package io.sandrift.server.backup;
 
+import static io.sandrift.load.ensemble.ZnodeRequests.expecting;
+import static io.sandrift.load.ensemble.ZnodeRequests.send;
+
 import io.sandrift.load.ensemble.Ensemble;
 import io.sandrift.load.ensemble.ZnodeTable;
 import io.sandrift.load.ensemble.ZnodeTree;
@@ -12,11 +15,11 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFramework;
+import org.apache.zookeeper.KeeperException.Code;
 
 /** All that ZooKeeper holds about backups. Safe for all threads; changes block. */
 record BackupTables(
@@ -64,22 +67,13 @@ record BackupTables(
 
   /** Makes later reads include every change that any server has completed. */
   void sync() {
-    CompletableFuture<Integer> code = new CompletableFuture<>();
-    int result;
     try {
-      zookeeper
-          .sync()
-          .inBackground((client, event) -> code.complete(event.getResultCode()))
-          .forPath(Ensemble.ROOT);
-      result = code.get(10, TimeUnit.SECONDS);
+      send(zookeeper::sync, Ensemble.ROOT).thenApply(expecting(Code.OK)).get(10, TimeUnit.SECONDS);
     } catch (Exception e) {
       if (e instanceof InterruptedException) {
         Thread.currentThread().interrupt();
       }
       throw new UnavailableException("ZooKeeper doesn't answer; check that it runs", e);
-    }
-    if (result != 0) {
-      throw new UnavailableException("ZooKeeper doesn't answer; check that it runs");
     }
   }
 

@@ -1,5 +1,7 @@
 package io.sandrift.server.hosting.fencing;
 
+import static io.sandrift.load.ensemble.ZnodeRequests.expecting;
+import static io.sandrift.load.ensemble.ZnodeRequests.send;
 import static io.sandrift.server.hosting.fencing.LoginZnodes.ask;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -15,7 +17,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.curator.framework.CuratorFramework;
-import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.Code;
 
 /**
@@ -96,26 +97,11 @@ public final class CacheMarkZnodes implements CacheMarks {
   }
 
   private CompletableFuture<Void> write(String path, String content) {
-    CompletableFuture<Void> written = new CompletableFuture<>();
-    try {
-      zookeeper
-          .create()
-          .orSetData()
-          .creatingParentsIfNeeded()
-          .inBackground(
-              (client, event) -> {
-                Code code = Code.get(event.getResultCode());
-                if (code == Code.OK) {
-                  written.complete(null);
-                } else {
-                  written.completeExceptionally(KeeperException.create(code));
-                }
-              })
-          .forPath(path, content.getBytes(UTF_8));
-    } catch (Exception e) {
-      written.completeExceptionally(e);
-    }
-    return written;
+    return send(
+            () -> zookeeper.create().orSetData().creatingParentsIfNeeded(),
+            path,
+            content.getBytes(UTF_8))
+        .thenAccept(expecting(Code.OK)::apply);
   }
 
   private static String path(Volume volume, Mark mark) {

@@ -1,5 +1,7 @@
 package io.sandrift.server.hosting.fencing;
 
+import static io.sandrift.load.ensemble.ZnodeRequests.expecting;
+import static io.sandrift.load.ensemble.ZnodeRequests.send;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.sandrift.load.ensemble.ZnodeTree;
@@ -20,7 +22,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.zookeeper.CreateMode;
-import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.Code;
 
 /**
@@ -99,27 +100,12 @@ public final class CopyLogins {
         .orTimeout(ZOOKEEPER_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  private CompletableFuture<Void> create(String path) {
-    CompletableFuture<Void> created = new CompletableFuture<>();
-    try {
-      zookeeper
-          .create()
-          .creatingParentsIfNeeded()
-          .withMode(CreateMode.EPHEMERAL)
-          .inBackground(
-              (client, event) -> {
-                Code code = Code.get(event.getResultCode());
-                if (code == Code.OK) {
-                  created.complete(null);
-                } else {
-                  created.completeExceptionally(KeeperException.create(code, path));
-                }
-              })
-          .forPath(path, new byte[0]);
-    } catch (Exception e) {
-      created.completeExceptionally(e);
-    }
-    return created;
+  private CompletableFuture<?> create(String path) {
+    return send(
+            () -> zookeeper.create().creatingParentsIfNeeded().withMode(CreateMode.EPHEMERAL),
+            path,
+            new byte[0])
+        .thenApply(expecting(Code.OK));
   }
 
   /** The copy has ended. */

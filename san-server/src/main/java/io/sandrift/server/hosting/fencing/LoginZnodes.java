@@ -1,5 +1,8 @@
 package io.sandrift.server.hosting.fencing;
 
+import static io.sandrift.load.ensemble.ZnodeRequests.expecting;
+import static io.sandrift.load.ensemble.ZnodeRequests.send;
+
 import io.sandrift.server.block.ValidLogins;
 import io.sandrift.volume.catalog.UnavailableException;
 import java.time.Duration;
@@ -17,6 +20,7 @@ import org.apache.curator.framework.api.Pathable;
 import org.apache.curator.framework.recipes.cache.ChildData;
 import org.apache.curator.utils.ZKPaths;
 import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.OpResult;
 
@@ -84,25 +88,12 @@ public record LoginZnodes(Map<String, Long> epochs, long lastListChange) impleme
 
   /** Ends a login's epoch. A login or a logout that came first has ended it as well. */
   static CompletableFuture<Void> markLost(CuratorFramework zookeeper, ChildData login) {
-    CompletableFuture<Void> marked = new CompletableFuture<>();
-    try {
-      zookeeper
-          .setData()
-          .withVersion(login.getStat().getVersion())
-          .inBackground(
-              (client, event) -> {
-                KeeperException.Code code = KeeperException.Code.get(event.getResultCode());
-                switch (code) {
-                  case OK, BADVERSION, NONODE -> marked.complete(null);
-                  default ->
-                      marked.completeExceptionally(KeeperException.create(code, login.getPath()));
-                }
-              })
-          .forPath(login.getPath(), LoginRecord.decode(login.getData()).encodeAsLost());
-    } catch (Exception e) {
-      marked.completeExceptionally(e);
-    }
-    return marked;
+    byte[] lost = LoginRecord.decode(login.getData()).encodeAsLost();
+    return send(
+            () -> zookeeper.setData().withVersion(login.getStat().getVersion()),
+            login.getPath(),
+            lost)
+        .thenAccept(expecting(Code.OK, Code.BADVERSION, Code.NONODE)::apply);
   }
 
   /** Ends the login of that epoch as a logout would. Fails unless it is certain to have ended. */
@@ -201,8 +192,7 @@ public record LoginZnodes(Map<String, Long> epochs, long lastListChange) impleme
               (code, path, context, results) -> {
                 if (results == null) {
                   answer.completeExceptionally(
-                      KeeperException.create(
-                          KeeperException.Code.get(code), operations.get(0).getPath()));
+                      KeeperException.create(Code.get(code), operations.get(0).getPath()));
                 } else {
                   answer.complete(results);
                 }
@@ -220,9 +210,9 @@ public record LoginZnodes(Map<String, Long> epochs, long lastListChange) impleme
       if (results.get(i) instanceof OpResult.GetDataResult read) {
         found.add(new ChildData(paths.get(i), read.getStat(), read.getData()));
       } else if (results.get(i) instanceof OpResult.ErrorResult error
-          && error.getErr() != KeeperException.Code.NONODE.intValue()) {
+          && error.getErr() != Code.NONODE.intValue()) {
         throw new CompletionException(
-            KeeperException.create(KeeperException.Code.get(error.getErr()), paths.get(i)));
+            KeeperException.create(Code.get(error.getErr()), paths.get(i)));
       }
     }
     return found;
@@ -231,23 +221,7 @@ public record LoginZnodes(Map<String, Long> epochs, long lastListChange) impleme
   /** Sends a request; the answer has no stat if there is no such znode. */
   public static CompletableFuture<CuratorEvent> ask(
       Backgroundable<? extends Pathable<?>> request, String path) {
-    CompletableFuture<CuratorEvent> answer = new CompletableFuture<>();
-    try {
-      request
-          .inBackground(
-              (client, event) -> {
-                KeeperException.Code code = KeeperException.Code.get(event.getResultCode());
-                if (code == KeeperException.Code.OK || code == KeeperException.Code.NONODE) {
-                  answer.complete(event);
-                } else {
-                  answer.completeExceptionally(KeeperException.create(code, path));
-                }
-              })
-          .forPath(path);
-    } catch (Exception e) {
-      answer.completeExceptionally(e);
-    }
-    return answer;
+    return send(() -> request, path).thenApply(expecting(Code.OK, Code.NONODE));
   }
 
   @Override

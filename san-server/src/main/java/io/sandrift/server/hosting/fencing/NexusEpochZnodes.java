@@ -1,5 +1,8 @@
 package io.sandrift.server.hosting.fencing;
 
+import static io.sandrift.load.ensemble.ZnodeRequests.code;
+import static io.sandrift.load.ensemble.ZnodeRequests.send;
+
 import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.NexusEpochs;
@@ -7,7 +10,6 @@ import io.sandrift.server.block.OwedNotices;
 import io.sandrift.server.block.ValidLogins;
 import io.sandrift.server.hosting.cache.CachedWrites;
 import io.sandrift.server.iscsi.access.AttachmentName;
-import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.Volume;
@@ -74,38 +76,18 @@ public final class NexusEpochZnodes implements NexusEpochs {
 
   @Override
   public CompletableFuture<Long> take(LineageSpec volume, String nexus) {
-    CompletableFuture<Long> taken = new CompletableFuture<>();
     String path = path(volume.id(), nexus);
-    if (wasLastThere) {
-      set(path, taken);
-    } else {
-      create(path, taken);
-    }
-    return taken;
+    return wasLastThere ? set(path) : create(path);
   }
 
   @Override
   public CompletableFuture<Boolean> isCurrent(LineageSpec volume, String nexus, long epoch) {
     String path = path(volume.id(), nexus);
-    CompletableFuture<Boolean> known = new CompletableFuture<>();
-    try {
-      // A member of the ensemble that is behind must not say that nothing has happened.
-      zookeeper
-          .sync()
-          .inBackground(
-              (client, synced) -> {
-                Code code = Code.get(synced.getResultCode());
-                if (code == Code.OK) {
-                  compare(path, epoch, known);
-                } else {
-                  known.completeExceptionally(failure(path, code));
-                }
-              })
-          .forPath(path);
-    } catch (Exception e) {
-      known.completeExceptionally(e);
-    }
-    return known;
+    // A member of the ensemble that is behind must not say that nothing has happened.
+    return send(zookeeper::sync, path)
+        .thenAccept(synced -> requireOk(path, synced))
+        .thenCompose(synced -> send(zookeeper::checkExists, path))
+        .thenApply(found -> code(found) != Code.NONODE && epochIn(path, found) == epoch);
   }
 
   @Override
@@ -126,27 +108,6 @@ public final class NexusEpochZnodes implements NexusEpochs {
   @Override
   public OwedNotices notices(LineageSpec volume) {
     return new OwedNoticesZnode(zookeeper, volume.id());
-  }
-
-  private void compare(String path, long epoch, CompletableFuture<Boolean> known) {
-    try {
-      zookeeper
-          .checkExists()
-          .inBackground(
-              (client, event) -> {
-                Code code = Code.get(event.getResultCode());
-                if (code == Code.NONODE) {
-                  known.complete(false);
-                } else if (code == Code.OK) {
-                  known.complete(event.getStat().getMzxid() == epoch);
-                } else {
-                  known.completeExceptionally(failure(path, code));
-                }
-              })
-          .forPath(path);
-    } catch (Exception e) {
-      known.completeExceptionally(e);
-    }
   }
 
   @Override
@@ -233,80 +194,51 @@ public final class NexusEpochZnodes implements NexusEpochs {
     }
   }
 
-  private void set(String path, CompletableFuture<Long> taken) {
-    try {
-      zookeeper
-          .setData()
-          .inBackground(
-              (client, event) -> {
-                if (Code.get(event.getResultCode()) == Code.NONODE) {
-                  create(path, taken);
-                } else {
-                  finish(path, event, taken);
-                }
-              })
-          .forPath(path, server);
-    } catch (Exception e) {
-      taken.completeExceptionally(e);
-    }
+  private CompletableFuture<Long> set(String path) {
+    return send(zookeeper::setData, path, server)
+        .thenCompose(answer -> code(answer) == Code.NONODE ? create(path) : taken(path, answer));
   }
 
-  private void create(String path, CompletableFuture<Long> taken) {
-    try {
-      zookeeper
-          .create()
-          .storingStatIn(new Stat())
-          .inBackground(
-              (client, event) -> {
-                if (Code.get(event.getResultCode()) == Code.NODEEXISTS) {
-                  set(path, taken);
-                } else if (Code.get(event.getResultCode()) == Code.NONODE) {
-                  createWithParent(path, taken);
-                } else {
-                  finish(path, event, taken);
-                }
-              })
-          .forPath(path, server);
-    } catch (Exception e) {
-      taken.completeExceptionally(e);
-    }
+  private CompletableFuture<Long> create(String path) {
+    return send(() -> zookeeper.create().storingStatIn(new Stat()), path, server)
+        .thenCompose(
+            answer ->
+                switch (code(answer)) {
+                  case NODEEXISTS -> set(path);
+                  case NONODE -> createWithParent(path);
+                  default -> taken(path, answer);
+                });
   }
 
   /** Curator would make parents one after the other, on one thread for all volumes. */
-  private void createWithParent(String path, CompletableFuture<Long> taken) {
+  private CompletableFuture<Long> createWithParent(String path) {
     String parent = path.substring(0, path.lastIndexOf('/'));
-    try {
-      zookeeper
-          .create()
-          .creatingParentsIfNeeded()
-          .inBackground(
-              (client, event) -> {
-                Code code = Code.get(event.getResultCode());
-                if (code == Code.OK || code == Code.NODEEXISTS) {
-                  create(path, taken);
-                } else {
-                  taken.completeExceptionally(failure(parent, code));
-                }
-              })
-          .forPath(parent, new byte[0]);
-    } catch (Exception e) {
-      taken.completeExceptionally(e);
-    }
+    return send(() -> zookeeper.create().creatingParentsIfNeeded(), parent, new byte[0])
+        .thenCompose(
+            answer -> {
+              if (code(answer) != Code.NODEEXISTS) {
+                requireOk(parent, answer);
+              }
+              return create(path);
+            });
   }
 
-  private void finish(String path, CuratorEvent event, CompletableFuture<Long> taken) {
-    Code code = Code.get(event.getResultCode());
-    if (code == Code.OK) {
-      wasLastThere = event.getType() == CuratorEventType.SET_DATA;
-      taken.complete(event.getStat().getMzxid());
-    } else {
-      taken.completeExceptionally(failure(path, code));
-    }
+  private CompletableFuture<Long> taken(String path, CuratorEvent written) {
+    long epoch = epochIn(path, written);
+    wasLastThere = written.getType() == CuratorEventType.SET_DATA;
+    return CompletableFuture.completedFuture(epoch);
   }
 
-  private static CatalogException failure(String path, Code code) {
-    return new UnavailableException(
-        "ZooKeeper doesn't answer for " + path + " (" + code + "); check that it runs");
+  private static long epochIn(String path, CuratorEvent answer) {
+    requireOk(path, answer);
+    return answer.getStat().getMzxid();
+  }
+
+  private static void requireOk(String path, CuratorEvent answer) {
+    if (code(answer) != Code.OK) {
+      throw new UnavailableException(
+          "ZooKeeper doesn't answer for " + path + " (" + code(answer) + "); check that it runs");
+    }
   }
 
   public static String path(VolumeId volume) {

@@ -1,5 +1,7 @@
 package io.sandrift.server.hosting.fencing;
 
+import static io.sandrift.load.ensemble.ZnodeRequests.expecting;
+import static io.sandrift.load.ensemble.ZnodeRequests.send;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
@@ -12,7 +14,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.api.CuratorEvent;
-import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.data.Stat;
 
@@ -107,25 +108,8 @@ public final class OwedNoticesZnode implements OwedNotices {
 
   private CompletableFuture<CuratorEvent> write(Stream<String> names, int version) {
     byte[] data = names.collect(Collectors.joining("\n")).getBytes(US_ASCII);
-    CompletableFuture<CuratorEvent> written = new CompletableFuture<>();
-    try {
-      zookeeper
-          .setData()
-          .withVersion(version)
-          .inBackground(
-              (client, event) -> {
-                Code code = Code.get(event.getResultCode());
-                if (code == Code.OK || code == Code.NONODE) {
-                  written.complete(event);
-                } else {
-                  written.completeExceptionally(KeeperException.create(code, path()));
-                }
-              })
-          .forPath(path(), data);
-    } catch (Exception e) {
-      written.completeExceptionally(e);
-    }
-    return written;
+    return send(() -> zookeeper.setData().withVersion(version), path(), data)
+        .thenApply(expecting(Code.OK, Code.NONODE));
   }
 
   private static List<String> names(CuratorEvent read) {

@@ -1,5 +1,7 @@
 package io.sandrift.server.hosting.fencing;
 
+import static io.sandrift.load.ensemble.ZnodeRequests.code;
+import static io.sandrift.load.ensemble.ZnodeRequests.send;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.sandrift.load.ensemble.ZnodeTree;
@@ -14,7 +16,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.apache.curator.framework.CuratorFramework;
-import org.apache.curator.framework.api.BackgroundCallback;
 import org.apache.curator.framework.api.CuratorEvent;
 import org.apache.curator.framework.imps.CuratorFrameworkState;
 import org.apache.zookeeper.KeeperException.Code;
@@ -147,24 +148,14 @@ final class WritingHosts {
 
   private CompletableFuture<Boolean> write(
       String path, CuratorEvent read, Map<String, Long> hosts) {
-    CompletableFuture<Boolean> written = new CompletableFuture<>();
-    BackgroundCallback answer =
-        (client, event) -> written.complete(Code.get(event.getResultCode()) == Code.OK);
-    byte[] data = Json.stored(FORMAT, new Stored(hosts));
-    try {
-      if (read.getStat() == null) {
-        zookeeper.create().creatingParentsIfNeeded().inBackground(answer).forPath(path, data);
-      } else {
-        zookeeper
-            .setData()
-            .withVersion(read.getStat().getVersion())
-            .inBackground(answer)
-            .forPath(path, data);
-      }
-    } catch (Exception e) {
-      written.completeExceptionally(e);
-    }
-    return written;
+    return send(
+            () ->
+                read.getStat() == null
+                    ? zookeeper.create().creatingParentsIfNeeded()
+                    : zookeeper.setData().withVersion(read.getStat().getVersion()),
+            path,
+            Json.stored(FORMAT, new Stored(hosts)))
+        .thenApply(written -> code(written) == Code.OK);
   }
 
   /** A record that can't be read must not make every flush fail. */

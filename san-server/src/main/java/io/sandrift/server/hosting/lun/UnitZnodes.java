@@ -1,5 +1,8 @@
 package io.sandrift.server.hosting.lun;
 
+import static io.sandrift.load.ensemble.ZnodeRequests.code;
+import static io.sandrift.load.ensemble.ZnodeRequests.send;
+
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
@@ -12,7 +15,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.curator.framework.CuratorFramework;
-import org.apache.curator.framework.api.BackgroundCallback;
 import org.apache.curator.framework.api.CuratorEvent;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.Code;
@@ -45,8 +47,7 @@ final class UnitZnodes implements UnitRegister, ClusterMembers {
   public CompletableFuture<Optional<Entry>> read(UnitName name) {
     String path = path(name);
     return sync(path)
-        .thenCompose(
-            synced -> perform(callback -> zookeeper.getData().inBackground(callback).forPath(path)))
+        .thenCompose(synced -> inTime(send(zookeeper::getData, path)))
         .thenApply(
             event -> {
               if (code(event) == Code.NONODE) {
@@ -62,32 +63,27 @@ final class UnitZnodes implements UnitRegister, ClusterMembers {
   public CompletableFuture<Boolean> compareAndSet(UnitName name, long revision, byte[] content) {
     String path = path(name);
     CompletableFuture<CuratorEvent> written =
-        revision == 0
-            ? perform(callback -> zookeeper.create().inBackground(callback).forPath(path, content))
-            : perform(
-                callback ->
-                    zookeeper
-                        .setData()
-                        .withVersion(Math.toIntExact(revision - 1))
-                        .inBackground(callback)
-                        .forPath(path, content));
-    return written.thenApply(
-        event ->
-            switch (code(event)) {
-              case OK -> true;
-              case BADVERSION, NODEEXISTS, NONODE -> false;
-              default -> throw failure(event);
-            });
+        send(
+            () ->
+                revision == 0
+                    ? zookeeper.create()
+                    : zookeeper.setData().withVersion(Math.toIntExact(revision - 1)),
+            path,
+            content);
+    return inTime(written)
+        .thenApply(
+            event ->
+                switch (code(event)) {
+                  case OK -> true;
+                  case BADVERSION, NODEEXISTS, NONODE -> false;
+                  default -> throw failure(event);
+                });
   }
 
   @Override
   public CompletableFuture<Map<ServerId, Long>> list() {
     return sync(Membership.SERVERS)
-        .thenCompose(
-            synced ->
-                perform(
-                    callback ->
-                        zookeeper.getChildren().inBackground(callback).forPath(Membership.SERVERS)))
+        .thenCompose(synced -> inTime(send(zookeeper::getChildren, Membership.SERVERS)))
         .thenCompose(
             event -> {
               if (code(event) == Code.NONODE) {
@@ -116,12 +112,7 @@ final class UnitZnodes implements UnitRegister, ClusterMembers {
   }
 
   private CompletableFuture<Optional<Stat>> stat(ServerId server) {
-    return perform(
-            callback ->
-                zookeeper
-                    .checkExists()
-                    .inBackground(callback)
-                    .forPath(Membership.SERVERS + "/" + server))
+    return inTime(send(zookeeper::checkExists, Membership.SERVERS + "/" + server))
         .thenApply(
             event -> {
               if (code(event) == Code.NONODE) {
@@ -137,29 +128,11 @@ final class UnitZnodes implements UnitRegister, ClusterMembers {
    * from it doesn't answer.
    */
   private CompletableFuture<Void> sync(String path) {
-    return perform(callback -> zookeeper.sync().inBackground(callback).forPath(path))
-        .thenAccept(UnitZnodes::expectOk);
+    return inTime(send(zookeeper::sync, path)).thenAccept(UnitZnodes::expectOk);
   }
 
-  private interface Operation {
-    void begin(BackgroundCallback callback) throws Exception;
-  }
-
-  private CompletableFuture<CuratorEvent> perform(Operation operation) {
-    CompletableFuture<CuratorEvent> answer = new CompletableFuture<>();
-    try {
-      operation.begin((client, event) -> answer.complete(event));
-    } catch (Exception e) {
-      if (e instanceof InterruptedException) {
-        Thread.currentThread().interrupt();
-      }
-      answer.completeExceptionally(e);
-    }
+  private CompletableFuture<CuratorEvent> inTime(CompletableFuture<CuratorEvent> answer) {
     return answer.orTimeout(answerLimit.toMillis(), TimeUnit.MILLISECONDS);
-  }
-
-  private static Code code(CuratorEvent event) {
-    return Code.get(event.getResultCode());
   }
 
   private static void expectOk(CuratorEvent event) {

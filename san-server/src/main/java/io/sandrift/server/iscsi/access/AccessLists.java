@@ -1,5 +1,9 @@
 package io.sandrift.server.iscsi.access;
 
+import static io.sandrift.load.ensemble.ZnodeRequests.code;
+import static io.sandrift.load.ensemble.ZnodeRequests.expecting;
+import static io.sandrift.load.ensemble.ZnodeRequests.send;
+
 import io.sandrift.iscsi.text.ChapCredentials;
 import io.sandrift.iscsi.text.ChapSecret;
 import io.sandrift.iscsi.text.InitiatorPattern;
@@ -28,6 +32,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -35,7 +40,7 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.api.CuratorEvent;
 import org.apache.curator.framework.recipes.cache.ChildData;
 import org.apache.curator.utils.ZKPaths;
-import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.KeeperException.Code;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -328,32 +333,17 @@ public final class AccessLists implements AutoCloseable {
    * @return whether the initiator may write; fails if it isn't admitted, or nobody can tell
    */
   public CompletableFuture<Boolean> confirmLogin(VolumeId volume, String initiator) {
-    CompletableFuture<Boolean> confirmed = new CompletableFuture<>();
-    try {
-      zookeeper
-          .getData()
-          .inBackground(
-              (client, event) -> {
-                try {
-                  confirmed.complete(mayWrite(volume, listIn(event), initiator));
-                } catch (IOException | KeeperException | RuntimeException e) {
-                  confirmed.completeExceptionally(e);
-                }
-              })
-          .forPath(ROOT + "/" + volume);
-    } catch (Exception e) {
-      confirmed.completeExceptionally(e);
-    }
-    return confirmed;
+    return send(zookeeper::getData, ROOT + "/" + volume)
+        .thenApply(expecting(Code.OK, Code.NONODE))
+        .thenApply(read -> mayWrite(volume, listIn(read), initiator));
   }
 
-  private static AccessList listIn(CuratorEvent read) throws IOException, KeeperException {
-    KeeperException.Code code = KeeperException.Code.get(read.getResultCode());
-    return switch (code) {
-      case OK -> AccessListJson.decode(read.getData());
-      case NONODE -> AccessList.OPEN;
-      default -> throw KeeperException.create(code, read.getPath());
-    };
+  private static AccessList listIn(CuratorEvent read) {
+    try {
+      return code(read) == Code.NONODE ? AccessList.OPEN : AccessListJson.decode(read.getData());
+    } catch (IOException e) {
+      throw new CompletionException(e);
+    }
   }
 
   private boolean mayWrite(VolumeId volume, AccessList list, String initiator) {

@@ -1,0 +1,66 @@
+package io.sandrift.load.ensemble;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.apache.curator.framework.api.BackgroundCallback;
+import org.apache.curator.framework.api.Backgroundable;
+import org.apache.curator.framework.api.CuratorEvent;
+import org.apache.curator.framework.api.PathAndBytesable;
+import org.apache.curator.framework.api.Pathable;
+import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.KeeperException.Code;
+
+/**
+ * Requests to ZooKeeper as futures, which complete with the answer, whatever its code. Curator
+ * repeats a request while ZooKeeper is away. Safe for all threads; never blocks.
+ */
+public final class ZnodeRequests {
+
+  private interface Sending {
+    void begin(BackgroundCallback callback) throws Exception;
+  }
+
+  private ZnodeRequests() {}
+
+  /** Sends a request, such as {@code zookeeper::sync}. A closed client fails the future. */
+  public static CompletableFuture<CuratorEvent> send(
+      Supplier<Backgroundable<? extends Pathable<?>>> request, String path) {
+    return answerTo(callback -> request.get().inBackground(callback).forPath(path));
+  }
+
+  /** Sends a request that writes data. */
+  public static CompletableFuture<CuratorEvent> send(
+      Supplier<Backgroundable<? extends PathAndBytesable<?>>> request, String path, byte[] data) {
+    return answerTo(callback -> request.get().inBackground(callback).forPath(path, data));
+  }
+
+  public static Code code(CuratorEvent answer) {
+    return Code.get(answer.getResultCode());
+  }
+
+  /** A step that fails with {@link KeeperException} unless the answer has one of these codes. */
+  public static UnaryOperator<CuratorEvent> expecting(Code... codes) {
+    return answer -> {
+      if (!List.of(codes).contains(code(answer))) {
+        throw new CompletionException(KeeperException.create(code(answer), answer.getPath()));
+      }
+      return answer;
+    };
+  }
+
+  private static CompletableFuture<CuratorEvent> answerTo(Sending sending) {
+    CompletableFuture<CuratorEvent> answer = new CompletableFuture<>();
+    try {
+      sending.begin((client, event) -> answer.complete(event));
+    } catch (Exception e) {
+      if (e instanceof InterruptedException) {
+        Thread.currentThread().interrupt();
+      }
+      answer.completeExceptionally(e);
+    }
+    return answer;
+  }
+}
