@@ -1,9 +1,6 @@
 package io.sandrift.deploy.linux;
 
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
+import io.sandrift.volume.text.Hashes;
 
 /** Stands for any text in the names of files, ifaces and volumes, so it must never change. */
 public final class ShortHash {
@@ -13,12 +10,6 @@ public final class ShortHash {
   private ShortHash() {}
 
   public static String of(String text) {
-    try {
-      byte[] digest =
-          MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-      return HexFormat.of().formatHex(digest, 0, BYTES);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
-    }
+    return Hashes.hex(text, BYTES);
   }
 }

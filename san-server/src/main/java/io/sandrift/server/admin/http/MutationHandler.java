@@ -3,9 +3,9 @@ package io.sandrift.server.admin.http;
 import io.sandrift.server.monitoring.audit.AuditJson;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.lineage.LineageException;
+import io.sandrift.volume.text.Hashes;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -221,13 +221,8 @@ final class MutationHandler {
   }
 
   private static String fingerprint(Exchange exchange) {
-    try {
-      MessageDigest digest = MessageDigest.getInstance("SHA-256");
-      digest.update(exchange.line().getBytes(StandardCharsets.UTF_8));
-      digest.update(exchange.bytes());
-      return HexFormat.of().formatHex(digest.digest());
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
-    }
+    MessageDigest digest = Hashes.sha256();
+    digest.update(exchange.line().getBytes(StandardCharsets.UTF_8));
+    return HexFormat.of().formatHex(digest.digest(exchange.bytes()));
   }
 }

@@ -1,11 +1,10 @@
 package io.sandrift.server.admin.http;
 
+import io.sandrift.volume.text.Hashes;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.Base64;
-import java.util.HexFormat;
 
 /**
  * User tokens: 256 random bits. Because they are random, a plain hash protects them; a slow
@@ -31,13 +30,7 @@ public final class Tokens {
   }
 
   public static String hash(String token) {
-    try {
-      return HexFormat.of()
-          .formatHex(
-              MessageDigest.getInstance("SHA-256").digest(token.getBytes(StandardCharsets.UTF_8)));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
-    }
+    return Hashes.hex(token, 32);
   }
 
   /** Compares in constant time. */

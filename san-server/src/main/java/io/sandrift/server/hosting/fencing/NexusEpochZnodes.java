@@ -14,13 +14,11 @@ import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.text.Hashes;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -265,14 +263,8 @@ public final class NexusEpochZnodes implements NexusEpochs {
 
   /** The name of a nexus's znode. It begins with its attachment's id, by which a fence finds it. */
   static String name(String nexus) {
-    try {
-      byte[] digest =
-          MessageDigest.getInstance("SHA-256").digest(nexus.getBytes(StandardCharsets.UTF_8));
-      return AttachmentName.idOf(nexus).map(NexusEpochZnodes::prefixOfAttachment).orElse("")
-          + HexFormat.of().formatHex(digest, 0, 16)
-          + NexusScope.ofName(nexus).suffix();
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
-    }
+    return AttachmentName.idOf(nexus).map(NexusEpochZnodes::prefixOfAttachment).orElse("")
+        + Hashes.hex(nexus, 16)
+        + NexusScope.ofName(nexus).suffix();
   }
 }

@@ -5,8 +5,8 @@ import io.sandrift.iscsi.text.ChapSecret;
 import io.sandrift.server.iscsi.login.Authentication;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.text.Hashes;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -16,8 +16,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /**
  * Issues passes with which an administrator's command copies a volume that its access list would
@@ -47,22 +45,20 @@ final class CopyPasses {
   private static final int MARK_BYTES = 16;
 
   private final SecureRandom random = new SecureRandom();
-  private final SecretKeySpec key;
+  private final byte[] key;
   private final InstantSource clock;
 
   /**
    * @param clusterSecret the secret that all servers share
    */
   CopyPasses(byte[] clusterSecret, InstantSource clock) {
-    this.key =
-        new SecretKeySpec(
-            mac(new SecretKeySpec(clusterSecret, "HmacSHA256"), PURPOSE), "HmacSHA256");
+    this.key = Hashes.hmac(clusterSecret, PURPOSE);
     this.clock = clock;
   }
 
   /** Returns passes whose key also depends on a {@link PassSalt}. */
   CopyPasses salted(byte[] salt) {
-    return new CopyPasses(mac(key, "salt " + HexFormat.of().formatHex(salt)), clock);
+    return new CopyPasses(Hashes.hmac(key, "salt " + HexFormat.of().formatHex(salt)), clock);
   }
 
   /** A pass for a volume under a new name. */
@@ -117,24 +113,16 @@ final class CopyPasses {
   }
 
   private String secret(VolumeId volume, String initiator, long period) {
-    return HexFormat.of().formatHex(mac(key, "secret " + volume + " " + initiator + " " + period));
+    return HexFormat.of()
+        .formatHex(Hashes.hmac(key, "secret " + volume + " " + initiator + " " + period));
   }
 
   private String mark(VolumeId volume, String nonce) {
-    return HexFormat.of().formatHex(mac(key, "name " + volume + " " + nonce), 0, MARK_BYTES);
+    return HexFormat.of()
+        .formatHex(Hashes.hmac(key, "name " + volume + " " + nonce), 0, MARK_BYTES);
   }
 
   private static long period(Instant time) {
     return Math.floorDiv(time.getEpochSecond(), PERIOD.toSeconds());
-  }
-
-  private static byte[] mac(SecretKeySpec key, String text) {
-    try {
-      Mac mac = Mac.getInstance("HmacSHA256");
-      mac.init(key);
-      return mac.doFinal(text.getBytes(StandardCharsets.UTF_8));
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every Java has HMAC-SHA-256", e);
-    }
   }
 }

@@ -1,12 +1,12 @@
 package io.sandrift.server.iscsi.access;
 
+import io.sandrift.volume.text.Hashes;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Base64;
 import javax.crypto.Cipher;
-import javax.crypto.Mac;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
@@ -27,13 +27,7 @@ public final class SecretCipher {
    * @param clusterSecret the secret that all servers share
    */
   public SecretCipher(byte[] clusterSecret) {
-    try {
-      Mac mac = Mac.getInstance("HmacSHA256");
-      mac.init(new SecretKeySpec(clusterSecret, "HmacSHA256"));
-      this.key = new SecretKeySpec(mac.doFinal(PURPOSE.getBytes(StandardCharsets.UTF_8)), "AES");
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every Java has HMAC-SHA-256", e);
-    }
+    this.key = new SecretKeySpec(Hashes.hmac(clusterSecret, PURPOSE), "AES");
   }
 
   /**

@@ -1,7 +1,6 @@
 package io.sandrift.server.node.member;
 
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import io.sandrift.volume.text.Hashes;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 
@@ -19,10 +18,6 @@ public final class Secrets {
   }
 
   static String sha256(byte[] bytes) {
-    try {
-      return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
-    }
+    return HexFormat.of().formatHex(Hashes.sha256().digest(bytes));
   }
 }

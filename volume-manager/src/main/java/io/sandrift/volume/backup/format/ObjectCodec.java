@@ -4,14 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.airlift.compress.zstd.ZstdCompressor;
 import io.airlift.compress.zstd.ZstdDecompressor;
+import io.sandrift.volume.text.Hashes;
 import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.crypto.Cipher;
-import javax.crypto.Mac;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
@@ -25,14 +24,13 @@ final class ObjectCodec {
   private static final byte ZSTD = 1;
   private static final int NONCE_BYTES = 12;
   private static final int TAG_BYTES = 16;
-  private static final String HMAC = "HmacSHA256";
 
   /** Smaller jobs would lose more by the warm-up than they gain. */
   private static final int CIPHERS_BEFORE_WARM_UP = 12;
 
   private final AtomicLong ciphers = new AtomicLong();
   private final SecureRandom random = new SecureRandom();
-  private final @Nullable SecretKeySpec hashKey;
+  private final byte @Nullable [] hashKey;
   private final @Nullable SecretKeySpec cipherKey;
   private final String keyCheck;
 
@@ -40,7 +38,7 @@ final class ObjectCodec {
    * @param key null for a target without encryption
    */
   ObjectCodec(String targetId, byte @Nullable [] key) {
-    this.hashKey = key == null ? null : new SecretKeySpec(derive(key, "hash", targetId), HMAC);
+    this.hashKey = key == null ? null : derive(key, "hash", targetId);
     this.cipherKey = key == null ? null : new SecretKeySpec(derive(key, "cipher", targetId), "AES");
     this.keyCheck = key == null ? "" : HexFormat.of().formatHex(derive(key, "check", targetId));
   }
@@ -51,13 +49,7 @@ final class ObjectCodec {
   }
 
   byte[] hash(byte[] content) {
-    try {
-      return hashKey == null
-          ? MessageDigest.getInstance("SHA-256").digest(content)
-          : hmac(hashKey, content);
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
-    }
+    return hashKey == null ? Hashes.sha256().digest(content) : Hashes.hmac(hashKey, content);
   }
 
   byte[] encode(String name, byte[] content) {
@@ -129,16 +121,6 @@ final class ObjectCodec {
   }
 
   private static byte[] derive(byte[] key, String purpose, String targetId) {
-    return hmac(new SecretKeySpec(key, HMAC), (purpose + " " + targetId).getBytes(UTF_8));
-  }
-
-  private static byte[] hmac(SecretKeySpec key, byte[] content) {
-    try {
-      Mac mac = Mac.getInstance(HMAC);
-      mac.init(key);
-      return mac.doFinal(content);
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every Java has HMAC-SHA-256", e);
-    }
+    return Hashes.hmac(key, purpose + " " + targetId);
   }
 }
