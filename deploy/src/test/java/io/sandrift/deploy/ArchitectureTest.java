@@ -272,6 +272,7 @@ class ArchitectureTest {
           .that(
               areNot(
                   "Worker",
+                  "Daemons",
                   "JscsiBlockDevice",
                   "AdminForwarder",
                   "ServiceListener",

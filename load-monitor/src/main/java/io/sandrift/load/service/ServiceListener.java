@@ -1,5 +1,6 @@
 package io.sandrift.load.service;
 
+import io.sandrift.load.task.Daemons;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -45,11 +46,7 @@ public final class ServiceListener implements AutoCloseable {
           10,
           TimeUnit.SECONDS,
           new SynchronousQueue<>(),
-          task -> {
-            Thread thread = new Thread(task, "service-messages");
-            thread.setDaemon(true);
-            return thread;
-          });
+          Daemons.named("service-messages", 1));
 
   /**
    * Starts to listen.
@@ -82,9 +79,7 @@ public final class ServiceListener implements AutoCloseable {
               + "); stop what listens there, or choose another port",
           e);
     }
-    Thread accepting = new Thread(this::accept, "service-accept");
-    accepting.setDaemon(true);
-    accepting.start();
+    Daemons.start("service-accept", this::accept);
   }
 
   /** The port that it listens on. */

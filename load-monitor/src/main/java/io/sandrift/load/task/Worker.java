@@ -9,7 +9,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -46,16 +45,8 @@ public final class Worker implements Executor, AutoCloseable {
   }
 
   private static ScheduledExecutorService daemons(String name, int count) {
-    AtomicInteger started = new AtomicInteger();
     ScheduledThreadPoolExecutor executor =
-        new ScheduledThreadPoolExecutor(
-            count,
-            task -> {
-              Thread thread =
-                  new Thread(task, count == 1 ? name : name + "-" + started.incrementAndGet());
-              thread.setDaemon(true);
-              return thread;
-            });
+        new ScheduledThreadPoolExecutor(count, Daemons.named(name, count));
     executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     executor.setRemoveOnCancelPolicy(true);
     return executor;

@@ -2,6 +2,7 @@ package io.sandrift.server.hosting;
 
 import io.netty.channel.EventLoop;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.Daemons;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.block.IoStatus;
@@ -46,14 +47,11 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -148,21 +146,8 @@ public final class VolumeTargets implements LunPresenter {
    * what they do would be dropped silently.
    */
   public static ExecutorService longWork() {
-    AtomicInteger count = new AtomicInteger();
-    ThreadPoolExecutor threads =
-        new ThreadPoolExecutor(
-            WORK_THREADS,
-            WORK_THREADS,
-            10,
-            TimeUnit.SECONDS,
-            new ArrayBlockingQueue<>(MAX_WAITING_STEPS),
-            task -> {
-              Thread thread = new Thread(task, "scsi-work-" + count.incrementAndGet());
-              thread.setDaemon(true);
-              return thread;
-            },
-            new ThreadPoolExecutor.CallerRunsPolicy());
-    threads.allowCoreThreadTimeOut(true);
+    ThreadPoolExecutor threads = Daemons.pool("scsi-work", WORK_THREADS, MAX_WAITING_STEPS);
+    threads.setRejectedExecutionHandler(new ThreadPoolExecutor.CallerRunsPolicy());
     return threads;
   }
 

@@ -2,6 +2,7 @@ package io.sandrift.server.node;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.load.task.Daemons;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.node.setup.ClusterDirectory;
 import io.sandrift.server.node.setup.MachineSettings;
@@ -159,21 +160,18 @@ public final class ServerCommand implements Runnable {
   }
 
   private static void stopAtEof() {
-    Thread watch =
-        new Thread(
-            () -> {
-              try {
-                while (System.in.read() >= 0) {
-                  // The input is ignored; only its end matters.
-                }
-              } catch (IOException e) {
-                // A read error counts as the end of input.
-              }
-              System.exit(ExitCode.OK);
-            },
-            "until-eof");
-    watch.setDaemon(true);
-    watch.start();
+    Daemons.start(
+        "until-eof",
+        () -> {
+          try {
+            while (System.in.read() >= 0) {
+              // The input is ignored; only its end matters.
+            }
+          } catch (IOException e) {
+            // A read error counts as the end of input.
+          }
+          System.exit(ExitCode.OK);
+        });
   }
 
   private static OptionSpec option(Setting<?> setting) {

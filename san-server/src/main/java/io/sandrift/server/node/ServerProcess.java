@@ -1,5 +1,6 @@
 package io.sandrift.server.node;
 
+import io.sandrift.load.task.Daemons;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.volume.catalog.ByteSize;
@@ -183,9 +184,7 @@ public final class ServerProcess {
     }
     greeting.beforeStop();
     Duration limit = settings.get(ServerSettings.SHUTDOWN_TIMEOUT);
-    Thread closing = new Thread(node::close, "close");
-    closing.setDaemon(true);
-    closing.start();
+    Thread closing = Daemons.start("close", node::close);
     try {
       closing.join(limit.toMillis());
       if (closing.isAlive()) {

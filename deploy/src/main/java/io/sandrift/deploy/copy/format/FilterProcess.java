@@ -1,5 +1,6 @@
 package io.sandrift.deploy.copy.format;
 
+import io.sandrift.load.task.Daemons;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -22,9 +23,7 @@ final class FilterProcess extends InputStream {
     this.process = process;
     this.input = input;
     this.errors = new ProgramErrors(process);
-    Thread feeder = new Thread(this::feed, name + "-input");
-    feeder.setDaemon(true);
-    feeder.start();
+    Daemons.start(name + "-input", this::feed);
   }
 
   private void feed() {

@@ -1,5 +1,6 @@
 package io.sandrift.deploy.copy.format;
 
+import io.sandrift.load.task.Daemons;
 import io.sandrift.volume.text.Visible;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,9 +22,7 @@ final class ProgramErrors {
 
   ProgramErrors(Process process) {
     this.process = process;
-    Thread reader = new Thread(this::read, "program-errors");
-    reader.setDaemon(true);
-    reader.start();
+    Daemons.start("program-errors", this::read);
   }
 
   private void read() {

@@ -3,6 +3,7 @@ package io.sandrift.server.admin.query;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.Daemons;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerException;
@@ -17,7 +18,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -61,23 +61,11 @@ public final class PeerQuestions implements AutoCloseable {
   private final ThreadPoolExecutor threads;
 
   public PeerQuestions(PeerCalls peers) {
-
-    this.threads =
-        new ThreadPoolExecutor(
-            THREADS,
-            THREADS,
-            10,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(MOST_WAITING),
-            task -> {
-              Thread thread = new Thread(task, "admin-peer");
-              thread.setDaemon(true);
-              return thread;
-            },
-            (task, pool) -> {
-              throw new RejectedExecutionException("too many questions wait; repeat in a moment");
-            });
-    threads.allowCoreThreadTimeOut(true);
+    this.threads = Daemons.pool("admin-peer", THREADS, MOST_WAITING);
+    threads.setRejectedExecutionHandler(
+        (task, pool) -> {
+          throw new RejectedExecutionException("too many questions wait; repeat in a moment");
+        });
     this.asking = new PeerRpc(peers);
     this.answering = new PeerRpc(peers, threads);
   }

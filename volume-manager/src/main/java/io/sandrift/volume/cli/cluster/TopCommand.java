@@ -1,6 +1,7 @@
 package io.sandrift.volume.cli.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.load.task.Daemons;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminOption;
 import io.sandrift.volume.cli.CommandFailure;
@@ -128,22 +129,19 @@ public final class TopCommand implements Runnable {
   /** Stops the display at 'q' or at the end of the input. */
   private void watchInput() {
     InputStream in = System.in;
-    Thread watcher =
-        new Thread(
-            () -> {
-              try {
-                int read = in.read();
-                while (read >= 0 && read != 'q') {
-                  read = in.read();
-                }
-              } catch (IOException e) {
-                // Treat an unreadable input as ended.
-              }
-              quit.countDown();
-            },
-            "input");
-    watcher.setDaemon(true);
-    watcher.start();
+    Daemons.start(
+        "input",
+        () -> {
+          try {
+            int read = in.read();
+            while (read >= 0 && read != 'q') {
+              read = in.read();
+            }
+          } catch (IOException e) {
+            // Treat an unreadable input as ended.
+          }
+          quit.countDown();
+        });
   }
 
   private static void leave(PrintWriter out) {

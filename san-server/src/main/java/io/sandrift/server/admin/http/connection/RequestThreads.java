@@ -1,10 +1,8 @@
 package io.sandrift.server.admin.http.connection;
 
-import java.util.concurrent.ArrayBlockingQueue;
+import io.sandrift.load.task.Daemons;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
@@ -33,26 +31,8 @@ final class RequestThreads extends Handler.Wrapper {
    */
   RequestThreads(int waiting, ResponseQueue outbox) {
     this.outbox = outbox;
-    this.threads = pool("admin-", THREADS, waiting);
-    this.probeThreads = pool("admin-ready-", PROBE_THREADS, waiting);
-  }
-
-  private static ThreadPoolExecutor pool(String name, int size, int waiting) {
-    AtomicInteger count = new AtomicInteger();
-    ThreadPoolExecutor pool =
-        new ThreadPoolExecutor(
-            size,
-            size,
-            10,
-            TimeUnit.SECONDS,
-            new ArrayBlockingQueue<>(waiting),
-            work -> {
-              Thread thread = new Thread(work, name + count.incrementAndGet());
-              thread.setDaemon(true);
-              return thread;
-            });
-    pool.allowCoreThreadTimeOut(true);
-    return pool;
+    this.threads = Daemons.pool("admin", THREADS, waiting);
+    this.probeThreads = Daemons.pool("admin-ready", PROBE_THREADS, waiting);
   }
 
   @Override
