@@ -1,5 +1,6 @@
 package io.sandrift.load.ensemble;
 
+import io.sandrift.load.json.Json;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
@@ -60,7 +61,17 @@ public final class ZnodeTable<T> implements AutoCloseable {
   public record Format<T>(
       Function<T, byte[]> encoder,
       Decoder<T> decoder,
-      BiFunction<String, Exception, RuntimeException> failure) {}
+      BiFunction<String, Exception, RuntimeException> failure) {
+
+    /** Records as {@link Json#stored} writes them. One that can't be read is refused. */
+    public static <T> Format<T> json(
+        int format, Class<T> type, BiFunction<String, Exception, RuntimeException> failure) {
+      return new Format<>(
+          value -> Json.stored(format, value),
+          znode -> Json.readStored(znode.getData(), format, type),
+          failure);
+    }
+  }
 
   private final CuratorFramework zookeeper;
   private final String parent;

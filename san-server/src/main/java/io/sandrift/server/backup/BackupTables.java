@@ -6,7 +6,6 @@ import static io.sandrift.load.ensemble.ZnodeRequests.send;
 import io.sandrift.load.ensemble.Ensemble;
 import io.sandrift.load.ensemble.ZnodeTable;
 import io.sandrift.load.ensemble.ZnodeTree;
-import io.sandrift.load.json.Json;
 import io.sandrift.volume.backup.retention.TargetLedger;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.UnavailableException;
@@ -48,12 +47,7 @@ record BackupTables(
 
   private static <T> ZnodeTable<T> table(CuratorFramework zookeeper, String path, Class<T> type) {
     return ZnodeTable.beneath(
-        zookeeper,
-        path,
-        new ZnodeTable.Format<>(
-            value -> Json.stored(FORMAT, value),
-            znode -> Json.readStored(znode.getData(), FORMAT, type),
-            CatalogException::ofTable));
+        zookeeper, path, ZnodeTable.Format.json(FORMAT, type, CatalogException::ofTable));
   }
 
   private List<ZnodeTable<?>> all() {

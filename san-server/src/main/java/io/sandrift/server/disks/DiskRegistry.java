@@ -93,10 +93,7 @@ public final class DiskRegistry implements LocationRecords, AutoCloseable {
   }
 
   static <T> ZnodeTable.Format<T> format(Class<T> type) {
-    return new ZnodeTable.Format<>(
-        value -> Json.stored(FORMAT, value),
-        znode -> Json.readStored(znode.getData(), FORMAT, type),
-        CatalogException::ofTable);
+    return ZnodeTable.Format.json(FORMAT, type, CatalogException::ofTable);
   }
 
   private static Locations decode(ChildData znode) {

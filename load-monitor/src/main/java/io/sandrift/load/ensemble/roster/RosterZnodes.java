@@ -39,13 +39,7 @@ public final class RosterZnodes {
   /** Another record that is kept beside the roster. */
   public static <T> ZnodeTable<T> table(CuratorFramework zookeeper, String key, Class<T> type) {
     return ZnodeTable.single(
-        zookeeper,
-        PARENT,
-        key,
-        new ZnodeTable.Format<>(
-            value -> Json.stored(FORMAT, value),
-            znode -> Json.readStored(znode.getData(), FORMAT, type),
-            RosterException::new));
+        zookeeper, PARENT, key, ZnodeTable.Format.json(FORMAT, type, RosterException::new));
   }
 
   /** Returns empty for an ensemble that Sandrift doesn't run. */

@@ -72,10 +72,7 @@ public final class HostTokensResource implements AdminResource, AutoCloseable {
         ZnodeTable.beneath(
             zookeeper,
             ZnodeTree.HOST_TOKENS.path(),
-            new ZnodeTable.Format<>(
-                grant -> Json.stored(FORMAT, grant),
-                znode -> Json.readStored(znode.getData(), FORMAT, Grant.class),
-                CatalogException::ofTable));
+            ZnodeTable.Format.json(FORMAT, Grant.class, CatalogException::ofTable));
     this.catalog = catalog;
     this.lists = lists;
     this.maker = maker;

@@ -46,12 +46,7 @@ public final class NotifyTables implements AutoCloseable {
   private static <T> ZnodeTable<T> table(
       CuratorFramework zookeeper, ZnodeTree tree, Class<T> type) {
     return ZnodeTable.beneath(
-        zookeeper,
-        tree.path(),
-        new ZnodeTable.Format<>(
-            value -> Json.stored(FORMAT, value),
-            znode -> Json.readStored(znode.getData(), FORMAT, type),
-            CatalogException::ofTable));
+        zookeeper, tree.path(), ZnodeTable.Format.json(FORMAT, type, CatalogException::ofTable));
   }
 
   void start() {

@@ -2,7 +2,6 @@ package io.sandrift.server.net.zone;
 
 import io.sandrift.load.ensemble.ZnodeTable;
 import io.sandrift.load.ensemble.ZnodeTree;
-import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
@@ -43,10 +42,7 @@ public final class Zones implements AutoCloseable {
             zookeeper,
             ZnodeTree.ZONES.path(),
             KEY,
-            new ZnodeTable.Format<>(
-                settings -> Json.stored(FORMAT, settings),
-                znode -> Json.readStored(znode.getData(), FORMAT, ZoneSettings.class),
-                UnavailableException::new));
+            ZnodeTable.Format.json(FORMAT, ZoneSettings.class, UnavailableException::new));
     table.start();
   }
 
