@@ -43,12 +43,7 @@ public final class BalanceResource implements AdminResource {
   private void set(Exchange exchange) {
     JsonNode before = view(table.mode(), table.state().allowsAside());
     RequestBody body = exchange.body("mode", ALLOW_ASIDE);
-    Mode mode;
-    try {
-      mode = Mode.parse(body.text("mode"));
-    } catch (IllegalArgumentException e) {
-      throw new Problem(422, String.valueOf(e.getMessage()));
-    }
+    Mode mode = Problem.checked(422, () -> Mode.parse(body.text("mode")));
     boolean allowsAside = body.bool(ALLOW_ASIDE, false);
     if (allowsAside && mode != Mode.FULL) {
       throw new Problem(

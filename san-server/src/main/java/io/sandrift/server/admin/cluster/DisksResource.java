@@ -80,12 +80,9 @@ public final class DisksResource implements AdminResource {
   }
 
   private void needs(Exchange exchange) {
-    ServerId server;
-    try {
-      server = exchange.parameter("server").map(ServerId::new).orElse(status.self().id());
-    } catch (IllegalArgumentException e) {
-      throw new Problem(422, String.valueOf(e.getMessage()));
-    }
+    ServerId server =
+        Problem.checked(
+            422, () -> exchange.parameter("server").map(ServerId::new).orElse(status.self().id()));
     boolean isRunning = status.members().stream().map(Member::id).anyMatch(server::equals);
     exchange.answer(
         Json.MAPPER.valueToTree(disks.needsOf(server, isRunning, isRemoved.test(server))));
@@ -206,11 +203,7 @@ public final class DisksResource implements AdminResource {
   }
 
   private String diskClass(RequestBody body) {
-    try {
-      return DiskClass.parse(body.text("diskClass"));
-    } catch (IllegalArgumentException e) {
-      throw new Problem(422, String.valueOf(e.getMessage()));
-    }
+    return Problem.checked(422, () -> DiskClass.parse(body.text("diskClass")));
   }
 
   private void remove(Exchange exchange) {

@@ -93,15 +93,14 @@ public final class RepartitionResource implements AdminResource {
   }
 
   private static PlanRequest request(RequestBody body) {
-    try {
-      return new PlanRequest(
-          servers(body, "add"),
-          servers(body, "remove"),
-          Rebalance.valueOf(body.text("rebalance", "none").toUpperCase(Locale.ROOT)),
-          Set.copyOf(body.texts("volumes").stream().map(VolumeName::new).toList()));
-    } catch (IllegalArgumentException e) {
-      throw new Problem(422, String.valueOf(e.getMessage()));
-    }
+    return Problem.checked(
+        422,
+        () ->
+            new PlanRequest(
+                servers(body, "add"),
+                servers(body, "remove"),
+                Rebalance.valueOf(body.text("rebalance", "none").toUpperCase(Locale.ROOT)),
+                Set.copyOf(body.texts("volumes").stream().map(VolumeName::new).toList())));
   }
 
   private static Set<ServerId> servers(RequestBody body, String field) {

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.volume.listing.Slice;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /** The parameters that lists with search, sort and pages share, and the form of their answers. */
 public record ListRequest(String search, String sort, String after, int offset, int limit) {
@@ -24,19 +23,6 @@ public record ListRequest(String search, String sort, String after, int offset, 
   /** The most names that an answer may give in each of its lists of volumes; all unless asked. */
   public static int mostNames(Exchange exchange) {
     return exchange.number("names", 0, Page.MOST, Integer.MAX_VALUE);
-  }
-
-  /**
-   * Runs code that parses parameters.
-   *
-   * @throws Problem 400 if that code refuses them
-   */
-  public static <T> T checked(Supplier<T> interpretation) {
-    try {
-      return interpretation.get();
-    } catch (IllegalArgumentException e) {
-      throw new Problem(400, String.valueOf(e.getMessage()));
-    }
   }
 
   /**

@@ -10,6 +10,7 @@ import io.sandrift.volume.catalog.VolumeRefusal;
 import io.sandrift.volume.lineage.LineageException;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
@@ -47,6 +48,19 @@ public final class Problem extends RuntimeException {
     super(CLASS_NAME.matcher(detail).replaceAll(""), null, false, false);
     this.status = status;
     this.type = type;
+  }
+
+  /**
+   * Runs code that interprets a request.
+   *
+   * @throws Problem with that status and the code's message, if it refuses an argument
+   */
+  public static <T> T checked(int status, Supplier<T> interpretation) {
+    try {
+      return interpretation.get();
+    } catch (IllegalArgumentException e) {
+      throw new Problem(status, String.valueOf(e.getMessage()));
+    }
   }
 
   /** Only an outage is answered with 503, which tells programs to repeat the request. */

@@ -98,10 +98,6 @@ public final class AuditResource implements AdminResource {
   }
 
   private static Set<AuditKind> kinds(Exchange exchange) {
-    try {
-      return AuditKind.parse(exchange.parameter("kind").orElse("change"));
-    } catch (IllegalArgumentException e) {
-      throw new Problem(400, String.valueOf(e.getMessage()));
-    }
+    return Problem.checked(400, () -> AuditKind.parse(exchange.parameter("kind").orElse("change")));
   }
 }

@@ -48,11 +48,7 @@ final class ChannelRequest {
         throw new Problem(422, "a " + word(kind) + " channel has no '" + field.getKey() + "'");
       }
     }
-    try {
-      return channel(body, kind, sender, now);
-    } catch (IllegalArgumentException e) {
-      throw new Problem(422, String.valueOf(e.getMessage()));
-    }
+    return Problem.checked(422, () -> channel(body, kind, sender, now));
   }
 
   private static Channel channel(

@@ -67,12 +67,7 @@ public final class SilencesResource implements AdminResource {
   private void add(Exchange exchange) {
     RequestBody body = exchange.body("seconds", "alert", "server", "volume", "reason");
     Instant now = clock.instant();
-    Silence silence;
-    try {
-      silence = silence(body, exchange.caller().name(), now);
-    } catch (IllegalArgumentException e) {
-      throw new Problem(422, String.valueOf(e.getMessage()));
-    }
+    Silence silence = Problem.checked(422, () -> silence(body, exchange.caller().name(), now));
     zookeeper.require();
     if (tables.silences(now).size() >= MOST) {
       throw new Problem(409, "a cluster has at most " + MOST + " silences; end some");

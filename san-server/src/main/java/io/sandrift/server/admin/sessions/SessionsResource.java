@@ -83,7 +83,8 @@ public final class SessionsResource implements AdminResource {
         new SessionQuery(targetOf(volume), server, client, request.search(), request.sort());
     SessionPage page =
         DistributionCalls.within(
-            ListRequest.checked(
+            Problem.checked(
+                400,
                 () ->
                     distribution
                         .lists()
@@ -169,12 +170,7 @@ public final class SessionsResource implements AdminResource {
 
   private void move(Exchange exchange) {
     RequestBody body = exchange.body("to", "reason");
-    ServerId to;
-    try {
-      to = new ServerId(body.text("to"));
-    } catch (IllegalArgumentException e) {
-      throw new Problem(422, String.valueOf(e.getMessage()));
-    }
+    ServerId to = Problem.checked(422, () -> new ServerId(body.text("to")));
     String id = exchange.path("id");
     DistributionCalls.within(distribution.session(id), QUESTION_LIMIT)
         .ifPresent(session -> exchange.concerns(session.volume()));

@@ -110,12 +110,7 @@ public final class SchedulesResource implements AdminResource {
 
   private void remove(Exchange exchange) {
     Volume volume = volume(exchange);
-    Interval every;
-    try {
-      every = Interval.parse(exchange.path("every"));
-    } catch (IllegalArgumentException e) {
-      throw new Problem(404, String.valueOf(e.getMessage()));
-    }
+    Interval every = Problem.checked(404, () -> Interval.parse(exchange.path("every")));
     if (schedules.of(volume).find(every).isEmpty()) {
       throw new Problem(404, "volume '" + volume.name() + "' has no schedule for every " + every);
     }

@@ -359,11 +359,7 @@ public final class SnapshotsResource implements AdminResource {
     if (names.isEmpty() || Set.copyOf(names).size() < names.size()) {
       throw new Problem(422, "name at least one snapshot, such as db:monday, and each once");
     }
-    try {
-      return names.stream().map(SnapshotName::parse).toList();
-    } catch (IllegalArgumentException e) {
-      throw new Problem(422, String.valueOf(e.getMessage()));
-    }
+    return Problem.checked(422, () -> names.stream().map(SnapshotName::parse).toList());
   }
 
   private static long offset(Exchange exchange) {

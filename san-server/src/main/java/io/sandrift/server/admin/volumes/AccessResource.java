@@ -91,12 +91,7 @@ public final class AccessResource implements AdminResource {
   private void pass(Exchange exchange) {
     Volume volume = volume(exchange);
     String initiator = exchange.body("initiator").text("initiator", "");
-    CopyPass pass;
-    try {
-      pass = lists.pass(volume.id(), initiator);
-    } catch (IllegalArgumentException e) {
-      throw new Problem(422, String.valueOf(e.getMessage()));
-    }
+    CopyPass pass = Problem.checked(422, () -> lists.pass(volume.id(), initiator));
     exchange.secret();
     exchange.answer(
         JsonNodeFactory.instance

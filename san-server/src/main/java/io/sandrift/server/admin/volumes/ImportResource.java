@@ -199,11 +199,8 @@ public final class ImportResource implements AdminResource {
   }
 
   private static String initiator(RequestBody body) {
-    try {
-      return IscsiName.normalised(new IscsiName(body.text("initiator")).value());
-    } catch (IllegalArgumentException e) {
-      throw new Problem(422, String.valueOf(e.getMessage()));
-    }
+    return Problem.checked(
+        422, () -> IscsiName.normalised(new IscsiName(body.text("initiator")).value()));
   }
 
   private Volume volume(Exchange exchange) {

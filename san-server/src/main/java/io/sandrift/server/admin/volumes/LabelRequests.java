@@ -30,11 +30,7 @@ public final class LabelRequests {
    * @throws Problem 422
    */
   public static Labels given(RequestBody body) {
-    try {
-      return Labels.of(body.raw(Labels.FIELD));
-    } catch (IllegalArgumentException e) {
-      throw new Problem(422, String.valueOf(e.getMessage()));
-    }
+    return Problem.checked(422, () -> Labels.of(body.raw(Labels.FIELD)));
   }
 
   /**

@@ -17,7 +17,6 @@ import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.catalog.VolumeProperty;
-import java.util.function.Supplier;
 
 /** {@code /v1/volumes/{name}/limits}, and {@code /v1/limits} for service classes. */
 public final class LimitsResource implements AdminResource {
@@ -64,7 +63,7 @@ public final class LimitsResource implements AdminResource {
   private void changeVolume(Exchange exchange, ObjectNode changes) {
     Volume before = volume(exchange);
     Volume after =
-        checked(() -> catalog.change(before.name(), changes))
+        Problem.checked(422, () -> catalog.change(before.name(), changes))
             .orElseThrow(() -> new Problem(404, "volume '" + before.name() + "' was deleted"));
     exchange.changed(before.live().limits().json(), after.live().limits().json());
     exchange.answer(view(after, exchange.caller()));
@@ -74,7 +73,7 @@ public final class LimitsResource implements AdminResource {
     coordination.require();
     String name = serviceClass(exchange);
     Limits before = classes.of(name);
-    Limits after = checked(() -> classes.change(name, changes));
+    Limits after = Problem.checked(422, () -> classes.change(name, changes));
     exchange.changed(before.json(), after.json());
     exchange.answer(view(name));
   }
@@ -118,7 +117,7 @@ public final class LimitsResource implements AdminResource {
   }
 
   private static String serviceClass(Exchange exchange) {
-    return checked(() -> VolumeProperties.serviceClass(exchange.path("service")));
+    return Problem.checked(422, () -> VolumeProperties.serviceClass(exchange.path("service")));
   }
 
   private static ObjectNode changes(Exchange exchange) {
@@ -129,13 +128,5 @@ public final class LimitsResource implements AdminResource {
       throw new Problem(422, "say what to change: " + String.join(", ", fields));
     }
     return (ObjectNode) body;
-  }
-
-  private static <T> T checked(Supplier<T> step) {
-    try {
-      return step.get();
-    } catch (IllegalArgumentException e) {
-      throw new Problem(422, String.valueOf(e.getMessage()));
-    }
   }
 }

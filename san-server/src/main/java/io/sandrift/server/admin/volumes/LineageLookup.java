@@ -203,10 +203,6 @@ public final class LineageLookup {
   }
 
   private static SnapshotName parse(String text) {
-    try {
-      return SnapshotName.parse(text);
-    } catch (IllegalArgumentException e) {
-      throw new Problem(404, String.valueOf(e.getMessage()));
-    }
+    return Problem.checked(404, () -> SnapshotName.parse(text));
   }
 }

@@ -265,11 +265,8 @@ public final class VolumeCreation {
 
   /** For what may name no size. */
   private static String difference(VolumeSpec is, ObjectNode asked) {
-    try {
-      return VolumeProperties.difference(is, VolumeProperties.write(is).setAll(asked));
-    } catch (IllegalArgumentException e) {
-      throw new Problem(422, String.valueOf(e.getMessage()));
-    }
+    return Problem.checked(
+        422, () -> VolumeProperties.difference(is, VolumeProperties.write(is).setAll(asked)));
   }
 
   private static void requireSame(VolumeName name, String difference) {
@@ -286,12 +283,11 @@ public final class VolumeCreation {
   }
 
   private static VolumeSpec spec(RequestBody body, ObjectNode unlessSaid) {
-    try {
-      return VolumeProperties.read(
-          VolumesResource.newName(body.text("name")),
-          unlessSaid.setAll((ObjectNode) body.object()));
-    } catch (IllegalArgumentException e) {
-      throw new Problem(422, String.valueOf(e.getMessage()));
-    }
+    return Problem.checked(
+        422,
+        () ->
+            VolumeProperties.read(
+                VolumesResource.newName(body.text("name")),
+                unlessSaid.setAll((ObjectNode) body.object())));
   }
 }

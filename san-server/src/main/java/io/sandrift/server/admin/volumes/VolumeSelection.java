@@ -4,6 +4,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.Caller;
 import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.ListRequest;
+import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.query.NamedLineage;
 import io.sandrift.server.admin.query.RedundancyQuery;
 import io.sandrift.server.admin.query.UsageQuery;
@@ -112,8 +113,8 @@ final class VolumeSelection {
 
   Slice<Volume> page(List<Volume> matching, Function<Volume, NamedLineage> families) {
     Order<Volume> order = order(families);
-    return ListRequest.checked(
-        () -> order.slice(matching, request.after(), request.offset(), request.limit()));
+    return Problem.checked(
+        400, () -> order.slice(matching, request.after(), request.offset(), request.limit()));
   }
 
   private Order<Volume> order(Function<Volume, NamedLineage> families) {

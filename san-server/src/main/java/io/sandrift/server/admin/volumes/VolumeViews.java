@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.ListRequest;
+import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.query.NamedLineage;
 import io.sandrift.server.admin.query.RedundancyQuery;
@@ -75,7 +76,7 @@ public final class VolumeViews {
   /** The page of volumes that the request selects. */
   ObjectNode page(Exchange exchange, Supplier<List<Volume>> all) {
     VolumeSelection selection =
-        ListRequest.checked(() -> new VolumeSelection(exchange, usageQuery, redundancies));
+        Problem.checked(400, () -> new VolumeSelection(exchange, usageQuery, redundancies));
     List<Volume> volumes = all.get();
     Function<Volume, NamedLineage> familyOf = lineageLookup.ofAll(volumes);
     List<Volume> matching =

@@ -258,11 +258,7 @@ public final class VolumesResource implements AdminResource {
    * @throws Problem 422
    */
   static VolumeName newName(String text) {
-    try {
-      return new VolumeName(text).requireUnreserved();
-    } catch (IllegalArgumentException e) {
-      throw new Problem(422, String.valueOf(e.getMessage()));
-    }
+    return Problem.checked(422, () -> new VolumeName(text).requireUnreserved());
   }
 
   private static VolumeName name(Exchange exchange) {
