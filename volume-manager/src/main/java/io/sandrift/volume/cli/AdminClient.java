@@ -13,7 +13,6 @@ import java.net.ConnectException;
 import java.net.HttpURLConnection;
 import java.net.SocketTimeoutException;
 import java.net.URI;
-import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import javax.net.ssl.HttpsURLConnection;
@@ -147,8 +146,7 @@ public final class AdminClient {
     JsonNode whole = get(part);
     JsonNode next = whole.path("next");
     while (next.isTextual() && whole.path(field) instanceof ArrayNode elements) {
-      JsonNode more =
-          get(part + "&after=" + URLEncoder.encode(next.asText(), StandardCharsets.UTF_8));
+      JsonNode more = get(part + "&after=" + ApiPaths.encoded(next.asText()));
       more.path(field).forEach(elements::add);
       next = more.path("next");
     }
@@ -335,8 +333,6 @@ public final class AdminClient {
 
   /** A further query parameter; nothing for an empty value. */
   public static String parameter(String name, String value) {
-    return value.isEmpty()
-        ? ""
-        : "&" + name + "=" + URLEncoder.encode(value, StandardCharsets.UTF_8);
+    return value.isEmpty() ? "" : "&" + name + "=" + ApiPaths.encoded(value);
   }
 }

@@ -1,8 +1,6 @@
 package io.sandrift.volume.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.StringJoiner;
 import java.util.TreeMap;
@@ -53,9 +51,7 @@ public final class ListOptions {
     }
     parameters.values().removeIf(String::isEmpty);
     StringJoiner request = new StringJoiner("&", path + "?", "").setEmptyValue(path);
-    parameters.forEach(
-        (name, value) ->
-            request.add(name + "=" + URLEncoder.encode(value, StandardCharsets.UTF_8)));
+    parameters.forEach((name, value) -> request.add(name + "=" + ApiPaths.encoded(value)));
     return isPaged() ? client.get(request.toString()) : client.list(request.toString(), field);
   }
 

@@ -4,12 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.volume.catalog.VolumeName;
-import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** Which volume a command works with, and where it can be mounted. */
 public final class VolumeAddress {
@@ -22,12 +20,7 @@ public final class VolumeAddress {
    */
   public record Found(String url, long usedBytes) {}
 
-  @Parameters(
-      index = "0",
-      paramLabel = "NAME",
-      converter = NameConverter.class,
-      description = "Name of the volume.")
-  private @Nullable VolumeName name;
+  @Mixin private NameArgument name = new NameArgument();
 
   @Option(
       names = "--volume-url",
@@ -71,7 +64,7 @@ public final class VolumeAddress {
       request.put("initiator", initiator);
     }
     try {
-      JsonNode pass = server().post(ApiPaths.VOLUMES + "/" + name() + "/access/pass", request);
+      JsonNode pass = server().post(name.path() + "/access/pass", request);
       return Optional.of(
           new Pass(
               pass.path("initiator").asText(),
@@ -108,7 +101,7 @@ public final class VolumeAddress {
   }
 
   private State askState() {
-    JsonNode volume = server().get(ApiPaths.VOLUMES + "/" + name());
+    JsonNode volume = server().get(name.path());
     return new State(
         volume.path("id").asText().replace("-", ""),
         volume.path("sizeBytes").asLong(),
@@ -122,7 +115,7 @@ public final class VolumeAddress {
   public String targetName() {
     return state().isEmpty()
         ? name().targetName()
-        : server().get(ApiPaths.VOLUMES + "/" + name()).path("target").asText();
+        : server().get(name.path()).path("target").asText();
   }
 
   /** False if the user has said where it is: nobody is asked then. */
@@ -155,7 +148,7 @@ public final class VolumeAddress {
   public void grow(long sizeBytes) {
     server()
         .put(
-            ApiPaths.VOLUMES + "/" + name() + "/size",
+            name.path() + "/size",
             JsonNodeFactory.instance.objectNode().put("sizeBytes", sizeBytes));
   }
 
@@ -178,7 +171,7 @@ public final class VolumeAddress {
   }
 
   public VolumeName name() {
-    return Objects.requireNonNull(name, "picocli requires it");
+    return name.name();
   }
 
   /**
@@ -190,7 +183,7 @@ public final class VolumeAddress {
     if (url != null) {
       return new Found(url, 0);
     }
-    JsonNode volume = server().get(ApiPaths.VOLUMES + "/" + name());
+    JsonNode volume = server().get(name.path());
     String found = volume.path("urls").path(0).asText("");
     if (found.isEmpty()) {
       throw new CommandFailure(

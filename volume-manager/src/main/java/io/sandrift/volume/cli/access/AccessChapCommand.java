@@ -4,16 +4,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.cli.AdminClient;
+import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
-import io.sandrift.volume.cli.NameConverter;
+import io.sandrift.volume.cli.VolumeArgument;
 import io.sandrift.volume.cli.VolumeMixin;
 import io.sandrift.volume.files.SecretFile;
 import java.io.IOException;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +20,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Parameters;
 
 /** {@code sandrift access chap}. */
 @Command(
@@ -37,12 +34,7 @@ import picocli.CommandLine.Parameters;
     })
 final class AccessChapCommand implements Runnable {
 
-  @Parameters(
-      index = "0",
-      paramLabel = "VOLUME",
-      converter = NameConverter.class,
-      description = "Name of the volume.")
-  private @Nullable VolumeName volume;
+  @Mixin private VolumeArgument volume = new VolumeArgument();
 
   @Option(names = "--user", required = true, paramLabel = "NAME", description = "CHAP name.")
   private String user = "";
@@ -91,7 +83,7 @@ final class AccessChapCommand implements Runnable {
     JsonNode before = server.get(AccessCommand.path(volume));
     String path = AccessCommand.path(volume) + (mutual ? "/mutual-chap" : "/chap");
     if (remove) {
-      server.delete(path + "?user=" + URLEncoder.encode(user, StandardCharsets.UTF_8));
+      server.delete(path + "?user=" + ApiPaths.encoded(user));
     } else {
       ObjectNode body = JsonNodeFactory.instance.objectNode().put("user", user);
       if (secretFile != null) {

@@ -1,13 +1,11 @@
 package io.sandrift.volume.cli.access;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.TextTable;
+import io.sandrift.volume.cli.VolumeArgument;
 import java.util.StringJoiner;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 
 /** {@code sandrift access}: who may log in to which volume. */
@@ -38,8 +36,8 @@ import picocli.CommandLine.Command;
     })
 public final class AccessCommand {
 
-  static String path(@Nullable VolumeName volume) {
-    return ApiPaths.VOLUMES + "/" + volume + "/access";
+  static String path(VolumeArgument volume) {
+    return volume.path() + "/access";
   }
 
   /**

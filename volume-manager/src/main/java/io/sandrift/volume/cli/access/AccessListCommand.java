@@ -1,13 +1,10 @@
 package io.sandrift.volume.cli.access;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.cli.NameConverter;
+import io.sandrift.volume.cli.VolumeArgument;
 import io.sandrift.volume.cli.VolumeMixin;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Parameters;
 
 /** {@code sandrift access list}. */
 @Command(
@@ -17,12 +14,7 @@ import picocli.CommandLine.Parameters;
     footer = "  sandrift access list db")
 final class AccessListCommand implements Runnable {
 
-  @Parameters(
-      index = "0",
-      paramLabel = "VOLUME",
-      converter = NameConverter.class,
-      description = "Name of the volume.")
-  private @Nullable VolumeName volume;
+  @Mixin private VolumeArgument volume = new VolumeArgument();
 
   @Mixin private VolumeMixin shared = new VolumeMixin();
 

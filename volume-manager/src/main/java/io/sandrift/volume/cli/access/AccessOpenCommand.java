@@ -2,14 +2,11 @@ package io.sandrift.volume.cli.access;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.cli.AdminClient;
-import io.sandrift.volume.cli.NameConverter;
+import io.sandrift.volume.cli.VolumeArgument;
 import io.sandrift.volume.cli.VolumeMixin;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Parameters;
 
 /** The commands that open a volume to everybody, or close it. */
 abstract class AccessOpenCommand implements Runnable {
@@ -42,12 +39,7 @@ abstract class AccessOpenCommand implements Runnable {
     }
   }
 
-  @Parameters(
-      index = "0",
-      paramLabel = "VOLUME",
-      converter = NameConverter.class,
-      description = "Name of the volume.")
-  private @Nullable VolumeName volume;
+  @Mixin private VolumeArgument volume = new VolumeArgument();
 
   @Mixin private VolumeMixin shared = new VolumeMixin();
 

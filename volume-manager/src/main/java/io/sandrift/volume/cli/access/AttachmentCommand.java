@@ -1,11 +1,8 @@
 package io.sandrift.volume.cli.access;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.cli.ApiPaths;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
-import org.jspecify.annotations.Nullable;
+import io.sandrift.volume.cli.VolumeArgument;
 import picocli.CommandLine.Command;
 
 /** {@code sandrift attachment}: the hosts that a volume is given to. */
@@ -31,12 +28,12 @@ import picocli.CommandLine.Command;
     })
 public final class AttachmentCommand {
 
-  static String path(@Nullable VolumeName volume) {
-    return ApiPaths.VOLUMES + "/" + volume + "/attachments";
+  static String path(VolumeArgument volume) {
+    return volume.path() + "/attachments";
   }
 
-  static String path(@Nullable VolumeName volume, String host) {
-    return path(volume) + "/" + URLEncoder.encode(host, StandardCharsets.UTF_8);
+  static String path(VolumeArgument volume, String host) {
+    return path(volume) + "/" + ApiPaths.encoded(host);
   }
 
   static String mode(JsonNode attachment) {

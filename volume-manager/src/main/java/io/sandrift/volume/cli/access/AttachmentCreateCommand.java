@@ -3,9 +3,8 @@ package io.sandrift.volume.cli.access;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.cli.NameConverter;
 import io.sandrift.volume.cli.TextTable;
+import io.sandrift.volume.cli.VolumeArgument;
 import io.sandrift.volume.cli.VolumeMixin;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -25,12 +24,7 @@ import picocli.CommandLine.Parameters;
     })
 final class AttachmentCreateCommand implements Runnable {
 
-  @Parameters(
-      index = "0",
-      paramLabel = "VOLUME",
-      converter = NameConverter.class,
-      description = "Name of the volume.")
-  private @Nullable VolumeName volume;
+  @Mixin private VolumeArgument volume = new VolumeArgument();
 
   @Parameters(index = "1", paramLabel = "HOST", description = "Name of the host.")
   private String host = "";

@@ -1,17 +1,15 @@
 package io.sandrift.volume.cli.access;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
-import io.sandrift.volume.cli.NameConverter;
 import io.sandrift.volume.cli.TextTable;
+import io.sandrift.volume.cli.VolumeArgument;
 import io.sandrift.volume.cli.VolumeMixin;
 import io.sandrift.volume.text.Words;
 import java.util.List;
 import java.util.Locale;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -24,12 +22,7 @@ import picocli.CommandLine.Parameters;
     footer = "  sandrift attachment delete db host1")
 final class AttachmentDeleteCommand implements Runnable {
 
-  @Parameters(
-      index = "0",
-      paramLabel = "VOLUME",
-      converter = NameConverter.class,
-      description = "Name of the volume.")
-  private @Nullable VolumeName volume;
+  @Mixin private VolumeArgument volume = new VolumeArgument();
 
   @Parameters(index = "1", paramLabel = "HOST", description = "Name of the host.")
   private String host = "";

@@ -3,17 +3,14 @@ package io.sandrift.volume.cli.access;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.cli.ApiPaths;
-import io.sandrift.volume.cli.NameConverter;
 import io.sandrift.volume.cli.OutputFormat;
 import io.sandrift.volume.cli.TextTable;
+import io.sandrift.volume.cli.VolumeArgument;
 import io.sandrift.volume.cli.VolumeMixin;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** {@code sandrift attachment token}. */
 @Command(
@@ -29,12 +26,7 @@ import picocli.CommandLine.Parameters;
     })
 final class AttachmentTokenCommand implements Runnable {
 
-  @Parameters(
-      index = "0",
-      paramLabel = "VOLUME",
-      converter = NameConverter.class,
-      description = "Name of the volume.")
-  private @Nullable VolumeName volume;
+  @Mixin private VolumeArgument volume = new VolumeArgument();
 
   @Option(names = "--shared", description = "Let other hosts have shared attachments meanwhile.")
   private boolean isShared;
@@ -58,11 +50,7 @@ final class AttachmentTokenCommand implements Runnable {
             .put("exclusive", !isShared)
             .put("readOnly", isReadOnly);
     JsonNode made =
-        shared
-            .connect()
-            .post(
-                ApiPaths.VOLUMES + "/" + volume + "/tokens",
-                UserCommand.withLifetime(body, expires));
+        shared.connect().post(volume.path() + "/tokens", UserCommand.withLifetime(body, expires));
     if (shared.format() != OutputFormat.table) {
       shared.print(made, TextTable::ofPairs);
       return;

@@ -3,12 +3,11 @@ package io.sandrift.volume.cli.access;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.volume.catalog.ByteSize;
+import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.text.Durations;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -35,7 +34,7 @@ public final class UserCommand {
   static final String USERS = "/v1/users";
 
   static String path(String name) {
-    return USERS + "/" + URLEncoder.encode(name, StandardCharsets.UTF_8);
+    return USERS + "/" + ApiPaths.encoded(name);
   }
 
   /** Adds the value of {@code --expires} to a request, if it was given. */

@@ -7,6 +7,7 @@ import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.Consent;
 import io.sandrift.volume.cli.NameConverter;
+import io.sandrift.volume.cli.VolumeArgument;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -114,12 +115,7 @@ final class BackupJobCommands {
       footer = "  sandrift backup accept-loss db")
   static final class AcceptLoss implements Runnable {
 
-    @Parameters(
-        index = "0",
-        paramLabel = "VOLUME",
-        converter = NameConverter.class,
-        description = "Name of the volume.")
-    private @Nullable VolumeName volume;
+    @Mixin private VolumeArgument volume = new VolumeArgument();
 
     @Mixin private BackupMixin shared = new BackupMixin();
 

@@ -2,11 +2,10 @@ package io.sandrift.volume.cli.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.OperationWatch;
 import io.sandrift.volume.cli.Silent;
 import io.sandrift.volume.cli.TextTable;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -32,7 +31,7 @@ public final class OperationCommand {
   static final String OPERATIONS = "/v1/operations";
 
   private static String path(String id) {
-    return OPERATIONS + "/" + URLEncoder.encode(id, StandardCharsets.UTF_8);
+    return OPERATIONS + "/" + ApiPaths.encoded(id);
   }
 
   private static TextTable one(JsonNode operation) {

@@ -1,10 +1,9 @@
 package io.sandrift.volume.cli.notify;
 
+import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.text.Durations;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import picocli.CommandLine.Command;
 
 /** {@code sandrift notify}: who is told of alerts. */
@@ -30,7 +29,7 @@ public final class NotifyCommand {
   static final String SILENCES = "/v1/notifications/silences";
 
   static String path(String list, String name) {
-    return list + "/" + URLEncoder.encode(name, StandardCharsets.UTF_8);
+    return list + "/" + ApiPaths.encoded(name);
   }
 
   static long seconds(String option, String text) {

@@ -3,6 +3,7 @@ package io.sandrift.volume.cli.session;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.volume.cli.AdminOption;
+import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.OutputOption;
 import io.sandrift.volume.cli.TextTable;
 import picocli.CommandLine.Command;
@@ -31,7 +32,7 @@ final class SessionDisconnectCommand implements Runnable {
 
   @Override
   public void run() {
-    String path = SessionCommand.SESSIONS + "/" + SessionViews.id(session) + "/disconnect";
+    String path = SessionCommand.SESSIONS + "/" + ApiPaths.encoded(session) + "/disconnect";
     JsonNode ended = admin.connect().post(path, JsonNodeFactory.instance.objectNode());
     output.format().print(spec.commandLine().getOut(), ended, () -> table(ended));
   }

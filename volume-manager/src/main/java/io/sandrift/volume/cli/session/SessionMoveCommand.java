@@ -3,6 +3,7 @@ package io.sandrift.volume.cli.session;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.volume.cli.AdminOption;
+import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.OutputOption;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -46,7 +47,7 @@ final class SessionMoveCommand implements Runnable {
         admin
             .connect()
             .post(
-                SessionCommand.SESSIONS + "/" + SessionViews.id(session) + "/move",
+                SessionCommand.SESSIONS + "/" + ApiPaths.encoded(session) + "/move",
                 JsonNodeFactory.instance.objectNode().put("to", to).put("reason", reason));
     output.format().print(spec.commandLine().getOut(), answer, () -> SessionViews.one(answer));
   }

@@ -2,6 +2,7 @@ package io.sandrift.volume.cli.session;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.cli.AdminOption;
+import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.OutputOption;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -26,7 +27,8 @@ final class SessionShowCommand implements Runnable {
 
   @Override
   public void run() {
-    JsonNode answer = admin.connect().get(SessionCommand.SESSIONS + "/" + SessionViews.id(session));
+    JsonNode answer =
+        admin.connect().get(SessionCommand.SESSIONS + "/" + ApiPaths.encoded(session));
     output.format().print(spec.commandLine().getOut(), answer, () -> SessionViews.one(answer));
   }
 }

@@ -3,8 +3,6 @@ package io.sandrift.volume.cli.session;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.TextTable;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -14,10 +12,6 @@ import java.util.Locale;
 final class SessionViews {
 
   private SessionViews() {}
-
-  static String id(String session) {
-    return URLEncoder.encode(session, StandardCharsets.UTF_8);
-  }
 
   static TextTable list(JsonNode sessions) {
     TextTable table =

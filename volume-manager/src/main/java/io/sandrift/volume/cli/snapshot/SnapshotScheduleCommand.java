@@ -11,6 +11,7 @@ import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.NameConverter;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.cli.TimeOfDayOptions;
+import io.sandrift.volume.cli.VolumeArgument;
 import io.sandrift.volume.cli.VolumeMixin;
 import io.sandrift.volume.schedule.Interval;
 import java.util.ArrayList;
@@ -168,12 +169,7 @@ final class SnapshotScheduleCommand implements Runnable {
       })
   static final class Remove implements Runnable {
 
-    @Parameters(
-        index = "0",
-        paramLabel = "VOLUME",
-        converter = NameConverter.class,
-        description = "Name of the volume.")
-    private @Nullable VolumeName volume;
+    @Mixin private VolumeArgument volume = new VolumeArgument();
 
     @Option(
         names = "--every",
@@ -188,7 +184,11 @@ final class SnapshotScheduleCommand implements Runnable {
     @Override
     public void run() {
       parent.requireNothingBefore(shared.command());
-      print(shared, shared.connect().delete(path(volume) + (every == null ? "" : "/" + every)));
+      print(
+          shared,
+          shared
+              .connect()
+              .delete(volume.path() + "/schedules" + (every == null ? "" : "/" + every)));
     }
   }
 

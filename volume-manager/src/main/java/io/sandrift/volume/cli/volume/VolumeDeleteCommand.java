@@ -2,21 +2,17 @@ package io.sandrift.volume.cli.volume;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.catalog.ByteSize;
-import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminOption;
-import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.Consent;
 import io.sandrift.volume.cli.ExitCode;
-import io.sandrift.volume.cli.NameConverter;
+import io.sandrift.volume.cli.NameArgument;
 import io.sandrift.volume.text.Words;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code sandrift volume delete}. */
@@ -41,12 +37,7 @@ import picocli.CommandLine.Spec;
     })
 final class VolumeDeleteCommand implements Runnable {
 
-  @Parameters(
-      index = "0",
-      paramLabel = "NAME",
-      converter = NameConverter.class,
-      description = "Name of the volume.")
-  private @Nullable VolumeName name;
+  @Mixin private NameArgument name = new NameArgument();
 
   @Mixin private Consent.Always consent = new Consent.Always();
 
@@ -75,7 +66,7 @@ final class VolumeDeleteCommand implements Runnable {
   @Override
   public void run() {
     AdminClient server = admin.connect();
-    String path = ApiPaths.VOLUMES + "/" + name;
+    String path = name.path();
     consent.require(() -> question(server.get(path)));
 
     server.delete(

@@ -3,14 +3,11 @@ package io.sandrift.volume.cli.volume;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.LabelArguments;
-import io.sandrift.volume.cli.NameConverter;
+import io.sandrift.volume.cli.NameArgument;
 import io.sandrift.volume.cli.VolumeMixin;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -25,12 +22,7 @@ import picocli.CommandLine.Parameters;
       "  sandrift volume list --label tier=gold"
     })
 final class VolumeLabelCommand implements Runnable {
-  @Parameters(
-      index = "0",
-      paramLabel = "NAME",
-      converter = NameConverter.class,
-      description = "Name of the volume.")
-  private @Nullable VolumeName name;
+  @Mixin private NameArgument name = new NameArgument();
 
   @Parameters(
       index = "1..*",
@@ -44,7 +36,7 @@ final class VolumeLabelCommand implements Runnable {
   @Override
   public void run() {
     ObjectNode request = LabelArguments.addTo(JsonNodeFactory.instance.objectNode(), changes);
-    JsonNode volume = shared.connect().put(ApiPaths.VOLUMES + "/" + name + "/labels", request);
+    JsonNode volume = shared.connect().put(name.path() + "/labels", request);
     shared.print(volume, () -> VolumeViews.one(volume));
   }
 }

@@ -1,15 +1,11 @@
 package io.sandrift.volume.cli.volume;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.cli.ApiPaths;
-import io.sandrift.volume.cli.NameConverter;
+import io.sandrift.volume.cli.NameArgument;
 import io.sandrift.volume.cli.VolumeMixin;
 import io.sandrift.volume.cli.repartition.RepartitionViews;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Parameters;
 
 /** {@code sandrift volume load}. */
 @Command(
@@ -18,18 +14,13 @@ import picocli.CommandLine.Parameters;
     footer = {"  sandrift volume load scratch", "  sandrift volume load scratch -o json"})
 final class VolumeLoadCommand implements Runnable {
 
-  @Parameters(
-      index = "0",
-      paramLabel = "NAME",
-      converter = NameConverter.class,
-      description = "Name of the volume.")
-  private @Nullable VolumeName name;
+  @Mixin private NameArgument name = new NameArgument();
 
   @Mixin private VolumeMixin shared = new VolumeMixin();
 
   @Override
   public void run() {
-    JsonNode load = shared.connect().get(ApiPaths.VOLUMES + "/" + name + "/load");
+    JsonNode load = shared.connect().get(name.path() + "/load");
     shared.print(load, () -> RepartitionViews.load(load));
   }
 }

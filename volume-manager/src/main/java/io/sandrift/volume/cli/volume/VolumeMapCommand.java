@@ -2,9 +2,7 @@ package io.sandrift.volume.cli.volume;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.catalog.ByteSize;
-import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.cli.ApiPaths;
-import io.sandrift.volume.cli.NameConverter;
+import io.sandrift.volume.cli.NameArgument;
 import io.sandrift.volume.cli.OutputFormat;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.cli.VolumeMixin;
@@ -14,11 +12,9 @@ import io.sandrift.volume.text.Words;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** {@code sandrift volume map}. */
 @Command(
@@ -31,12 +27,7 @@ import picocli.CommandLine.Parameters;
     })
 final class VolumeMapCommand implements Runnable {
 
-  @Parameters(
-      index = "0",
-      paramLabel = "NAME",
-      converter = NameConverter.class,
-      description = "Name of the volume.")
-  private @Nullable VolumeName name;
+  @Mixin private NameArgument name = new NameArgument();
 
   @Option(names = "--partitions", description = "A line for each partition, with its epoch.")
   private boolean partitions;
@@ -45,7 +36,7 @@ final class VolumeMapCommand implements Runnable {
 
   @Override
   public void run() {
-    JsonNode map = shared.connect().get(ApiPaths.VOLUMES + "/" + name + "/map");
+    JsonNode map = shared.connect().get(name.path() + "/map");
     shared.print(map, () -> partitions ? partitions(map) : servers(map));
     if (shared.format() == OutputFormat.table) {
       shared.err().println();

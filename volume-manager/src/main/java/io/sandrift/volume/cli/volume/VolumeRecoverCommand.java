@@ -3,14 +3,13 @@ package io.sandrift.volume.cli.volume;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.Consent;
 import io.sandrift.volume.cli.ExitCode;
-import io.sandrift.volume.cli.NameConverter;
+import io.sandrift.volume.cli.NameArgument;
 import io.sandrift.volume.cli.OutputFormat;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.text.Visible;
@@ -19,11 +18,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** {@code sandrift volume recover}. */
 @Command(
@@ -45,12 +42,7 @@ import picocli.CommandLine.Parameters;
     })
 final class VolumeRecoverCommand implements Runnable {
 
-  @Parameters(
-      index = "0",
-      paramLabel = "NAME",
-      converter = NameConverter.class,
-      description = "Name of the volume.")
-  private @Nullable VolumeName name;
+  @Mixin private NameArgument name = new NameArgument();
 
   @Option(
       names = "--from",
@@ -77,7 +69,7 @@ final class VolumeRecoverCommand implements Runnable {
   @Override
   public void run() {
     AdminClient client = shared.connect();
-    String path = ApiPaths.VOLUMES + "/" + name + "/recovery";
+    String path = name.path() + "/recovery";
     JsonNode preview =
         client.get(
             path

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.cli.AdminMixin;
-import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.ExitCode;
+import io.sandrift.volume.cli.NameArgument;
 import io.sandrift.volume.cli.NameConverter;
 import io.sandrift.volume.cli.TextTable;
 import org.jspecify.annotations.Nullable;
@@ -25,12 +25,7 @@ import picocli.CommandLine.Parameters;
     exitCodeList = {ExitCode.NOT_FOUND_LINE, "4:the new name is taken"},
     footer = {"  sandrift volume rename scratch reports"})
 final class VolumeRenameCommand implements Runnable {
-  @Parameters(
-      index = "0",
-      paramLabel = "NAME",
-      converter = NameConverter.class,
-      description = "Name of the volume.")
-  private @Nullable VolumeName name;
+  @Mixin private NameArgument name = new NameArgument();
 
   @Parameters(
       index = "1",
@@ -47,7 +42,7 @@ final class VolumeRenameCommand implements Runnable {
         shared
             .connect()
             .put(
-                ApiPaths.VOLUMES + "/" + name + "/name",
+                name.path() + "/name",
                 JsonNodeFactory.instance.objectNode().put("name", String.valueOf(newName)));
     shared.print(
         volume,

@@ -2,13 +2,11 @@ package io.sandrift.volume.cli.volume;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.cli.AdminClient;
-import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.Consent;
 import io.sandrift.volume.cli.ExitCode;
-import io.sandrift.volume.cli.NameConverter;
+import io.sandrift.volume.cli.NameArgument;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.cli.VolumeMixin;
 import io.sandrift.volume.cli.Warnings;
@@ -18,7 +16,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -36,12 +33,7 @@ final class VolumeReplicasCommand implements Runnable {
 
   private static final Duration LOOK_EVERY = Duration.ofMillis(500);
 
-  @Parameters(
-      index = "0",
-      paramLabel = "NAME",
-      converter = NameConverter.class,
-      description = "Name of the volume.")
-  private @Nullable VolumeName name;
+  @Mixin private NameArgument name = new NameArgument();
 
   @Parameters(index = "1", paramLabel = "N", description = "How many copies, 1 to 3.")
   private int replicas;
@@ -62,7 +54,7 @@ final class VolumeReplicasCommand implements Runnable {
   @Override
   public void run() {
     AdminClient client = shared.connect();
-    String path = ApiPaths.VOLUMES + "/" + name;
+    String path = name.path();
     int before = client.get(path).path("replicas").asInt();
     if (replicas >= 1 && replicas < before) {
       consent.require(

@@ -4,12 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.catalog.NewSize;
-import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminOption;
-import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.ExitCode;
-import io.sandrift.volume.cli.NameConverter;
+import io.sandrift.volume.cli.NameArgument;
 import io.sandrift.volume.cli.OutputOption;
 import io.sandrift.volume.cli.Warnings;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +16,6 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
@@ -38,12 +35,7 @@ import picocli.CommandLine.TypeConversionException;
     })
 final class VolumeResizeCommand implements Runnable {
 
-  @Parameters(
-      index = "0",
-      paramLabel = "NAME",
-      converter = NameConverter.class,
-      description = "Name of the volume.")
-  private @Nullable VolumeName name;
+  @Mixin private NameArgument name = new NameArgument();
 
   @Option(
       names = {"-s", "--size"},
@@ -64,7 +56,7 @@ final class VolumeResizeCommand implements Runnable {
       throw new IllegalStateException("picocli requires it");
     }
     AdminClient server = admin.connect();
-    String path = ApiPaths.VOLUMES + "/" + name;
+    String path = name.path();
     JsonNode present = server.get(path);
     ByteSize wanted =
         size.from(present.path("sizeBytes").asLong())

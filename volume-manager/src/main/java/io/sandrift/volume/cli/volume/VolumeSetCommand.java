@@ -2,20 +2,16 @@ package io.sandrift.volume.cli.volume;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.cli.AdminOption;
-import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.ExitCode;
-import io.sandrift.volume.cli.NameConverter;
+import io.sandrift.volume.cli.NameArgument;
 import io.sandrift.volume.cli.OutputOption;
 import io.sandrift.volume.cli.Warnings;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code sandrift volume set}. */
@@ -33,12 +29,7 @@ import picocli.CommandLine.Spec;
     })
 final class VolumeSetCommand implements Runnable {
 
-  @Parameters(
-      index = "0",
-      paramLabel = "NAME",
-      converter = NameConverter.class,
-      description = "Name of the volume.")
-  private @Nullable VolumeName name;
+  @Mixin private NameArgument name = new NameArgument();
 
   @Mixin private AdminOption admin = new AdminOption();
   @Mixin private OutputOption output = new OutputOption();
@@ -55,7 +46,7 @@ final class VolumeSetCommand implements Runnable {
                   .map(PropertyOptions::name)
                   .collect(Collectors.joining(", ")));
     }
-    JsonNode volume = admin.connect().put(ApiPaths.VOLUMES + "/" + name + "/properties", changes);
+    JsonNode volume = admin.connect().put(name.path() + "/properties", changes);
     output.format().print(spec.commandLine().getOut(), volume, () -> VolumeViews.one(volume));
     Warnings.tell(volume, output.format(), spec.commandLine().getErr());
   }

@@ -1,14 +1,10 @@
 package io.sandrift.volume.cli.volume;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.cli.ApiPaths;
-import io.sandrift.volume.cli.NameConverter;
+import io.sandrift.volume.cli.NameArgument;
 import io.sandrift.volume.cli.VolumeMixin;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Parameters;
 
 /** {@code sandrift volume show}. */
 @Command(
@@ -17,18 +13,13 @@ import picocli.CommandLine.Parameters;
     footer = {"  sandrift volume show scratch", "  sandrift volume show scratch -o yaml"})
 final class VolumeShowCommand implements Runnable {
 
-  @Parameters(
-      index = "0",
-      paramLabel = "NAME",
-      converter = NameConverter.class,
-      description = "Name of the volume.")
-  private @Nullable VolumeName name;
+  @Mixin private NameArgument name = new NameArgument();
 
   @Mixin private VolumeMixin shared = new VolumeMixin();
 
   @Override
   public void run() {
-    JsonNode volume = shared.connect().get(ApiPaths.VOLUMES + "/" + name);
+    JsonNode volume = shared.connect().get(name.path());
     shared.print(volume, () -> VolumeViews.one(volume));
   }
 }

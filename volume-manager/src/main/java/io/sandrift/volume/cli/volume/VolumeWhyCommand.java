@@ -1,18 +1,14 @@
 package io.sandrift.volume.cli.volume;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.cli.ApiPaths;
-import io.sandrift.volume.cli.NameConverter;
+import io.sandrift.volume.cli.NameArgument;
 import io.sandrift.volume.cli.Silent;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.cli.VolumeMixin;
 import io.sandrift.volume.cli.Warnings;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** {@code sandrift volume why}. */
 @Command(
@@ -24,12 +20,7 @@ import picocli.CommandLine.Parameters;
     footer = {"  sandrift volume why db", "  sandrift volume why db --seconds 10 -o json"})
 final class VolumeWhyCommand implements Runnable {
 
-  @Parameters(
-      index = "0",
-      paramLabel = "NAME",
-      converter = NameConverter.class,
-      description = "Name of the volume.")
-  private @Nullable VolumeName name;
+  @Mixin private NameArgument name = new NameArgument();
 
   @Option(
       names = "--seconds",
@@ -42,7 +33,7 @@ final class VolumeWhyCommand implements Runnable {
 
   @Override
   public void run() {
-    JsonNode why = shared.connect().get(ApiPaths.VOLUMES + "/" + name + "/why?seconds=" + seconds);
+    JsonNode why = shared.connect().get(name.path() + "/why?seconds=" + seconds);
     shared.print(why, () -> table(why));
     Warnings.tell(why, shared.format(), shared.out());
     Silent.tell(why, shared.err());
