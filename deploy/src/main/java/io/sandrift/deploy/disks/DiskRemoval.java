@@ -10,7 +10,6 @@ import io.sandrift.server.disks.drive.Drive;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.disk.DiskCalls;
-import io.sandrift.volume.text.Visible;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -38,7 +37,7 @@ record DiskRemoval(
         .path("lostVolumes")
         .forEach(
             volume ->
-                tell(
+                admin.note(
                     "Parts of volume '%s' are lost; see 'sandrift volume recover --help'."
                         .formatted(volume.asText())));
     return answer;
@@ -51,19 +50,19 @@ record DiskRemoval(
     JsonNode found = DiskCalls.find(all, disk);
     if (found.isMissingNode() && unmount(name.get(0), name.get(1))) {
       calls.print(all);
-      tell(disk + " was removed before, and is unmounted now.");
+      admin.note(disk + " was removed before, and is unmounted now.");
       return;
     }
     begin(acceptsLoss);
     calls.print(calls.awaitEnd(disk, "removing"));
     String path = found.path("path").asText();
-    tell(
+    admin.note(
         unmount(name.get(0), path)
             ? path + " is unmounted."
             : "On %s, run 'umount %s', and delete its line in /etc/fstab. If Sandrift has formatted it, repeat this command there as root instead."
                 .formatted(name.get(0), path));
     DiskStatus status = Json.MAPPER.convertValue(found, DiskStatus.class);
-    status.drives().forEach(drive -> whatToPull(status.state(), drive).ifPresent(this::tell));
+    status.drives().forEach(drive -> whatToPull(status.state(), drive).ifPresent(admin::note));
   }
 
   /** Unless a drive is known to work, its successor may have its device name and slot by now. */
@@ -99,10 +98,5 @@ record DiskRemoval(
           });
     }
     return isDone.get();
-  }
-
-  private void tell(String line) {
-    admin.err().println(Visible.line(line));
-    admin.err().flush();
   }
 }

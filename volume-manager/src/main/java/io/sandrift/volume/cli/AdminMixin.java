@@ -1,10 +1,12 @@
 package io.sandrift.volume.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.text.Visible;
 import java.io.PrintWriter;
 import java.util.function.Supplier;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** The options of all commands that call a server: its address, and the output format. */
@@ -31,6 +33,11 @@ public class AdminMixin {
     return output.format();
   }
 
+  /** Whether the output is for people, who also get notes beside the result. */
+  public boolean isTable() {
+    return format() == OutputFormat.table;
+  }
+
   public CommandSpec command() {
     return command;
   }
@@ -46,5 +53,24 @@ public class AdminMixin {
 
   public void print(JsonNode result, Supplier<TextTable> table) {
     output.format().print(out(), result, table);
+  }
+
+  /** Prints a further table after a blank line, if it has rows. */
+  public void section(TextTable table) {
+    if (table.size() > 0) {
+      out().println();
+      table.print(out());
+    }
+  }
+
+  /** Tells a line that is no part of the result. */
+  public void note(String line) {
+    err().println(Visible.line(line));
+    err().flush();
+  }
+
+  /** The failure of a command line that is wrong. */
+  public ParameterException misuse(String advice) {
+    return new ParameterException(command.commandLine(), advice);
   }
 }

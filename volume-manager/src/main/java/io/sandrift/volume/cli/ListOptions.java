@@ -63,19 +63,14 @@ public final class ListOptions {
   public void tellPosition(JsonNode answer, String field, AdminMixin shared) {
     int shown = answer.path(field).size();
     int total = answer.path("total").asInt();
-    if (shared.format() != OutputFormat.table || !isPaged() || shown >= total) {
+    if (!shared.isTable() || !isPaged() || shown >= total) {
       return;
     }
     String more = answer.has("next") ? "; --page " + (number() + 1) + " shows more" : "";
-    shared
-        .err()
-        .println(
-            shown == 0
-                ? "There is no page %d; the last is %d."
-                    .formatted(number(), (total - 1) / size() + 1)
-                : "%d to %d of %d %s%s."
-                    .formatted(offset() + 1, offset() + shown, total, field, more));
-    shared.err().flush();
+    shared.note(
+        shown == 0
+            ? "There is no page %d; the last is %d.".formatted(number(), (total - 1) / size() + 1)
+            : "%d to %d of %d %s%s.".formatted(offset() + 1, offset() + shown, total, field, more));
   }
 
   private boolean isPaged() {

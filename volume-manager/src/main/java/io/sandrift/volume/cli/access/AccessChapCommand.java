@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 
 /** {@code sandrift access chap}. */
 @Command(
@@ -70,13 +69,10 @@ final class AccessChapCommand implements Runnable {
   public void run() {
     boolean sets = secretFile != null || !initiators.isEmpty();
     if (remove == sets) {
-      throw new ParameterException(
-          shared.command().commandLine(),
-          "give --secret-file, --initiator or both, or else --remove");
+      throw shared.misuse("give --secret-file, --initiator or both, or else --remove");
     }
     if (mutual && !initiators.isEmpty()) {
-      throw new ParameterException(
-          shared.command().commandLine(),
+      throw shared.misuse(
           "--initiator is for users that initiators prove themselves as, --mutual for the target");
     }
     AdminClient server = shared.connect();

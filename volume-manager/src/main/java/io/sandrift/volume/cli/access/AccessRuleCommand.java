@@ -10,7 +10,6 @@ import io.sandrift.volume.cli.VolumeMixin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 
 /** The commands about one rule of a volume's access list. */
 abstract class AccessRuleCommand implements Runnable {
@@ -100,8 +99,7 @@ abstract class AccessRuleCommand implements Runnable {
   @Override
   public void run() {
     if (initiator.isEmpty() && network.isEmpty()) {
-      throw new ParameterException(
-          shared.command().commandLine(), "say whom it is about: --initiator, --network, or both");
+      throw shared.misuse("say whom it is about: --initiator, --network, or both");
     }
     JsonNode access = change(shared.connect(), AccessCommand.path(volume) + "/rules");
     DisconnectOption.print(shared, access);

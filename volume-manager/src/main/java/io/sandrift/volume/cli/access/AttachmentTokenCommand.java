@@ -3,7 +3,6 @@ package io.sandrift.volume.cli.access;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sandrift.volume.cli.OutputFormat;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.cli.VolumeArgument;
 import io.sandrift.volume.cli.VolumeMixin;
@@ -51,18 +50,15 @@ final class AttachmentTokenCommand implements Runnable {
             .put("readOnly", isReadOnly);
     JsonNode made =
         shared.connect().post(volume.path() + "/tokens", UserCommand.withLifetime(body, expires));
-    if (shared.format() != OutputFormat.table) {
+    if (!shared.isTable()) {
       shared.print(made, TextTable::ofPairs);
       return;
     }
     shared.out().println(made.path("token").asText());
     shared.out().flush();
-    shared
-        .err()
-        .println(
-            "Valid for one host, until "
-                + made.path("expires").asText()
-                + ". There, run: sandrift host attach TOKEN");
-    shared.err().flush();
+    shared.note(
+        "Valid for one host, until "
+            + made.path("expires").asText()
+            + ". There, run: sandrift host attach TOKEN");
   }
 }

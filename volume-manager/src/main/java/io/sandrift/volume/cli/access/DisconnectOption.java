@@ -29,8 +29,7 @@ final class DisconnectOption {
   static void print(VolumeMixin shared, JsonNode access) {
     shared.print(access, () -> AccessCommand.table(access));
     if (!access.path("sessions").isEmpty()) {
-      shared.err().println(remaining(access));
-      shared.err().flush();
+      shared.note(remaining(access));
     }
     Silent.tell(access, shared.err());
   }

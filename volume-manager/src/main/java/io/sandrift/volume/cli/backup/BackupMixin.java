@@ -7,7 +7,6 @@ import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
-import io.sandrift.volume.cli.OutputFormat;
 import io.sandrift.volume.text.Visible;
 import java.time.Duration;
 import java.util.List;
@@ -57,7 +56,7 @@ final class BackupMixin extends AdminMixin {
 
   /** Prints a result, or a sentence in place of a table. */
   void tell(JsonNode result, String sentence) {
-    if (format() == OutputFormat.table) {
+    if (isTable()) {
       out().println(Visible.line(sentence));
       out().flush();
     } else {
@@ -66,7 +65,6 @@ final class BackupMixin extends AdminMixin {
   }
 
   void warn(String sentence) {
-    err().println("Warning: " + Visible.line(sentence) + ".");
-    err().flush();
+    note("Warning: " + sentence + ".");
   }
 }

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.LabelArguments;
-import io.sandrift.volume.cli.OutputFormat;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.text.Words;
 import java.time.Duration;
@@ -48,7 +47,7 @@ final class BackupReportCommands {
     public void run() {
       JsonNode status = shared.connect().get(BackupMixin.STATUS);
       shared.print(status, () -> volumes(status));
-      if (shared.format() == OutputFormat.table) {
+      if (shared.isTable()) {
         for (JsonNode target : status.path("targets")) {
           if (target.has("lastError")) {
             shared.warn(
@@ -67,10 +66,7 @@ final class BackupReportCommands {
                         job.path("id").asText(),
                         job.path("server").asText(),
                         job.path("detail").asText()));
-        if (jobs.size() > 0) {
-          shared.out().println();
-          jobs.print(shared.out());
-        }
+        shared.section(jobs);
       }
     }
 

@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
 /** {@code sandrift backup restore}, {@code follow} and {@code promote}. */
@@ -130,7 +129,7 @@ final class BackupRestoreCommands {
 
     private void refuse(boolean isWrong, String advice) {
       if (isWrong) {
-        throw new ParameterException(shared.command().commandLine(), advice);
+        throw shared.misuse(advice);
       }
     }
   }

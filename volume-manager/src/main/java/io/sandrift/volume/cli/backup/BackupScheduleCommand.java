@@ -157,8 +157,7 @@ final class BackupScheduleCommand implements Runnable {
   }
 
   private ParameterException incomplete() {
-    return new ParameterException(
-        shared.command().commandLine(),
+    return shared.misuse(
         "name volumes, a target, and a --keep for each --every, as in 'db --to offsite --every 1d --keep 30'; or say list or remove");
   }
 

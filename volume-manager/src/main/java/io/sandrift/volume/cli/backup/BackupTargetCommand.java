@@ -27,7 +27,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
 /** {@code sandrift backup target}, with {@code add}, {@code list} and {@code remove}. */
@@ -154,8 +153,7 @@ final class BackupTargetCommand {
     @Override
     public void run() {
       if (isPlain && keyFile != null) {
-        throw new ParameterException(
-            shared.command().commandLine(), "give --key-file or --no-encryption, not both");
+        throw shared.misuse("give --key-file or --no-encryption, not both");
       }
       try {
         add(shared.connect(), body());

@@ -6,7 +6,6 @@ import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.OperationWatch;
 import io.sandrift.volume.cli.RateConverter;
-import io.sandrift.volume.text.Visible;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -41,19 +40,15 @@ final class JobOptions {
     JsonNode job = server.waiting(BackupMixin.READING_LIMIT).post(path, withRate(body));
     JsonNode from = job.path("from");
     if (from.isObject()) {
-      shared
-          .err()
-          .println(
-              Visible.line(
-                  "Taking backup %s of '%s'%s, made %s."
-                      .formatted(
-                          from.path("id").asText(),
-                          from.path("volume").asText(),
-                          from.has("renamedTo")
-                              ? " (renamed to '" + from.path("renamedTo").asText() + "')"
-                              : "",
-                          BackupReportCommands.age(from.path("taken")))));
-      shared.err().flush();
+      shared.note(
+          "Taking backup %s of '%s'%s, made %s."
+              .formatted(
+                  from.path("id").asText(),
+                  from.path("volume").asText(),
+                  from.has("renamedTo")
+                      ? " (renamed to '" + from.path("renamedTo").asText() + "')"
+                      : "",
+                  BackupReportCommands.age(from.path("taken"))));
     }
     if (job.has("before")) {
       shared

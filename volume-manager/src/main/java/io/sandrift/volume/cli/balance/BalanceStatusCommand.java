@@ -4,11 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.balance.Decision;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.AdminMixin;
-import io.sandrift.volume.cli.OutputFormat;
 import io.sandrift.volume.cli.TextTable;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -28,17 +26,10 @@ final class BalanceStatusCommand implements Runnable {
   public void run() {
     JsonNode status = admin.connect().get(BalanceCommand.BALANCE);
     admin.print(status, () -> summary(status));
-    if (admin.format() == OutputFormat.table) {
-      section(status.path("disks"), BalanceStatusCommand::disks);
-      section(status.path("moves"), BalanceStatusCommand::moves);
-      status.path("decisions").forEach(each -> section(each, BalanceStatusCommand::decision));
-    }
-  }
-
-  private void section(JsonNode part, Function<JsonNode, TextTable> view) {
-    if (!part.isEmpty()) {
-      admin.out().println();
-      view.apply(part).print(admin.out());
+    if (admin.isTable()) {
+      admin.section(disks(status.path("disks")));
+      admin.section(moves(status.path("moves")));
+      status.path("decisions").forEach(each -> admin.section(decision(each)));
     }
   }
 

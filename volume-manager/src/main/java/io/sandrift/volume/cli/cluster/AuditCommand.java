@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.CommandFailure;
-import io.sandrift.volume.cli.OutputFormat;
 import io.sandrift.volume.cli.PeriodOptions;
 import io.sandrift.volume.cli.Silent;
 import io.sandrift.volume.cli.TextTable;
@@ -78,7 +77,7 @@ public final class AuditCommand implements Runnable {
                 + AdminClient.parameter("volume", volume)
                 + period.parameters());
     shared.print(audit, () -> table(audit));
-    if (shared.format() == OutputFormat.table && audit.path("entries").size() == limit) {
+    if (shared.isTable() && audit.path("entries").size() == limit) {
       shared.err().println("There may be more; raise --limit, or go back with --until.");
     }
     Silent.tell(audit, shared.err());

@@ -7,7 +7,6 @@ import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
-import io.sandrift.volume.cli.OutputFormat;
 import io.sandrift.volume.cli.Silent;
 import io.sandrift.volume.cli.SizeConverter;
 import io.sandrift.volume.cli.TextTable;
@@ -73,7 +72,7 @@ final class ClusterCapacityCommand implements Runnable {
   }
 
   private void tell(List<String> lines) {
-    if (shared.format() == OutputFormat.table) {
+    if (shared.isTable()) {
       lines.forEach(line -> shared.out().println(Visible.line(line)));
       shared.out().flush();
     }

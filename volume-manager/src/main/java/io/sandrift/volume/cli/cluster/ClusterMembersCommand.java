@@ -2,7 +2,6 @@ package io.sandrift.volume.cli.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.cli.AdminMixin;
-import io.sandrift.volume.cli.OutputFormat;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.text.Visible;
 import picocli.CommandLine.Command;
@@ -23,7 +22,7 @@ final class ClusterMembersCommand implements Runnable {
   public void run() {
     JsonNode ensemble = shared.connect().get(PATH);
     shared.print(ensemble, () -> table(ensemble));
-    if (shared.format() == OutputFormat.table) {
+    if (shared.isTable()) {
       String words =
           ensemble.path("managed").asBoolean()
               ? ensemble.path("problem").asText(ensemble.path("summary").asText())

@@ -80,15 +80,15 @@ public final class ClusterRecoverCommand implements Runnable {
     boolean mayLoseData = preview.path("mayLoseData").asBoolean();
     shared.print(preview, () -> table(preview));
     if (!preview.has("reason")) {
-      tell("The catalog is current; there is nothing to recover.");
+      shared.note("The catalog is current; there is nothing to recover.");
       return;
     }
-    tell(preview.path("reason").asText() + ".");
+    shared.note(preview.path("reason").asText() + ".");
     if (preview.has("obstacle")) {
       throw new CommandFailure(ExitCode.CONFLICT, Visible.line(preview.path("obstacle").asText()));
     }
     if (!consent.isGiven()) {
-      tell(
+      shared.note(
           "Nothing was changed. To go on, repeat with "
               + (mayLoseData ? "--accept-loss --yes." : "--yes."));
       return;
@@ -104,7 +104,7 @@ public final class ClusterRecoverCommand implements Runnable {
     ObjectNode request = JsonNodeFactory.instance.objectNode().put("acceptLoss", acceptsLoss);
     off.forEach(request.putArray("isOff")::add);
     JsonNode done = client.post(PATH, request);
-    tell(
+    shared.note(
         done.path("catalog").asText().equals("outdated")
             ? "Recovered "
                 + Words.counted(done.path("volumes").size(), "volume")
@@ -149,10 +149,5 @@ public final class ClusterRecoverCommand implements Runnable {
       case "waiting" -> "closed; nothing is lost unless ZooKeeper was restored";
       default -> "-";
     };
-  }
-
-  private void tell(String line) {
-    shared.err().println(Visible.line(line));
-    shared.err().flush();
   }
 }

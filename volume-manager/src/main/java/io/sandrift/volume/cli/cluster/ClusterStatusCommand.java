@@ -2,11 +2,9 @@ package io.sandrift.volume.cli.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.catalog.ByteSize;
-import io.sandrift.volume.cli.AdminOption;
+import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
-import io.sandrift.volume.cli.OutputFormat;
-import io.sandrift.volume.cli.OutputOption;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.cli.Warnings;
 import io.sandrift.volume.text.Visible;
@@ -14,9 +12,7 @@ import java.io.PrintWriter;
 import java.util.StringJoiner;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code sandrift cluster status}. */
 @Command(
@@ -35,22 +31,20 @@ public final class ClusterStatusCommand implements Runnable {
       description = "End with exit code 1 unless the health is ok; warnings don't count.")
   private boolean check;
 
-  @Mixin private AdminOption admin = new AdminOption();
-  @Mixin private OutputOption output = new OutputOption();
-  @Spec private CommandSpec spec = CommandSpec.create();
+  @Mixin private AdminMixin shared = new AdminMixin();
 
   @Override
   public void run() {
-    JsonNode cluster = admin.connect().get("/v1/cluster");
-    PrintWriter out = spec.commandLine().getOut();
-    output.format().print(out, cluster, () -> servers(cluster));
-    if (output.format() == OutputFormat.table) {
+    JsonNode cluster = shared.connect().get("/v1/cluster");
+    PrintWriter out = shared.out();
+    shared.print(cluster, () -> servers(cluster));
+    if (shared.isTable()) {
       out.println();
       out.println("Health: " + cluster.path("health").asText());
       cluster
           .path("problems")
           .forEach(problem -> out.println("  - " + Visible.line(problem.asText())));
-      Warnings.tell(cluster, output.format(), out);
+      Warnings.tell(cluster, shared.format(), out);
       if (cluster.has("volumes")) {
         out.println("Volumes: " + counts(cluster.path("volumes")));
       }

@@ -9,7 +9,6 @@ import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
-import io.sandrift.volume.cli.OutputFormat;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.text.Visible;
 import java.util.ArrayList;
@@ -63,7 +62,7 @@ final class ClusterZonesCommand implements Runnable {
     AdminClient server = shared.connect();
     JsonNode zones = change.isEmpty() ? server.get(PATH) : server.put(PATH, change);
     shared.print(zones, () -> table(zones));
-    if (shared.format() == OutputFormat.table) {
+    if (shared.isTable()) {
       if (zones.path("zones").isEmpty()) {
         shared.out().println("No machine names a zone; see --zone, and the setting server.zone.");
       }

@@ -1,16 +1,11 @@
 package io.sandrift.volume.cli.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sandrift.volume.cli.AdminOption;
-import io.sandrift.volume.cli.OutputFormat;
-import io.sandrift.volume.cli.OutputOption;
-import io.sandrift.volume.cli.TextTable;
+import io.sandrift.volume.cli.AdminMixin;
 import java.io.PrintWriter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code sandrift load}. */
 @Command(
@@ -28,29 +23,22 @@ import picocli.CommandLine.Spec;
     })
 public final class LoadCommand implements Runnable {
 
-  @Mixin private AdminOption admin = new AdminOption();
-  @Mixin private OutputOption output = new OutputOption();
+  @Mixin private AdminMixin shared = new AdminMixin();
 
   @Option(
       names = "--details",
       description = "With each server's heaviest resources and sessions (json and yaml).")
   private boolean details;
 
-  @Spec private CommandSpec spec = CommandSpec.create();
-
   @Override
   public void run() {
-    JsonNode load = admin.connect().get(details ? "/v1/load?details=true" : "/v1/load");
-    PrintWriter out = spec.commandLine().getOut();
-    output.format().print(out, load, () -> LoadViews.servers(load));
-    if (output.format() == OutputFormat.table) {
+    JsonNode load = shared.connect().get(details ? "/v1/load?details=true" : "/v1/load");
+    PrintWriter out = shared.out();
+    shared.print(load, () -> LoadViews.servers(load));
+    if (shared.isTable()) {
       out.println(LoadViews.system(load));
       LoadViews.impairments(load).forEach(out::println);
-      TextTable nodes = LoadViews.nodes(load);
-      if (nodes.size() > 0) {
-        out.println();
-        nodes.print(out);
-      }
+      shared.section(LoadViews.nodes(load));
       out.flush();
     }
   }

@@ -8,7 +8,6 @@ import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
-import io.sandrift.volume.cli.OutputFormat;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.text.Durations;
 import io.sandrift.volume.text.Words;
@@ -62,8 +61,7 @@ public final class ServerMaintenanceCommand implements Runnable {
   @Override
   public void run() {
     if (isEnd == (length != null)) {
-      throw new ParameterException(
-          shared.command().commandLine(), "give either --for with a time, such as 4h, or --end");
+      throw shared.misuse("give either --for with a time, such as 4h, or --end");
     }
     String path = ServerListCommand.SERVERS + "/" + ApiPaths.encoded(server);
     JsonNode answer =
@@ -94,9 +92,7 @@ public final class ServerMaintenanceCommand implements Runnable {
     return drain.follow(
         client,
         begun,
-        shared.format() == OutputFormat.table
-            ? shared.command().commandLine().getOut()
-            : shared.err(),
+        shared.isTable() ? shared.command().commandLine().getOut() : shared.err(),
         shared.err());
   }
 

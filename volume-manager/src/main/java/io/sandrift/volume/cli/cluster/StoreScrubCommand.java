@@ -9,7 +9,6 @@ import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
-import io.sandrift.volume.cli.OutputFormat;
 import io.sandrift.volume.cli.RateConverter;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.text.Visible;
@@ -25,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
 /** {@code sandrift store scrub}. */
@@ -82,8 +80,7 @@ final class StoreScrubCommand implements Runnable {
   @Override
   public void run() {
     if (onlyShows && (rate != null || keepsPrimary)) {
-      throw new ParameterException(
-          admin.command().commandLine(),
+      throw admin.misuse(
           "--status begins no scrub; leave out either it or "
               + (keepsPrimary ? "--keep-primary" : "--rate"));
     }
@@ -91,11 +88,9 @@ final class StoreScrubCommand implements Runnable {
     JsonNode first = onlyShows ? look(client) : begin(client);
     JsonNode scrub = onlyShows || isImpatient ? first : awaitEnd(client, first);
     admin.print(scrub, () -> servers(scrub));
-    for (TextTable details : List.of(damage(scrub), differences(scrub))) {
-      if (details.size() > 0 && admin.format() == OutputFormat.table) {
-        admin.out().println();
-        details.print(admin.out());
-      }
+    if (admin.isTable()) {
+      admin.section(damage(scrub));
+      admin.section(differences(scrub));
     }
     requireAllAnswers(first, scrub);
     if (!isImpatient
@@ -152,8 +147,7 @@ final class StoreScrubCommand implements Runnable {
       }
       if (!told.equals(busy.toString())) {
         told = busy.toString();
-        admin.err().println(Visible.line(told));
-        admin.err().flush();
+        admin.note(told);
       }
       LockSupport.parkNanos(LOOK_NANOS);
     }

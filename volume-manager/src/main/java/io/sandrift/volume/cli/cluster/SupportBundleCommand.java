@@ -8,7 +8,6 @@ import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
-import io.sandrift.volume.cli.OutputFormat;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.files.FileFailure;
 import io.sandrift.volume.text.Words;
@@ -56,9 +55,8 @@ public final class SupportBundleCommand implements Runnable {
       throw new CommandFailure(ExitCode.CONFLICT, target + " exists; name another file");
     }
     AdminClient server = shared.connect();
-    if (shared.format() == OutputFormat.table) {
-      shared.err().println("Asking all servers...");
-      shared.err().flush();
+    if (shared.isTable()) {
+      shared.note("Asking all servers...");
     }
     byte[] zip = server.download("/v1/support-bundle");
     try {

@@ -121,8 +121,7 @@ public final class DiskCalls {
         progressAt = System.nanoTime();
       }
       if (!line.equals(told)) {
-        admin.err().println(line);
-        admin.err().flush();
+        admin.note(line);
         told = line;
       }
       if (System.nanoTime() - progressAt > PATIENCE.toNanos()) {
@@ -163,11 +162,8 @@ public final class DiskCalls {
 
   public void print(JsonNode answer) {
     admin.print(answer, () -> table(answer));
-    answer.findValuesAsText("slow").forEach(why -> admin.err().println(Visible.line(why)));
-    answer
-        .path("missing")
-        .forEach(absent -> admin.err().println(Visible.line(absent.path("reason").asText())));
-    admin.err().flush();
+    answer.findValuesAsText("slow").forEach(why -> admin.note(why));
+    answer.path("missing").forEach(absent -> admin.note(absent.path("reason").asText()));
   }
 
   private static TextTable table(JsonNode answer) {

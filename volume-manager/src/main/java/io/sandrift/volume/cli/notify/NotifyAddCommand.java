@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
-import io.sandrift.volume.cli.OutputFormat;
 import io.sandrift.volume.files.SecretFile;
 import io.sandrift.volume.files.TextFile;
 import java.io.IOException;
@@ -18,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
 /** {@code sandrift notify add}. */
@@ -129,7 +127,7 @@ final class NotifyAddCommand implements Runnable {
     }
     JsonNode channel = shared.connect().post(NotifyCommand.CHANNELS, body);
     shared.print(channel, () -> NotifyListCommand.table(List.of(channel)));
-    if (shared.format() == OutputFormat.table) {
+    if (shared.isTable()) {
       shared.err().println("Try it with 'sandrift notify test " + name + "'.");
     }
   }
@@ -139,7 +137,7 @@ final class NotifyAddCommand implements Runnable {
             .filter(given -> given)
             .count()
         != 1) {
-      throw usage("give one of --mail, --webhook and --heartbeat");
+      throw shared.misuse("give one of --mail, --webhook and --heartbeat");
     }
     String kind = webhook != null ? "webhook" : heartbeat != null ? "heartbeat" : "mail";
     List<String> foreign =
@@ -160,11 +158,11 @@ final class NotifyAddCommand implements Runnable {
         };
     for (String option : foreign) {
       if (shared.command().commandLine().getParseResult().hasMatchedOption(option)) {
-        throw usage(option + " doesn't go with --" + kind);
+        throw shared.misuse(option + " doesn't go with --" + kind);
       }
     }
     if (kind.equals("mail") && (smtp == null || from == null)) {
-      throw usage("--mail needs --smtp and --from");
+      throw shared.misuse("--mail needs --smtp and --from");
     }
     return kind;
   }
@@ -193,9 +191,5 @@ final class NotifyAddCommand implements Runnable {
       recipients.stream().map(String::strip).forEach(body.putArray("to")::add);
     }
     return body.removeNulls();
-  }
-
-  private ParameterException usage(String words) {
-    return new ParameterException(shared.command().commandLine(), words);
   }
 }

@@ -3,7 +3,6 @@ package io.sandrift.volume.cli.repartition;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
-import io.sandrift.volume.cli.OutputFormat;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.files.FileFailure;
 import io.sandrift.volume.files.TextFile;
@@ -56,7 +55,7 @@ final class RepartitionPlanCommand implements Runnable {
             ExitCode.FAILURE, "the plan can't be written: " + FileFailure.told(e), e);
       }
     }
-    if (shared.format() == OutputFormat.table) {
+    if (shared.isTable()) {
       RepartitionViews.plan(shared.out(), plan);
     } else {
       shared.print(plan, TextTable::ofPairs);

@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 
 /** {@code sandrift repartition run}. */
 @Command(
@@ -55,8 +54,7 @@ final class RepartitionRunCommand implements Runnable {
   @Override
   public void run() {
     if (plan == null == options.isEmpty()) {
-      throw new ParameterException(
-          shared.command().commandLine(),
+      throw shared.misuse(
           "give either --plan FILE or what to plan: --add, --remove or --rebalance");
     }
     ObjectNode request = options.request();

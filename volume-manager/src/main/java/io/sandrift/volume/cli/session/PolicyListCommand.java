@@ -2,7 +2,6 @@ package io.sandrift.volume.cli.session;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.cli.AdminMixin;
-import io.sandrift.volume.cli.OutputFormat;
 import io.sandrift.volume.cli.TextTable;
 import java.io.PrintWriter;
 import picocli.CommandLine.Command;
@@ -22,7 +21,7 @@ final class PolicyListCommand implements Runnable {
   public void run() {
     JsonNode answer = shared.connect().get(PolicyCommand.POLICIES);
     shared.print(answer, () -> table(answer));
-    if (shared.format() == OutputFormat.table) {
+    if (shared.isTable()) {
       PrintWriter out = shared.out();
       out.println();
       TextTable kinds = TextTable.headed("AVAILABLE", "WHAT IT DOES");

@@ -2,15 +2,12 @@ package io.sandrift.volume.cli.session;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.sandrift.volume.cli.AdminOption;
+import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.ApiPaths;
-import io.sandrift.volume.cli.OutputOption;
 import io.sandrift.volume.cli.TextTable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code sandrift session disconnect}. */
 @Command(
@@ -26,15 +23,13 @@ final class SessionDisconnectCommand implements Runnable {
   @Parameters(index = "0", paramLabel = "SESSION", description = "The session's id.")
   private String session = "";
 
-  @Mixin private AdminOption admin = new AdminOption();
-  @Mixin private OutputOption output = new OutputOption();
-  @Spec private CommandSpec spec = CommandSpec.create();
+  @Mixin private AdminMixin shared = new AdminMixin();
 
   @Override
   public void run() {
     String path = SessionCommand.SESSIONS + "/" + ApiPaths.encoded(session) + "/disconnect";
-    JsonNode ended = admin.connect().post(path, JsonNodeFactory.instance.objectNode());
-    output.format().print(spec.commandLine().getOut(), ended, () -> table(ended));
+    JsonNode ended = shared.connect().post(path, JsonNodeFactory.instance.objectNode());
+    shared.print(ended, () -> table(ended));
   }
 
   private static TextTable table(JsonNode ended) {

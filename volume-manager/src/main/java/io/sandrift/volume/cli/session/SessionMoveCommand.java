@@ -2,15 +2,12 @@ package io.sandrift.volume.cli.session;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.sandrift.volume.cli.AdminOption;
+import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.ApiPaths;
-import io.sandrift.volume.cli.OutputOption;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code sandrift session move}. */
 @Command(
@@ -37,18 +34,16 @@ final class SessionMoveCommand implements Runnable {
   @Option(names = "--reason", paramLabel = "TEXT", description = "Why; kept with the decision.")
   private String reason = "asked for at the command line";
 
-  @Mixin private AdminOption admin = new AdminOption();
-  @Mixin private OutputOption output = new OutputOption();
-  @Spec private CommandSpec spec = CommandSpec.create();
+  @Mixin private AdminMixin shared = new AdminMixin();
 
   @Override
   public void run() {
     JsonNode answer =
-        admin
+        shared
             .connect()
             .post(
                 SessionCommand.SESSIONS + "/" + ApiPaths.encoded(session) + "/move",
                 JsonNodeFactory.instance.objectNode().put("to", to).put("reason", reason));
-    output.format().print(spec.commandLine().getOut(), answer, () -> SessionViews.one(answer));
+    shared.print(answer, () -> SessionViews.one(answer));
   }
 }

@@ -1,14 +1,11 @@
 package io.sandrift.volume.cli.session;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sandrift.volume.cli.AdminOption;
+import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.ApiPaths;
-import io.sandrift.volume.cli.OutputOption;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code sandrift session show}: a session, and why it is where it is. */
 @Command(
@@ -21,14 +18,12 @@ final class SessionShowCommand implements Runnable {
   @Parameters(index = "0", paramLabel = "SESSION", description = "The session's id.")
   private String session = "";
 
-  @Mixin private AdminOption admin = new AdminOption();
-  @Mixin private OutputOption output = new OutputOption();
-  @Spec private CommandSpec spec = CommandSpec.create();
+  @Mixin private AdminMixin shared = new AdminMixin();
 
   @Override
   public void run() {
     JsonNode answer =
-        admin.connect().get(SessionCommand.SESSIONS + "/" + ApiPaths.encoded(session));
-    output.format().print(spec.commandLine().getOut(), answer, () -> SessionViews.one(answer));
+        shared.connect().get(SessionCommand.SESSIONS + "/" + ApiPaths.encoded(session));
+    shared.print(answer, () -> SessionViews.one(answer));
   }
 }

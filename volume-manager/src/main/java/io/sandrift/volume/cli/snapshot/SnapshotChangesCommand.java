@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.AdminClient;
-import io.sandrift.volume.cli.OutputFormat;
 import io.sandrift.volume.lineage.SnapshotName;
 import io.sandrift.volume.text.Words;
 import java.util.ArrayList;
@@ -14,7 +13,6 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
 /** {@code sandrift snapshot changes}. Prints as it goes: there may be millions of ranges. */
@@ -50,10 +48,10 @@ final class SnapshotChangesCommand implements Runnable {
   @Override
   public void run() {
     if (names.size() > 2) {
-      throw new ParameterException(shared.command().commandLine(), "name one snapshot, or two");
+      throw shared.misuse("name one snapshot, or two");
     }
     Stream<JsonNode> ranges = ranges();
-    if (shared.format() != OutputFormat.table) {
+    if (!shared.isTable()) {
       // Jackson writes an iterator's elements as they come.
       shared.format().stream(shared.out(), Map.of("ranges", ranges.iterator()));
       return;

@@ -5,9 +5,7 @@ import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.LabelArguments;
 import io.sandrift.volume.cli.NameConverter;
-import io.sandrift.volume.cli.OutputFormat;
 import io.sandrift.volume.cli.VolumeMixin;
-import io.sandrift.volume.text.Visible;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -60,9 +58,9 @@ final class SnapshotListCommand implements Runnable {
             + AdminClient.parameter("label", String.join(",", selectors));
     JsonNode answer = shared.connect().list(SnapshotCommand.SNAPSHOTS + query, "snapshots");
     JsonNode snapshots = answer.path("snapshots");
-    if (shared.format() == OutputFormat.table && snapshots.isEmpty() && !selectors.isEmpty()) {
+    if (shared.isTable() && snapshots.isEmpty() && !selectors.isEmpty()) {
       shared.err().println("No snapshot matches.");
-    } else if (shared.format() == OutputFormat.table && snapshots.isEmpty()) {
+    } else if (shared.isTable() && snapshots.isEmpty()) {
       shared
           .err()
           .printf(
@@ -73,7 +71,7 @@ final class SnapshotListCommand implements Runnable {
           answer, () -> isBrief ? SnapshotViews.brief(snapshots) : SnapshotViews.list(snapshots));
       snapshots.findValuesAsText("missing").stream()
           .distinct()
-          .forEach(why -> shared.err().println(Visible.line("Sizes are missing: " + why)));
+          .forEach(why -> shared.note("Sizes are missing: " + why));
     }
     shared.err().flush();
   }

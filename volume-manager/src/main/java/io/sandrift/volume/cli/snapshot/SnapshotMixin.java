@@ -2,9 +2,7 @@ package io.sandrift.volume.cli.snapshot;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.cli.AdminMixin;
-import io.sandrift.volume.cli.OutputFormat;
 import io.sandrift.volume.cli.TextTable;
-import io.sandrift.volume.text.Visible;
 import picocli.CommandLine.Command;
 
 /** The shared parts of the commands about snapshots. */
@@ -21,9 +19,8 @@ final class SnapshotMixin extends AdminMixin {
 
   /** Adds a remark for people, apart from the result. */
   void remark(String words) {
-    if (format() == OutputFormat.table) {
-      err().println(Visible.line(words));
-      err().flush();
+    if (isTable()) {
+      note(words);
     }
   }
 }

@@ -76,8 +76,7 @@ final class SnapshotScheduleCommand implements Runnable {
   @Override
   public void run() {
     if (volume == null || intervals.isEmpty() || intervals.size() != counts.size()) {
-      throw new ParameterException(
-          shared.command().commandLine(),
+      throw shared.misuse(
           "name a volume and a --keep for each --every, as in 'db --every 1h --keep 24'; or say"
               + " list or remove");
     }

@@ -3,7 +3,6 @@ package io.sandrift.volume.cli.volume;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.AdminMixin;
-import io.sandrift.volume.cli.OutputFormat;
 import io.sandrift.volume.cli.TextTable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -24,9 +23,8 @@ final class TrashListCommand implements Runnable {
   @Override
   public void run() {
     JsonNode trash = shared.connect().get(TrashCommand.PATH);
-    if (shared.format() == OutputFormat.table && trash.path("volumes").isEmpty()) {
-      shared.err().println("The trash is empty." + whyOff(trash));
-      shared.err().flush();
+    if (shared.isTable() && trash.path("volumes").isEmpty()) {
+      shared.note("The trash is empty." + whyOff(trash));
     } else {
       shared.print(trash, () -> table(trash.path("volumes")));
     }

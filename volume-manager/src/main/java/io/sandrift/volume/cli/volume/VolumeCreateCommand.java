@@ -6,14 +6,12 @@ import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.cli.AdminClient;
-import io.sandrift.volume.cli.AdminOption;
+import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.LabelArguments;
 import io.sandrift.volume.cli.NameConverter;
-import io.sandrift.volume.cli.OutputFormat;
-import io.sandrift.volume.cli.OutputOption;
 import io.sandrift.volume.cli.Warnings;
 import io.sandrift.volume.cli.snapshot.SnapshotArgument;
 import io.sandrift.volume.cli.snapshot.SnapshotCommand;
@@ -26,11 +24,9 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code sandrift volume create}. */
 @Command(
@@ -94,17 +90,15 @@ final class VolumeCreateCommand implements Runnable {
       description = "Give it this label; may be repeated.")
   private List<String> labels = new ArrayList<>();
 
-  @Mixin private AdminOption admin = new AdminOption();
-  @Mixin private OutputOption output = new OutputOption();
-  @Spec private CommandSpec spec = CommandSpec.create();
+  @Mixin private AdminMixin shared = new AdminMixin();
 
   @Override
   public void run() {
-    AdminClient server = admin.connect();
+    AdminClient server = shared.connect();
     JsonNode begun = server.post(ApiPaths.VOLUMES, request(server));
     JsonNode created = awaitCopy(server, begun);
-    output.format().print(spec.commandLine().getOut(), created, () -> VolumeViews.one(created));
-    Warnings.tell(begun, output.format(), spec.commandLine().getErr());
+    shared.print(created, () -> VolumeViews.one(created));
+    Warnings.tell(begun, shared.format(), shared.err());
   }
 
   /** Watches the volume and not its operation, which a platform's token may not see. */
@@ -116,9 +110,8 @@ final class VolumeCreateCommand implements Runnable {
       if (volume.at("/copy/state").asText().equals("failed")) {
         throw new CommandFailure(ExitCode.FAILURE, detail);
       }
-      if (!detail.equals(told) && output.format() == OutputFormat.table) {
-        spec.commandLine().getErr().println(detail);
-        spec.commandLine().getErr().flush();
+      if (!detail.equals(told) && shared.isTable()) {
+        shared.note(detail);
         told = detail;
       }
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(500));
@@ -131,10 +124,9 @@ final class VolumeCreateCommand implements Runnable {
     if (name == null) {
       throw new IllegalStateException("picocli requires it");
     }
-    ObjectNode request = LabelArguments.addTo(PropertyOptions.asked(spec), labels);
+    ObjectNode request = LabelArguments.addTo(PropertyOptions.asked(shared.command()), labels);
     if (from == null && !request.has("sizeBytes")) {
-      throw new ParameterException(
-          spec.commandLine(), "Missing required option: '--size=SIZE', or '--from=VOLUME:NAME'");
+      throw shared.misuse("Missing required option: '--size=SIZE', or '--from=VOLUME:NAME'");
     }
     if (request.has("sizeBytes")) {
       check(name, request, request.path("blockBytes").asInt(usualBlockBytes(server)));
@@ -180,7 +172,8 @@ final class VolumeCreateCommand implements Runnable {
       }
       VolumeProperties.read(name, request);
     } catch (IllegalArgumentException e) {
-      throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
+      throw new ParameterException(
+          shared.command().commandLine(), String.valueOf(e.getMessage()), e);
     }
   }
 

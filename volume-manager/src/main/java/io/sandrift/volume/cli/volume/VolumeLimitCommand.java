@@ -83,9 +83,7 @@ final class VolumeLimitCommand implements Runnable {
       JsonNode all = shared.connect().get(CLASSES);
       shared.print(all, () -> LimitViews.ofClasses(all.path("classes")));
     } else {
-      throw new ParameterException(
-          shared.command().commandLine(),
-          "name either a volume, or a service class with --service-class");
+      throw shared.misuse("name either a volume, or a service class with --service-class");
     }
   }
 

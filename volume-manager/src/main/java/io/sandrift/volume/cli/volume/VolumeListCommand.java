@@ -5,9 +5,7 @@ import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.LabelArguments;
 import io.sandrift.volume.cli.ListOptions;
-import io.sandrift.volume.cli.OutputFormat;
 import io.sandrift.volume.cli.TextTable;
-import io.sandrift.volume.text.Visible;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -92,21 +90,17 @@ final class VolumeListCommand implements Runnable {
                 "label",
                 String.join(",", selectors)));
     TextTable table = VolumeViews.list(answer.path("volumes"));
-    if (shared.format() == OutputFormat.table
-        && table.size() == 0
-        && answer.path("total").asInt() == 0) {
+    if (shared.isTable() && table.size() == 0 && answer.path("total").asInt() == 0) {
       boolean isFiltered =
           options.isSearch() || !selectors.isEmpty() || !(states + serviceClass + server).isEmpty();
-      shared
-          .err()
-          .println(
-              isFiltered
-                  ? "No volume matches."
-                  : "No volumes yet; 'sandrift volume create NAME --size 10GiB' makes one.");
+      shared.note(
+          isFiltered
+              ? "No volume matches."
+              : "No volumes yet; 'sandrift volume create NAME --size 10GiB' makes one.");
       return;
     }
     shared.print(answer, () -> table);
-    if (shared.format() == OutputFormat.table) {
+    if (shared.isTable()) {
       warn(answer.path("volumes"));
       options.tellPosition(answer, "volumes", shared);
       shared.err().flush();
@@ -120,21 +114,16 @@ final class VolumeListCommand implements Runnable {
       if (!redundancy.isMissingNode()
           && !VolumeViews.isComplete(redundancy)
           && ++incomplete <= MOST_WARNINGS) {
-        shared
-            .err()
-            .println(
-                Visible.line(
-                    "%s: %s; %s"
-                        .formatted(
-                            volume.path("name").asText(),
-                            redundancy.path("summary").asText(),
-                            redundancy.at("/nextLoss/summary").asText())));
+        shared.note(
+            "%s: %s; %s"
+                .formatted(
+                    volume.path("name").asText(),
+                    redundancy.path("summary").asText(),
+                    redundancy.at("/nextLoss/summary").asText()));
       }
     }
     if (incomplete > MOST_WARNINGS) {
-      shared
-          .err()
-          .println(incomplete + " of these lack copies; 'sandrift volume show NAME' says why.");
+      shared.note(incomplete + " of these lack copies; 'sandrift volume show NAME' says why.");
     }
   }
 }

@@ -3,11 +3,9 @@ package io.sandrift.volume.cli.volume;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.NameArgument;
-import io.sandrift.volume.cli.OutputFormat;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.cli.VolumeMixin;
 import io.sandrift.volume.partition.MissingDisk;
-import io.sandrift.volume.text.Visible;
 import io.sandrift.volume.text.Words;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,12 +36,12 @@ final class VolumeMapCommand implements Runnable {
   public void run() {
     JsonNode map = shared.connect().get(name.path() + "/map");
     shared.print(map, () -> partitions ? partitions(map) : servers(map));
-    if (shared.format() == OutputFormat.table) {
+    if (shared.isTable()) {
       shared.err().println();
       VolumeViews.redundancy(TextTable.ofPairs(), map.path("redundancy")).print(shared.err());
       for (JsonNode server : map.path("servers")) {
         if (server.has("missing")) {
-          shared.err().println(Visible.line(server.path("missing").asText()));
+          shared.note(server.path("missing").asText());
         }
       }
     }

@@ -10,7 +10,6 @@ import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.Consent;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.NameArgument;
-import io.sandrift.volume.cli.OutputFormat;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.text.Visible;
 import io.sandrift.volume.text.Words;
@@ -91,7 +90,7 @@ final class VolumeRecoverCommand implements Runnable {
     JsonNode done = client.post(path, request);
     int taken = done.path("taken").asInt();
     int left = done.path("partitions").size() - taken;
-    tell(
+    shared.note(
         "Recovered %s of '%s' from %s. %s"
             .formatted(
                 Words.counted(taken, "partition"),
@@ -103,24 +102,25 @@ final class VolumeRecoverCommand implements Runnable {
   }
 
   private void show(JsonNode preview) {
-    if (!preview.path("partitions").isEmpty() || shared.format() != OutputFormat.table) {
+    if (!preview.path("partitions").isEmpty() || !shared.isTable()) {
       shared.print(preview, () -> table(preview));
     }
     if (preview.path("taken").asInt() > 0) {
-      tell(
+      shared.note(
           "This changes %d of %s, in stripes all over the volume and its snapshots."
               .formatted(
                   preview.path("taken").asInt(),
                   Words.counted(preview.path("of").asInt(), "partition")));
     }
     if (preview.has("relatives")) {
-      tell("Its relatives lose the same: " + VolumeViews.relatives(preview) + ".");
+      shared.note("Its relatives lose the same: " + VolumeViews.relatives(preview) + ".");
     }
     preview
         .path("givenUp")
         .forEach(
             server ->
-                tell("What " + server.asText() + " has of them is freed if it ever returns."));
+                shared.note(
+                    "What " + server.asText() + " has of them is freed if it ever returns."));
   }
 
   private static TextTable table(JsonNode preview) {
@@ -150,10 +150,5 @@ final class VolumeRecoverCommand implements Runnable {
           ExitCode.USAGE, "nothing was changed; to go on, repeat with --accept-loss");
     }
     consent.require(() -> "Lose these data of '" + name + "' for good?");
-  }
-
-  private void tell(String line) {
-    shared.err().println(Visible.line(line));
-    shared.err().flush();
   }
 }

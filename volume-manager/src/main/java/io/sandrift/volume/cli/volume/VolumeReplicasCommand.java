@@ -72,11 +72,7 @@ final class VolumeReplicasCommand implements Runnable {
             path + "/properties", JsonNodeFactory.instance.objectNode().put("replicas", replicas));
     Warnings.tell(changed, shared.format(), shared.err());
     if (changed.has("relatives")) {
-      shared
-          .err()
-          .println(
-              Visible.line("This holds for its relatives too: " + VolumeViews.relatives(changed)));
-      shared.err().flush();
+      shared.note("This holds for its relatives too: " + VolumeViews.relatives(changed));
     }
     JsonNode volume = isImpatient ? changed : watch(client, path);
     shared.print(
@@ -104,8 +100,7 @@ final class VolumeReplicasCommand implements Runnable {
               ? "dropping copies of " + Words.counted(surplus, "partition")
               : Visible.line(redundancy.path("summary").asText("it isn't open at this server yet"));
       if (!line.equals(last)) {
-        shared.err().println(line);
-        shared.err().flush();
+        shared.note(line);
         last = line;
         advanced = System.nanoTime();
       } else if (System.nanoTime() - advanced > TimeUnit.SECONDS.toNanos(timeoutSeconds)) {

@@ -5,18 +5,15 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.catalog.NewSize;
 import io.sandrift.volume.cli.AdminClient;
-import io.sandrift.volume.cli.AdminOption;
+import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.NameArgument;
-import io.sandrift.volume.cli.OutputOption;
 import io.sandrift.volume.cli.Warnings;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
 /** {@code sandrift volume resize}. */
@@ -46,16 +43,14 @@ final class VolumeResizeCommand implements Runnable {
           "New size, at most 64TiB, such as 20GiB, or +5GiB to add that much; rounded up to whole blocks.")
   private @Nullable NewSize size;
 
-  @Mixin private AdminOption admin = new AdminOption();
-  @Mixin private OutputOption output = new OutputOption();
-  @Spec private CommandSpec spec = CommandSpec.create();
+  @Mixin private AdminMixin shared = new AdminMixin();
 
   @Override
   public void run() {
     if (size == null) {
       throw new IllegalStateException("picocli requires it");
     }
-    AdminClient server = admin.connect();
+    AdminClient server = shared.connect();
     String path = name.path();
     JsonNode present = server.get(path);
     ByteSize wanted =
@@ -64,8 +59,8 @@ final class VolumeResizeCommand implements Runnable {
     JsonNode volume =
         server.put(
             path + "/size", JsonNodeFactory.instance.objectNode().put("sizeBytes", wanted.bytes()));
-    output.format().print(spec.commandLine().getOut(), volume, () -> VolumeViews.one(volume));
-    Warnings.tell(volume, output.format(), spec.commandLine().getErr());
+    shared.print(volume, () -> VolumeViews.one(volume));
+    Warnings.tell(volume, shared.format(), shared.err());
   }
 
   static final class Converter implements ITypeConverter<NewSize> {

@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
 /** {@code sandrift volume restore}. */
@@ -51,7 +50,7 @@ final class VolumeRestoreCommand implements Runnable {
   @Override
   public void run() {
     if ((name == null) == (id == null)) {
-      throw new ParameterException(shared.command().commandLine(), "give either NAME or --id");
+      throw shared.misuse("give either NAME or --id");
     }
     ObjectNode request = JsonNodeFactory.instance.objectNode();
     if (newName != null) {

@@ -2,17 +2,13 @@ package io.sandrift.volume.cli.volume;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sandrift.volume.cli.AdminOption;
+import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.NameArgument;
-import io.sandrift.volume.cli.OutputOption;
 import io.sandrift.volume.cli.Warnings;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code sandrift volume set}. */
 @Command(
@@ -31,23 +27,20 @@ final class VolumeSetCommand implements Runnable {
 
   @Mixin private NameArgument name = new NameArgument();
 
-  @Mixin private AdminOption admin = new AdminOption();
-  @Mixin private OutputOption output = new OutputOption();
-  @Spec private CommandSpec spec = CommandSpec.create();
+  @Mixin private AdminMixin shared = new AdminMixin();
 
   @Override
   public void run() {
-    ObjectNode changes = PropertyOptions.asked(spec);
+    ObjectNode changes = PropertyOptions.asked(shared.command());
     if (changes.isEmpty()) {
-      throw new ParameterException(
-          spec.commandLine(),
+      throw shared.misuse(
           "say what to change: "
               + PropertyOptions.changeable().stream()
                   .map(PropertyOptions::name)
                   .collect(Collectors.joining(", ")));
     }
-    JsonNode volume = admin.connect().put(name.path() + "/properties", changes);
-    output.format().print(spec.commandLine().getOut(), volume, () -> VolumeViews.one(volume));
-    Warnings.tell(volume, output.format(), spec.commandLine().getErr());
+    JsonNode volume = shared.connect().put(name.path() + "/properties", changes);
+    shared.print(volume, () -> VolumeViews.one(volume));
+    Warnings.tell(volume, shared.format(), shared.err());
   }
 }
