@@ -1,7 +1,8 @@
 package io.sandrift.volume.cli.backup;
 
+import static io.sandrift.volume.cli.Cells.sizeIfKnown;
+
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.LabelArguments;
 import io.sandrift.volume.cli.TextTable;
@@ -184,19 +185,15 @@ final class BackupReportCommands {
             backup.path("volume").asText(),
             backup.path("id").asText(),
             backup.path("taken").asText("-"),
-            size(backup.path("sizeBytes")),
-            size(backup.path("heldBytes")),
-            size(backup.path("addedBytes")),
+            sizeIfKnown(backup, "sizeBytes"),
+            sizeIfKnown(backup, "heldBytes"),
+            sizeIfKnown(backup, "addedBytes"),
             age(backup.path("verified")),
             notes(backup, isShared),
             LabelArguments.shown(backup));
       }
       shared.print(answer, () -> table);
       answer.path("warnings").forEach(warning -> shared.warn(warning.asText()));
-    }
-
-    private static String size(JsonNode bytes) {
-      return bytes.isNumber() ? new ByteSize(bytes.asLong()).toString() : "-";
     }
 
     private static String notes(JsonNode backup, boolean isNameShared) {

@@ -1,8 +1,9 @@
 package io.sandrift.volume.cli.balance;
 
+import static io.sandrift.volume.cli.Cells.size;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.balance.Decision;
-import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.TextTable;
 import java.time.Instant;
@@ -92,7 +93,7 @@ final class BalanceStatusCommand implements Runnable {
       table.row(
           text(move, "volume"),
           text(move, "partition"),
-          new ByteSize(move.path("bytes").asLong()).toString(),
+          size(move, "bytes"),
           text(move, "from"),
           text(move, "to"),
           text(move, "reason"));

@@ -1,5 +1,7 @@
 package io.sandrift.volume.cli.cluster;
 
+import static io.sandrift.volume.cli.Cells.size;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.AdminClient;
@@ -147,10 +149,6 @@ final class ClusterCapacityCommand implements Runnable {
             time(server, "fullInSeconds"),
             size(server, "growthBytesPerDay"),
             time(server, "basisSeconds"));
-  }
-
-  private static String size(JsonNode space, String field) {
-    return new ByteSize(space.path(field).asLong()).toString();
   }
 
   private static String time(JsonNode space, String field) {

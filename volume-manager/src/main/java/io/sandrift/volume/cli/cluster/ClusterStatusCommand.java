@@ -1,7 +1,9 @@
 package io.sandrift.volume.cli.cluster;
 
+import static io.sandrift.volume.cli.Cells.joined;
+import static io.sandrift.volume.cli.Cells.sizeIfKnown;
+
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
@@ -74,12 +76,12 @@ public final class ClusterStatusCommand implements Runnable {
       table.row(
           server.path("id").asText(),
           ServerState.inWords(server.path("health")),
-          joined(server.path("roles")),
+          joined(server.path("roles"), ","),
           server.path("sessions").asText("-"),
-          size(server.path("allocatedBytes")),
-          size(server.path("capacityBytes")),
+          sizeIfKnown(server, "allocatedBytes"),
+          sizeIfKnown(server, "capacityBytes"),
           server.path("version").asText("-"),
-          joined(server.path("portals")),
+          joined(server.path("portals"), ","),
           server.path("admin").asText("-"),
           server.path("zone").asText("-"));
     }
@@ -95,16 +97,5 @@ public final class ClusterStatusCommand implements Runnable {
       }
     }
     return Visible.line(counts.toString());
-  }
-
-  private static String size(JsonNode bytes) {
-    return bytes.isNumber() ? new ByteSize(bytes.asLong()).toString() : "-";
-  }
-
-  private static String joined(JsonNode texts) {
-    StringJoiner joined = new StringJoiner(",");
-    joined.setEmptyValue("-");
-    texts.forEach(text -> joined.add(text.asText()));
-    return joined.toString();
   }
 }

@@ -1,10 +1,12 @@
 package io.sandrift.volume.cli.cluster;
 
+import static io.sandrift.volume.cli.Cells.joined;
+import static io.sandrift.volume.cli.Cells.size;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.CommandFailure;
@@ -93,18 +95,10 @@ final class ClusterZonesCommand implements Runnable {
           name + (name.equals(zones.path("preferred").asText()) ? " (preferred)" : ""),
           joined(zone.path("servers"), " "),
           zone.path("votes").asText("-"),
-          zone.path("servers").isEmpty()
-              ? "-"
-              : new ByteSize(zone.path("freeBytes").asLong()).toString(),
+          zone.path("servers").isEmpty() ? "-" : size(zone, "freeBytes"),
           joined(zone.path("hosts"), " "),
           zone.path("mayFail").asBoolean() ? "yes" : "no: " + joined(zone.path("risks"), "; "));
     }
     return table;
-  }
-
-  private static String joined(JsonNode texts, String separator) {
-    List<String> all = new ArrayList<>();
-    texts.forEach(each -> all.add(each.asText()));
-    return all.isEmpty() ? "-" : String.join(separator, all);
   }
 }

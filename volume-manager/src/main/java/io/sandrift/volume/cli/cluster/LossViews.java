@@ -1,5 +1,8 @@
 package io.sandrift.volume.cli.cluster;
 
+import static io.sandrift.volume.cli.Cells.listed;
+import static io.sandrift.volume.cli.Cells.size;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.TextTable;
@@ -52,31 +55,25 @@ final class LossViews {
                 loss.path("without").asText(),
                 loss.path("stopped").isEmpty()
                     ? "no volume stops"
-                    : "these volumes stop: " + names(loss, "stopped")));
+                    : "these volumes stop: " + listed(loss.path("stopped"))));
     if (!loss.path("writesWait").isEmpty()) {
-      lines.add("Writes wait for a rebuild in: " + names(loss, "writesWait") + ".");
+      lines.add("Writes wait for a rebuild in: " + listed(loss.path("writesWait")) + ".");
     }
     lines.add(
         size(loss, "copiedBytes")
             + " are copied"
             + (loss.path("waitsForRemoval").asBoolean() && loss.path("copiedBytes").asLong() > 0
                 ? ", but only after 'sandrift server remove' of "
-                    + names(loss, "lostServers")
+                    + listed(loss.path("lostServers"))
                     + ": so many servers count as an outage."
                 : "."));
     if (!loss.path("notRebuilt").isEmpty()) {
       lines.add(
           "These keep too few copies, for lack of room or of servers: "
-              + names(loss, "notRebuilt")
+              + listed(loss.path("notRebuilt"))
               + ".");
     }
     return lines;
-  }
-
-  private static String names(JsonNode loss, String field) {
-    List<String> names = new ArrayList<>();
-    loss.path(field).forEach(name -> names.add(name.asText()));
-    return Words.listed(names);
   }
 
   private static String used(JsonNode server, String field) {
@@ -85,9 +82,5 @@ final class LossViews {
             size(server, field),
             Math.round(
                 100 * server.path(field).asDouble() / server.path("capacityBytes").asDouble()));
-  }
-
-  private static String size(JsonNode view, String field) {
-    return new ByteSize(view.path(field).asLong()).toString();
   }
 }

@@ -1,9 +1,10 @@
 package io.sandrift.volume.cli.cluster;
 
+import static io.sandrift.volume.cli.Cells.listed;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.ApiPaths;
-import io.sandrift.volume.text.Words;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -131,9 +132,5 @@ public record StopCheck(
     return Stream.of(obstacles.stream(), costs.stream(), voteCost.stream())
         .flatMap(Function.identity())
         .toList();
-  }
-
-  private static String listed(JsonNode names) {
-    return Words.listed(names.valueStream().map(JsonNode::asText).toList());
   }
 }

@@ -1,5 +1,8 @@
 package io.sandrift.volume.cli.cluster;
 
+import static io.sandrift.volume.cli.Cells.listed;
+import static io.sandrift.volume.cli.Cells.size;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -12,10 +15,7 @@ import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.RateConverter;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.text.Visible;
-import io.sandrift.volume.text.Words;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
@@ -181,7 +181,7 @@ final class StoreScrubCommand implements Runnable {
       table.row(
           server.path("server").asText(),
           state(server),
-          new ByteSize(server.path("totalBytes").asLong()).toString(),
+          size(server, "totalBytes"),
           server.path("foundBlocks").asText(),
           server.path("damagedBlocks").asText(),
           server.path("lastEnded").asText("never"),
@@ -194,13 +194,11 @@ final class StoreScrubCommand implements Runnable {
     TextTable table = TextTable.headed("SERVER", "OFFSET", "LENGTH", "DAMAGED IN");
     for (JsonNode server : scrub.path("servers")) {
       for (JsonNode range : server.path("damage")) {
-        List<String> names = new ArrayList<>();
-        range.path("names").forEach(name -> names.add(name.asText()));
         table.row(
             server.path("server").asText(),
             range.path("offset").asText(),
             range.path("length").asText(),
-            Words.listed(names));
+            listed(range.path("names")));
       }
     }
     return table;
@@ -211,14 +209,12 @@ final class StoreScrubCommand implements Runnable {
     Set<JsonNode> ranges = new LinkedHashSet<>();
     scrub.path("servers").forEach(server -> server.at("/comparison/ranges").forEach(ranges::add));
     for (JsonNode range : ranges) {
-      List<String> names = new ArrayList<>();
-      range.path("names").forEach(name -> names.add(name.asText()));
       table.row(
           range.path("copyAt").asText(),
           range.path("offset").asText(),
           range.path("length").asText(),
           range.path("repaired").asBoolean() ? "yes" : "no",
-          Words.listed(names));
+          listed(range.path("names")));
     }
     return table;
   }

@@ -1,23 +1,22 @@
 package io.sandrift.volume.cli.cluster;
 
+import static io.sandrift.volume.cli.Cells.listed;
+import static io.sandrift.volume.cli.Cells.size;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.json.Json;
-import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.files.FileFailure;
-import io.sandrift.volume.text.Words;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.regex.Pattern;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
@@ -87,13 +86,11 @@ public final class SupportBundleCommand implements Runnable {
   }
 
   private static TextTable table(JsonNode result) {
-    List<String> servers = new ArrayList<>();
-    result.path("servers").forEach(server -> servers.add(server.asText()));
     TextTable table =
         TextTable.ofPairs()
             .row("File", result.path("file").asText())
-            .row("Size", new ByteSize(result.path("bytes").asLong()).toString())
-            .row("Servers", Words.listed(servers));
+            .row("Size", size(result, "bytes"))
+            .row("Servers", listed(result.path("servers")));
     for (JsonNode part : result.path("missing")) {
       table.row("Missing", part.path("part").asText() + ": " + part.path("reason").asText());
     }

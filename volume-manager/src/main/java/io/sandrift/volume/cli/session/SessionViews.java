@@ -1,7 +1,8 @@
 package io.sandrift.volume.cli.session;
 
+import static io.sandrift.volume.cli.Cells.size;
+
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.TextTable;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -46,8 +47,8 @@ final class SessionViews {
             .row("Since", session.path("since").asText())
             .row("Connection from", session.path("address").asText())
             .row("Commands", session.path("commands").asText())
-            .row("Read", new ByteSize(session.path("bytesRead").asLong()).toString())
-            .row("Written", new ByteSize(session.path("bytesWritten").asLong()).toString());
+            .row("Read", size(session, "bytesRead"))
+            .row("Written", size(session, "bytesWritten"));
     JsonNode zones = session.path("zones");
     if (zones.isObject()) {
       table

@@ -1,11 +1,10 @@
 package io.sandrift.volume.cli.snapshot;
 
+import io.sandrift.volume.cli.TextConverter;
 import io.sandrift.volume.lineage.SnapshotName;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.TypeConversionException;
 
 /** The one snapshot that a command is about. */
 public final class SnapshotArgument {
@@ -27,14 +26,9 @@ public final class SnapshotArgument {
   }
 
   /** Reads snapshots' names. */
-  public static final class Converter implements ITypeConverter<SnapshotName> {
-    @Override
-    public SnapshotName convert(String value) {
-      try {
-        return SnapshotName.parse(value);
-      } catch (IllegalArgumentException e) {
-        throw new TypeConversionException(String.valueOf(e.getMessage()));
-      }
+  public static final class Converter extends TextConverter<SnapshotName> {
+    public Converter() {
+      super(SnapshotName::parse);
     }
   }
 }

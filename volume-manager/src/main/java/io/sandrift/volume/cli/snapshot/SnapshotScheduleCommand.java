@@ -9,6 +9,7 @@ import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.NameConverter;
+import io.sandrift.volume.cli.TextConverter;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.cli.TimeOfDayOptions;
 import io.sandrift.volume.cli.VolumeArgument;
@@ -20,14 +21,12 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.TypeConversionException;
 
 /** {@code sandrift snapshot schedule}, with {@code list} and {@code remove}. */
 @Command(
@@ -191,14 +190,9 @@ final class SnapshotScheduleCommand implements Runnable {
     }
   }
 
-  static final class IntervalConverter implements ITypeConverter<Interval> {
-    @Override
-    public Interval convert(String text) {
-      try {
-        return Interval.parse(text);
-      } catch (IllegalArgumentException e) {
-        throw new TypeConversionException(e.getMessage());
-      }
+  static final class IntervalConverter extends TextConverter<Interval> {
+    IntervalConverter() {
+      super(Interval::parse);
     }
   }
 }

@@ -1,14 +1,14 @@
 package io.sandrift.volume.cli.snapshot;
 
+import static io.sandrift.volume.cli.Cells.listed;
+import static io.sandrift.volume.cli.Cells.sizeIfKnown;
+
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.cli.LabelArguments;
 import io.sandrift.volume.cli.TextTable;
-import io.sandrift.volume.text.Words;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
 
@@ -26,10 +26,10 @@ public final class SnapshotViews {
       table.row(
           snapshot.path("name").asText(),
           taken(snapshot),
-          size(snapshot, "sizeBytes"),
-          size(snapshot, "readBytes"),
-          size(snapshot, "ownBytes"),
-          size(snapshot, "sharedBytes"),
+          sizeIfKnown(snapshot, "sizeBytes"),
+          sizeIfKnown(snapshot, "readBytes"),
+          sizeIfKnown(snapshot, "ownBytes"),
+          sizeIfKnown(snapshot, "sharedBytes"),
           notes(snapshot));
     }
     return table;
@@ -42,7 +42,7 @@ public final class SnapshotViews {
       table.row(
           snapshot.path("name").asText(),
           taken(snapshot),
-          size(snapshot, "sizeBytes"),
+          sizeIfKnown(snapshot, "sizeBytes"),
           notes(snapshot));
     }
     return table;
@@ -53,7 +53,7 @@ public final class SnapshotViews {
         TextTable.ofPairs()
             .row("Name", snapshot.path("name").asText())
             .row("Taken", taken(snapshot))
-            .row("Size", size(snapshot, "sizeBytes"));
+            .row("Size", sizeIfKnown(snapshot, "sizeBytes"));
     if (snapshot.has("damaged")) {
       table.row("Content", DAMAGED);
     }
@@ -65,9 +65,9 @@ public final class SnapshotViews {
     }
     if (snapshot.has("readBytes")) {
       table
-          .row("Reads", size(snapshot, "readBytes"))
-          .row("Deleting it alone frees", size(snapshot, "ownBytes"))
-          .row("Shared", size(snapshot, "sharedBytes"));
+          .row("Reads", sizeIfKnown(snapshot, "readBytes"))
+          .row("Deleting it alone frees", sizeIfKnown(snapshot, "ownBytes"))
+          .row("Shared", sizeIfKnown(snapshot, "sharedBytes"));
     } else if (snapshot.has("missing")) {
       table.row("Sizes are missing", snapshot.path("missing").asText());
     }
@@ -97,7 +97,8 @@ public final class SnapshotViews {
     String freed =
         snapshot.has("ownBytes")
             ? "Deleting '%s' would free %s in each copy; %s is shared, and stays."
-                .formatted(name, size(snapshot, "ownBytes"), size(snapshot, "sharedBytes"))
+                .formatted(
+                    name, sizeIfKnown(snapshot, "ownBytes"), sizeIfKnown(snapshot, "sharedBytes"))
             : "What deleting '%s' would free isn't known: %s."
                 .formatted(name, snapshot.path("missing").asText());
     List<String> holds = holds(snapshot);
@@ -110,12 +111,6 @@ public final class SnapshotViews {
 
   private static boolean isScheduled(JsonNode snapshot) {
     return snapshot.has("schedule") && !snapshot.path("schedule").asText().equals("backup");
-  }
-
-  public static String listed(JsonNode names) {
-    List<String> all = new ArrayList<>();
-    names.forEach(name -> all.add(name.asText()));
-    return Words.listed(all);
   }
 
   private static String notes(JsonNode snapshot) {
@@ -146,9 +141,5 @@ public final class SnapshotViews {
     return Instant.parse(snapshot.path("taken").asText())
         .truncatedTo(ChronoUnit.SECONDS)
         .toString();
-  }
-
-  private static String size(JsonNode snapshot, String field) {
-    return snapshot.has(field) ? new ByteSize(snapshot.path(field).asLong()).toString() : "-";
   }
 }

@@ -6,12 +6,12 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.catalog.VolumeProperty;
+import io.sandrift.volume.cli.TextConverter;
 import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine.IModelTransformer;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.TypeConversionException;
 
 /** The options of commands that say what a volume is to be: one for each of its properties. */
 final class PropertyOptions {
@@ -97,7 +97,7 @@ final class PropertyOptions {
     boolean hasNoDefault = property.byDefault().isEmpty();
     return option
         .type(JsonNode.class)
-        .converters(text -> parse(property, text))
+        .converters(new TextConverter<>(property::parse))
         .paramLabel(label(property))
         .description(
             property.words()
@@ -114,13 +114,5 @@ final class PropertyOptions {
     return property.isNumber()
         ? "N"
         : property.title().replaceFirst(".* ", "").toUpperCase(Locale.ROOT);
-  }
-
-  private static JsonNode parse(VolumeProperty property, String text) {
-    try {
-      return property.parse(text);
-    } catch (IllegalArgumentException e) {
-      throw new TypeConversionException(String.valueOf(e.getMessage()));
-    }
   }
 }

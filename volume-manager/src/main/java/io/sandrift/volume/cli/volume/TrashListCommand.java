@@ -1,7 +1,9 @@
 package io.sandrift.volume.cli.volume;
 
+import static io.sandrift.volume.cli.Cells.size;
+import static io.sandrift.volume.cli.Cells.sizeIfKnown;
+
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.TextTable;
 import picocli.CommandLine.Command;
@@ -42,10 +44,8 @@ final class TrashListCommand implements Runnable {
     for (JsonNode volume : volumes) {
       table.row(
           volume.path("name").asText(),
-          new ByteSize(volume.path("sizeBytes").asLong()).toString(),
-          volume.has("allocatedBytes")
-              ? new ByteSize(volume.path("allocatedBytes").asLong()).toString()
-              : "-",
+          size(volume, "sizeBytes"),
+          sizeIfKnown(volume, "allocatedBytes"),
           volume.path("snapshots").asText(),
           TrashCommand.time(volume, "deleted"),
           TrashCommand.time(volume, "until"),

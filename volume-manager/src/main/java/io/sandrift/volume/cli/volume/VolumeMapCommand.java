@@ -1,7 +1,8 @@
 package io.sandrift.volume.cli.volume;
 
+import static io.sandrift.volume.cli.Cells.sizeIfKnown;
+
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.NameArgument;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.cli.VolumeMixin;
@@ -51,12 +52,11 @@ final class VolumeMapCommand implements Runnable {
     TextTable table =
         TextTable.headed("SERVER", "PARTITIONS", "EXTENTS", "USED", "COPIES", "PRIMARY OF");
     for (JsonNode server : map.path("servers")) {
-      boolean known = server.path("allocatedBytes").isNumber();
       table.row(
           MissingDisk.inWords(server.path("server").asText()),
           server.path("partitions").asText(),
           server.path("extents").asText("-"),
-          known ? new ByteSize(server.path("allocatedBytes").asLong()).toString() : "-",
+          sizeIfKnown(server, "allocatedBytes"),
           server.path("copies").asText("-"),
           ranges(map.path("partitions"), server.path("server").asText()));
     }

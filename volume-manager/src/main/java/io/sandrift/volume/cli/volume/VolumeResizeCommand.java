@@ -8,13 +8,12 @@ import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.NameArgument;
+import io.sandrift.volume.cli.TextConverter;
 import io.sandrift.volume.cli.Warnings;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.TypeConversionException;
 
 /** {@code sandrift volume resize}. */
 @Command(
@@ -63,14 +62,9 @@ final class VolumeResizeCommand implements Runnable {
     Warnings.tell(volume, shared.format(), shared.err());
   }
 
-  static final class Converter implements ITypeConverter<NewSize> {
-    @Override
-    public NewSize convert(String text) {
-      try {
-        return NewSize.parse(text);
-      } catch (IllegalArgumentException e) {
-        throw new TypeConversionException(String.valueOf(e.getMessage()));
-      }
+  static final class Converter extends TextConverter<NewSize> {
+    Converter() {
+      super(NewSize::parse);
     }
   }
 }

@@ -1,12 +1,13 @@
 package io.sandrift.volume.cli.volume;
 
+import static io.sandrift.volume.cli.Cells.listed;
+import static io.sandrift.volume.cli.Cells.size;
+
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.cli.LabelArguments;
 import io.sandrift.volume.cli.TextTable;
-import io.sandrift.volume.cli.snapshot.SnapshotViews;
 import io.sandrift.volume.text.Visible;
 import io.sandrift.volume.text.Words;
 import java.util.Arrays;
@@ -145,7 +146,7 @@ final class VolumeViews {
   static String relatives(JsonNode volume) {
     JsonNode names = volume.at("/relatives/names");
     int more = volume.at("/relatives/count").asInt() - names.size();
-    return SnapshotViews.listed(names) + (more > 0 ? " and " + more + " more" : "");
+    return listed(names) + (more > 0 ? " and " + more + " more" : "");
   }
 
   /** Adds the rows that say how safe a volume is, if the server tells. */
@@ -187,9 +188,5 @@ final class VolumeViews {
       return "in:" + volume.path("countedAt").asText();
     }
     return size(volume, volume.has("dataBytes") ? "dataBytes" : "allocatedBytes");
-  }
-
-  private static String size(JsonNode volume, String field) {
-    return new ByteSize(volume.path(field).asLong()).toString();
   }
 }
