@@ -294,31 +294,7 @@ final class SimulatedServer {
   }
 
   private Sample sample() {
-    return new Sample(
-        id,
-        ++samples,
-        Instant.now(),
-        LoadMonitor.WINDOW,
-        SESSIONS,
-        8,
-        32,
-        12_000,
-        6000,
-        5e7,
-        3e7,
-        180,
-        900,
-        300,
-        0.4,
-        0.2,
-        1 << 27,
-        12,
-        0,
-        0,
-        1L << 40,
-        1L << 43,
-        List.of(),
-        heaviest);
+    return new Sample(id, ++samples, Instant.now(), LoadMonitor.WINDOW, SESSIONS, 8, 32, 12_000, 6000, 5e7, 3e7, 180, 900, 300, 0.4, 0.2, 1 << 27, 12, 0, 0, 1L << 40, 1L << 43, List.of(), heaviest, 0, null);
   }
 
   /** A volume without data. */

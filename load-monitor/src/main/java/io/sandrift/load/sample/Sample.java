@@ -70,61 +70,6 @@ public record Sample(
     clients = List.copyOf(clients);
   }
 
-  /** Creates a sample without guaranteed IOPS and without waits. */
-  public Sample(
-      ServerId server,
-      long sequence,
-      Instant takenAt,
-      Duration window,
-      int sessions,
-      double inFlight,
-      double knee,
-      double readsPerSecond,
-      double writesPerSecond,
-      double readBytesPerSecond,
-      double writtenBytesPerSecond,
-      double latencyP50Micros,
-      double latencyP99Micros,
-      double unloadedP99Micros,
-      double cpu,
-      double network,
-      long dirtyBytes,
-      double flushMillis,
-      double storeStalled,
-      double gcPause,
-      long usedBytes,
-      long capacityBytes,
-      List<ResourceLoad> resources,
-      List<SessionLoad> clients) {
-    this(
-        server,
-        sequence,
-        takenAt,
-        window,
-        sessions,
-        inFlight,
-        knee,
-        readsPerSecond,
-        writesPerSecond,
-        readBytesPerSecond,
-        writtenBytesPerSecond,
-        latencyP50Micros,
-        latencyP99Micros,
-        unloadedP99Micros,
-        cpu,
-        network,
-        dirtyBytes,
-        flushMillis,
-        storeStalled,
-        gcPause,
-        usedBytes,
-        capacityBytes,
-        resources,
-        clients,
-        0,
-        null);
-  }
-
   /** Completed reads and writes per second. */
   public double operationsPerSecond() {
     return readsPerSecond + writesPerSecond;

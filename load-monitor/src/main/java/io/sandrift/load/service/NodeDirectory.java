@@ -54,14 +54,6 @@ public final class NodeDirectory implements AutoCloseable {
     return Optional.ofNullable(byInstance.get(server));
   }
 
-  /** The other servers on a server's node, best rating first; empty if none is known. */
-  public List<InstanceRating> neighbours(ServerId server) {
-    return nodeOf(server).stream()
-        .flatMap(node -> node.instances().stream())
-        .filter(instance -> !instance.instance().equals(server))
-        .toList();
-  }
-
   /** Stops following the nodes. May be called twice. */
   @Override
   public void close() {

@@ -54,7 +54,9 @@ class SampleJsonTest {
                   0,
                   null,
                   false,
-                  "east")));
+                  "east")),
+          0,
+          null);
 
   @Test
   @Tag("M3")

@@ -53,7 +53,9 @@ public final class Samples {
         0,
         0,
         List.of(),
-        List.of());
+        List.of(),
+        0,
+        null);
   }
 
   /** Returns a copy with other processor, network and store figures. */
@@ -83,7 +85,9 @@ public final class Samples {
         s.usedBytes(),
         s.capacityBytes(),
         s.resources(),
-        s.clients());
+        s.clients(),
+        0,
+        null);
   }
 
   /** Returns a copy with other resources and sessions. */
@@ -112,6 +116,8 @@ public final class Samples {
         s.usedBytes(),
         s.capacityBytes(),
         resources,
-        clients);
+        clients,
+        0,
+        null);
   }
 }

@@ -67,9 +67,17 @@ class NodeMonitorTest {
       await()
           .atMost(SOON)
           .until(() -> a.report().filter(node -> node.instances().size() == 2).isPresent());
-      await().atMost(SOON).until(() -> nodes.neighbours(new ServerId("a")).size() == 1);
-      assertThat(nodes.neighbours(new ServerId("a")).get(0).instance())
-          .isEqualTo(new ServerId("b"));
+      await()
+          .atMost(SOON)
+          .until(
+              () ->
+                  nodes
+                      .nodeOf(new ServerId("a"))
+                      .filter(node -> node.instances().size() == 2)
+                      .isPresent());
+      assertThat(nodes.nodeOf(new ServerId("a")).orElseThrow().instances())
+          .extracting(InstanceRating::instance)
+          .containsExactlyInAnyOrder(new ServerId("a"), new ServerId("b"));
       assertThat(nodes.nodeOf(new ServerId("b"))).map(NodeReport::node).contains("host-1");
       assertThat(a.report().orElseThrow().load()).isEqualTo(0.375);
     }

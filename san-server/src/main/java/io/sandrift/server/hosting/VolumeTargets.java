@@ -390,11 +390,6 @@ public final class VolumeTargets implements LunPresenter {
     return hosts;
   }
 
-  /** The lineage behind a target, if the target is open. */
-  public Optional<HostedLineage> find(String target) {
-    return online(target).flatMap(PublishedLun::opened).map(OpenLun::lineage);
-  }
-
   /** The id of the lineage behind a target, if it is presented. */
   public Optional<VolumeId> lineageOf(String target) {
     return online(target).map(disk -> disk.volume().lineage());

@@ -2,7 +2,6 @@ package io.sandrift.server.iscsi;
 
 import io.netty.channel.EventLoop;
 import io.sandrift.server.net.Trace;
-import io.sandrift.server.scsi.task.DeviceServer;
 import io.sandrift.server.scsi.task.NexusId;
 import java.util.concurrent.CompletableFuture;
 
@@ -21,10 +20,4 @@ public interface NexusOpener {
    */
   CompletableFuture<OpenedNexus> open(
       NexusId nexus, Host host, Trace trace, EventLoop loop, Runnable onFenced);
-
-  /** For a device that is all here: there is nothing to fence. */
-  static NexusOpener of(DeviceServer device) {
-    return (nexus, host, trace, loop, onFenced) ->
-        CompletableFuture.completedFuture(new OpenedNexus(device, () -> {}));
-  }
 }

@@ -22,16 +22,6 @@ public record Target(
     NexusOpener opening,
     boolean multipath) {
 
-  /** A target that each host reaches by a single path. */
-  public Target(
-      String name,
-      String alias,
-      String service,
-      Authentication authentication,
-      NexusOpener opening) {
-    this(name, alias, service, authentication, opening, false);
-  }
-
   /**
    * The target's portal group tag at a server.
    *

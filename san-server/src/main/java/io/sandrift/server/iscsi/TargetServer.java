@@ -165,19 +165,11 @@ public final class TargetServer implements AutoCloseable {
   /**
    * Begins to listen.
    *
+   * @param told where initiators reach this portal, from behind whatever forwards or balances
+   *     connections; null where they reach it as it is
    * @return the address that it listens on, with the port that the system chose if {@code address}
    *     has port 0
    * @throws IOException when it can't, with a message that says why and what to do
-   */
-  public InetSocketAddress listen(InetSocketAddress address) throws IOException {
-    return listen(address, null);
-  }
-
-  /**
-   * As {@link #listen(InetSocketAddress)}.
-   *
-   * @param told where initiators reach this portal, from behind whatever forwards or balances
-   *     connections; null where they reach it as it is
    */
   public InetSocketAddress listen(InetSocketAddress address, @Nullable TargetAddress told)
       throws IOException {

@@ -14,6 +14,7 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
@@ -44,8 +45,8 @@ class BackupIndexTest {
                 return request.get();
               }
             });
-    repository.write(withoutDescent(FUTURE, "db", 1, 2000), Runnable::run);
-    repository.write(withoutDescent(LAST, "orders", 2, 1000), Runnable::run);
+    repository.write(withoutDescent(FUTURE, "db", 1, 2000), Instant.EPOCH, Runnable::run);
+    repository.write(withoutDescent(LAST, "orders", 2, 1000), Instant.EPOCH, Runnable::run);
     index = new BackupIndex(repository, TargetLedger.EMPTY);
   }
 
@@ -92,7 +93,7 @@ class BackupIndexTest {
     Repository writing = Repository.find(near, "", Repository.Retry.NEVER).orElseThrow();
     for (int i = 0; i < 30; i++) {
       BackupName name = new BackupName(VolumeId.random().toString(), LAST.id());
-      writing.write(withoutDescent(name, "db", 1, 0), Runnable::run);
+      writing.write(withoutDescent(name, "db", 1, 0), Instant.EPOCH, Runnable::run);
     }
     AtomicInteger reading = new AtomicInteger();
     AtomicInteger most = new AtomicInteger();

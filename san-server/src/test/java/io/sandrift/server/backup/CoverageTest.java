@@ -8,6 +8,7 @@ import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.schedule.Interval;
+import io.sandrift.volume.schedule.TimeOfDay;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -22,7 +23,8 @@ class CoverageTest {
   private static final BackupStatus MADE = NONE.made(new BackupStatus.Newest("a", NINE), true);
 
   private static Coverage every(String interval, BackupStatus status) {
-    List<RetentionRule> rules = List.of(new RetentionRule(Interval.parse(interval), 1));
+    List<RetentionRule> rules =
+        List.of(new RetentionRule(Interval.parse(interval), 1, TimeOfDay.MIDNIGHT_UTC));
     return new Coverage(
         DB,
         status,
@@ -98,7 +100,8 @@ class CoverageTest {
   }
 
   private static BackupSchedule saved(int keep, int minute, boolean prunes) {
-    List<RetentionRule> rules = List.of(new RetentionRule(Interval.parse("1h"), keep));
+    List<RetentionRule> rules =
+        List.of(new RetentionRule(Interval.parse("1h"), keep, TimeOfDay.MIDNIGHT_UTC));
     return new BackupSchedule(
         "nas", BackupSchedule.Scope.CLASS, "default", rules, null, 0, minutes(minute), prunes);
   }

@@ -80,7 +80,7 @@ class RestoreChoiceTest {
                 origin,
                 null,
                 isEarlierVersion ? null : index.relatives(job, backup, name, previous, origin)));
-    repository.write(root, Runnable::run);
+    repository.write(root, Instant.EPOCH, Runnable::run);
     return root;
   }
 

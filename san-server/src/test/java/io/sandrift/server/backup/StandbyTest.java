@@ -9,6 +9,7 @@ import io.sandrift.volume.backup.retention.RetentionRule;
 import io.sandrift.volume.backup.transfer.PieceRanges;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.schedule.Interval;
+import io.sandrift.volume.schedule.TimeOfDay;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -37,7 +38,10 @@ class StandbyTest {
         new Root.Descent(
             sequence,
             beforeLoss,
-            Json.MAPPER.valueToTree(List.of(new RetentionRule(Interval.parse("1h"), 1)))));
+            Json.MAPPER.valueToTree(
+                List.of(new RetentionRule(Interval.parse("1h"), 1, TimeOfDay.MIDNIGHT_UTC))),
+            null,
+            null));
   }
 
   @Test

@@ -30,6 +30,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.IntStream;
@@ -201,7 +202,7 @@ class FillSimulationTest {
       ClusterFacts standing =
           new ClusterFacts(
               servers.values().stream()
-                  .map(its -> new ServerFacts(its.id, 1, its.capacity(), its.free(), 0, false))
+                  .map(its -> new ServerFacts(its.id, 1, its.capacity(), its.free(), 0, false, ""))
                   .toList(),
               volumes.stream().map(Cluster::standing).toList());
       Planning planning = PlanMaker.plan(standing, PlanRequest.rebalancing(Rebalance.CAPACITY), 0);
@@ -224,7 +225,7 @@ class FillSimulationTest {
         List<ServerId> at = copies.stream().map(copy -> copy.server.id).toList();
         partitions.add(new PartitionFacts(at.get(0), copies.get(0).bytes, 0, at, List.of()));
       }
-      return new VolumeFacts(new VolumeName("v"), volume.id(), partitions);
+      return new VolumeFacts(new VolumeName("v"), volume.id(), partitions, "", Set.of(), 0);
     }
 
     private Copy moved(Copy old, ServerId to) {

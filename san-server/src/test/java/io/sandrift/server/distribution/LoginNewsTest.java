@@ -61,7 +61,8 @@ class LoginNewsTest {
             "v",
             "default",
             new Authentication.NotRequired(),
-            (nexus, host, trace, loop, onFenced) -> new CompletableFuture<>()));
+            (nexus, host, trace, loop, onFenced) -> new CompletableFuture<>(),
+            false));
   }
 
   @AfterEach

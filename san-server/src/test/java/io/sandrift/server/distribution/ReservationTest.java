@@ -62,7 +62,8 @@ class ReservationTest {
             "v",
             "default",
             new Authentication.NotRequired(),
-            (nexus, host, trace, loop, onFenced) -> new CompletableFuture<>()));
+            (nexus, host, trace, loop, onFenced) -> new CompletableFuture<>(),
+            false));
   }
 
   @AfterEach

@@ -35,7 +35,8 @@ class SlaveRoleTest {
           "v",
           "gold",
           new Authentication.NotRequired(),
-          (nexus, host, trace, loop, onFenced) -> new CompletableFuture<>());
+          (nexus, host, trace, loop, onFenced) -> new CompletableFuture<>(),
+          false);
   private static final DistributionLimits LIMITS =
       new DistributionLimits(
           Duration.ofSeconds(1),

@@ -108,7 +108,7 @@ public final class HostingServer implements AutoCloseable {
         new Replication(
             id,
             disks,
-            new EntryChanges(zookeeper),
+            new EntryChanges(zookeeper, Runnable::run),
             new TrustedCatalog(),
             new Replication.Peers(
                 new PeerMessages(peers, links, replicaLoop.next(), "replica"),

@@ -545,7 +545,8 @@ class HostingTest {
           .asString()
           .endsWith(":demo:monday/0");
       assertThat(online.targetsOf(Set.of(volume.id())))
-          .containsExactlyInAnyOrder(volume.name().targetName(), MONDAY.targetName());
+          .containsExactlyInAnyOrder(
+              volume.name().targetName(), volume.name().targetName() + ":" + MONDAY.name());
 
       catalog.delete(volume.name());
 
@@ -693,7 +694,7 @@ class HostingTest {
             new Replication(
                 SELF,
                 disks,
-                new EntryChanges(zookeeper),
+                new EntryChanges(zookeeper, Runnable::run),
                 new TrustedCatalog(),
                 new Replication.Peers(
                     new PeerMessages(peers, links, loops.next(), "replica"),

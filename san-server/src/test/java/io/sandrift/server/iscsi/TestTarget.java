@@ -18,6 +18,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
@@ -46,7 +47,14 @@ final class TestTarget implements AutoCloseable {
 
     PresentedTargets targets = new PresentedTargets();
     targets.publish(
-        new Target(NAME, "test", "standard", Authentication.NOT_REQUIRED, NexusOpener.of(disk)));
+        new Target(
+            NAME,
+            "test",
+            "standard",
+            Authentication.NOT_REQUIRED,
+            (nexus, host, trace, loop, onFenced) ->
+                CompletableFuture.completedFuture(new OpenedNexus(disk, () -> {})),
+            false));
     target =
         new TargetServer(
             targets,
@@ -60,7 +68,7 @@ final class TestTarget implements AutoCloseable {
         new SessionWatcher() {},
         CommandMeter.NONE,
         name -> {});
-    portal = target.listen(new InetSocketAddress("127.0.0.1", 0));
+    portal = target.listen(new InetSocketAddress("127.0.0.1", 0), null);
   }
 
   static TestTarget start(Path directory, TargetLimits limits, Duration nopInterval)

@@ -36,11 +36,6 @@ public record SnapshotName(VolumeName volume, String name) {
     return new SnapshotName(new VolumeName(text.substring(0, colon)), text.substring(colon + 1));
   }
 
-  /** The iSCSI name of its target, while it is published. */
-  public String targetName() {
-    return volume.targetName() + ":" + name;
-  }
-
   private static String abbreviated(String text) {
     return text.length() <= 80 ? text : text.substring(0, 80) + "...";
   }

@@ -42,11 +42,6 @@ public final class EntryChanges {
   private final Set<PartitionMapFollower> writing = new HashSet<>();
   private boolean isDispatching;
 
-  /** Creates an instance that begins each write at once. */
-  public EntryChanges(CuratorFramework zookeeper) {
-    this(zookeeper, Runnable::run);
-  }
-
   /**
    * @param zookeeper the client that the followers use
    * @param callers the thread that asks for changes. A write begins after the work that is queued

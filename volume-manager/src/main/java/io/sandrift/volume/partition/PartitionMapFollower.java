@@ -59,21 +59,10 @@ public final class PartitionMapFollower implements AutoCloseable {
   private boolean hasLastLookBegun = true;
 
   /**
-   * Creates a follower with its own pace; followers from {@link PartitionMaps#follower} share a
-   * pace.
-   *
    * @param known the map that is already known
    * @param onNewer called with each newer map before {@link #current} returns it; on any thread,
    *     one at a time; must not block
    */
-  public PartitionMapFollower(
-      CuratorFramework zookeeper,
-      VolumeName name,
-      PartitionMap known,
-      Consumer<PartitionMap> onNewer) {
-    this(zookeeper, name, known, onNewer, new WatchPace());
-  }
-
   PartitionMapFollower(
       CuratorFramework zookeeper,
       VolumeName name,

@@ -125,9 +125,5 @@ public record Report(
     public Replica {
       aside = Objects.requireNonNullElse(aside, Set.of());
     }
-
-    public Replica(boolean leading, long lastInSync, boolean unsure, long bytesToCopy) {
-      this(leading, lastInSync, unsure, bytesToCopy, Set.of());
-    }
   }
 }

@@ -1,7 +1,6 @@
 package io.sandrift.volume.repartition;
 
 import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.json.Json;
 import java.io.IOException;
@@ -30,25 +29,12 @@ public final class PlanJson {
   }
 
   /**
-   * Reads the output of {@link #encode}.
-   *
-   * @throws IllegalArgumentException if it is not a valid plan, or has a newer format; the message
-   *     says what was expected
-   */
-  public static Plan decode(JsonNode node) {
-    try (JsonParser parser = node.traverse()) {
-      parser.nextToken();
-      return read(parser);
-    } catch (IOException e) {
-      throw new IllegalArgumentException("the plan can't be read: " + e.getMessage(), e);
-    }
-  }
-
-  /**
-   * As {@link #decode}, but streaming: memory holds only the moves, whatever else the text
-   * contains.
+   * Reads the output of {@link #encode} as a stream: memory holds only the moves, whatever else the
+   * text contains.
    *
    * @param parser at the plan's beginning; afterwards at its end
+   * @throws IllegalArgumentException if it is not a valid plan, or has a newer format; the message
+   *     says what was expected
    * @throws IOException if the text ends early, or is not JSON
    */
   public static Plan read(JsonParser parser) throws IOException {

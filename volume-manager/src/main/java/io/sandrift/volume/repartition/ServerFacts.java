@@ -37,17 +37,6 @@ public record ServerFacts(
     }
   }
 
-  /** Creates a server without a zone. */
-  public ServerFacts(
-      ServerId id,
-      double weight,
-      long capacityBytes,
-      long freeBytes,
-      double pressure,
-      boolean isDraining) {
-    this(id, weight, capacityBytes, freeBytes, pressure, isDraining, "");
-  }
-
   /** Creates a server whose classes of disks aren't known. */
   public ServerFacts(
       ServerId id,

@@ -26,11 +26,6 @@ public record VolumeFacts(
     partitions = List.copyOf(partitions);
   }
 
-  /** Creates a volume that takes any class of disk. */
-  public VolumeFacts(VolumeName name, VolumeId id, List<PartitionFacts> partitions) {
-    this(name, id, partitions, "", Set.of(), 0);
-  }
-
   CopySize copyOf(PartitionFacts partition) {
     return new CopySize(partition.usedBytes(), sizeBytes / partitions.size());
   }

@@ -25,7 +25,7 @@ class EntryChangesTest extends WithZooKeeper {
 
   @BeforeEach
   void start() {
-    changes = new EntryChanges(zookeeper);
+    changes = new EntryChanges(zookeeper, Runnable::run);
     volume = migrated("demo");
     follower = followerOf(volume);
   }

@@ -39,7 +39,7 @@ class MapMigrationTest extends WithZooKeeper {
 
   @Test
   void untilItsMigrationAMapStaysInFormatOne() throws Exception {
-    new EntryChanges(zookeeper).change(followerOf(volume), 0, at(2, B)).get();
+    new EntryChanges(zookeeper, Runnable::run).change(followerOf(volume), 0, at(2, B)).get();
     assertThat(beneathName()).startsWith("{\"format\":1,").contains("entries");
     assertThat(migrated()).isEmpty();
   }
@@ -80,7 +80,8 @@ class MapMigrationTest extends WithZooKeeper {
   @Test
   void theFirstReplicaMigratesTheMap() throws Exception {
     PartitionEntry grown = at(1, A).placedAt(List.of(A, B));
-    PartitionMap written = new EntryChanges(zookeeper).change(followerOf(volume), 0, grown).get();
+    PartitionMap written =
+        new EntryChanges(zookeeper, Runnable::run).change(followerOf(volume), 0, grown).get();
     assertThat(migrated()).containsExactly(volume.id());
     assertThat(mapOf(volume)).isEqualTo(written);
   }
@@ -125,7 +126,7 @@ class MapMigrationTest extends WithZooKeeper {
     List<CompletableFuture<PartitionMap>> all = new ArrayList<>();
     for (int i = 0; i < servers.size(); i++) {
       PartitionEntry to = at(1, A).placedAt(i == 3 ? List.of(A, B) : List.of(A));
-      all.add(new EntryChanges(zookeeper).change(servers.get(i), i, to));
+      all.add(new EntryChanges(zookeeper, Runnable::run).change(servers.get(i), i, to));
     }
     migrate();
     all.forEach(CompletableFuture::join);

@@ -207,7 +207,7 @@ class PartitionMapFollowerTest {
       Volume gone = catalog.create(VolumeSpec.of(new VolumeName("gone-" + i), 1 << 20)).volume();
       PartitionMap map = maps.findOrPlace(LineageSpec.of(gone), () -> allAt(A));
       try (PartitionMapFollower follower =
-          new PartitionMapFollower(zookeeper, gone.name(), map, newer -> {})) {
+          new PartitionMapFollower(zookeeper, gone.name(), map, newer -> {}, new WatchPace())) {
         follower.start();
         PartitionMap moved = map.moved(0, List.of(B), List.of(B));
         if (i % 2 == 0) {
@@ -275,7 +275,7 @@ class PartitionMapFollowerTest {
 
   private PartitionMapFollower follower() {
     return new PartitionMapFollower(
-        zookeeper, volume.name(), first, map -> heard.add(map.version()));
+        zookeeper, volume.name(), first, map -> heard.add(map.version()), new WatchPace());
   }
 
   private void awaitVersion(PartitionMapFollower follower, int version) throws Exception {

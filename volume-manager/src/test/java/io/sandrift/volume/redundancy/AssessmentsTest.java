@@ -10,6 +10,7 @@ import io.sandrift.volume.redundancy.Redundancy.State;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -70,10 +71,12 @@ class AssessmentsTest {
 
   @Test
   void anAbridgedReportKeepsWhatTheMapDoesNotSay() {
-    Report.Replica following = new Report.Replica(false, 9, false, 0);
+    Report.Replica following = new Report.Replica(false, 9, false, 0, Set.of());
     Report report =
         new Report(
-            Map.of(0, following, 1, following, 2, new Report.Replica(false, 9, true, 0)), 0, 0);
+            Map.of(0, following, 1, following, 2, new Report.Replica(false, 9, true, 0, Set.of())),
+            0,
+            0);
 
     assertThat(report.abridged(scene.map(), id("b")).replicas()).containsOnlyKeys(1, 2);
   }

@@ -30,7 +30,7 @@ class PartitionCopiesTest {
 
   @Test
   void aStaleCopyIsKeptWhileThePrimaryIsEmptyOrSilent() {
-    Report empty = new Report(Map.of(0, new Report.Replica(false, 0, false, 0)), 0, 0);
+    Report empty = new Report(Map.of(0, new Report.Replica(false, 0, false, 0, Set.of())), 0, 0);
 
     assertThat(survivesLossOfA(Map.of(A, DISK_LOST, B, empty))).isFalse();
     assertThat(survivesLossOfA(Map.of(A, DISK_LOST))).isFalse();

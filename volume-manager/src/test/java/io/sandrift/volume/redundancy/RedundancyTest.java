@@ -79,14 +79,15 @@ class RedundancyTest {
 
   @Test
   void aTakeoverCountsBeforeTheMapShowsIt() {
-    Report leads = new Report(Map.of(0, new Report.Replica(true, 10, false, 0)), 0, 0);
+    Report leads = new Report(Map.of(0, new Report.Replica(true, 10, false, 0, Set.of())), 0, 0);
     assertThat(pair().away("a").says("b", leads).judged().isServed()).isTrue();
   }
 
   @Test
   void aRebuildCountsTheCopiesThatAreNotBegunYet() {
     Report copying =
-        new Report(Map.of(0, new Report.Replica(true, 9, false, 10 << 20)), 30 << 20, 1 << 20);
+        new Report(
+            Map.of(0, new Report.Replica(true, 9, false, 10 << 20, Set.of())), 30 << 20, 1 << 20);
     Redundancy volume =
         new Scene(2, 1).partition("ab", "a").partition("a", "a").says("a", copying).judged();
     assertThat(RedundancyWords.summary(volume))

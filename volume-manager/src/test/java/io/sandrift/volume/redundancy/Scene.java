@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** A volume at servers named by one letter each; a, b and c answer unless told otherwise. */
 final class Scene {
@@ -66,7 +67,7 @@ final class Scene {
       reports
           .get(server)
           .replicas()
-          .put(entries.size() - 1, new Report.Replica(false, lastInSync, isUnsure, 0));
+          .put(entries.size() - 1, new Report.Replica(false, lastInSync, isUnsure, 0, Set.of()));
     }
     return this;
   }

@@ -32,9 +32,9 @@ class PlanExamplesTest {
 
   @Test
   void twoPercentOfADiskIsLeftForClientWrites() {
-    ServerFacts full = new ServerFacts(B, 1, 100 * GIB, 12 * GIB, 0, false);
+    ServerFacts full = new ServerFacts(B, 1, 100 * GIB, 12 * GIB, 0, false, "");
     assertThat(full.roomBytes()).isEqualTo(10 * GIB);
-    assertThat(new ServerFacts(B, 1, 100 * GIB, GIB, 0, false).roomBytes()).isZero();
+    assertThat(new ServerFacts(B, 1, 100 * GIB, GIB, 0, false, "").roomBytes()).isZero();
     assertThat(plan(PlanRequest.removing(A), List.of(idle(A), full), on(A, 10)).moves()).hasSize(1);
     assertThat(refusal(PlanRequest.removing(A), List.of(idle(A), full), on(A, 11)))
         .isEqualTo(
@@ -46,7 +46,7 @@ class PlanExamplesTest {
   @Test
   void allPartitionsSentToAServerFitThereTogether() {
     List<ServerFacts> servers =
-        List.of(idle(A), new ServerFacts(B, 1, 100 * GIB, 12 * GIB, 0, false));
+        List.of(idle(A), new ServerFacts(B, 1, 100 * GIB, 12 * GIB, 0, false, ""));
     assertThat(plan(PlanRequest.removing(A), servers, on(A, 6, 4)).bytes()).isEqualTo(10 * GIB);
     assertThat(refusal(PlanRequest.removing(A), servers, on(A, 6, 5))).contains("partition 1");
     assertThat(plan(PlanRequest.adding(B), servers, on(A, 11, 11)).moves()).isEmpty();
@@ -59,8 +59,8 @@ class PlanExamplesTest {
     List<ServerFacts> servers =
         List.of(
             idle(A),
-            new ServerFacts(B, 1, 100 * GIB, 12 * GIB, 0, false),
-            new ServerFacts(C, 1, 100 * GIB, 6 * GIB, 0, false));
+            new ServerFacts(B, 1, 100 * GIB, 12 * GIB, 0, false, ""),
+            new ServerFacts(C, 1, 100 * GIB, 6 * GIB, 0, false, ""));
     Plan plan = plan(PlanRequest.removing(A), servers, on(A, 2, 2, 10));
     assertThat(plan.moves())
         .extracting(Move::partition, Move::to)
@@ -155,7 +155,7 @@ class PlanExamplesTest {
   @Test
   void theServerWithMoreRoomTakesThePartitionWhenTwoLackAsMuch() {
     List<ServerFacts> servers =
-        List.of(idle(A), idle(B), new ServerFacts(C, 1, 100 * GIB, 50 * GIB, 0, false));
+        List.of(idle(A), idle(B), new ServerFacts(C, 1, 100 * GIB, 50 * GIB, 0, false, ""));
     assertThat(plan(PlanRequest.removing(A), servers, on(A, 1)).moves())
         .extracting(Move::to)
         .containsExactly(B);
@@ -175,7 +175,7 @@ class PlanExamplesTest {
   @Test
   void aServerOfTwiceTheWeightTakesTwiceAsMuch() {
     List<ServerFacts> servers =
-        List.of(idle(A), new ServerFacts(B, 2, 100 * GIB, 100 * GIB, 0, false));
+        List.of(idle(A), new ServerFacts(B, 2, 100 * GIB, 100 * GIB, 0, false, ""));
     assertThat(plan(PlanRequest.adding(B), servers, volume(0, A, A, A, A, A, A)).moves())
         .hasSize(4);
   }
@@ -235,7 +235,7 @@ class PlanExamplesTest {
   @Test
   void balancingByCapacityGivesALargerDiskMore() {
     List<ServerFacts> servers =
-        List.of(idle(A), new ServerFacts(B, 1, 200 * GIB, 200 * GIB, 0, false));
+        List.of(idle(A), new ServerFacts(B, 1, 200 * GIB, 200 * GIB, 0, false, ""));
     Plan plan =
         plan(PlanRequest.rebalancing(Rebalance.CAPACITY), servers, volume(0, A, A, A, A, A, A));
     assertThat(plan.moves()).hasSize(4);
@@ -260,7 +260,7 @@ class PlanExamplesTest {
   @Test
   void balancingByLoadMovesHalfOfTheBusyServersLoad() {
     List<ServerFacts> servers =
-        List.of(new ServerFacts(A, 1, 100 * GIB, 50 * GIB, 0.8, false), idle(B));
+        List.of(new ServerFacts(A, 1, 100 * GIB, 50 * GIB, 0.8, false, ""), idle(B));
     VolumeFacts volume =
         new VolumeFacts(
             new VolumeName("v0"),
@@ -268,7 +268,10 @@ class PlanExamplesTest {
             List.of(
                 new PartitionFacts(A, GIB, 300),
                 new PartitionFacts(A, GIB, 100),
-                new PartitionFacts(A, GIB, 200)));
+                new PartitionFacts(A, GIB, 200)),
+            "",
+            Set.of(),
+            0);
     Plan plan = plan(PlanRequest.rebalancing(Rebalance.LOAD), servers, volume);
     assertThat(plan.moves()).extracting(Move::partition).containsExactly(0);
     assertThat(plan.leastBytes()).isEqualTo(GIB);
@@ -282,13 +285,16 @@ class PlanExamplesTest {
   void aPartitionAddsLessPressureToAStrongerServer() {
     List<ServerFacts> servers =
         List.of(
-            new ServerFacts(A, 1, 100 * GIB, 50 * GIB, 0.8, false),
-            new ServerFacts(B, 4, 100 * GIB, 50 * GIB, 0, false));
+            new ServerFacts(A, 1, 100 * GIB, 50 * GIB, 0.8, false, ""),
+            new ServerFacts(B, 4, 100 * GIB, 50 * GIB, 0, false, ""));
     VolumeFacts volume =
         new VolumeFacts(
             new VolumeName("v0"),
             new VolumeId(new UUID(0, 0)),
-            List.of(new PartitionFacts(A, GIB, 300), new PartitionFacts(A, GIB, 100)));
+            List.of(new PartitionFacts(A, GIB, 300), new PartitionFacts(A, GIB, 100)),
+            "",
+            Set.of(),
+            0);
     Plan plan = plan(PlanRequest.rebalancing(Rebalance.LOAD), servers, volume);
     assertThat(plan.moves()).extracting(Move::partition).containsExactly(0);
     assertThat(plan.effects().get(1).pressureAfter()).isCloseTo(0.15, within(1e-9));
@@ -371,15 +377,15 @@ class PlanExamplesTest {
   @Test
   void anUnreadablePlanIsRefusedWithAReason() {
     ObjectNode node = JsonNodeFactory.instance.objectNode();
-    assertThatThrownBy(() -> PlanJson.decode(node)).hasMessageContaining("no repartition plan");
-    assertThatThrownBy(() -> PlanJson.decode(node.arrayNode()))
+    assertThatThrownBy(() -> PlanTrees.decode(node)).hasMessageContaining("no repartition plan");
+    assertThatThrownBy(() -> PlanTrees.decode(node.arrayNode()))
         .hasMessageContaining("no repartition plan");
     node.put("format", 1);
-    assertThatThrownBy(() -> PlanJson.decode(node)).hasMessageContaining("'moves' is missing");
+    assertThatThrownBy(() -> PlanTrees.decode(node)).hasMessageContaining("'moves' is missing");
     node.putArray("moves").addObject().put("volume", "v");
-    assertThatThrownBy(() -> PlanJson.decode(node)).hasMessageContaining("'volumeId' is missing");
+    assertThatThrownBy(() -> PlanTrees.decode(node)).hasMessageContaining("'volumeId' is missing");
     node.put("moves", 3);
-    assertThatThrownBy(() -> PlanJson.decode(node)).hasMessageContaining("'moves' is no list");
+    assertThatThrownBy(() -> PlanTrees.decode(node)).hasMessageContaining("'moves' is no list");
   }
 
   @Test
@@ -399,7 +405,7 @@ class PlanExamplesTest {
                 .at("/moves/0");
     IntStream.rangeClosed(0, PlanReader.MOST_MOVES)
         .forEach(i -> node.withArray("/moves").add(move));
-    assertThatThrownBy(() -> PlanJson.decode(node)).hasMessageContaining("more than 100000");
+    assertThatThrownBy(() -> PlanTrees.decode(node)).hasMessageContaining("more than 100000");
   }
 
   @Test
@@ -417,15 +423,16 @@ class PlanExamplesTest {
   // ---- Standings.
 
   private static ServerFacts idle(ServerId server) {
-    return new ServerFacts(server, 1, 100 * GIB, 100 * GIB, 0, false);
+    return new ServerFacts(server, 1, 100 * GIB, 100 * GIB, 0, false, "");
   }
 
   private static ServerFacts busy(ServerId server, double pressure) {
-    return new ServerFacts(server, 1, 100 * GIB, 50 * GIB, pressure, false);
+    return new ServerFacts(server, 1, 100 * GIB, 50 * GIB, pressure, false, "");
   }
 
   private static VolumeFacts volume(PartitionFacts... partitions) {
-    return new VolumeFacts(new VolumeName("v0"), new VolumeId(new UUID(0, 0)), List.of(partitions));
+    return new VolumeFacts(
+        new VolumeName("v0"), new VolumeId(new UUID(0, 0)), List.of(partitions), "", Set.of(), 0);
   }
 
   /** A volume that is wholly on one server, with the given GiB in each partition. */
@@ -433,7 +440,10 @@ class PlanExamplesTest {
     return new VolumeFacts(
         new VolumeName("v0"),
         new VolumeId(new UUID(0, 0)),
-        Arrays.stream(gib).mapToObj(size -> new PartitionFacts(server, size * GIB, 0)).toList());
+        Arrays.stream(gib).mapToObj(size -> new PartitionFacts(server, size * GIB, 0)).toList(),
+        "",
+        Set.of(),
+        0);
   }
 
   /** A volume with 1 GiB in each partition. */
@@ -441,7 +451,10 @@ class PlanExamplesTest {
     return new VolumeFacts(
         new VolumeName("v" + number),
         new VolumeId(new UUID(0, number)),
-        Arrays.stream(owners).map(owner -> new PartitionFacts(owner, GIB, 0)).toList());
+        Arrays.stream(owners).map(owner -> new PartitionFacts(owner, GIB, 0)).toList(),
+        "",
+        Set.of(),
+        0);
   }
 
   private static Plan plan(PlanRequest request, List<ServerFacts> servers, VolumeFacts... volumes) {

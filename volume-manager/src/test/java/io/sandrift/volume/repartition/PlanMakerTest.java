@@ -39,7 +39,7 @@ class PlanMakerTest {
           ClusterFacts before = random(seed, 100 * GIB);
           List<ServerFacts> servers = new ArrayList<>(before.servers());
           double weight = 0.25 + new Random(seed).nextDouble() * 4;
-          servers.add(new ServerFacts(NEW, weight, 1000 * GIB, 1000 * GIB, 0, false));
+          servers.add(new ServerFacts(NEW, weight, 1000 * GIB, 1000 * GIB, 0, false, ""));
           ClusterFacts standing = new ClusterFacts(servers, before.volumes());
 
           Plan plan = planned(standing, PlanRequest.adding(NEW));
@@ -68,7 +68,7 @@ class PlanMakerTest {
           int percent = draw.anInt(1, 400);
           double weight = percent / 100.0;
           List<ServerFacts> all = servers(servers, 1000 * GIB);
-          all.add(new ServerFacts(NEW, weight, 1000 * GIB, 1000 * GIB, 0, false));
+          all.add(new ServerFacts(NEW, weight, 1000 * GIB, 1000 * GIB, 0, false, ""));
           List<PartitionFacts> partitions = new ArrayList<>();
           for (int p = 0; p < 64; p++) {
             partitions.add(new PartitionFacts(all.get(p % servers).id(), GIB, 0));
@@ -87,7 +87,7 @@ class PlanMakerTest {
   void inALargeClusterAJoiningServerGetsItsShareFromFewVolumes() {
     List<ServerFacts> all = servers(24, 10_000 * GIB);
     List<VolumeFacts> volumes = narrowVolumes(all);
-    all.add(new ServerFacts(NEW, 1, 10_000 * GIB, 10_000 * GIB, 0, false));
+    all.add(new ServerFacts(NEW, 1, 10_000 * GIB, 10_000 * GIB, 0, false, ""));
 
     Plan plan = planned(new ClusterFacts(all, volumes), PlanRequest.adding(NEW));
 
@@ -330,8 +330,8 @@ class PlanMakerTest {
     ServerId cold = new ServerId("s1");
     List<ServerFacts> servers =
         List.of(
-            new ServerFacts(hot, 1, 100 * GIB, 50 * GIB, 0.9, false),
-            new ServerFacts(cold, 1, 100 * GIB, 50 * GIB, 0.1, false));
+            new ServerFacts(hot, 1, 100 * GIB, 50 * GIB, 0.9, false, ""),
+            new ServerFacts(cold, 1, 100 * GIB, 50 * GIB, 0.1, false, ""));
     ClusterFacts standing =
         new ClusterFacts(
             servers,
@@ -358,8 +358,8 @@ class PlanMakerTest {
     ClusterFacts standing =
         new ClusterFacts(
             List.of(
-                new ServerFacts(hot, 1, 1000 * GIB, 1000 * GIB, 0.5, false),
-                new ServerFacts(cold, 1, 1000 * GIB, 1000 * GIB, 0.3, false)),
+                new ServerFacts(hot, 1, 1000 * GIB, 1000 * GIB, 0.5, false, ""),
+                new ServerFacts(cold, 1, 1000 * GIB, 1000 * GIB, 0.3, false, "")),
             List.of(
                 volume(
                     "v",
@@ -381,8 +381,8 @@ class PlanMakerTest {
     ClusterFacts standing =
         new ClusterFacts(
             List.of(
-                new ServerFacts(new ServerId("s0"), 1, 100 * GIB, 50 * GIB, 0.2, false),
-                new ServerFacts(new ServerId("s1"), 1, 100 * GIB, 50 * GIB, 0, false)),
+                new ServerFacts(new ServerId("s0"), 1, 100 * GIB, 50 * GIB, 0.2, false, ""),
+                new ServerFacts(new ServerId("s1"), 1, 100 * GIB, 50 * GIB, 0, false, "")),
             List.of(volume("v", List.of(new PartitionFacts(new ServerId("s0"), 0, 100)))));
     assertThat(planned(standing, PlanRequest.rebalancing(Rebalance.LOAD)).moves()).isEmpty();
   }
@@ -391,7 +391,7 @@ class PlanMakerTest {
   @Tag("S12")
   void nothingMovesToAServerThatIsBeingEmptied() {
     List<ServerFacts> servers = servers(2, 100 * GIB);
-    servers.add(new ServerFacts(NEW, 1, 1000 * GIB, 1000 * GIB, 0, true));
+    servers.add(new ServerFacts(NEW, 1, 1000 * GIB, 1000 * GIB, 0, true, ""));
     List<PartitionFacts> partitions = new ArrayList<>();
     for (int p = 0; p < 8; p++) {
       partitions.add(new PartitionFacts(servers.get(p % 2).id(), GIB, 100));
@@ -428,7 +428,7 @@ class PlanMakerTest {
           long seed = draw.seed();
           Plan plan =
               planned(random(seed, 1000 * GIB), PlanRequest.rebalancing(Rebalance.CAPACITY));
-          assertThat(PlanJson.decode(PlanJson.encode(plan))).isEqualTo(plan);
+          assertThat(PlanTrees.decode(PlanJson.encode(plan))).isEqualTo(plan);
         });
   }
 
@@ -436,7 +436,7 @@ class PlanMakerTest {
   @Tag("S12")
   void aPlanOfANewerFormatIsRefusedWithAdvice() {
     ObjectNode newer = JsonNodeFactory.instance.objectNode().put("format", 2);
-    assertThatThrownBy(() -> PlanJson.decode(newer))
+    assertThatThrownBy(() -> PlanTrees.decode(newer))
         .hasMessageContaining("format 2")
         .hasMessageContaining("newer one");
   }
@@ -480,7 +480,7 @@ class PlanMakerTest {
               new PartitionFacts(move.to(), old.usedBytes(), old.operationsPerSecond()));
         }
       }
-      volumes.add(new VolumeFacts(volume.name(), volume.id(), partitions));
+      volumes.add(new VolumeFacts(volume.name(), volume.id(), partitions, "", Set.of(), 0));
     }
     return new ClusterFacts(standing.servers(), volumes);
   }
@@ -488,7 +488,7 @@ class PlanMakerTest {
   private static List<ServerFacts> servers(int count, long freeBytes) {
     List<ServerFacts> servers = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      servers.add(new ServerFacts(new ServerId("s" + i), 1, freeBytes, freeBytes, 0, false));
+      servers.add(new ServerFacts(new ServerId("s" + i), 1, freeBytes, freeBytes, 0, false, ""));
     }
     return servers;
   }
@@ -512,7 +512,8 @@ class PlanMakerTest {
               freeBytes * 2,
               (long) (freeBytes * (0.1 + 0.9 * random.nextDouble())),
               random.nextDouble(),
-              false));
+              false,
+              ""));
     }
     RendezvousPlacement placement = new RendezvousPlacement(weights);
     List<VolumeFacts> volumes = new ArrayList<>();
@@ -530,13 +531,13 @@ class PlanMakerTest {
                 even ? GIB / 4 : (long) (GIB * random.nextDouble() * random.nextInt(2)),
                 random.nextInt(3) * 100.0 * random.nextInt(10)));
       }
-      volumes.add(new VolumeFacts(new VolumeName("v" + v), id, partitions));
+      volumes.add(new VolumeFacts(new VolumeName("v" + v), id, partitions, "", Set.of(), 0));
     }
     return new ClusterFacts(servers, volumes);
   }
 
   private static VolumeFacts volume(String name, List<PartitionFacts> partitions) {
-    return new VolumeFacts(new VolumeName(name), id(name), partitions);
+    return new VolumeFacts(new VolumeName(name), id(name), partitions, "", Set.of(), 0);
   }
 
   private static VolumeId id(String name) {

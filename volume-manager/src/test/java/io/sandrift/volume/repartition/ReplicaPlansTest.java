@@ -92,7 +92,10 @@ class ReplicaPlansTest {
             VolumeId.random(),
             Stream.of(partitions)
                 .map(at -> PartitionFacts.of(PartitionEntry.first(ids(at)), 2, GIB, 0))
-                .toList());
+                .toList(),
+            "",
+            Set.of(),
+            0);
     return PlanMaker.plan(new ClusterFacts(servers, List.of(volume)), request, 0);
   }
 

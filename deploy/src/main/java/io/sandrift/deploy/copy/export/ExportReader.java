@@ -42,11 +42,6 @@ public final class ExportReader implements Source {
   /** Read already; it follows the records that were lost. */
   private @Nullable Head afterGap;
 
-  /** One that fails at the first damage. */
-  public ExportReader(InputStream in) throws IOException {
-    this(in, Damage.refused());
-  }
-
   /** Reads the header. The stream stays the caller's to close. */
   public ExportReader(InputStream in, Damage damage) throws IOException {
     this.in = new RecordInput(in);

@@ -22,12 +22,9 @@ public final class ExportWriter implements Sink {
     this.out = new DataOutputStream(new BufferedOutputStream(out, 64 << 10));
   }
 
-  /** Writes the header. The stream stays the caller's to close. */
-  public static ExportWriter begin(OutputStream out, ExportHeader header) throws IOException {
-    return begin(out, header, false);
-  }
-
   /**
+   * Writes the header. The stream stays the caller's to close.
+   *
    * @param takesLost whether chunks may be lost ones, which needs the newer format
    */
   public static ExportWriter begin(OutputStream out, ExportHeader header, boolean takesLost)

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.sandrift.deploy.copy.Chunk;
+import io.sandrift.deploy.copy.Damage;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.cli.VolumeSnapshots.Snapshot;
 import io.sandrift.volume.lineage.SnapshotName;
@@ -40,7 +41,8 @@ class ExportFormatTest {
     try (InputStream in = getClass().getResourceAsStream("/format-1.backup")) {
       byte[] described = in.readAllBytes();
       assertThat(sample()).isEqualTo(described);
-      assertThat(new ExportReader(stream(described)).header()).isEqualTo(INCREMENT);
+      assertThat(new ExportReader(stream(described), Damage.refused()).header())
+          .isEqualTo(INCREMENT);
       assertThat(read(described)).containsExactly(data(512), Chunk.zeros(4096, 1L << 39));
     }
   }
@@ -127,7 +129,7 @@ class ExportFormatTest {
 
   private static byte[] write(ExportHeader header, Chunk... chunks) throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    ExportWriter writer = ExportWriter.begin(out, header);
+    ExportWriter writer = ExportWriter.begin(out, header, false);
     for (Chunk chunk : chunks) {
       writer.put(chunk);
     }
@@ -136,7 +138,7 @@ class ExportFormatTest {
   }
 
   private static List<Chunk> read(byte[] backup) throws IOException {
-    ExportReader reader = new ExportReader(stream(backup));
+    ExportReader reader = new ExportReader(stream(backup), Damage.refused());
     List<Chunk> chunks = new ArrayList<>();
     for (Chunk chunk = reader.next(); chunk != null; chunk = reader.next()) {
       chunks.add(chunk);

@@ -115,14 +115,9 @@ public final class AdminRoutes {
    * A stream of server-sent events. It holds no thread, and ends when the token that it was opened
    * with does; when too many are open, there is a problem instead.
    *
-   * @param onOpen called when somebody listens
+   * @param subscription reads the request, and returns what to call once the stream is open
    */
-  public AdminRoutes events(String path, RouteRule rule, Consumer<EventStream> onOpen) {
-    return eventsFor(path, rule, exchange -> onOpen);
-  }
-
-  /** The same where the request says which events it wants. */
-  public AdminRoutes eventsFor(
+  public AdminRoutes events(
       String path, RouteRule rule, Function<Exchange, Consumer<EventStream>> subscription) {
     return get(
         path,

@@ -54,22 +54,6 @@ public final class AdminServer implements AutoCloseable {
   private volatile HttpConfiguration protocol = new HttpConfiguration();
 
   /**
-   * A server without authentication or an audit log.
-   *
-   * @param address a loopback address; port 0 is any free one
-   * @param resources what it answers, besides {@code /v1} itself
-   */
-  AdminServer(InetSocketAddress address, List<AdminResource> resources) {
-    this(
-        address,
-        null,
-        RequestAuthenticator.ofLoopback(address.getAddress()),
-        new MutationHandler(entry -> {}, "", InstantSource.system()),
-        RequestLimits.USUAL,
-        resources);
-  }
-
-  /**
    * @param address where to listen; port 0 is any free one
    * @param tls the server's certificate and key; null to speak plain HTTP
    * @param audit where changes are written down

@@ -101,11 +101,6 @@ public final class Problem extends RuntimeException {
     return status;
   }
 
-  /** The machine-readable type. */
-  public String type() {
-    return type;
-  }
-
   /** The body of an answer of {@link #CONTENT_TYPE}. */
   byte[] body() {
     return (view() + "\n").getBytes(StandardCharsets.UTF_8);

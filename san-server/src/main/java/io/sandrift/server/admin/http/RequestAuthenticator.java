@@ -68,11 +68,6 @@ public final class RequestAuthenticator {
     users.onChange(this::closeStreams);
   }
 
-  /** Lets everybody on this machine in. */
-  static RequestAuthenticator ofLoopback(InetAddress listening) {
-    return new RequestAuthenticator(listening, false, Users.NONE, null, InstantSource.system());
-  }
-
   /**
    * Called before every request, also for paths that don't exist.
    *

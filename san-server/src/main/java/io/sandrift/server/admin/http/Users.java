@@ -7,38 +7,6 @@ import java.util.function.UnaryOperator;
 /** The users of the admin API. Safe for all threads; changes wait for ZooKeeper. */
 public interface Users {
 
-  /** No users, for a server without authentication. */
-  Users NONE =
-      new Users() {
-        @Override
-        public List<User> list() {
-          return List.of();
-        }
-
-        @Override
-        public Optional<User> ofToken(String token) {
-          return Optional.empty();
-        }
-
-        @Override
-        public boolean add(User user) {
-          throw new UnsupportedOperationException("there are no users here");
-        }
-
-        @Override
-        public Optional<User> update(String name, UnaryOperator<User> change) {
-          throw new UnsupportedOperationException("there are no users here");
-        }
-
-        @Override
-        public boolean remove(String name) {
-          throw new UnsupportedOperationException("there are no users here");
-        }
-
-        @Override
-        public void onChange(Runnable listener) {}
-      };
-
   /** All users, by name. */
   List<User> list();
 

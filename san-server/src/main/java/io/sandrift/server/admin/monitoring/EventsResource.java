@@ -45,12 +45,6 @@ public final class EventsResource implements AdminResource, AutoCloseable {
 
   /**
    * @param load the load as {@code GET /v1/load} gives it
-   */
-  public EventsResource(Supplier<? extends JsonNode> load) {
-    this(load, () -> CompletableFuture.completedFuture(Map.of()));
-  }
-
-  /**
    * @param stamps for each subject a number that differs after a change
    */
   public EventsResource(
@@ -63,7 +57,7 @@ public final class EventsResource implements AdminResource, AutoCloseable {
   public void routes(AdminRoutes routes) {
     routes
         .link("events", "/v1/events")
-        .eventsFor(
+        .events(
             "/v1/events",
             Role.VIEWER,
             exchange -> {

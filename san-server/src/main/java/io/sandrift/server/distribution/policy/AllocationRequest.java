@@ -2,7 +2,6 @@ package io.sandrift.server.distribution.policy;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.view.ServerLoad;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -74,27 +73,6 @@ public record AllocationRequest(
         attempt,
         refused,
         ownLoad,
-        homeServer,
-        ownServer,
-        zone);
-  }
-
-  /** The next attempt, after {@code server} has refused. */
-  public AllocationRequest refusedBy(ServerId server) {
-    Set<ServerId> all = new HashSet<>(refused);
-    all.add(server);
-    return new AllocationRequest(
-        session,
-        client,
-        volume,
-        service,
-        reached,
-        siblings,
-        locality,
-        expectedPressure,
-        attempt + 1,
-        all,
-        reachedLoad,
         homeServer,
         ownServer,
         zone);

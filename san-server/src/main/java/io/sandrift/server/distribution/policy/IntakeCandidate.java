@@ -1,7 +1,6 @@
 package io.sandrift.server.distribution.policy;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.load.view.ServerLoad;
 
 /**
  * A resource that may become the intake, as described by its data messages and its node.
@@ -31,16 +30,5 @@ public record IntakeCandidate(
   /** The candidate's rating, or its node's spare capacity, whichever is less. */
   double worth() {
     return Math.min(rating, Math.max(0, 1 - load));
-  }
-
-  /** Creates a candidate for a server without a rating. Its spare capacity serves as the rating. */
-  public static IntakeCandidate of(ServerLoad load, String service, String node) {
-    double predicted = load.predicted();
-    return new IntakeCandidate(
-        load.server(),
-        node,
-        Math.min(1, Math.max(0, 1 - predicted)),
-        predicted,
-        load.admits(service));
   }
 }

@@ -54,15 +54,6 @@ public sealed interface LoginStep {
   record Completed(LoginOutcome outcome, LoginResponse response) implements LoginStep {
 
     /**
-     * The same for a session that now exists.
-     *
-     * @param tsih 1 to 65535
-     */
-    public Completed withTsih(int tsih) {
-      return withSession(tsih, response.maxCmdSn());
-    }
-
-    /**
      * The same for a session that now exists and takes commands up to {@code maxCmdSn}.
      *
      * @param tsih 1 to 65535

@@ -37,10 +37,6 @@ public final class PrometheusPage {
   private final Measurements measurements;
   private final Supplier<Measurements> momentary;
 
-  public PrometheusPage(Measurements measurements) {
-    this(measurements, Measurements::new);
-  }
-
   /**
    * @param momentary supplies further metrics, computed for each page
    */

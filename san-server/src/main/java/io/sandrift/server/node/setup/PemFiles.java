@@ -56,16 +56,9 @@ public final class PemFiles {
    * @param certificate the server's certificate, and those between it and its authority
    * @param key its private key, PKCS#8 without a password
    * @param setting the key of the setting that names the key's file, for the message
-   * @throws SetupException if a file can't be used, or others can read the key
-   */
-  public static SSLContext serverContext(Path certificate, Path key, String setting)
-      throws SetupException {
-    return serverContext(certificate, key, setting, null);
-  }
-
-  /**
    * @param byName a file, which may come and go, with a certificate and key for the callers that
    *     ask for one of its host names
+   * @throws SetupException if a file can't be used, or others can read the key
    */
   public static SSLContext serverContext(
       Path certificate, Path key, String setting, @Nullable Path byName) throws SetupException {

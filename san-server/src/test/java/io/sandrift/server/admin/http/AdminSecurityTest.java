@@ -71,7 +71,7 @@ class AdminSecurityTest {
           .page("/look", Role.VIEWER, exchange -> exchange.answer(count()))
           .post("/poke", Role.OPERATOR, this::poke)
           .delete("/poke", Role.ADMIN, exchange -> exchange.done())
-          .events("/stream", Role.VIEWER, stream -> stream.send("hello", "you"));
+          .events("/stream", Role.VIEWER, exchange -> stream -> stream.send("hello", "you"));
     }
 
     private void poke(Exchange exchange) {

@@ -87,7 +87,7 @@ class AdminServerTest {
   void start() throws Exception {
     mirror.start();
     server =
-        new AdminServer(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0), resources());
+        OpenServers.at(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0), resources());
     server.start();
   }
 
@@ -471,7 +471,7 @@ class AdminServerTest {
   @Test
   void aTakenPortIsNamedWithAdvice() throws Exception {
     AdminServer second =
-        new AdminServer(
+        OpenServers.at(
             new InetSocketAddress(InetAddress.getByName("127.0.0.1"), server.port()), List.of());
     assertThatThrownBy(second::start)
         .isInstanceOf(IOException.class)

@@ -51,7 +51,7 @@ class AdminTlsTest {
         new AdminServer(
             new InetSocketAddress(loopback, 0),
             ours,
-            RequestAuthenticator.ofLoopback(loopback),
+            OpenServers.authenticator(loopback),
             new AuditLog(directory.resolve("audit")),
             "server-1",
             RequestLimits.USUAL,

@@ -11,6 +11,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -18,9 +20,11 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class EventStreamTest {
-  private final EventsResource events = new EventsResource(JsonNodeFactory.instance::objectNode);
+  private final EventsResource events =
+      new EventsResource(
+          JsonNodeFactory.instance::objectNode, () -> CompletableFuture.completedFuture(Map.of()));
   private final AdminServer server =
-      new AdminServer(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), List.of(events));
+      OpenServers.at(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), List.of(events));
   private Socket viewer;
   private BufferedReader received;
 

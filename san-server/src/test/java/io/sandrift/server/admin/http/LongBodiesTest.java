@@ -42,7 +42,7 @@ class LongBodiesTest {
   @BeforeEach
   void start() throws Exception {
     server =
-        new AdminServer(
+        OpenServers.at(
             new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0), List.of(new Lengthy()));
     server.start();
   }

@@ -81,7 +81,7 @@ class SlowCallersTest {
         new AdminServer(
             new InetSocketAddress(loopback, 0),
             null,
-            RequestAuthenticator.ofLoopback(loopback),
+            OpenServers.authenticator(loopback),
             new MutationHandler(entry -> {}, "alpha", InstantSource.system()),
             limits,
             List.of(new Waiting()));

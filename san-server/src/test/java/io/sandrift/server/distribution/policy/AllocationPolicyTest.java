@@ -10,10 +10,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sandrift.load.Draws;
+import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.view.ServerLoad;
 import io.sandrift.load.view.SystemLoad;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
@@ -95,7 +97,7 @@ class AllocationPolicyTest {
           for (int attempt = 0; attempt < load.admitting(GOLD).size(); attempt++) {
             var selected = policy.allocate(request, load, NOW).orElseThrow().server();
             assertThat(request.refused()).doesNotContain(selected);
-            request = request.refusedBy(selected);
+            request = refusedBy(request, selected);
             assertThat(request.attempt()).isEqualTo(attempt + 1);
           }
           assertThat(policy.allocate(request, load, NOW)).isEmpty();
@@ -259,5 +261,26 @@ class AllocationPolicyTest {
     assertThat(SampleWindow.of(heard).missing(NOW)).isEqualTo(1);
     assertThat(SampleWindow.of(heard).missing(NOW.minusSeconds(1))).isZero();
     assertThat(SampleWindow.of(server("a").unheard().load()).missing(NOW)).isEqualTo(1);
+  }
+
+  /** The next attempt, after {@code server} has refused. */
+  private static AllocationRequest refusedBy(AllocationRequest before, ServerId server) {
+    Set<ServerId> all = new HashSet<>(before.refused());
+    all.add(server);
+    return new AllocationRequest(
+        before.session(),
+        before.client(),
+        before.volume(),
+        before.service(),
+        before.reached(),
+        before.siblings(),
+        before.locality(),
+        before.expectedPressure(),
+        before.attempt() + 1,
+        all,
+        before.reachedLoad(),
+        before.homeServer(),
+        before.ownServer(),
+        before.zone());
   }
 }

@@ -89,7 +89,7 @@ class LibiscsiLoginIT {
         if (step instanceof LoginStep.Completed completed) {
           statSn = completed.outcome().nextStatSn();
           text = new TextPhase(completed.outcome(), initiator -> entries(), TextLimits.DEFAULT);
-          send(ctx, completed.withTsih(1).response());
+          send(ctx, completed.withSession(1, completed.response().maxCmdSn()).response());
         } else {
           send(ctx, step.response());
         }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class PrometheusPageTest {
 
   private final Measurements measurements = new Measurements();
-  private final PrometheusPage page = new PrometheusPage(measurements);
+  private final PrometheusPage page = new PrometheusPage(measurements, Measurements::new);
 
   @Test
   void aCounterHasItsSentenceItsTypeAndItsLabels() {

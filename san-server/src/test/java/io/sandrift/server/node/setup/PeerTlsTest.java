@@ -145,7 +145,8 @@ class PeerTlsTest {
     Files.copy(both, Path.of(file("both", "crt")), StandardCopyOption.COPY_ATTRIBUTES);
     Files.copy(both, Path.of(file("both", "key")), StandardCopyOption.COPY_ATTRIBUTES);
     assertThat(call(security("both", "ours"), new byte[] {7})).containsExactly(7);
-    assertThat(PemFiles.serverContext(both, both, "admin.tls.key").getProtocol()).isEqualTo("TLS");
+    assertThat(PemFiles.serverContext(both, both, "admin.tls.key", null).getProtocol())
+        .isEqualTo("TLS");
   }
 
   @Test

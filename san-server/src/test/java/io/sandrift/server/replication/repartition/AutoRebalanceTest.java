@@ -112,25 +112,31 @@ class AutoRebalanceTest {
   private static ClusterFacts standing(List<ServerId> owners, double pressure) {
     return new ClusterFacts(
         List.of(
-            new ServerFacts(OLD, 1, 100 * GIB, 90 * GIB, pressure, false),
-            new ServerFacts(NEW, 1, 100 * GIB, 90 * GIB, 0, false)),
+            new ServerFacts(OLD, 1, 100 * GIB, 90 * GIB, pressure, false, ""),
+            new ServerFacts(NEW, 1, 100 * GIB, 90 * GIB, 0, false, "")),
         List.of(
             new VolumeFacts(
                 new VolumeName("v"),
                 VolumeId.random(),
-                owners.stream().map(owner -> new PartitionFacts(owner, GIB, 100)).toList())));
+                owners.stream().map(owner -> new PartitionFacts(owner, GIB, 100)).toList(),
+                "",
+                Set.of(),
+                0)));
   }
 
   private static ClusterFacts standing(Set<ServerId> draining, ServerId... servers) {
     List<ServerFacts> standings = new ArrayList<>();
     for (ServerId server : servers) {
-      standings.add(new ServerFacts(server, 1, 100 * GIB, 90 * GIB, 0, draining.contains(server)));
+      standings.add(
+          new ServerFacts(server, 1, 100 * GIB, 90 * GIB, 0, draining.contains(server), ""));
     }
     List<PartitionFacts> partitions = new ArrayList<>();
     for (int p = 0; p < 8; p++) {
       partitions.add(new PartitionFacts(OLD, GIB, 0));
     }
     return new ClusterFacts(
-        standings, List.of(new VolumeFacts(new VolumeName("v"), VolumeId.random(), partitions)));
+        standings,
+        List.of(
+            new VolumeFacts(new VolumeName("v"), VolumeId.random(), partitions, "", Set.of(), 0)));
   }
 }

@@ -414,8 +414,8 @@ class RepartitionerTest {
     b.isDraining = true;
     assertThat(a.repartitioner.standing().servers())
         .containsExactly(
-            new ServerFacts(a.id, 1, 1L << 30, (1L << 30) - 2 * PARTITION, 0, false),
-            new ServerFacts(b.id, 3, 1000, 0, 0.5, true));
+            new ServerFacts(a.id, 1, 1L << 30, (1L << 30) - 2 * PARTITION, 0, false, ""),
+            new ServerFacts(b.id, 3, 1000, 0, 0.5, true, ""));
     assertThat(a.repartitioner.standing().volumes().get(0).partitions())
         .allSatisfy(
             partition -> {

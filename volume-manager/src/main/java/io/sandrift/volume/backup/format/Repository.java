@@ -318,11 +318,6 @@ public final class Repository {
     return content;
   }
 
-  /** Writes the root of a backup without a lock. */
-  public void write(Root root, Consumer<Runnable> attempt) {
-    write(root, Instant.EPOCH, attempt);
-  }
-
   /**
    * Writes a backup's root.
    *

@@ -74,10 +74,6 @@ public record Root(
         @Nullable Amounts amounts) {
       this(sequence, beforeLoss, rules, origin, amounts, null);
     }
-
-    public Descent(long sequence, String beforeLoss, JsonNode rules) {
-      this(sequence, beforeLoss, rules, null, null);
-    }
   }
 
   /** One rule of an access list. */

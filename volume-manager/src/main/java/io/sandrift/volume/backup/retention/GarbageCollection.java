@@ -67,15 +67,9 @@ public final class GarbageCollection {
   /**
    * Removes deleted backups and sweeps. Returns how many objects were deleted.
    *
-   * @throws TargetException also if a backup's tree is damaged, because its pieces are unknown then
-   */
-  public long run(Instant now) {
-    return run(now, null);
-  }
-
-  /**
    * @param pause the least time between sweeps, none of which is made unless an object may have
    *     become unused; null to sweep in any case
+   * @throws TargetException also if a backup's tree is damaged, because its pieces are unknown then
    */
   public long run(Instant now, @Nullable Duration pause) {
     repository.requireWriter(cluster);

@@ -30,10 +30,6 @@ public record RetentionRule(Interval every, int keep, TimeOfDay start) {
 
   public static final int MOST_KEPT = 1000;
 
-  public RetentionRule(Interval every, int keep) {
-    this(every, keep, TimeOfDay.MIDNIGHT_UTC);
-  }
-
   public RetentionRule {
     start = Objects.requireNonNullElse(start, TimeOfDay.MIDNIGHT_UTC);
     if (keep < 1 || keep > MOST_KEPT) {

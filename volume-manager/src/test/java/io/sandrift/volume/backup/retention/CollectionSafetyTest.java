@@ -222,7 +222,7 @@ class CollectionSafetyTest {
       try {
         new GarbageCollection(
                 repository, this, "cluster", Runnable::run, random.nextInt(8) == 0 ? 20 : 1000)
-            .run(now());
+            .run(now(), null);
       } catch (GarbageCollection.OvertakenException e) {
         // A later collection does the work.
       } catch (TargetException e) {

@@ -16,8 +16,10 @@ import org.junit.jupiter.api.Test;
 
 class RetentionRuleTest {
 
-  private static final RetentionRule HOURLY = new RetentionRule(Interval.parse("1h"), 2);
-  private static final RetentionRule DAILY = new RetentionRule(Interval.parse("1d"), 2);
+  private static final RetentionRule HOURLY =
+      new RetentionRule(Interval.parse("1h"), 2, TimeOfDay.MIDNIGHT_UTC);
+  private static final RetentionRule DAILY =
+      new RetentionRule(Interval.parse("1d"), 2, TimeOfDay.MIDNIGHT_UTC);
 
   private static final Instant NOW = at(100, true).taken();
 
@@ -39,7 +41,7 @@ class RetentionRuleTest {
         Json.MAPPER.createObjectNode(),
         Root.Access.CLOSED,
         null,
-        new Root.Descent(sequence, beforeLoss, Json.MAPPER.valueToTree(rules)));
+        new Root.Descent(sequence, beforeLoss, Json.MAPPER.valueToTree(rules), null, null));
   }
 
   private static List<String> kept(
@@ -142,7 +144,7 @@ class RetentionRuleTest {
 
   @Test
   void aReplacedRuleKeepsItsBackupsAsLongAsItWouldHave() {
-    RetentionRule old = new RetentionRule(Interval.parse("1d"), 4);
+    RetentionRule old = new RetentionRule(Interval.parse("1d"), 4, TimeOfDay.MIDNIGHT_UTC);
     List<Root> backups =
         List.of(
             at(0, true, 0, "", old),

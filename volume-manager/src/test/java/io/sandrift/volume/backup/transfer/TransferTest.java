@@ -17,6 +17,7 @@ import io.sandrift.volume.backup.format.Root;
 import io.sandrift.volume.backup.format.TreeCursor;
 import io.sandrift.volume.backup.format.TreeWalk;
 import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -85,7 +86,7 @@ class TransferTest {
             Root.Access.CLOSED,
             top,
             null);
-    repository.write(root, Runnable::run);
+    repository.write(root, Instant.EPOCH, Runnable::run);
     return root;
   }
 
