@@ -13,10 +13,10 @@ import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.recovery.rebuild.CatalogRecovery;
 import io.sandrift.server.recovery.rebuild.RecoveryOutlook;
 import io.sandrift.volume.text.Words;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** {@code /v1/cluster/recovery}: what a recovery of the catalog would do, and doing it. */
 public final class CatalogRecoveryResource implements AdminResource {
@@ -90,14 +90,6 @@ public final class CatalogRecoveryResource implements AdminResource {
   }
 
   private static Set<ServerId> servers(List<String> names) {
-    Set<ServerId> servers = new HashSet<>();
-    for (String name : names) {
-      try {
-        servers.add(new ServerId(name));
-      } catch (IllegalArgumentException e) {
-        throw new Problem(422, "'" + Exchange.shortened(name) + "' is no server's id");
-      }
-    }
-    return servers;
+    return names.stream().map(RequestBody::serverId).collect(Collectors.toSet());
   }
 }

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.json.Json;
-import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
@@ -83,7 +82,7 @@ public final class DisksResource implements AdminResource {
     ServerId server =
         Problem.checked(
             422, () -> exchange.parameter("server").map(ServerId::new).orElse(status.self().id()));
-    boolean isRunning = status.members().stream().map(Member::id).anyMatch(server::equals);
+    boolean isRunning = status.running().contains(server);
     exchange.answer(
         Json.MAPPER.valueToTree(disks.needsOf(server, isRunning, isRemoved.test(server))));
   }
@@ -113,7 +112,7 @@ public final class DisksResource implements AdminResource {
   }
 
   private JsonNode all() {
-    List<ServerId> running = status.members().stream().map(Member::id).toList();
+    List<ServerId> running = status.running();
     Map<String, JsonNode> byServer = new TreeMap<>();
     ObjectNode answer = JsonNodeFactory.instance.objectNode();
     ArrayNode all = answer.putArray("disks");
@@ -222,8 +221,7 @@ public final class DisksResource implements AdminResource {
   }
 
   private ServerId running(String server) {
-    return status.members().stream()
-        .map(Member::id)
+    return status.running().stream()
         .filter(id -> id.value().equals(server))
         .findAny()
         .orElseThrow(

@@ -6,7 +6,6 @@ import io.sandrift.server.admin.http.OperationSource;
 import io.sandrift.server.admin.query.DistributionCalls;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.distribution.Drain;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
@@ -17,7 +16,6 @@ import java.util.Map;
 final class DrainOperations implements OperationSource {
 
   private static final String KIND = "drain";
-  private static final Duration QUESTION_LIMIT = Duration.ofSeconds(5);
 
   private final Distribution distribution;
 
@@ -59,8 +57,7 @@ final class DrainOperations implements OperationSource {
     if (draining.isEmpty()) {
       return List.of();
     }
-    Map<ServerId, Integer> sessions =
-        DistributionCalls.within(distribution.lists().counts(), QUESTION_LIMIT);
+    Map<ServerId, Integer> sessions = DistributionCalls.answerTo(distribution.lists().counts());
     return draining.entrySet().stream()
         .map(
             each ->

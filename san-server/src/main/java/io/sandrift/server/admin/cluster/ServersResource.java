@@ -34,7 +34,6 @@ import java.util.stream.Collectors;
 /** {@code /v1/servers}: the servers of the cluster, and their drains, maintenance and removal. */
 public final class ServersResource implements AdminResource {
 
-  private static final Duration QUESTION_LIMIT = Duration.ofSeconds(5);
   private static final Duration LONGEST_MAINTENANCE = Duration.ofDays(7);
 
   private final Distribution distribution;
@@ -70,8 +69,7 @@ public final class ServersResource implements AdminResource {
   }
 
   private void list(Exchange exchange) {
-    Map<ServerId, Integer> sessions =
-        DistributionCalls.within(distribution.lists().counts(), QUESTION_LIMIT);
+    Map<ServerId, Integer> sessions = DistributionCalls.answerTo(distribution.lists().counts());
     ObjectNode view = JsonNodeFactory.instance.objectNode();
     var servers = view.putArray("servers");
     status.members().forEach(member -> servers.add(view(member, sessions)));
@@ -240,8 +238,7 @@ public final class ServersResource implements AdminResource {
     if (member.isEmpty()) {
       return goneView(server);
     }
-    ObjectNode view =
-        view(member.get(), DistributionCalls.within(distribution.lists().counts(), QUESTION_LIMIT));
+    ObjectNode view = view(member.get(), DistributionCalls.answerTo(distribution.lists().counts()));
     List<Redundancy> volumes = survey.all();
     Map<Redundancy.Loss, List<VolumeName>> losses =
         volumes.stream()

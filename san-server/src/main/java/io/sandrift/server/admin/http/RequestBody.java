@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.monitoring.audit.Differences;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -76,6 +77,15 @@ public final class RequestBody {
 
   static Problem noObject(Set<String> fields) {
     return new Problem(400, "the body is no JSON object; expected one with " + sorted(fields));
+  }
+
+  /** Reads the id of a server that a request names. */
+  public static ServerId serverId(String name) {
+    try {
+      return new ServerId(name);
+    } catch (IllegalArgumentException e) {
+      throw new Problem(422, "'" + Exchange.shortened(name) + "' is no server's id");
+    }
   }
 
   /**

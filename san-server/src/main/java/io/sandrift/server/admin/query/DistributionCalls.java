@@ -12,7 +12,14 @@ import java.util.concurrent.TimeoutException;
 /** Waits for what client distribution does, and turns its refusals into problems. */
 public final class DistributionCalls {
 
+  private static final Duration QUESTION_LIMIT = Duration.ofSeconds(5);
+
   private DistributionCalls() {}
+
+  /** Waits for the answer to a question. */
+  public static <T> T answerTo(CompletableFuture<T> question) {
+    return within(question, QUESTION_LIMIT);
+  }
 
   /**
    * The outcome.

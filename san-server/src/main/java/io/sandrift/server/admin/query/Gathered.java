@@ -3,7 +3,6 @@ package io.sandrift.server.admin.query;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,12 +19,7 @@ public record Gathered(List<JsonNode> views, ArrayNode missing) {
   /** Asks all members, this server among them; waits no longer than {@link UsageQuery#PATIENCE}. */
   public static Gathered ask(
       ServerStatus status, PeerQuestions peers, String topic, JsonNode question) {
-    return from(
-        peers.askAll(
-            status.members().stream().map(Member::id).toList(),
-            topic,
-            question,
-            UsageQuery.PATIENCE));
+    return from(peers.askAll(status.running(), topic, question, UsageQuery.PATIENCE));
   }
 
   public static Gathered from(Map<ServerId, PeerQuestions.Reply> replies) {

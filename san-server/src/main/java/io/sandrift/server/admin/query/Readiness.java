@@ -1,6 +1,5 @@
 package io.sandrift.server.admin.query;
 
-import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.redundancy.CatchingUp;
 import io.sandrift.volume.redundancy.Report;
@@ -64,7 +63,7 @@ public final class Readiness {
     if (doubt.isPresent()) {
       return new Verdict(List.of(doubt.get()), warnings);
     }
-    Set<ServerId> running = status.members().stream().map(Member::id).collect(Collectors.toSet());
+    Set<ServerId> running = Set.copyOf(status.running());
     Set<ServerId> working =
         running.stream()
             .filter(server -> survey.faults(server, Report.Fault.DISK_FAILED) == 0)

@@ -1,6 +1,7 @@
 package io.sandrift.server.admin.query;
 
 import io.sandrift.load.membership.Member;
+import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.space.Fullness;
 import java.util.List;
 import java.util.Optional;
@@ -13,6 +14,11 @@ public interface ServerStatus {
 
   /** All servers that are registered now, this one among them. */
   List<Member> members();
+
+  /** The ids of the {@link #members}. */
+  default List<ServerId> running() {
+    return members().stream().map(Member::id).toList();
+  }
 
   /** The sessions that are logged in here, discovery aside. */
   int sessions();

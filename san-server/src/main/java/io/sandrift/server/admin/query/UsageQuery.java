@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.hosting.ServedVolumes;
 import io.sandrift.server.hosting.ServedVolumes.Requests;
@@ -104,7 +103,7 @@ public final class UsageQuery {
     ObjectNode question = JsonNodeFactory.instance.objectNode();
     question.putArray("ids").add(volume.toString());
     peers
-        .askAll(members(), VOLUMES, question, PATIENCE)
+        .askAll(status.running(), VOLUMES, question, PATIENCE)
         .forEach((server, reply) -> shares.put(server, share(reply, volume)));
     return shares;
   }
@@ -115,7 +114,7 @@ public final class UsageQuery {
     var ids = question.putArray("ids");
     volumes.forEach(id -> ids.add(id.toString()));
     Map<ServerId, PeerQuestions.Reply> replies =
-        peers.askAll(members(), VOLUMES, question, PATIENCE);
+        peers.askAll(status.running(), VOLUMES, question, PATIENCE);
     Map<VolumeId, Share> totals = new LinkedHashMap<>();
     for (VolumeId id : volumes) {
       totals.put(id, total(replies.values().stream().map(reply -> share(reply, id)).toList()));
@@ -126,12 +125,15 @@ public final class UsageQuery {
   /** Every member's store, sessions and dead disks, by server. */
   public Map<ServerId, PeerQuestions.Reply> stores() {
     return peers.askAll(
-        members(), STORE, JsonNodeFactory.instance.objectNode().put("disks", true), PATIENCE);
+        status.running(),
+        STORE,
+        JsonNodeFactory.instance.objectNode().put("disks", true),
+        PATIENCE);
   }
 
   /** The space of those of these servers that answer. */
   public Map<ServerId, ServerStatus.StoreSpace> spaceAt(Collection<ServerId> servers) {
-    List<ServerId> asked = members().stream().filter(servers::contains).toList();
+    List<ServerId> asked = status.running().stream().filter(servers::contains).toList();
     Map<ServerId, ServerStatus.StoreSpace> spaces = new LinkedHashMap<>();
     peers
         .askAll(asked, STORE, JsonNodeFactory.instance.objectNode(), PATIENCE)
@@ -167,10 +169,6 @@ public final class UsageQuery {
       }
     }
     return new Share(bytes, extentBytes, sessions, requests, isOnline, String.join("; ", missing));
-  }
-
-  private List<ServerId> members() {
-    return status.members().stream().map(Member::id).toList();
   }
 
   private JsonNode volumes(JsonNode question) {

@@ -9,12 +9,9 @@ import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.query.DistributionCalls;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.distribution.SessionInfo;
-import java.time.Duration;
 
 /** {@code /v1/sessions/{id}/disconnect}: ends a session, at whichever server has it. */
 public final class DisconnectResource implements AdminResource {
-
-  private static final Duration QUESTION_LIMIT = Duration.ofSeconds(5);
 
   private final Distribution distribution;
   private final SessionEnding ending;
@@ -32,7 +29,7 @@ public final class DisconnectResource implements AdminResource {
   private void disconnect(Exchange exchange) {
     String id = exchange.path("id");
     SessionInfo session =
-        DistributionCalls.within(distribution.session(id), QUESTION_LIMIT)
+        DistributionCalls.answerTo(distribution.session(id))
             .orElseThrow(
                 () ->
                     new Problem(

@@ -21,7 +21,6 @@ import io.sandrift.server.distribution.policy.PolicyParameter;
 import io.sandrift.server.distribution.policy.PolicySpec;
 import io.sandrift.server.iscsi.PresentedTargets;
 import io.sandrift.volume.catalog.VolumeProperties;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -33,7 +32,6 @@ import java.util.regex.Pattern;
 /** {@code /v1/policies}: how the clients of each type of service are distributed. */
 public final class PoliciesResource implements AdminResource {
 
-  private static final Duration QUESTION_LIMIT = Duration.ofSeconds(5);
   private static final Pattern SERVICE = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
 
   private final Distribution distribution;
@@ -57,7 +55,7 @@ public final class PoliciesResource implements AdminResource {
   }
 
   private void list(Exchange exchange) {
-    List<IntakeInfo> intakes = DistributionCalls.within(distribution.intakes(), QUESTION_LIMIT);
+    List<IntakeInfo> intakes = DistributionCalls.answerTo(distribution.intakes());
     Map<String, ServicePolicy> all = new TreeMap<>(distribution.policies());
     all.putIfAbsent(
         VolumeProperties.DEFAULTS.serviceClass(),
@@ -88,7 +86,7 @@ public final class PoliciesResource implements AdminResource {
         view(
             service,
             distribution.policy(service),
-            DistributionCalls.within(distribution.intakes(), QUESTION_LIMIT),
+            DistributionCalls.answerTo(distribution.intakes()),
             distribution.policyNotes(service)));
   }
 

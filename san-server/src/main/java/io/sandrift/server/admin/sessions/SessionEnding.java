@@ -10,7 +10,6 @@ import io.sandrift.server.hosting.Disconnects;
 import io.sandrift.server.iscsi.access.Attachment;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.Volume;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
@@ -19,8 +18,6 @@ import java.util.stream.Collectors;
 
 /** Ends sessions for the routes that disconnect, and turns an uncertain outcome into a problem. */
 public final class SessionEnding {
-
-  private static final Duration QUESTION_LIMIT = Duration.ofSeconds(5);
 
   private final Distribution distribution;
   private final Disconnects disconnects;
@@ -87,7 +84,7 @@ public final class SessionEnding {
   }
 
   private List<SessionInfo> close(List<SessionInfo> sessions, String reason) {
-    return DistributionCalls.within(distribution.end(sessions, reason), QUESTION_LIMIT);
+    return DistributionCalls.answerTo(distribution.end(sessions, reason));
   }
 
   private static void requireCertain(Supplier<SortedSet<ServerId>> ending) {

@@ -32,8 +32,6 @@ import org.jspecify.annotations.Nullable;
 /** {@code /v1/sessions} and {@code /v1/assignments}: which server serves each client, and why. */
 public final class SessionsResource implements AdminResource {
 
-  private static final Duration QUESTION_LIMIT = Duration.ofSeconds(5);
-
   /** Longer than a move's own timeouts. */
   private static final Duration MOVE_LIMIT = Duration.ofSeconds(55);
 
@@ -82,14 +80,13 @@ public final class SessionsResource implements AdminResource {
     SessionQuery query =
         new SessionQuery(targetOf(volume), server, client, request.search(), request.sort());
     SessionPage page =
-        DistributionCalls.within(
+        DistributionCalls.answerTo(
             Problem.checked(
                 400,
                 () ->
                     distribution
                         .lists()
-                        .page(query, request.after(), request.offset(), request.limit())),
-            QUESTION_LIMIT);
+                        .page(query, request.after(), request.offset(), request.limit())));
     if (page.total() == 0) {
       requireVolume(volume);
       requireServer(server);
@@ -159,11 +156,11 @@ public final class SessionsResource implements AdminResource {
 
   private ObjectNode detailed(String id) {
     SessionInfo session =
-        DistributionCalls.within(distribution.session(id), QUESTION_LIMIT)
+        DistributionCalls.answerTo(distribution.session(id))
             .orElseThrow(() -> new Problem(404, "there is no session '" + id + "'"));
     ObjectNode view = view(session);
     var decisions = view.putArray("decisions");
-    DistributionCalls.within(distribution.assignments(id, MOST_DECISIONS), QUESTION_LIMIT)
+    DistributionCalls.answerTo(distribution.assignments(id, MOST_DECISIONS))
         .forEach(each -> decisions.add(view(each)));
     return view;
   }
@@ -172,7 +169,7 @@ public final class SessionsResource implements AdminResource {
     RequestBody body = exchange.body("to", "reason");
     ServerId to = Problem.checked(422, () -> new ServerId(body.text("to")));
     String id = exchange.path("id");
-    DistributionCalls.within(distribution.session(id), QUESTION_LIMIT)
+    DistributionCalls.answerTo(distribution.session(id))
         .ifPresent(session -> exchange.concerns(session.volume()));
     String reason = body.text("reason", "asked for by an administrator");
     if (exchange.isInAHurry()) {
@@ -197,7 +194,7 @@ public final class SessionsResource implements AdminResource {
     List<Assignment> found =
         ofDesignations
             ? distribution.designations(most)
-            : DistributionCalls.within(distribution.assignments(session, most), QUESTION_LIMIT);
+            : DistributionCalls.answerTo(distribution.assignments(session, most));
     found.forEach(each -> list.add(view(each)));
     exchange.answer(view);
   }

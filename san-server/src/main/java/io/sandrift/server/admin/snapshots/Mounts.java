@@ -10,7 +10,6 @@ import io.sandrift.server.distribution.SessionSurvey;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.text.Words;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -20,8 +19,6 @@ import java.util.function.Function;
  * Finds the sessions that have a target mounted, at any server. Safe for all threads that may wait.
  */
 public final class Mounts {
-
-  private static final Duration QUESTION_LIMIT = Duration.ofSeconds(5);
 
   private static final String FORCE = "repeat with --force (force=true in a request)";
 
@@ -79,7 +76,7 @@ public final class Mounts {
 
   private SessionSurvey survey(String target) {
     String name = target.substring(VolumeName.TARGET_PREFIX.length());
-    return DistributionCalls.within(surveys.apply(SessionQuery.ofVolume(name)), QUESTION_LIMIT);
+    return DistributionCalls.answerTo(surveys.apply(SessionQuery.ofVolume(name)));
   }
 
   private static List<String> clients(SessionSurvey survey, String target) {

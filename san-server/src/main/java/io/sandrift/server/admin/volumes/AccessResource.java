@@ -25,7 +25,6 @@ import io.sandrift.server.iscsi.access.Attachment;
 import io.sandrift.server.iscsi.access.CopyPass;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -33,8 +32,6 @@ import java.util.function.Supplier;
 
 /** {@code /v1/volumes/{name}/access}: who may log in to a volume. Secrets go in and never out. */
 public final class AccessResource implements AdminResource {
-
-  private static final Duration QUESTION_LIMIT = Duration.ofSeconds(5);
 
   private final VolumeCatalog catalog;
   private final AccessLists lists;
@@ -167,13 +164,9 @@ public final class AccessResource implements AdminResource {
 
   private AccessList apply(Exchange exchange, Volume volume, Supplier<AccessList> change) {
     AccessList before = lists.of(volume.id());
-    try {
-      AccessList after = change.get();
-      exchange.changed(audited(volume, before), audited(volume, after));
-      return after;
-    } catch (IllegalArgumentException e) {
-      throw new Problem(422, String.valueOf(e.getMessage()));
-    }
+    AccessList after = Problem.checked(422, change);
+    exchange.changed(audited(volume, before), audited(volume, after));
+    return after;
   }
 
   /**
@@ -197,9 +190,8 @@ public final class AccessResource implements AdminResource {
       ending.spreadAccessLists();
     }
     SessionSurvey survey =
-        DistributionCalls.within(
-            distribution.lists().survey(SessionQuery.ofVolume(volume.status().target().value())),
-            QUESTION_LIMIT);
+        DistributionCalls.answerTo(
+            distribution.lists().survey(SessionQuery.ofVolume(volume.status().target().value())));
     List<SessionInfo> remaining =
         new ArrayList<>(
             survey.sessions().stream().filter(session -> !isAdmitted(volume, session)).toList());

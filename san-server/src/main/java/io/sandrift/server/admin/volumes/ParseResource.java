@@ -29,11 +29,7 @@ public final class ParseResource implements AdminResource {
     if (text.length() > MOST_CHARACTERS) {
       throw new Problem(422, "a value has at most " + MOST_CHARACTERS + " characters");
     }
-    try {
-      exchange.answer(parse(exchange.path("kind"), text));
-    } catch (IllegalArgumentException e) {
-      throw new Problem(422, String.valueOf(e.getMessage()));
-    }
+    exchange.answer(Problem.checked(422, () -> parse(exchange.path("kind"), text)));
   }
 
   private static ObjectNode parse(String kind, String text) {

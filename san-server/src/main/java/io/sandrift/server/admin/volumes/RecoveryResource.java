@@ -3,7 +3,6 @@ package io.sandrift.server.admin.volumes;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
@@ -28,6 +27,7 @@ import io.sandrift.volume.text.Words;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -80,7 +80,7 @@ public final class RecoveryResource implements AdminResource {
         exchange
             .parameter("from")
             .orElseThrow(() -> new Problem(400, "say whose copies to keep: ?from=SERVER"));
-    Recovery recovery = plan(volume, server(from));
+    Recovery recovery = plan(volume, RequestBody.serverId(from));
     ObjectNode view = view(volume, recovery);
     obstacle(
             recovery,
@@ -96,7 +96,7 @@ public final class RecoveryResource implements AdminResource {
     if (!body.bool("acceptLoss", false)) {
       throw new Problem(422, "a recovery loses data: GET shows which; then send acceptLoss: true");
     }
-    Recovery recovery = plan(volume, server(body.text("from")));
+    Recovery recovery = plan(volume, RequestBody.serverId(body.text("from")));
     Optional<String> obstacle = obstacle(recovery, body.texts("isOff"));
     if (obstacle.isPresent()) {
       throw refused(obstacle.get());
@@ -150,8 +150,8 @@ public final class RecoveryResource implements AdminResource {
 
   private Optional<String> obstacle(Recovery recovery, List<String> saidOff) {
     return recovery.obstacle(
-        saidOff.stream().map(RecoveryResource::server).collect(Collectors.toSet()),
-        status.members().stream().map(Member::id).collect(Collectors.toSet()));
+        saidOff.stream().map(RequestBody::serverId).collect(Collectors.toSet()),
+        Set.copyOf(status.running()));
   }
 
   private void write(Volume volume, Recovery recovery) {
@@ -193,14 +193,6 @@ public final class RecoveryResource implements AdminResource {
       step.better().ifPresent(server -> element.put("leftFor", server.value()));
     }
     return Views.withRelatives(view, volume, lineageLookup.of(volume));
-  }
-
-  private static ServerId server(String name) {
-    try {
-      return new ServerId(name);
-    } catch (IllegalArgumentException e) {
-      throw new Problem(422, "'" + Exchange.shortened(name) + "' is no server's id");
-    }
   }
 
   private static Problem changed() {

@@ -1,7 +1,6 @@
 package io.sandrift.server.admin.volumes;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.query.ServerStatus;
@@ -110,8 +109,7 @@ public final class ReplicaAdmission {
 
   private String drainedOnes() {
     List<ServerId> drained =
-        status.members().stream()
-            .map(Member::id)
+        status.running().stream()
             .filter(isDraining.and(id -> !holders.get().contains(id)))
             .toList();
     return drained.isEmpty()
@@ -124,9 +122,8 @@ public final class ReplicaAdmission {
    * later.
    */
   private ReplicaLimits limits() {
-    List<Member> members = status.members();
     Set<ServerId> servers = new HashSet<>();
-    members.stream().map(Member::id).filter(isDraining.negate()).forEach(servers::add);
+    status.running().stream().filter(isDraining.negate()).forEach(servers::add);
     servers.addAll(holders.get());
     return new ReplicaLimits(servers.size());
   }
