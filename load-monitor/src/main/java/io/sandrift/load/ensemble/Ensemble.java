@@ -17,6 +17,7 @@ import org.apache.curator.framework.api.BackgroundCallback;
 import org.apache.curator.framework.api.CuratorEvent;
 import org.apache.curator.framework.api.Pathable;
 import org.apache.curator.retry.BoundedExponentialBackoffRetry;
+import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.ZooDefs.Ids;
@@ -25,6 +26,7 @@ import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.common.ZKConfig;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.ClientInfo;
+import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -339,5 +341,27 @@ public record Ensemble(
     public List<ACL> getAclForPath(String path) {
       return accessList;
     }
+  }
+
+  /** Writes an ephemeral znode, and makes sure that it is this session's. Blocks. */
+  public static void putEphemeral(CuratorFramework zookeeper, String path, byte[] bytes)
+      throws Exception {
+    try {
+      Stat stat = zookeeper.setData().forPath(path, bytes);
+      if (stat.getEphemeralOwner()
+          == zookeeper.getZookeeperClient().getZooKeeper().getSessionId()) {
+        return;
+      }
+      // The znode belongs to an earlier session or process, and would vanish when that
+      // session ends.
+      zookeeper.delete().forPath(path);
+    } catch (KeeperException.NoNodeException e) {
+      // It is created below.
+    }
+    zookeeper
+        .create()
+        .creatingParentsIfNeeded()
+        .withMode(CreateMode.EPHEMERAL)
+        .forPath(path, bytes);
   }
 }

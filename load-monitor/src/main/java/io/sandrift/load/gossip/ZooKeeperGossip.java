@@ -1,5 +1,6 @@
 package io.sandrift.load.gossip;
 
+import io.sandrift.load.ensemble.Ensemble;
 import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.sample.Sample;
@@ -20,14 +21,12 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.watch.PersistentWatcher;
 import org.apache.curator.framework.state.ConnectionState;
 import org.apache.curator.framework.state.ConnectionStateListener;
-import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.OpResult;
 import org.apache.zookeeper.WatchedEvent;
 import org.apache.zookeeper.Watcher.Event.EventType;
 import org.apache.zookeeper.ZooKeeper;
-import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -178,31 +177,12 @@ public final class ZooKeeperGossip implements AutoCloseable {
     byte[] bytes = SampleJson.encode(sample, pace.get().maxBytes());
     String path = path(self);
     try {
-      ensureOurs(path, bytes);
+      Ensemble.putEphemeral(zookeeper, path, bytes);
       writes.increment();
       bytesWritten.add(bytes.length);
     } catch (Exception e) {
       failed("could not write " + path, e);
     }
-  }
-
-  private void ensureOurs(String path, byte[] bytes) throws Exception {
-    try {
-      Stat stat = zookeeper.setData().forPath(path, bytes);
-      if (stat.getEphemeralOwner() == session().getSessionId()) {
-        return;
-      }
-      // The znode belongs to an earlier session or process, and would vanish when that
-      // session ends.
-      zookeeper.delete().forPath(path);
-    } catch (KeeperException.NoNodeException e) {
-      LOG.debug("{} is made", path);
-    }
-    zookeeper
-        .create()
-        .creatingParentsIfNeeded()
-        .withMode(CreateMode.EPHEMERAL)
-        .forPath(path, bytes);
   }
 
   // ---- Reading.

@@ -1,12 +1,10 @@
 package io.sandrift.load.service;
 
+import io.sandrift.load.ensemble.Ensemble;
 import io.sandrift.load.task.Worker;
 import java.time.Clock;
 import java.time.Duration;
 import org.apache.curator.framework.CuratorFramework;
-import org.apache.zookeeper.CreateMode;
-import org.apache.zookeeper.KeeperException;
-import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,30 +58,13 @@ public final class NodePublisher implements AutoCloseable {
       return;
     }
     try {
-      write(NodeDirectory.NODES + "/" + report.node(), ServiceJson.encode(report));
+      Ensemble.putEphemeral(
+          zookeeper, NodeDirectory.NODES + "/" + report.node(), ServiceJson.encode(report));
       published = report;
     } catch (Exception e) {
       published = null;
       LOG.warn("Could not publish the node's report: {}; retrying", e.toString());
     }
-  }
-
-  private void write(String path, byte[] bytes) throws Exception {
-    try {
-      Stat stat = zookeeper.setData().forPath(path, bytes);
-      if (stat.getEphemeralOwner()
-          == zookeeper.getZookeeperClient().getZooKeeper().getSessionId()) {
-        return;
-      }
-      zookeeper.delete().forPath(path);
-    } catch (KeeperException.NoNodeException e) {
-      LOG.debug("{} is made", path);
-    }
-    zookeeper
-        .create()
-        .creatingParentsIfNeeded()
-        .withMode(CreateMode.EPHEMERAL)
-        .forPath(path, bytes);
   }
 
   private static boolean differs(@Nullable NodeReport before, NodeReport now) {

@@ -4,7 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** Size limits for state that remote requests create on this server. */
-final class BoundedMaps {
+public final class BoundedMaps {
 
   static final int MOST = 20_000;
 
@@ -20,7 +20,7 @@ final class BoundedMaps {
    *
    * @param most the most entries
    */
-  static <K, V> Map<K, V> map(int most) {
+  public static <K, V> Map<K, V> map(int most) {
     return new LinkedHashMap<>() {
       @Override
       protected boolean removeEldestEntry(Map.Entry<K, V> eldest) {

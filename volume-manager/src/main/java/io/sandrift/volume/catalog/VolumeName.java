@@ -2,6 +2,7 @@ package io.sandrift.volume.catalog;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
+import io.sandrift.volume.text.Words;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -32,7 +33,7 @@ public record VolumeName(String value) implements Comparable<VolumeName> {
     if (!FORM.matcher(value).matches() && !RESERVED.matcher(value).matches()) {
       throw new IllegalArgumentException(
           "volume name '"
-              + abbreviated(value)
+              + Words.shortened(value, 80)
               + "' is not 1 to 63 lower-case letters, digits, inner hyphens and dots, such as"
               + " scratch-1");
     }
@@ -89,10 +90,6 @@ public record VolumeName(String value) implements Comparable<VolumeName> {
     }
     String name = targetName.substring(TARGET_PREFIX.length());
     return FORM.matcher(name).matches() ? Optional.of(new VolumeName(name)) : Optional.empty();
-  }
-
-  private static String abbreviated(String text) {
-    return text.length() <= 80 ? text : text.substring(0, 80) + "...";
   }
 
   @Override

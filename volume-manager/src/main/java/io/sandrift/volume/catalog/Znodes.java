@@ -112,11 +112,17 @@ public final class Znodes {
 
   private static List<ChildData> readAtOnce(CuratorFramework zookeeper, List<String> paths)
       throws Exception {
-    List<OpResult> results =
+    return found(
+        paths,
         zookeeper
             .getZookeeperClient()
             .getZooKeeper()
-            .multi(paths.stream().map(Op::getData).toList());
+            .multi(paths.stream().map(Op::getData).toList()));
+  }
+
+  /** The znodes that exist, among the results of one request that reads these paths. */
+  public static List<ChildData> found(List<String> paths, List<OpResult> results)
+      throws KeeperException {
     List<ChildData> found = new ArrayList<>();
     for (int i = 0; i < paths.size(); i++) {
       if (results.get(i) instanceof OpResult.GetDataResult znode) {

@@ -15,6 +15,8 @@ import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocketFactory;
@@ -334,5 +336,17 @@ public final class AdminClient {
   /** A further query parameter; nothing for an empty value. */
   public static String parameter(String name, String value) {
     return value.isEmpty() ? "" : "&" + name + "=" + ApiPaths.encoded(value);
+  }
+
+  /** The result of requests; empty if the server lacks what they name. */
+  static <T> Optional<T> ifFound(Supplier<T> request) {
+    try {
+      return Optional.of(request.get());
+    } catch (CommandFailure e) {
+      if (e.exitCode() == ExitCode.NOT_FOUND) {
+        return Optional.empty();
+      }
+      throw e;
+    }
   }
 }

@@ -25,15 +25,9 @@ final class TargetArguments {
   }
 
   private static void check(VolumeName name, AdminClient server) {
-    String target;
-    try {
-      target = server.get(ApiPaths.VOLUMES + "/" + name).path("target").asText();
-    } catch (CommandFailure e) {
-      if (e.exitCode() == ExitCode.NOT_FOUND) {
-        return;
-      }
-      throw e;
-    }
+    String target =
+        AdminClient.ifFound(() -> server.get(ApiPaths.VOLUMES + "/" + name).path("target").asText())
+            .orElse(name.targetName());
     if (!target.equals(name.targetName())) {
       throw new CommandFailure(
           ExitCode.NOT_FOUND,

@@ -90,14 +90,7 @@ public final class VolumeAddress {
 
   /** Empty if there is no volume of that name. */
   public Optional<State> state() {
-    try {
-      return Optional.of(askState());
-    } catch (CommandFailure e) {
-      if (e.exitCode() == ExitCode.NOT_FOUND) {
-        return Optional.empty();
-      }
-      throw e;
-    }
+    return AdminClient.ifFound(this::askState);
   }
 
   private State askState() {

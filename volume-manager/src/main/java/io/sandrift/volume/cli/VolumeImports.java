@@ -1,6 +1,5 @@
 package io.sandrift.volume.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.volume.catalog.VolumeName;
@@ -28,19 +27,19 @@ public final class VolumeImports {
 
   /** Whether the volume exists, and the server is new enough to mark it. */
   public boolean areMarked() {
-    return ifFound(() -> server.get().get(path)).isPresent();
+    return AdminClient.ifFound(() -> server.get().get(path)).isPresent();
   }
 
   /** The source of the import that hasn't ended, if there is one. */
   public Optional<String> incomplete() {
-    return ifFound(() -> server.get().get(path))
+    return AdminClient.ifFound(() -> server.get().get(path))
         .filter(mark -> mark.path("incomplete").asBoolean())
         .map(mark -> mark.path("source").asText());
   }
 
   /** Whether the volume has the mark because it follows another's backups. */
   public boolean isStandby() {
-    return ifFound(() -> server.get().get(path))
+    return AdminClient.ifFound(() -> server.get().get(path))
         .filter(mark -> mark.path("id").asText().equals("standby"))
         .isPresent();
   }
@@ -60,7 +59,8 @@ public final class VolumeImports {
     if (isDamaged) {
       request.put("damaged", true);
     }
-    return ifFound(() -> server.get().put(path, request)).map(mark -> mark.path("id").asText());
+    return AdminClient.ifFound(() -> server.get().put(path, request))
+        .map(mark -> mark.path("id").asText());
   }
 
   /** Lets another initiator in by the mark that is there. */
@@ -83,16 +83,5 @@ public final class VolumeImports {
   /** Removes whatever mark there is. */
   public void giveUp() {
     server.get().delete(path);
-  }
-
-  private static Optional<JsonNode> ifFound(Supplier<JsonNode> request) {
-    try {
-      return Optional.of(request.get());
-    } catch (CommandFailure e) {
-      if (e.exitCode() == ExitCode.NOT_FOUND) {
-        return Optional.empty();
-      }
-      throw e;
-    }
   }
 }

@@ -53,7 +53,7 @@ final class LineageZnodes {
     return sync()
         .thenCombine(
             get(LineageMembers.path(id)),
-            (synced, znode) -> znode.map(LineageZnodes::decode).orElseGet(() -> Lineage.plain(id)));
+            (synced, znode) -> znode.map(Lineages::decode).orElseGet(() -> Lineage.plain(id)));
   }
 
   List<Lineage> all() {
@@ -62,7 +62,7 @@ final class LineageZnodes {
         Znodes.children(zookeeper, LineageMembers.LINEAGES).stream()
             .map(id -> LineageMembers.LINEAGES + "/" + id)
             .toList();
-    return Znodes.read(zookeeper, paths).stream().map(LineageZnodes::decode).toList();
+    return Znodes.read(zookeeper, paths).stream().map(Lineages::decode).toList();
   }
 
   /** Commits a change that is prepared from the ensemble's current state. */
@@ -143,10 +143,6 @@ final class LineageZnodes {
     return answer
         .orTimeout(ANSWER_LIMIT_SECONDS, TimeUnit.SECONDS)
         .exceptionallyCompose(failure -> CompletableFuture.failedFuture(unavailable(failure)));
-  }
-
-  private static Lineage decode(ChildData znode) {
-    return StoredLineage.decode(znode).lineage();
   }
 
   private static CatalogException unavailable(Throwable cause) {

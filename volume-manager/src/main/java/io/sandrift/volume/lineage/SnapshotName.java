@@ -1,6 +1,7 @@
 package io.sandrift.volume.lineage;
 
 import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.text.Words;
 import java.util.Objects;
 import java.util.regex.Pattern;
 
@@ -18,7 +19,7 @@ public record SnapshotName(VolumeName volume, String name) {
     if (!FORM.matcher(name).matches()) {
       throw new IllegalArgumentException(
           "snapshot name '"
-              + abbreviated(name)
+              + Words.shortened(name, 80)
               + "' is not 1 to 63 lower-case letters, digits, inner hyphens and dots, such as"
               + " before-upgrade");
     }
@@ -31,13 +32,11 @@ public record SnapshotName(VolumeName volume, String name) {
     int colon = text.indexOf(':');
     if (colon < 0) {
       throw new IllegalArgumentException(
-          "'" + abbreviated(text) + "' names no snapshot; write VOLUME:NAME, such as db:monday");
+          "'"
+              + Words.shortened(text, 80)
+              + "' names no snapshot; write VOLUME:NAME, such as db:monday");
     }
     return new SnapshotName(new VolumeName(text.substring(0, colon)), text.substring(colon + 1));
-  }
-
-  private static String abbreviated(String text) {
-    return text.length() <= 80 ? text : text.substring(0, 80) + "...";
   }
 
   @Override

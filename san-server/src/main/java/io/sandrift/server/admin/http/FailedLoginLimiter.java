@@ -1,9 +1,9 @@
 package io.sandrift.server.admin.http;
 
+import io.sandrift.server.distribution.BoundedMaps;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
@@ -22,13 +22,7 @@ final class FailedLoginLimiter {
   private final InstantSource clock;
 
   /** Guarded by this. */
-  private final Map<String, Tries> tries =
-      new LinkedHashMap<>() {
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Tries> eldest) {
-          return size() > MAX_ADDRESSES;
-        }
-      };
+  private final Map<String, Tries> tries = BoundedMaps.map(MAX_ADDRESSES);
 
   FailedLoginLimiter(InstantSource clock) {
     this.clock = clock;

@@ -1,5 +1,6 @@
 package io.sandrift.server.admin.http;
 
+import io.sandrift.server.distribution.BoundedMaps;
 import io.sandrift.server.monitoring.audit.AuditJson;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.lineage.LineageException;
@@ -11,7 +12,6 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HexFormat;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
@@ -41,13 +41,7 @@ final class MutationHandler {
   private final InstantSource clock;
 
   /** Guarded by this. */
-  private final Map<String, Known> known =
-      new LinkedHashMap<>() {
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Known> eldest) {
-          return size() > MOST_KEYS;
-        }
-      };
+  private final Map<String, Known> known = BoundedMaps.map(MOST_KEYS);
 
   /** The start of the minute in which unauthenticated requests are counted. Guarded by this. */
   private Instant minute = Instant.EPOCH;

@@ -8,10 +8,10 @@ import io.sandrift.server.admin.http.OperationSource;
 import io.sandrift.server.admin.query.Gathered;
 import io.sandrift.server.admin.query.PeerQuestions;
 import io.sandrift.server.admin.query.ServerStatus;
+import io.sandrift.server.distribution.BoundedMaps;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.net.Trace;
 import java.time.InstantSource;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -32,13 +32,7 @@ public final class MoveOperations implements OperationSource {
   private final InstantSource clock;
 
   /** By id, the oldest first. Guarded by itself. */
-  private final Map<String, Operation> moves =
-      new LinkedHashMap<>() {
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Operation> eldest) {
-          return size() > MOST;
-        }
-      };
+  private final Map<String, Operation> moves = BoundedMaps.map(MOST);
 
   /** Starts answering other servers' queries. */
   public MoveOperations(

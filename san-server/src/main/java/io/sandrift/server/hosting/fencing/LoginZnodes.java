@@ -5,6 +5,7 @@ import static io.sandrift.load.ensemble.ZnodeRequests.send;
 
 import io.sandrift.server.block.ValidLogins;
 import io.sandrift.volume.catalog.UnavailableException;
+import io.sandrift.volume.catalog.Znodes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -205,17 +206,11 @@ public record LoginZnodes(Map<String, Long> epochs, long lastListChange) impleme
   }
 
   private static List<ChildData> found(List<String> paths, List<OpResult> results) {
-    List<ChildData> found = new ArrayList<>();
-    for (int i = 0; i < paths.size(); i++) {
-      if (results.get(i) instanceof OpResult.GetDataResult read) {
-        found.add(new ChildData(paths.get(i), read.getStat(), read.getData()));
-      } else if (results.get(i) instanceof OpResult.ErrorResult error
-          && error.getErr() != Code.NONODE.intValue()) {
-        throw new CompletionException(
-            KeeperException.create(Code.get(error.getErr()), paths.get(i)));
-      }
+    try {
+      return Znodes.found(paths, results);
+    } catch (KeeperException e) {
+      throw new CompletionException(e);
     }
-    return found;
   }
 
   /** Sends a request; the answer has no stat if there is no such znode. */
