@@ -36,7 +36,7 @@ class BackupIndexTest {
   void writeBackups() {
     Repository repository =
         Repository.create(
-            TargetLocation.of(share).open("", ""),
+            new TargetLocation("file://" + share.toAbsolutePath(), "", "", "").open("", ""),
             "",
             new Repository.Retry() {
               @Override
@@ -89,7 +89,8 @@ class BackupIndexTest {
 
   @Test
   void theRootsOfADistantTargetAreReadManyAtATime() {
-    ObjectStore near = TargetLocation.of(share).open("", "");
+    ObjectStore near =
+        new TargetLocation("file://" + share.toAbsolutePath(), "", "", "").open("", "");
     Repository writing = Repository.find(near, "", Repository.Retry.NEVER).orElseThrow();
     for (int i = 0; i < 30; i++) {
       BackupName name = new BackupName(VolumeId.random().toString(), LAST.id());

@@ -22,7 +22,10 @@ class MountCheckTest {
   @BeforeEach
   void unmount() throws IOException {
     Repository plain =
-        Repository.create(TargetLocation.of(share).open("", ""), "", Repository.Retry.NEVER);
+        Repository.create(
+            new TargetLocation("file://" + share.toAbsolutePath(), "", "", "").open("", ""),
+            "",
+            Repository.Retry.NEVER);
     unmounted = plain.using(new MountCheck(Repository.Retry.NEVER, plain::isPresent, "nas"));
     Files.delete(share.resolve("sandrift.json"));
   }
@@ -36,6 +39,6 @@ class MountCheckTest {
 
   @Test
   void aMountPointIsNotTakenForATargetWithoutBackups() {
-    assertThatThrownBy(unmounted::backups).hasMessageContaining("still mounted");
+    assertThatThrownBy(unmounted::contents).hasMessageContaining("still mounted");
   }
 }

@@ -36,7 +36,7 @@ class RestoreChoiceTest {
 
   @BeforeEach
   void create(@TempDir Path share) {
-    store = TargetLocation.of(share).open("", "");
+    store = new TargetLocation("file://" + share.toAbsolutePath(), "", "", "").open("", "");
     repository = Repository.create(store, "", Repository.Retry.NEVER);
   }
 

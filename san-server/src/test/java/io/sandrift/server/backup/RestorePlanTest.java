@@ -25,7 +25,7 @@ class RestorePlanTest {
   private void backUp(String id, String name, String origin, long taken) {
     BackupName backup = new BackupName(id, "backup-" + newest.size());
     var none = Json.MAPPER.createObjectNode();
-    Root.Descent descent = new Root.Descent(1, "", none, origin, null);
+    Root.Descent descent = new Root.Descent(1, "", none, origin, null, null);
     newest.add(
         new BackupIndex.Entry(
             backup,

@@ -41,6 +41,7 @@ class StandbyTest {
             Json.MAPPER.valueToTree(
                 List.of(new RetentionRule(Interval.parse("1h"), 1, TimeOfDay.MIDNIGHT_UTC))),
             null,
+            null,
             null));
   }
 

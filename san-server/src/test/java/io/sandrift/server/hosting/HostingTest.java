@@ -33,6 +33,7 @@ import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.StoreOptions;
 import io.sandrift.volume.catalog.DeletionMarks;
+import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.Volume;
@@ -525,7 +526,7 @@ class HostingTest {
       CompletableFuture<Void> ended = new CompletableFuture<>();
       StripedDevice old = logIn(volume, () -> ended.complete(null));
 
-      lineages.rollback(MONDAY);
+      lineages.rollback(MONDAY, any -> {});
 
       assertThat(ended).succeedsWithin(SOON);
       assertThat(outcomeOfWriting(old)).isEqualTo(IoStatus.FENCED);
@@ -578,7 +579,7 @@ class HostingTest {
         ZooKeeperVolumeCatalog.unitPath(volume.name(), lineages.read(volume.id()).number());
     zookeeper.create().forPath(unit);
 
-    lineages.delete(MONDAY);
+    lineages.delete(MONDAY, (any, point) -> {});
 
     assertThat(zookeeper.checkExists().forPath(unit)).isNull();
   }
@@ -629,7 +630,7 @@ class HostingTest {
                 Collections.nCopies(
                     SPEC.fixed().partitions(), PartitionEntry.first(List.of(SELF))));
     new MapMigration(zookeeper).advance(catalog.list());
-    lineages.finish(lineages.begin(List.of(MONDAY), ""));
+    lineages.finish(lineages.begin(List.of(MONDAY), "", any -> {}), List.of(), Labels.NONE);
     return volume;
   }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.load.ensemble.FreshZooKeeper;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.LineageMembers;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
@@ -190,11 +191,14 @@ class LineageFilesTest {
   }
 
   private void take(String name) {
-    lineages.finish(lineages.begin(List.of(new SnapshotName(db.name(), name)), ""));
+    lineages.finish(
+        lineages.begin(List.of(new SnapshotName(db.name(), name)), "", any -> {}),
+        List.of(),
+        Labels.NONE);
   }
 
   private void delete(String name) {
-    lineages.delete(new SnapshotName(db.name(), name));
+    lineages.delete(new SnapshotName(db.name(), name), (any, point) -> {});
   }
 
   private Stream<String> snapshots() {

@@ -71,12 +71,7 @@ public final class VolumeTransitions {
   /**
    * Moves a volume into the trash, which frees its name and its target. It loses its reservations,
    * and its schedules rest.
-   */
-  public Volume trash(Volume seen, Duration retention, boolean keepsSnapshots) {
-    return trash(seen, retention, keepsSnapshots, 0);
-  }
-
-  /**
+   *
    * @param order the least {@link Deletion#order}
    */
   public Volume trash(Volume seen, Duration retention, boolean keepsSnapshots, long order) {
@@ -167,14 +162,8 @@ public final class VolumeTransitions {
   /**
    * Deletes a volume for good, as {@link VolumeCatalog#delete} does.
    *
-   * @throws VolumeRefusal if it was trashed or restored since the caller saw it
-   */
-  public void purge(Volume seen) {
-    purge(seen, () -> {});
-  }
-
-  /**
    * @param guard throws if a snapshot must stay; runs again if the lineage changes meanwhile
+   * @throws VolumeRefusal if it was trashed or restored since the caller saw it
    */
   public void purge(Volume seen, Runnable guard) {
     ZooKeeperVolumeCatalog.retrying(

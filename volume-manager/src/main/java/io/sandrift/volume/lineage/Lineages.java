@@ -104,12 +104,6 @@ public final class Lineages {
    * Enters the points of a cut, all or none. A lineage has one cut at a time.
    *
    * @param schedule the one that asks; empty if a user does
-   */
-  public PendingCut begin(List<SnapshotName> names, String schedule) {
-    return begin(names, schedule, volume -> {});
-  }
-
-  /**
    * @param guard throws to refuse a volume; runs again if its lineage changes before the commit
    */
   public PendingCut begin(List<SnapshotName> names, String schedule, Consumer<Volume> guard) {
@@ -144,13 +138,9 @@ public final class Lineages {
   /**
    * Makes snapshots of a cut's points; of none, if one of them is gone.
    *
+   * @param given labels for the cut's snapshots of these names
    * @return their lineages
    */
-  public List<Lineage> finish(PendingCut taking) {
-    return finish(taking, List.of(), Labels.NONE);
-  }
-
-  /** The same, and gives labels to the cut's snapshots of these names. */
   public List<Lineage> finish(PendingCut taking, List<SnapshotName> names, Labels given) {
     return znodes.change(
         transaction -> {
@@ -229,12 +219,9 @@ public final class Lineages {
     }
   }
 
-  /** Deletes a snapshot that isn't published. Its clones keep what they show. */
-  public Lineage delete(SnapshotName name) {
-    return delete(name, (volume, snapshot) -> {});
-  }
-
   /**
+   * Deletes a snapshot that isn't published. Its clones keep what they show.
+   *
    * @param guard throws to refuse it; runs again if the lineage changes before the deletion
    */
   public Lineage delete(SnapshotName name, BiConsumer<Volume, Point> guard) {
@@ -258,12 +245,9 @@ public final class Lineages {
         name, (lineage, volume) -> LineageRules.publish(lineage, volume, name.name(), isPublished));
   }
 
-  /** Gives the volume a new branch from its snapshot. It keeps its size and all its snapshots. */
-  public Lineage rollback(SnapshotName name) {
-    return rollback(name, volume -> {});
-  }
-
   /**
+   * Gives the volume a new branch from its snapshot. It keeps its size and all its snapshots.
+   *
    * @param guard throws to refuse it; runs again if the lineage changes before the commit
    */
   public Lineage rollback(SnapshotName name, Consumer<Volume> guard) {

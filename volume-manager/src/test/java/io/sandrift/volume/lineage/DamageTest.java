@@ -36,10 +36,10 @@ class DamageTest extends WithLineages {
     assertThat(isDamaged("monday")).isTrue();
     assertThat(isDamaged("tuesday")).isFalse();
 
-    lineages.rollback(MONDAY);
+    lineages.rollback(MONDAY, any -> {});
     assertThat(lineages.isDamaged(db)).isTrue();
 
-    lineages.rollback(SnapshotName.parse("db:tuesday"));
+    lineages.rollback(SnapshotName.parse("db:tuesday"), any -> {});
     assertThat(lineages.isDamaged(db)).isFalse();
   }
 
@@ -47,8 +47,8 @@ class DamageTest extends WithLineages {
   void aMarkOutlivesTheBranchThatWasFoldedAway() {
     for (int round = 0; round < 3; round++) {
       take("db:monday");
-      lineages.rollback(MONDAY);
-      lineages.delete(MONDAY);
+      lineages.rollback(MONDAY, any -> {});
+      lineages.delete(MONDAY, (any, point) -> {});
       if (round == 0) {
         lineages.setDamaged(db, true);
       }

@@ -3,6 +3,7 @@ package io.sandrift.volume.lineage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.LineageMembers;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.Znodes;
@@ -21,7 +22,7 @@ class LineagesTest extends WithLineages {
 
   @Test
   void aCutIsReadAsItWasWritten() throws Exception {
-    PendingCut taking = lineages.begin(List.of(MONDAY), "1h");
+    PendingCut taking = lineages.begin(List.of(MONDAY), "1h", any -> {});
     assertThat(lineages.all()).isEqualTo(taking.lineages());
     assertThat(lineage().points())
         .containsExactly(
@@ -51,7 +52,7 @@ class LineagesTest extends WithLineages {
     take("db:monday");
     begin("db:x");
     assertRefused(Reason.BUSY, "being taken", () -> begin("db:y"));
-    assertRefused(Reason.BUSY, "being taken", () -> lineages.rollback(MONDAY));
+    assertRefused(Reason.BUSY, "being taken", () -> lineages.rollback(MONDAY, any -> {}));
   }
 
   @Test
@@ -59,7 +60,7 @@ class LineagesTest extends WithLineages {
     Volume log = migrated("log");
     PendingCut taking = begin("db:x", "log:x");
     catalog.delete(log.name());
-    assertRefused(Reason.BUSY, "given up", () -> lineages.finish(taking));
+    assertRefused(Reason.BUSY, "given up", () -> lineages.finish(taking, List.of(), Labels.NONE));
     lineages.abandon(taking);
     assertThat(lineages.all()).singleElement().matches(left -> left.points().isEmpty());
   }
@@ -67,7 +68,7 @@ class LineagesTest extends WithLineages {
   @Test
   void abandoningLeavesAFinishedCutAndTheNextOneAlone() {
     PendingCut first = begin("db:x");
-    lineages.finish(first);
+    lineages.finish(first, List.of(), Labels.NONE);
     begin("db:y");
     lineages.abandon(first);
     assertThat(lineage().points()).hasSize(2);
@@ -102,16 +103,16 @@ class LineagesTest extends WithLineages {
   void aPublishedSnapshotIsDeletedOnlyOnceUnpublished() {
     take("db:monday");
     lineages.publish(MONDAY, true);
-    assertRefused(Reason.REFUSED, "unpublish", () -> lineages.delete(MONDAY));
+    assertRefused(Reason.REFUSED, "unpublish", () -> lineages.delete(MONDAY, (any, point) -> {}));
     lineages.publish(MONDAY, false);
-    assertThat(lineages.delete(MONDAY).points()).isEmpty();
+    assertThat(lineages.delete(MONDAY, (any, point) -> {}).points()).isEmpty();
   }
 
   @Test
   void aRollbackEndsTheOldViewAndKeepsLaterSnapshots() {
     take("db:monday");
     take("db:tuesday");
-    Map<Long, View> views = lineages.rollback(MONDAY).views();
+    Map<Long, View> views = lineages.rollback(MONDAY, any -> {}).views();
     assertThat(views)
         .containsOnlyKeys(1L, 2L, 3L)
         .containsEntry(3L, new View(3, 3, View.NOW, views.get(1L)));
@@ -120,11 +121,11 @@ class LineagesTest extends WithLineages {
   @Test
   void changesWhoseAnswersAreLostHappenOnceAndSucceed() {
     try (MeddledClient client = meddled()) {
-      PendingCut taking = at(client.losingAnAnswer()).begin(List.of(MONDAY), "");
-      at(client.losingAnAnswer()).finish(taking);
-      at(client.losingAnAnswer()).rollback(MONDAY);
+      PendingCut taking = at(client.losingAnAnswer()).begin(List.of(MONDAY), "", any -> {});
+      at(client.losingAnAnswer()).finish(taking, List.of(), Labels.NONE);
+      at(client.losingAnAnswer()).rollback(MONDAY, any -> {});
       assertThat(at(client.losingAnAnswer()).clone(MONDAY, spec("test")).created()).isTrue();
-      at(client.losingAnAnswer()).delete(MONDAY);
+      at(client.losingAnAnswer()).delete(MONDAY, (any, point) -> {});
     }
     assertThat(lineage().number()).isEqualTo(3);
   }
@@ -133,8 +134,8 @@ class LineagesTest extends WithLineages {
   void anEqualChangeByAnotherClientIsNotMistakenForOurOwn() {
     take("db:monday");
     try (MeddledClient client = meddled()) {
-      Lineages late = at(client.overtakenBy(() -> lineages.delete(MONDAY)));
-      assertRefused(Reason.NOT_FOUND, "db:monday", () -> late.delete(MONDAY));
+      Lineages late = at(client.overtakenBy(() -> lineages.delete(MONDAY, (any, point) -> {})));
+      assertRefused(Reason.NOT_FOUND, "db:monday", () -> late.delete(MONDAY, (any, point) -> {}));
     }
   }
 
@@ -143,7 +144,7 @@ class LineagesTest extends WithLineages {
     now = now.plusSeconds(1000);
     take("db:monday");
     cloned("test");
-    lineages.delete(MONDAY);
+    lineages.delete(MONDAY, (any, point) -> {});
     assertThat(lineage().made()).isEqualTo(3);
   }
 

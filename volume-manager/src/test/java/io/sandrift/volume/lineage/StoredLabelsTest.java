@@ -45,7 +45,7 @@ class StoredLabelsTest extends WithLineages {
     lineages.finish(begin("db:monday"), List.of(MONDAY), GOLD);
     String path = SnapshotLabels.path(db, lineage().points().get(0));
     assertThat(zookeeper.checkExists().forPath(path)).isNotNull();
-    lineages.delete(MONDAY);
+    lineages.delete(MONDAY, (any, point) -> {});
     assertThat(zookeeper.checkExists().forPath(path)).isNull();
   }
 }

@@ -63,7 +63,7 @@ class VolumeLifeTest extends WithLineages {
 
   @Test
   void aNewVolumeWithATrashedOnesNameGetsItsTarget() {
-    transitions.trash(db, DAY, false);
+    transitions.trash(db, DAY, false, 0);
     Volume second = catalog.create(spec("db")).volume();
     assertThat(second.targetName()).isEqualTo(db.targetName());
     assertThat(catalog.findByTarget(DB)).contains(second);
@@ -115,7 +115,7 @@ class VolumeLifeTest extends WithLineages {
                 none.replaced(
                     List.of(
                         Schedule.starting(Interval.parse("1h"), TimeOfDay.MIDNIGHT_UTC, 2, now))));
-    Volume trashed = transitions.trash(db, DAY, false);
+    Volume trashed = transitions.trash(db, DAY, false, 0);
     assertThat(schedules.all()).isEmpty();
     Volume restored = transitions.restore(trashed, DB);
     assertThat(restored.targetName()).isEqualTo(db.targetName());
@@ -126,22 +126,22 @@ class VolumeLifeTest extends WithLineages {
 
   @Test
   void aPurgeThatWasDecidedBeforeARestoreIsRefused() {
-    Volume trashed = transitions.trash(db, DAY, false);
+    Volume trashed = transitions.trash(db, DAY, false, 0);
     Volume restored = transitions.restore(trashed, DB);
-    assertRefusal(VolumeRefusal.Reason.GONE, () -> transitions.purge(trashed));
-    transitions.trash(restored, DAY, false);
-    assertRefusal(VolumeRefusal.Reason.GONE, () -> transitions.purge(trashed));
+    assertRefusal(VolumeRefusal.Reason.GONE, () -> transitions.purge(trashed, () -> {}));
+    transitions.trash(restored, DAY, false, 0);
+    assertRefusal(VolumeRefusal.Reason.GONE, () -> transitions.purge(trashed, () -> {}));
     assertThat(catalog.isDeleted(db.id())).isFalse();
   }
 
   @Test
   void aPurgeLeavesANamesakeAloneAndNoEntryInTheIndex() {
-    Volume trashed = transitions.trash(db, DAY, false);
+    Volume trashed = transitions.trash(db, DAY, false, 0);
     Volume second = catalog.create(spec("db")).volume();
-    transitions.purge(trashed);
-    transitions.purge(trashed);
+    transitions.purge(trashed, () -> {});
+    transitions.purge(trashed, () -> {});
     assertThat(catalog.list()).containsExactly(second);
-    transitions.purge(second);
+    transitions.purge(second, () -> {});
     assertThat(Znodes.children(zookeeper, NameIndex.NAMES)).isEmpty();
   }
 
@@ -149,10 +149,10 @@ class VolumeLifeTest extends WithLineages {
   void aProtectedVolumeIsNeitherDeletedNorRolledBackByACallerThatSawItUnprotected() {
     take("db:monday");
     transitions.protect(db, true);
-    assertRefusal(VolumeRefusal.Reason.PROTECTED, () -> transitions.trash(db, DAY, false));
-    assertRefusal(VolumeRefusal.Reason.PROTECTED, () -> transitions.purge(db));
+    assertRefusal(VolumeRefusal.Reason.PROTECTED, () -> transitions.trash(db, DAY, false, 0));
+    assertRefusal(VolumeRefusal.Reason.PROTECTED, () -> transitions.purge(db, () -> {}));
     assertRefusal(VolumeRefusal.Reason.PROTECTED, () -> catalog.delete(DB));
-    assertRefusal(VolumeRefusal.Reason.PROTECTED, () -> lineages.rollback(MONDAY));
+    assertRefusal(VolumeRefusal.Reason.PROTECTED, () -> lineages.rollback(MONDAY, any -> {}));
   }
 
   @Test
@@ -161,18 +161,18 @@ class VolumeLifeTest extends WithLineages {
     assertThat(formatOf(transitions.protect(db, false))).isEqualTo(1);
     assertThat(formatOf(transitions.rename(db, OLD))).isEqualTo(3);
     assertThat(formatOf(transitions.rename(db, DB))).isEqualTo(1);
-    assertThat(formatOf(transitions.trash(db, DAY, false))).isEqualTo(3);
+    assertThat(formatOf(transitions.trash(db, DAY, false, 0))).isEqualTo(3);
   }
 
   @Test
   void aReleasedVolumeKeepsNoDataButItsSnapshots() {
     take("db:monday");
     take("db:tuesday");
-    Volume trashed = transitions.trash(db, DAY, true);
+    Volume trashed = transitions.trash(db, DAY, true, 0);
     lineages.release(trashed);
     long tuesday = lineage().snapshot(db.id(), "tuesday").orElseThrow().number();
     assertThat(lineage().views().values()).noneMatch(view -> view.includes(0, tuesday));
-    lineages.delete(new SnapshotName(trashed.name(), "monday"));
+    lineages.delete(new SnapshotName(trashed.name(), "monday"), (any, point) -> {});
     assertThat(lineage().points()).extracting(Point::name).containsExactly("tuesday");
     assertRefusal(VolumeRefusal.Reason.GONE, () -> transitions.restore(trashed, DB));
   }
@@ -180,7 +180,7 @@ class VolumeLifeTest extends WithLineages {
   @Test
   void aReleaseThatWasDecidedBeforeARestoreLeavesTheDataAlone() {
     take("db:monday");
-    Volume trashed = transitions.trash(db, DAY, true);
+    Volume trashed = transitions.trash(db, DAY, true, 0);
     transitions.restore(trashed, DB);
     Lineage before = lineage();
     assertRefusal(VolumeRefusal.Reason.GONE, () -> lineages.release(trashed));
@@ -204,7 +204,7 @@ class VolumeLifeTest extends WithLineages {
   @Test
   void theIndexCanBeRebuiltFromTheRecords() {
     transitions.rename(db, OLD);
-    transitions.trash(catalog.create(spec("db")).volume(), DAY, false);
+    transitions.trash(catalog.create(spec("db")).volume(), DAY, false, 0);
     catalog.create(spec("db"));
     Map<String, byte[]> rebuilt = NameIndex.rebuilt(beneath(ZooKeeperVolumeCatalog.VOLUMES));
     assertThat(rebuilt).hasSameSizeAs(beneath(NameIndex.NAMES));

@@ -3,6 +3,7 @@ package io.sandrift.volume.lineage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeSpec;
@@ -10,6 +11,7 @@ import io.sandrift.volume.lineage.LineageException.Reason;
 import io.sandrift.volume.partition.WithZooKeeper;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFramework;
 import org.junit.jupiter.api.BeforeEach;
@@ -36,11 +38,11 @@ abstract class WithLineages extends WithZooKeeper {
   }
 
   PendingCut begin(String... names) {
-    return lineages.begin(Stream.of(names).map(SnapshotName::parse).toList(), "");
+    return lineages.begin(Stream.of(names).map(SnapshotName::parse).toList(), "", any -> {});
   }
 
   void take(String... names) {
-    lineages.finish(begin(names));
+    lineages.finish(begin(names), List.of(), Labels.NONE);
   }
 
   Volume cloned(String name) {

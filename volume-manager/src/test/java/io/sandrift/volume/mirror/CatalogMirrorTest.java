@@ -3,6 +3,7 @@ package io.sandrift.volume.mirror;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.LineageMembers;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
@@ -128,7 +129,7 @@ class CatalogMirrorTest extends WithZooKeeper implements VolumeListener {
     mirror.start();
     Lineages lineages = new Lineages(zookeeper, Clock.systemUTC());
     SnapshotName snapshot = new SnapshotName(parent.name(), "monday");
-    lineages.finish(lineages.begin(List.of(snapshot), ""));
+    lineages.finish(lineages.begin(List.of(snapshot), "", any -> {}), List.of(), Labels.NONE);
     Volume clone =
         lineages.clone(snapshot, VolumeSpec.of(new VolumeName("copy"), 1 << 20)).volume();
 

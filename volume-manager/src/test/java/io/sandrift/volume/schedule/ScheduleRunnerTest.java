@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.sandrift.load.task.CheckedClock;
+import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeTransitions;
 import io.sandrift.volume.lineage.LineageException;
@@ -177,7 +178,7 @@ class ScheduleRunnerTest extends WithZooKeeper implements ScheduleRunner.Actions
     await().until(() -> schedules.failing(later, id -> Optional.of(db)).size() == 1);
 
     Volume deleted =
-        new VolumeTransitions(zookeeper, () -> now).trash(db, Duration.ofDays(2), false);
+        new VolumeTransitions(zookeeper, () -> now).trash(db, Duration.ofDays(2), false, 0);
 
     assertThat(schedules.failing(later, id -> Optional.of(deleted))).isEmpty();
   }
@@ -203,7 +204,7 @@ class ScheduleRunnerTest extends WithZooKeeper implements ScheduleRunner.Actions
     Runnable before = beforeNextCut;
     beforeNextCut = () -> {};
     before.run();
-    lineages.finish(lineages.begin(List.of(name), schedule));
+    lineages.finish(lineages.begin(List.of(name), schedule, any -> {}), List.of(), Labels.NONE);
   }
 
   @Override
@@ -211,7 +212,7 @@ class ScheduleRunnerTest extends WithZooKeeper implements ScheduleRunner.Actions
     if (name.name().equals(held)) {
       throw new LineageException(LineageException.Reason.HELD, "it is held");
     }
-    lineages.delete(name);
+    lineages.delete(name, (any, point) -> {});
   }
 
   private void keep(int count) {

@@ -8,6 +8,7 @@ import io.sandrift.load.ensemble.FreshZooKeeper;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.volumes.Clones;
 import io.sandrift.server.hosting.trash.Trash;
+import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.SideRecords;
 import io.sandrift.volume.catalog.Volume;
@@ -88,7 +89,7 @@ class HoldsTest {
   @Test
   void aCloneWhoseOriginIsDeletedDespiteItsHoldIsReportedAsFailed() {
     Volume clone = copy();
-    lineages.delete(MONDAY);
+    lineages.delete(MONDAY, (any, point) -> {});
     assertThat(stateOfCopy(clone)).isEqualTo("failed");
   }
 
@@ -143,14 +144,14 @@ class HoldsTest {
     Volume clone =
         lineages
             .copy(
-                lineages.begin(List.of(helper), ""),
+                lineages.begin(List.of(helper), "", any -> {}),
                 helper,
                 new NewClone(spec("copy"), cloneId, SideRecords.NONE))
             .volume();
     sweep();
     assertThat(snapshots()).contains(helper.name());
 
-    transitions.purge(clone);
+    transitions.purge(clone, () -> {});
     sweep();
     assertThat(snapshots()).containsExactly("monday");
   }
@@ -158,7 +159,7 @@ class HoldsTest {
   @Test
   void aCloneWhoseNameIsTakenLeavesNoHelperSnapshot() {
     lineages.copy(
-        lineages.begin(List.of(helper), ""),
+        lineages.begin(List.of(helper), "", any -> {}),
         helper,
         new NewClone(spec("db"), cloneId, SideRecords.NONE));
     assertThat(lineages.read(db.id()).points()).extracting(Point::name).containsExactly("monday");
@@ -200,7 +201,7 @@ class HoldsTest {
   }
 
   private void take(SnapshotName name, String schedule) {
-    lineages.finish(lineages.begin(List.of(name), schedule));
+    lineages.finish(lineages.begin(List.of(name), schedule, any -> {}), List.of(), Labels.NONE);
   }
 
   private List<String> snapshots() {

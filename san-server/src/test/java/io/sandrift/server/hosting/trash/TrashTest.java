@@ -7,6 +7,7 @@ import io.sandrift.load.ensemble.FreshZooKeeper;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.store.StoreUsage;
 import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.Volume;
@@ -64,7 +65,7 @@ class TrashTest {
     db = trash.delete(placed("db"), false, false).orElseThrow();
     placed("origin");
     SnapshotName monday = SnapshotName.parse("origin:monday");
-    lineages.finish(lineages.begin(List.of(monday), ""));
+    lineages.finish(lineages.begin(List.of(monday), "", any -> {}), List.of(), Labels.NONE);
     clone =
         trash.delete(lineages.clone(monday, spec("clone")).volume(), false, false).orElseThrow();
     mirror.catchUp();

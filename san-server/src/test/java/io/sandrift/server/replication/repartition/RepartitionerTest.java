@@ -7,6 +7,7 @@ import io.sandrift.load.ensemble.TestZooKeeper;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.replication.repartition.Repartitioner.Answer;
 import io.sandrift.server.replication.repartition.Repartitioner.Progress;
+import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeName;
@@ -113,7 +114,7 @@ class RepartitionerTest {
   void aPlanWithoutTheTrashLeavesOutOnlyDeletedVolumes() {
     assertThat(movesWithoutTrash()).isNotEmpty();
     new VolumeTransitions(zookeeper, InstantSource.system())
-        .trash(volume, Duration.ofDays(1), false);
+        .trash(volume, Duration.ofDays(1), false, 0);
     assertThat(movesWithoutTrash()).isEmpty();
   }
 
@@ -239,14 +240,14 @@ class RepartitionerTest {
     new MapMigration(zookeeper).advance(cluster.catalog.list());
     Lineages lineages = new Lineages(zookeeper, InstantSource.system());
     SnapshotName snapshot = SnapshotName.parse("v:monday");
-    lineages.finish(lineages.begin(List.of(snapshot), ""));
+    lineages.finish(lineages.begin(List.of(snapshot), "", any -> {}), List.of(), Labels.NONE);
     a.allHosted().get(0).owned().lineageGate().refresh().join();
     a.write(0, 7);
     long allLayers = a.allocatedBytes();
     VolumeName clone = new VolumeName("clone");
     lineages.clone(snapshot, new VolumeSpec(clone, volume.fixed(), volume.live()));
     Plan plan = plan(new PlanRequest(Set.of(), Set.of(a.id), Rebalance.NONE, Set.of(clone)));
-    lineages.delete(snapshot);
+    lineages.delete(snapshot, (any, point) -> {});
     cluster.catalog.delete(volume.name());
 
     PlanRecord begun = begun(a, plan, 0);

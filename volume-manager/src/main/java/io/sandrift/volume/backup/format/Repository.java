@@ -380,11 +380,6 @@ public final class Repository {
     }
   }
 
-  /** The names of all backups, by volume and id. */
-  public List<BackupName> backups() {
-    return contents().backups();
-  }
-
   public Contents contents() {
     Contents found = contents(BackupName.DIRECTORY);
     if (!found.backups().isEmpty()

@@ -65,16 +65,7 @@ public record Root(
       JsonNode rules,
       @Nullable String origin,
       @Nullable Amounts amounts,
-      @Nullable Relatives relatives) {
-    public Descent(
-        long sequence,
-        String beforeLoss,
-        JsonNode rules,
-        @Nullable String origin,
-        @Nullable Amounts amounts) {
-      this(sequence, beforeLoss, rules, origin, amounts, null);
-    }
-  }
+      @Nullable Relatives relatives) {}
 
   /** One rule of an access list. */
   public record Rule(boolean allow, String initiator, String network) {}

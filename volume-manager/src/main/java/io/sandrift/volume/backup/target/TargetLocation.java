@@ -84,10 +84,6 @@ public record TargetLocation(
     return this;
   }
 
-  public static TargetLocation of(Path directory) {
-    return new TargetLocation(FILE + directory.toAbsolutePath(), "", "", "");
-  }
-
   public boolean needsCredentials() {
     return !url.startsWith(FILE);
   }

@@ -134,7 +134,7 @@ class CollectionSafetyTest {
     }
 
     private List<BackupName> live() {
-      return repository.backups().stream()
+      return repository.contents().backups().stream()
           .filter(name -> !ledger.deleted().contains(name))
           .toList();
     }
@@ -166,7 +166,9 @@ class CollectionSafetyTest {
       spawn(
           () -> {
             List<BackupName> bases =
-                repository.backups().stream().filter(name -> !name.equals(job.name)).toList();
+                repository.contents().backups().stream()
+                    .filter(name -> !name.equals(job.name))
+                    .toList();
             BackupRegistration registration =
                 BackupRegistration.register(
                     repository,

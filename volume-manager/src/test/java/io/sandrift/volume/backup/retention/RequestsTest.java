@@ -195,7 +195,7 @@ class RequestsTest implements TargetLedger.Store {
     collect(DAY);
 
     assertThat(dataRequests).isEmpty();
-    assertThat(repository.backups()).isEqualTo(backups);
+    assertThat(repository.contents().backups()).isEqualTo(backups);
     assertThat(ledger.hasGarbage()).isFalse();
   }
 
@@ -265,7 +265,7 @@ class RequestsTest implements TargetLedger.Store {
         };
 
     assertThatThrownBy(() -> backUp(DAY)).hasMessageContaining("erased or replaced");
-    assertThat(repository.backups()).isEmpty();
+    assertThat(repository.contents().backups()).isEmpty();
   }
 
   @Test
@@ -306,7 +306,7 @@ class RequestsTest implements TargetLedger.Store {
 
     collect(null);
 
-    assertThat(repository.backups()).containsExactly(backup);
+    assertThat(repository.contents().backups()).containsExactly(backup);
     assertThat(ledger.deleted()).isEmpty();
   }
 

@@ -41,7 +41,7 @@ class RetentionRuleTest {
         Json.MAPPER.createObjectNode(),
         Root.Access.CLOSED,
         null,
-        new Root.Descent(sequence, beforeLoss, Json.MAPPER.valueToTree(rules), null, null));
+        new Root.Descent(sequence, beforeLoss, Json.MAPPER.valueToTree(rules), null, null, null));
   }
 
   private static List<String> kept(

@@ -107,7 +107,7 @@ class TransferTest {
 
   private Map<BackupName, PieceRanges> verify(Root root) {
     return new Verification(repository, counts, Runnable::run)
-        .run(List.of(root.name()), repository::backups, name -> {});
+        .run(List.of(root.name()), () -> repository.contents().backups(), name -> {});
   }
 
   private void encrypt() {
