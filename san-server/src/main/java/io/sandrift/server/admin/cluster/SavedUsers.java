@@ -1,7 +1,6 @@
 package io.sandrift.server.admin.cluster;
 
 import io.sandrift.load.ensemble.ZnodeTree;
-import io.sandrift.server.admin.http.Tokens;
 import io.sandrift.server.admin.http.User;
 import io.sandrift.server.admin.http.Users;
 import io.sandrift.server.recovery.SavedCatalog;
@@ -33,14 +32,6 @@ public final class SavedUsers implements Users {
   @Override
   public List<User> list() {
     return List.copyOf(users);
-  }
-
-  @Override
-  public Optional<User> ofToken(String token) {
-    String hash = Tokens.hash(token);
-    return users.stream()
-        .filter(user -> Tokens.same(hash, user.tokenHash()))
-        .reduce((first, second) -> first);
   }
 
   @Override

@@ -7,7 +7,6 @@ import io.sandrift.load.json.Json;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.Scope;
-import io.sandrift.server.admin.http.Tokens;
 import io.sandrift.server.admin.http.User;
 import io.sandrift.server.admin.http.Users;
 import io.sandrift.volume.catalog.CatalogException;
@@ -74,18 +73,6 @@ public final class ZooKeeperUsers implements Users, AutoCloseable {
   @Override
   public List<User> list() {
     return List.copyOf(table.cached().values());
-  }
-
-  @Override
-  public Optional<User> ofToken(String token) {
-    String hash = Tokens.hash(token);
-    User found = null;
-    for (User user : table.cached().values()) {
-      if (Tokens.same(hash, user.tokenHash())) {
-        found = user;
-      }
-    }
-    return Optional.ofNullable(found);
   }
 
   @Override

@@ -11,7 +11,13 @@ public interface Users {
   List<User> list();
 
   /** The user with this token. Answered from memory, so it works without ZooKeeper. */
-  Optional<User> ofToken(String token);
+  default Optional<User> ofToken(String token) {
+    String hash = Tokens.hash(token);
+    // All users are compared, so that the time gives nothing away.
+    return list().stream()
+        .filter(user -> Tokens.same(hash, user.tokenHash()))
+        .reduce((earlier, later) -> later);
+  }
 
   /**
    * @return false if there is a user of that name already

@@ -94,20 +94,11 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
       CuratorFramework zookeeper,
       Duration sessionTimeout,
       BooleanSupplier isDiskHung) {
-    this(self, peers, new UnitZnodes(zookeeper), sessionTimeout, isDiskHung);
-  }
-
-  private ClusterUnits(
-      ServerId self,
-      PeerCalls peers,
-      UnitZnodes zookeeper,
-      Duration sessionTimeout,
-      BooleanSupplier isDiskHung) {
     this(
         self,
         peers,
-        zookeeper,
-        zookeeper,
+        new UnitZnodes(zookeeper),
+        new UnitZnodes(zookeeper),
         sessionTimeout,
         isDiskHung,
         new Worker("units"),
