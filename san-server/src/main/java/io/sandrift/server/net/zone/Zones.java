@@ -2,6 +2,7 @@ package io.sandrift.server.net.zone;
 
 import io.sandrift.load.ensemble.ZnodeTable;
 import io.sandrift.load.ensemble.ZnodeTree;
+import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
@@ -42,7 +43,10 @@ public final class Zones implements AutoCloseable {
             zookeeper,
             ZnodeTree.ZONES.path(),
             KEY,
-            ZnodeTable.Format.json(FORMAT, ZoneSettings.class, UnavailableException::new));
+            new ZnodeTable.Format<>(
+                settings -> Json.stored(FORMAT, settings),
+                znode -> Json.readStored(znode.getData(), FORMAT, ZoneSettings.class),
+                UnavailableException::new));
     table.start();
   }
 

@@ -162,7 +162,7 @@ public final class DiskCalls {
 
   public void print(JsonNode answer) {
     admin.print(answer, () -> table(answer));
-    answer.findValuesAsText("slow").forEach(why -> admin.note(why));
+    answer.findValuesAsText("slow").forEach(admin::note);
     answer.path("missing").forEach(absent -> admin.note(absent.path("reason").asText()));
   }
 
