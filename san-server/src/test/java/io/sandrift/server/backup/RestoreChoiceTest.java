@@ -36,7 +36,7 @@ class RestoreChoiceTest {
 
   @BeforeEach
   void create(@TempDir Path share) {
-    store = TargetLocation.of(share).open("", "");
+    store = new TargetLocation("file://" + share.toAbsolutePath(), "", "", "").open("", "");
     repository = Repository.create(store, "", Repository.Retry.NEVER);
   }
 
@@ -80,7 +80,7 @@ class RestoreChoiceTest {
                 origin,
                 null,
                 isEarlierVersion ? null : index.relatives(job, backup, name, previous, origin)));
-    repository.write(root, Runnable::run);
+    repository.write(root, Instant.EPOCH, Runnable::run);
     return root;
   }
 

@@ -13,9 +13,10 @@ import java.net.ConnectException;
 import java.net.HttpURLConnection;
 import java.net.SocketTimeoutException;
 import java.net.URI;
-import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocketFactory;
@@ -147,8 +148,7 @@ public final class AdminClient {
     JsonNode whole = get(part);
     JsonNode next = whole.path("next");
     while (next.isTextual() && whole.path(field) instanceof ArrayNode elements) {
-      JsonNode more =
-          get(part + "&after=" + URLEncoder.encode(next.asText(), StandardCharsets.UTF_8));
+      JsonNode more = get(part + "&after=" + ApiPaths.encoded(next.asText()));
       more.path(field).forEach(elements::add);
       next = more.path("next");
     }
@@ -335,8 +335,18 @@ public final class AdminClient {
 
   /** A further query parameter; nothing for an empty value. */
   public static String parameter(String name, String value) {
-    return value.isEmpty()
-        ? ""
-        : "&" + name + "=" + URLEncoder.encode(value, StandardCharsets.UTF_8);
+    return value.isEmpty() ? "" : "&" + name + "=" + ApiPaths.encoded(value);
+  }
+
+  /** The result of requests; empty if the server lacks what they name. */
+  static <T> Optional<T> ifFound(Supplier<T> request) {
+    try {
+      return Optional.of(request.get());
+    } catch (CommandFailure e) {
+      if (e.exitCode() == ExitCode.NOT_FOUND) {
+        return Optional.empty();
+      }
+      throw e;
+    }
   }
 }

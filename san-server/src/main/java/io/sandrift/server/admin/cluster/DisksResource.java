@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.json.Json;
-import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
@@ -80,13 +79,10 @@ public final class DisksResource implements AdminResource {
   }
 
   private void needs(Exchange exchange) {
-    ServerId server;
-    try {
-      server = exchange.parameter("server").map(ServerId::new).orElse(status.self().id());
-    } catch (IllegalArgumentException e) {
-      throw new Problem(422, String.valueOf(e.getMessage()));
-    }
-    boolean isRunning = status.members().stream().map(Member::id).anyMatch(server::equals);
+    ServerId server =
+        Problem.checked(
+            422, () -> exchange.parameter("server").map(ServerId::new).orElse(status.self().id()));
+    boolean isRunning = status.running().contains(server);
     exchange.answer(
         Json.MAPPER.valueToTree(disks.needsOf(server, isRunning, isRemoved.test(server))));
   }
@@ -116,7 +112,7 @@ public final class DisksResource implements AdminResource {
   }
 
   private JsonNode all() {
-    List<ServerId> running = status.members().stream().map(Member::id).toList();
+    List<ServerId> running = status.running();
     Map<String, JsonNode> byServer = new TreeMap<>();
     ObjectNode answer = JsonNodeFactory.instance.objectNode();
     ArrayNode all = answer.putArray("disks");
@@ -206,11 +202,7 @@ public final class DisksResource implements AdminResource {
   }
 
   private String diskClass(RequestBody body) {
-    try {
-      return DiskClass.parse(body.text("diskClass"));
-    } catch (IllegalArgumentException e) {
-      throw new Problem(422, String.valueOf(e.getMessage()));
-    }
+    return Problem.checked(422, () -> DiskClass.parse(body.text("diskClass")));
   }
 
   private void remove(Exchange exchange) {
@@ -229,8 +221,7 @@ public final class DisksResource implements AdminResource {
   }
 
   private ServerId running(String server) {
-    return status.members().stream()
-        .map(Member::id)
+    return status.running().stream()
         .filter(id -> id.value().equals(server))
         .findAny()
         .orElseThrow(

@@ -1,17 +1,17 @@
 package io.sandrift.server.admin.http;
 
+import io.sandrift.server.distribution.BoundedMaps;
 import io.sandrift.server.monitoring.audit.AuditJson;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.lineage.LineageException;
+import io.sandrift.volume.text.Hashes;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HexFormat;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
@@ -41,13 +41,7 @@ final class MutationHandler {
   private final InstantSource clock;
 
   /** Guarded by this. */
-  private final Map<String, Known> known =
-      new LinkedHashMap<>() {
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Known> eldest) {
-          return size() > MOST_KEYS;
-        }
-      };
+  private final Map<String, Known> known = BoundedMaps.map(MOST_KEYS);
 
   /** The start of the minute in which unauthenticated requests are counted. Guarded by this. */
   private Instant minute = Instant.EPOCH;
@@ -221,13 +215,8 @@ final class MutationHandler {
   }
 
   private static String fingerprint(Exchange exchange) {
-    try {
-      MessageDigest digest = MessageDigest.getInstance("SHA-256");
-      digest.update(exchange.line().getBytes(StandardCharsets.UTF_8));
-      digest.update(exchange.bytes());
-      return HexFormat.of().formatHex(digest.digest());
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
-    }
+    MessageDigest digest = Hashes.sha256();
+    digest.update(exchange.line().getBytes(StandardCharsets.UTF_8));
+    return HexFormat.of().formatHex(digest.digest(exchange.bytes()));
   }
 }

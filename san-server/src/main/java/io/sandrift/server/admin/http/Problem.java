@@ -10,6 +10,7 @@ import io.sandrift.volume.catalog.VolumeRefusal;
 import io.sandrift.volume.lineage.LineageException;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
@@ -49,6 +50,19 @@ public final class Problem extends RuntimeException {
     this.type = type;
   }
 
+  /**
+   * Runs code that interprets a request.
+   *
+   * @throws Problem with that status and the code's message, if it refuses an argument
+   */
+  public static <T> T checked(int status, Supplier<T> interpretation) {
+    try {
+      return interpretation.get();
+    } catch (IllegalArgumentException e) {
+      throw new Problem(status, String.valueOf(e.getMessage()));
+    }
+  }
+
   /** Only an outage is answered with 503, which tells programs to repeat the request. */
   public static Problem of(CatalogException failure) {
     String detail = String.valueOf(failure.getMessage());
@@ -85,11 +99,6 @@ public final class Problem extends RuntimeException {
 
   public int status() {
     return status;
-  }
-
-  /** The machine-readable type. */
-  public String type() {
-    return type;
   }
 
   /** The body of an answer of {@link #CONTENT_TYPE}. */

@@ -318,11 +318,6 @@ public final class Repository {
     return content;
   }
 
-  /** Writes the root of a backup without a lock. */
-  public void write(Root root, Consumer<Runnable> attempt) {
-    write(root, Instant.EPOCH, attempt);
-  }
-
   /**
    * Writes a backup's root.
    *
@@ -383,11 +378,6 @@ public final class Repository {
     } catch (IOException e) {
       throw new DamageException(backup.root(), "can't be read: " + e.getMessage());
     }
-  }
-
-  /** The names of all backups, by volume and id. */
-  public List<BackupName> backups() {
-    return contents().backups();
   }
 
   public Contents contents() {

@@ -1,10 +1,10 @@
 package io.sandrift.volume.cli.backup;
 
+import static io.sandrift.volume.cli.Cells.sizeIfKnown;
+
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.LabelArguments;
-import io.sandrift.volume.cli.OutputFormat;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.text.Words;
 import java.time.Duration;
@@ -48,7 +48,7 @@ final class BackupReportCommands {
     public void run() {
       JsonNode status = shared.connect().get(BackupMixin.STATUS);
       shared.print(status, () -> volumes(status));
-      if (shared.format() == OutputFormat.table) {
+      if (shared.isTable()) {
         for (JsonNode target : status.path("targets")) {
           if (target.has("lastError")) {
             shared.warn(
@@ -67,10 +67,7 @@ final class BackupReportCommands {
                         job.path("id").asText(),
                         job.path("server").asText(),
                         job.path("detail").asText()));
-        if (jobs.size() > 0) {
-          shared.out().println();
-          jobs.print(shared.out());
-        }
+        shared.section(jobs);
       }
     }
 
@@ -188,19 +185,15 @@ final class BackupReportCommands {
             backup.path("volume").asText(),
             backup.path("id").asText(),
             backup.path("taken").asText("-"),
-            size(backup.path("sizeBytes")),
-            size(backup.path("heldBytes")),
-            size(backup.path("addedBytes")),
+            sizeIfKnown(backup, "sizeBytes"),
+            sizeIfKnown(backup, "heldBytes"),
+            sizeIfKnown(backup, "addedBytes"),
             age(backup.path("verified")),
             notes(backup, isShared),
             LabelArguments.shown(backup));
       }
       shared.print(answer, () -> table);
       answer.path("warnings").forEach(warning -> shared.warn(warning.asText()));
-    }
-
-    private static String size(JsonNode bytes) {
-      return bytes.isNumber() ? new ByteSize(bytes.asLong()).toString() : "-";
     }
 
     private static String notes(JsonNode backup, boolean isNameShared) {

@@ -1,5 +1,7 @@
 package io.sandrift.volume.cli.cluster;
 
+import static io.sandrift.volume.cli.Cells.size;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.AdminClient;
@@ -7,7 +9,6 @@ import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
-import io.sandrift.volume.cli.OutputFormat;
 import io.sandrift.volume.cli.Silent;
 import io.sandrift.volume.cli.SizeConverter;
 import io.sandrift.volume.cli.TextTable;
@@ -73,7 +74,7 @@ final class ClusterCapacityCommand implements Runnable {
   }
 
   private void tell(List<String> lines) {
-    if (shared.format() == OutputFormat.table) {
+    if (shared.isTable()) {
       lines.forEach(line -> shared.out().println(Visible.line(line)));
       shared.out().flush();
     }
@@ -148,10 +149,6 @@ final class ClusterCapacityCommand implements Runnable {
             time(server, "fullInSeconds"),
             size(server, "growthBytesPerDay"),
             time(server, "basisSeconds"));
-  }
-
-  private static String size(JsonNode space, String field) {
-    return new ByteSize(space.path(field).asLong()).toString();
   }
 
   private static String time(JsonNode space, String field) {

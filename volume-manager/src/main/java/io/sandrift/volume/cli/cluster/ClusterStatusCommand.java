@@ -1,12 +1,12 @@
 package io.sandrift.volume.cli.cluster;
 
+import static io.sandrift.volume.cli.Cells.joined;
+import static io.sandrift.volume.cli.Cells.sizeIfKnown;
+
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sandrift.volume.catalog.ByteSize;
-import io.sandrift.volume.cli.AdminOption;
+import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
-import io.sandrift.volume.cli.OutputFormat;
-import io.sandrift.volume.cli.OutputOption;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.cli.Warnings;
 import io.sandrift.volume.text.Visible;
@@ -14,9 +14,7 @@ import java.io.PrintWriter;
 import java.util.StringJoiner;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code sandrift cluster status}. */
 @Command(
@@ -35,22 +33,20 @@ public final class ClusterStatusCommand implements Runnable {
       description = "End with exit code 1 unless the health is ok; warnings don't count.")
   private boolean check;
 
-  @Mixin private AdminOption admin = new AdminOption();
-  @Mixin private OutputOption output = new OutputOption();
-  @Spec private CommandSpec spec = CommandSpec.create();
+  @Mixin private AdminMixin shared = new AdminMixin();
 
   @Override
   public void run() {
-    JsonNode cluster = admin.connect().get("/v1/cluster");
-    PrintWriter out = spec.commandLine().getOut();
-    output.format().print(out, cluster, () -> servers(cluster));
-    if (output.format() == OutputFormat.table) {
+    JsonNode cluster = shared.connect().get("/v1/cluster");
+    PrintWriter out = shared.out();
+    shared.print(cluster, () -> servers(cluster));
+    if (shared.isTable()) {
       out.println();
       out.println("Health: " + cluster.path("health").asText());
       cluster
           .path("problems")
           .forEach(problem -> out.println("  - " + Visible.line(problem.asText())));
-      Warnings.tell(cluster, output.format(), out);
+      Warnings.tell(cluster, shared.format(), out);
       if (cluster.has("volumes")) {
         out.println("Volumes: " + counts(cluster.path("volumes")));
       }
@@ -80,12 +76,12 @@ public final class ClusterStatusCommand implements Runnable {
       table.row(
           server.path("id").asText(),
           ServerState.inWords(server.path("health")),
-          joined(server.path("roles")),
+          joined(server.path("roles"), ","),
           server.path("sessions").asText("-"),
-          size(server.path("allocatedBytes")),
-          size(server.path("capacityBytes")),
+          sizeIfKnown(server, "allocatedBytes"),
+          sizeIfKnown(server, "capacityBytes"),
           server.path("version").asText("-"),
-          joined(server.path("portals")),
+          joined(server.path("portals"), ","),
           server.path("admin").asText("-"),
           server.path("zone").asText("-"));
     }
@@ -101,16 +97,5 @@ public final class ClusterStatusCommand implements Runnable {
       }
     }
     return Visible.line(counts.toString());
-  }
-
-  private static String size(JsonNode bytes) {
-    return bytes.isNumber() ? new ByteSize(bytes.asLong()).toString() : "-";
-  }
-
-  private static String joined(JsonNode texts) {
-    StringJoiner joined = new StringJoiner(",");
-    joined.setEmptyValue("-");
-    texts.forEach(text -> joined.add(text.asText()));
-    return joined.toString();
   }
 }

@@ -1,5 +1,8 @@
 package io.sandrift.volume.cli.cluster;
 
+import static io.sandrift.volume.cli.Cells.listed;
+import static io.sandrift.volume.cli.Cells.size;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -9,14 +12,10 @@ import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
-import io.sandrift.volume.cli.OutputFormat;
 import io.sandrift.volume.cli.RateConverter;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.text.Visible;
-import io.sandrift.volume.text.Words;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
@@ -25,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
 /** {@code sandrift store scrub}. */
@@ -82,8 +80,7 @@ final class StoreScrubCommand implements Runnable {
   @Override
   public void run() {
     if (onlyShows && (rate != null || keepsPrimary)) {
-      throw new ParameterException(
-          admin.command().commandLine(),
+      throw admin.misuse(
           "--status begins no scrub; leave out either it or "
               + (keepsPrimary ? "--keep-primary" : "--rate"));
     }
@@ -91,11 +88,9 @@ final class StoreScrubCommand implements Runnable {
     JsonNode first = onlyShows ? look(client) : begin(client);
     JsonNode scrub = onlyShows || isImpatient ? first : awaitEnd(client, first);
     admin.print(scrub, () -> servers(scrub));
-    for (TextTable details : List.of(damage(scrub), differences(scrub))) {
-      if (details.size() > 0 && admin.format() == OutputFormat.table) {
-        admin.out().println();
-        details.print(admin.out());
-      }
+    if (admin.isTable()) {
+      admin.section(damage(scrub));
+      admin.section(differences(scrub));
     }
     requireAllAnswers(first, scrub);
     if (!isImpatient
@@ -152,8 +147,7 @@ final class StoreScrubCommand implements Runnable {
       }
       if (!told.equals(busy.toString())) {
         told = busy.toString();
-        admin.err().println(Visible.line(told));
-        admin.err().flush();
+        admin.note(told);
       }
       LockSupport.parkNanos(LOOK_NANOS);
     }
@@ -187,7 +181,7 @@ final class StoreScrubCommand implements Runnable {
       table.row(
           server.path("server").asText(),
           state(server),
-          new ByteSize(server.path("totalBytes").asLong()).toString(),
+          size(server, "totalBytes"),
           server.path("foundBlocks").asText(),
           server.path("damagedBlocks").asText(),
           server.path("lastEnded").asText("never"),
@@ -200,13 +194,11 @@ final class StoreScrubCommand implements Runnable {
     TextTable table = TextTable.headed("SERVER", "OFFSET", "LENGTH", "DAMAGED IN");
     for (JsonNode server : scrub.path("servers")) {
       for (JsonNode range : server.path("damage")) {
-        List<String> names = new ArrayList<>();
-        range.path("names").forEach(name -> names.add(name.asText()));
         table.row(
             server.path("server").asText(),
             range.path("offset").asText(),
             range.path("length").asText(),
-            Words.listed(names));
+            listed(range.path("names")));
       }
     }
     return table;
@@ -217,14 +209,12 @@ final class StoreScrubCommand implements Runnable {
     Set<JsonNode> ranges = new LinkedHashSet<>();
     scrub.path("servers").forEach(server -> server.at("/comparison/ranges").forEach(ranges::add));
     for (JsonNode range : ranges) {
-      List<String> names = new ArrayList<>();
-      range.path("names").forEach(name -> names.add(name.asText()));
       table.row(
           range.path("copyAt").asText(),
           range.path("offset").asText(),
           range.path("length").asText(),
           range.path("repaired").asBoolean() ? "yes" : "no",
-          Words.listed(names));
+          listed(range.path("names")));
     }
     return table;
   }

@@ -9,8 +9,10 @@ import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.NameConverter;
+import io.sandrift.volume.cli.TextConverter;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.cli.TimeOfDayOptions;
+import io.sandrift.volume.cli.VolumeArgument;
 import io.sandrift.volume.cli.VolumeMixin;
 import io.sandrift.volume.schedule.Interval;
 import java.util.ArrayList;
@@ -19,14 +21,12 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.TypeConversionException;
 
 /** {@code sandrift snapshot schedule}, with {@code list} and {@code remove}. */
 @Command(
@@ -75,8 +75,7 @@ final class SnapshotScheduleCommand implements Runnable {
   @Override
   public void run() {
     if (volume == null || intervals.isEmpty() || intervals.size() != counts.size()) {
-      throw new ParameterException(
-          shared.command().commandLine(),
+      throw shared.misuse(
           "name a volume and a --keep for each --every, as in 'db --every 1h --keep 24'; or say"
               + " list or remove");
     }
@@ -168,12 +167,7 @@ final class SnapshotScheduleCommand implements Runnable {
       })
   static final class Remove implements Runnable {
 
-    @Parameters(
-        index = "0",
-        paramLabel = "VOLUME",
-        converter = NameConverter.class,
-        description = "Name of the volume.")
-    private @Nullable VolumeName volume;
+    @Mixin private VolumeArgument volume = new VolumeArgument();
 
     @Option(
         names = "--every",
@@ -188,18 +182,17 @@ final class SnapshotScheduleCommand implements Runnable {
     @Override
     public void run() {
       parent.requireNothingBefore(shared.command());
-      print(shared, shared.connect().delete(path(volume) + (every == null ? "" : "/" + every)));
+      print(
+          shared,
+          shared
+              .connect()
+              .delete(volume.path() + "/schedules" + (every == null ? "" : "/" + every)));
     }
   }
 
-  static final class IntervalConverter implements ITypeConverter<Interval> {
-    @Override
-    public Interval convert(String text) {
-      try {
-        return Interval.parse(text);
-      } catch (IllegalArgumentException e) {
-        throw new TypeConversionException(e.getMessage());
-      }
+  static final class IntervalConverter extends TextConverter<Interval> {
+    IntervalConverter() {
+      super(Interval::parse);
     }
   }
 }

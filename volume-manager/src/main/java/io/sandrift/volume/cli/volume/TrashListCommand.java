@@ -1,9 +1,10 @@
 package io.sandrift.volume.cli.volume;
 
+import static io.sandrift.volume.cli.Cells.size;
+import static io.sandrift.volume.cli.Cells.sizeIfKnown;
+
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.AdminMixin;
-import io.sandrift.volume.cli.OutputFormat;
 import io.sandrift.volume.cli.TextTable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -24,9 +25,8 @@ final class TrashListCommand implements Runnable {
   @Override
   public void run() {
     JsonNode trash = shared.connect().get(TrashCommand.PATH);
-    if (shared.format() == OutputFormat.table && trash.path("volumes").isEmpty()) {
-      shared.err().println("The trash is empty." + whyOff(trash));
-      shared.err().flush();
+    if (shared.isTable() && trash.path("volumes").isEmpty()) {
+      shared.note("The trash is empty." + whyOff(trash));
     } else {
       shared.print(trash, () -> table(trash.path("volumes")));
     }
@@ -44,10 +44,8 @@ final class TrashListCommand implements Runnable {
     for (JsonNode volume : volumes) {
       table.row(
           volume.path("name").asText(),
-          new ByteSize(volume.path("sizeBytes").asLong()).toString(),
-          volume.has("allocatedBytes")
-              ? new ByteSize(volume.path("allocatedBytes").asLong()).toString()
-              : "-",
+          size(volume, "sizeBytes"),
+          sizeIfKnown(volume, "allocatedBytes"),
           volume.path("snapshots").asText(),
           TrashCommand.time(volume, "deleted"),
           TrashCommand.time(volume, "until"),

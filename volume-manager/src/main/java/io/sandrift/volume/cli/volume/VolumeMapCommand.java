@@ -1,24 +1,19 @@
 package io.sandrift.volume.cli.volume;
 
+import static io.sandrift.volume.cli.Cells.sizeIfKnown;
+
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sandrift.volume.catalog.ByteSize;
-import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.cli.ApiPaths;
-import io.sandrift.volume.cli.NameConverter;
-import io.sandrift.volume.cli.OutputFormat;
+import io.sandrift.volume.cli.NameArgument;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.cli.VolumeMixin;
 import io.sandrift.volume.partition.MissingDisk;
-import io.sandrift.volume.text.Visible;
 import io.sandrift.volume.text.Words;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** {@code sandrift volume map}. */
 @Command(
@@ -31,12 +26,7 @@ import picocli.CommandLine.Parameters;
     })
 final class VolumeMapCommand implements Runnable {
 
-  @Parameters(
-      index = "0",
-      paramLabel = "NAME",
-      converter = NameConverter.class,
-      description = "Name of the volume.")
-  private @Nullable VolumeName name;
+  @Mixin private NameArgument name = new NameArgument();
 
   @Option(names = "--partitions", description = "A line for each partition, with its epoch.")
   private boolean partitions;
@@ -45,14 +35,14 @@ final class VolumeMapCommand implements Runnable {
 
   @Override
   public void run() {
-    JsonNode map = shared.connect().get(ApiPaths.VOLUMES + "/" + name + "/map");
+    JsonNode map = shared.connect().get(name.path() + "/map");
     shared.print(map, () -> partitions ? partitions(map) : servers(map));
-    if (shared.format() == OutputFormat.table) {
+    if (shared.isTable()) {
       shared.err().println();
       VolumeViews.redundancy(TextTable.ofPairs(), map.path("redundancy")).print(shared.err());
       for (JsonNode server : map.path("servers")) {
         if (server.has("missing")) {
-          shared.err().println(Visible.line(server.path("missing").asText()));
+          shared.note(server.path("missing").asText());
         }
       }
     }
@@ -62,12 +52,11 @@ final class VolumeMapCommand implements Runnable {
     TextTable table =
         TextTable.headed("SERVER", "PARTITIONS", "EXTENTS", "USED", "COPIES", "PRIMARY OF");
     for (JsonNode server : map.path("servers")) {
-      boolean known = server.path("allocatedBytes").isNumber();
       table.row(
           MissingDisk.inWords(server.path("server").asText()),
           server.path("partitions").asText(),
           server.path("extents").asText("-"),
-          known ? new ByteSize(server.path("allocatedBytes").asLong()).toString() : "-",
+          sizeIfKnown(server, "allocatedBytes"),
           server.path("copies").asText("-"),
           ranges(map.path("partitions"), server.path("server").asText()));
     }

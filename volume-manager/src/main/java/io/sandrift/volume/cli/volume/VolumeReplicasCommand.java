@@ -2,13 +2,11 @@ package io.sandrift.volume.cli.volume;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.cli.AdminClient;
-import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.Consent;
 import io.sandrift.volume.cli.ExitCode;
-import io.sandrift.volume.cli.NameConverter;
+import io.sandrift.volume.cli.NameArgument;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.cli.VolumeMixin;
 import io.sandrift.volume.cli.Warnings;
@@ -18,7 +16,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -36,12 +33,7 @@ final class VolumeReplicasCommand implements Runnable {
 
   private static final Duration LOOK_EVERY = Duration.ofMillis(500);
 
-  @Parameters(
-      index = "0",
-      paramLabel = "NAME",
-      converter = NameConverter.class,
-      description = "Name of the volume.")
-  private @Nullable VolumeName name;
+  @Mixin private NameArgument name = new NameArgument();
 
   @Parameters(index = "1", paramLabel = "N", description = "How many copies, 1 to 3.")
   private int replicas;
@@ -62,7 +54,7 @@ final class VolumeReplicasCommand implements Runnable {
   @Override
   public void run() {
     AdminClient client = shared.connect();
-    String path = ApiPaths.VOLUMES + "/" + name;
+    String path = name.path();
     int before = client.get(path).path("replicas").asInt();
     if (replicas >= 1 && replicas < before) {
       consent.require(
@@ -80,11 +72,7 @@ final class VolumeReplicasCommand implements Runnable {
             path + "/properties", JsonNodeFactory.instance.objectNode().put("replicas", replicas));
     Warnings.tell(changed, shared.format(), shared.err());
     if (changed.has("relatives")) {
-      shared
-          .err()
-          .println(
-              Visible.line("This holds for its relatives too: " + VolumeViews.relatives(changed)));
-      shared.err().flush();
+      shared.note("This holds for its relatives too: " + VolumeViews.relatives(changed));
     }
     JsonNode volume = isImpatient ? changed : watch(client, path);
     shared.print(
@@ -112,8 +100,7 @@ final class VolumeReplicasCommand implements Runnable {
               ? "dropping copies of " + Words.counted(surplus, "partition")
               : Visible.line(redundancy.path("summary").asText("it isn't open at this server yet"));
       if (!line.equals(last)) {
-        shared.err().println(line);
-        shared.err().flush();
+        shared.note(line);
         last = line;
         advanced = System.nanoTime();
       } else if (System.nanoTime() - advanced > TimeUnit.SECONDS.toNanos(timeoutSeconds)) {
