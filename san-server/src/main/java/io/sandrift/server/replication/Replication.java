@@ -217,7 +217,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
       LOG.warn(
           isWell ? "The disk answers again" : "The disk doesn't answer; other replicas take over");
     }
-    if (isWell && splits.yieldsToAny()) {
+    if (isWell && splits.givesWayToAny()) {
       context.replicas().handOverTo(splits::handsOverTo);
     }
     context.replicas().tick(isWell);
@@ -294,7 +294,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
 
   private void handle(ServerId from, Message message, Consumer<Answer> reply) {
     FaultPoint.reach(context.self(), message);
-    if (splits.yieldsToAny() && isRefusedInASplit(from, message)) {
+    if (splits.givesWayToAny() && isRefusedInASplit(from, message)) {
       // This answer makes the primaries remove this server from their in-sync sets, so flushes no
       // longer need it.
       reply.accept(Answer.Plain.FAILED);

@@ -20,7 +20,7 @@ public interface Splits {
   CompletableFuture<?> beforeRemoving(ServerId server, VolumeId volume);
 
   /** Whether {@link #yieldsTo} and {@link #handsOverTo} are worth asking. */
-  default boolean yieldsToAny() {
+  default boolean givesWayToAny() {
     return false;
   }
 

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 
 /**
  * One disk with the only copy of a volume, and no network. Nothing here waits for a lease, so a
@@ -262,5 +263,6 @@ final class DiskScenario implements Scenario {
       end(random.nextBoolean() ? Fault.KILL : Fault.POWER_CUT);
       run.files.delete();
     }
+    loop.shutdownGracefully(0, 5, TimeUnit.SECONDS);
   }
 }

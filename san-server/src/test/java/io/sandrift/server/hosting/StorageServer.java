@@ -68,7 +68,7 @@ public final class StorageServer implements AutoCloseable {
     }
 
     @Override
-    public boolean yieldsToAny() {
+    public boolean givesWayToAny() {
       return !yieldsTo.isEmpty() || !handsOverTo.isEmpty();
     }
 

@@ -94,7 +94,7 @@ final class SplitRule {
     static final Standing WHOLE =
         new Standing(Set.of(), Set.of(), Map.of(), Set.of(), false, false);
 
-    boolean yieldsToAny(ServerId self) {
+    boolean givesWayToAny(ServerId self) {
       return !ahead.isEmpty()
           || groups.values().stream().anyMatch(group -> group.leaving().contains(self));
     }

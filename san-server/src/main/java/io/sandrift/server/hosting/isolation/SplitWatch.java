@@ -104,7 +104,7 @@ public final class SplitWatch implements Splits, AutoCloseable {
   private volatile long provedAtNanos = System.nanoTime() - PING_LIMIT.toNanos();
   private volatile boolean isSettled;
   private volatile boolean staysOut;
-  private volatile boolean yieldsToAny;
+  private volatile boolean givesWayToAny;
   private volatile Set<ServerId> silent = Set.of();
   private volatile Set<ServerId> betterPrimaries = Set.of();
   private volatile Standing standing = Standing.WHOLE;
@@ -191,8 +191,8 @@ public final class SplitWatch implements Splits, AutoCloseable {
   }
 
   @Override
-  public boolean yieldsToAny() {
-    return staysOut || yieldsToAny;
+  public boolean givesWayToAny() {
+    return staysOut || givesWayToAny;
   }
 
   @Override
@@ -271,7 +271,7 @@ public final class SplitWatch implements Splits, AutoCloseable {
     return (isNeeded && facts.servers().size() > 1)
         || !request.isDone()
         || isZooKeeperLate
-        || yieldsToAny
+        || givesWayToAny
         || !standing.equals(Standing.WHOLE);
   }
 
@@ -299,7 +299,7 @@ public final class SplitWatch implements Splits, AutoCloseable {
   private void publish() {
     standing = rule.standing();
     betterPrimaries = rule.betterPrimaries();
-    yieldsToAny = standing.yieldsToAny(self) || !betterPrimaries.isEmpty();
+    givesWayToAny = standing.givesWayToAny(self) || !betterPrimaries.isEmpty();
     faults =
         standing.splitFrom().stream()
             .filter(rule.links::isSilent)
