@@ -33,11 +33,12 @@ public interface LoopCalls {
   /** Queues a call. Only for this thread itself, while it is open. */
   void add(Call call);
 
+  /** An eventfd that wakes the loop; -1 if it can't have one. Also for use within a call. */
+  int signal();
+
   /**
-   * Has the loop call a listener each time that an eventfd is signalled, until it returns false.
-   * Also for use within a call.
-   *
-   * @return the eventfd; -1 if the loop can't watch one
+   * Has a task run after each {@link #signal}, until it returns false. Another thread runs it now
+   * and then, in case the loop is blocked, so it must not block. Only for use within a call.
    */
-  int onSignal(BooleanSupplier listener);
+  void poll(BooleanSupplier task);
 }

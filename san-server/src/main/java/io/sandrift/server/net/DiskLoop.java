@@ -11,6 +11,7 @@ import io.sandrift.server.block.LoopCalls;
 import io.sandrift.server.block.LoopCalls.Call;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
@@ -76,7 +77,9 @@ public final class DiskLoop extends SingleThreadIoEventLoop {
   private volatile String threadName = "";
 
   /** Made on first use. Guarded by this. */
-  private @Nullable LoopSignal signal;
+  private int signal = -1;
+
+  private final Queue<BooleanSupplier> polled = new ConcurrentLinkedQueue<>();
 
   // Owned by the driver.
   private final Queue<Call> calls = new ArrayDeque<>();
@@ -120,7 +123,7 @@ public final class DiskLoop extends SingleThreadIoEventLoop {
     int idle = idleLooks + 1;
     idleLooks = idle;
     Call seen = running.get();
-    if (seen == null && idle >= IDLE_LOOKS) {
+    if (seen == null && idle >= IDLE_LOOKS && polled.isEmpty()) {
       LockSupport.park();
       return;
     }
@@ -133,6 +136,7 @@ public final class DiskLoop extends SingleThreadIoEventLoop {
       seen.leftBehind();
       new Driver().start();
     }
+    pollAll();
   }
 
   private void drive() {
@@ -152,6 +156,7 @@ public final class DiskLoop extends SingleThreadIoEventLoop {
       }
     } finally {
       if (!self.isInCall) {
+        self.isInCall = true; // the watcher is the loop's thread again
         isDriven = false;
         LockSupport.unpark(watcher);
       }
@@ -209,11 +214,15 @@ public final class DiskLoop extends SingleThreadIoEventLoop {
     }
   }
 
-  private synchronized LoopSignal signal() {
-    if (signal == null) {
-      signal = LoopSignal.on(this);
+  private synchronized int openSignal() {
+    if (signal < 0 && isCompatible(EpollIoHandle.class)) {
+      signal = LoopSignal.open(this, this::pollAll);
     }
     return signal;
+  }
+
+  private void pollAll() {
+    polled.removeIf(task -> !task.getAsBoolean());
   }
 
   private final class Driver extends FastThreadLocalThread implements LoopCalls {
@@ -241,8 +250,13 @@ public final class DiskLoop extends SingleThreadIoEventLoop {
     }
 
     @Override
-    public int onSignal(BooleanSupplier listener) {
-      return isCompatible(EpollIoHandle.class) ? signal().listen(listener) : -1;
+    public int signal() {
+      return openSignal();
+    }
+
+    @Override
+    public void poll(BooleanSupplier task) {
+      polled.add(task);
     }
   }
 }

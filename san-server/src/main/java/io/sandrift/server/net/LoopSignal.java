@@ -9,30 +9,26 @@ import io.netty.channel.epoll.Native;
 import io.netty.channel.unix.FileDescriptor;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.BooleanSupplier;
 
 /**
  * An eventfd among a loop's sockets, which ends with the loop. It is edge-triggered, so nobody
- * needs to read it. Safe for all threads.
+ * needs to read it.
  */
 final class LoopSignal implements EpollIoHandle {
   private final FileDescriptor event = Native.newEventFd();
-  private final Queue<BooleanSupplier> listeners = new ConcurrentLinkedQueue<>();
+  private final Runnable task;
 
-  static LoopSignal on(IoEventLoop loop) {
-    LoopSignal signal = new LoopSignal();
+  private LoopSignal(Runnable task) {
+    this.task = task;
+  }
+
+  /** Has a loop run the task after each signal, and returns the descriptor. */
+  static int open(IoEventLoop loop, Runnable task) {
+    LoopSignal signal = new LoopSignal(task);
     Future<IoRegistration> registered = loop.register(signal);
     registered.addListener(
         done -> registered.getNow().submit(EpollIoOps.EPOLLIN.with(EpollIoOps.EPOLLET)));
-    return signal;
-  }
-
-  /** Adds a listener, and returns the descriptor. */
-  int listen(BooleanSupplier listener) {
-    listeners.add(listener);
-    return event.intValue();
+    return signal.event.intValue();
   }
 
   @Override
@@ -42,7 +38,7 @@ final class LoopSignal implements EpollIoHandle {
 
   @Override
   public void handle(IoRegistration registration, IoEvent ready) {
-    listeners.removeIf(listener -> !listener.getAsBoolean());
+    task.run();
   }
 
   @Override

@@ -6,6 +6,8 @@ import io.sandrift.server.store.file.AioQueue;
 import io.sandrift.volume.catalog.VolumeId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Reads past the page cache while nearly all short reads miss it, since filling it costs more
@@ -36,8 +38,8 @@ final class DirectReads {
   private int hits;
   private int offered;
 
-  /** Guarded by this. */
-  private List<Read> batch = new ArrayList<>();
+  /** The reads of each loop's turn. A batch that loops shared would wait for the slowest. */
+  private final Map<Thread, List<Read>> batches = new ConcurrentHashMap<>();
 
   DirectReads(InlineIo inline) {
     this.inline = inline;
@@ -65,36 +67,33 @@ final class DirectReads {
         && ++offered % SAMPLE_EVERY != 0;
   }
 
+  /** Only for a loop's thread. */
   void read(VolumeId volume, Read read) {
-    if (add(read)) {
-      List<Read> unbegun = new ArrayList<>();
+    Thread loop = Thread.currentThread();
+    List<Read> batch = batches.computeIfAbsent(loop, first -> new ArrayList<>());
+    batch.add(read);
+    if (batch.size() == 1) {
       inline.attemptOnLoop(
           volume,
-          () -> beginAll(unbegun),
-          status -> (status == null ? take() : unbegun).forEach(Read::readThroughCache));
+          () -> {
+            batches.remove(loop);
+            return begin(batch);
+          },
+          status -> {
+            batches.remove(loop);
+            batch.forEach(Read::readThroughCache);
+          });
     }
   }
 
-  private IoStatus beginAll(List<Read> unbegun) {
-    unbegun.addAll(take());
+  /** Leaves those in the batch that it hasn't begun. */
+  private IoStatus begin(List<Read> batch) {
     AioQueue queue = AioQueue.ofThisThread();
     isPossible = queue != null;
     if (queue != null) {
-      unbegun.removeIf(read -> read.begin(queue));
+      batch.removeIf(read -> read.begin(queue));
       queue.submit();
     }
     return IoStatus.OK;
-  }
-
-  /** Returns true if it begins a batch. */
-  private synchronized boolean add(Read read) {
-    batch.add(read);
-    return batch.size() == 1;
-  }
-
-  private synchronized List<Read> take() {
-    List<Read> taken = batch;
-    batch = new ArrayList<>();
-    return taken;
   }
 }

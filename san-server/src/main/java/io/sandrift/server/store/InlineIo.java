@@ -50,8 +50,8 @@ final class InlineIo {
 
   /** The same as on an isolated store: only a loop tries it, between its turns. */
   void attemptOnLoop(
-      VolumeId volume, Supplier<@Nullable IoStatus> work, Consumer<@Nullable IoStatus> then) {
-    onLoop(new Call(() -> guarded(volume, work), then));
+      Object subject, Supplier<@Nullable IoStatus> work, Consumer<@Nullable IoStatus> then) {
+    onLoop(new Call(() -> guarded(subject, work), then));
   }
 
   /** Runs a task when the calling loop has handled what it has received; elsewhere at once. */
@@ -60,30 +60,30 @@ final class InlineIo {
   }
 
   /**
-   * Has the calling loop make a call between its turns, which may block but must not throw.
+   * Has the calling loop make a call between its turns, which may block.
    *
    * @param otherwise runs instead on other threads, and while a loop waits for this disk
    */
-  void callOnLoop(Runnable call, Runnable otherwise) {
-    onLoop(
-        new Call(
-            () -> {
-              call.run();
-              return IoStatus.OK;
-            },
-            status -> {
-              if (status == null) {
-                otherwise.run();
-              }
-            }));
+  void callOnLoop(Object subject, Runnable call, Runnable otherwise) {
+    attemptOnLoop(
+        subject,
+        () -> {
+          call.run();
+          return IoStatus.OK;
+        },
+        status -> {
+          if (status == null) {
+            otherwise.run();
+          }
+        });
   }
 
   /** Turns a bug into a failed request, since each request must end. */
-  static @Nullable IoStatus guarded(VolumeId volume, Supplier<@Nullable IoStatus> work) {
+  static @Nullable IoStatus guarded(Object subject, Supplier<@Nullable IoStatus> work) {
     try {
       return work.get();
     } catch (RuntimeException | Error e) {
-      LOG.error("volume {}: an I/O failed for a reason that should not be", volume, e);
+      LOG.error("an I/O of {} failed for a reason that should not be", subject, e);
       return IoStatus.MEDIUM_ERROR;
     }
   }

@@ -274,6 +274,7 @@ public final class StoreLog {
     if (open == null || !store.isHealthy()) {
       return false;
     }
+    open.commit(); // in case the loop that was to do so is blocked
     WriteLog.Settled<LoggedWrite> settled = open.settled();
     stalls.checkpointBegan(System.nanoTime());
     CompletableFuture<IoStatus> synced =
@@ -337,7 +338,7 @@ public final class StoreLog {
   private final class Accesses implements WriteLog.Owner {
     @Override
     public void callOnLoop(Runnable call, Runnable otherwise) {
-      store.inline().callOnLoop(call, otherwise);
+      store.inline().callOnLoop(path, call, otherwise);
     }
 
     @Override

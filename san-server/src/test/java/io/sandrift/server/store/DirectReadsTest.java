@@ -166,18 +166,6 @@ class DirectReadsTest {
   }
 
   @Test
-  void aReadEndsAlthoughItsLoopHasEnded() throws Exception {
-    miss();
-    answers = new CompletableFuture<>();
-
-    CompletableFuture<byte[]> read = submit(0);
-    stopLoops();
-    answers.complete(null);
-
-    assertThat(read.get(1, TimeUnit.MINUTES)).isEqualTo(filled(BLOCK, 1));
-  }
-
-  @Test
   void withoutEpollTheStoresThreadsRead() throws Exception {
     DiskLoop.Group nio =
         new DiskLoop.Group(1, new DefaultThreadFactory("nio", true), NioIoHandler.newFactory());

@@ -37,7 +37,12 @@ final class ManualLoop extends Thread implements LoopCalls {
   }
 
   @Override
-  public int onSignal(BooleanSupplier listener) {
+  public int signal() {
     return -1;
+  }
+
+  @Override
+  public void poll(BooleanSupplier task) {
+    throw new UnsupportedOperationException("it has no signal");
   }
 }

@@ -101,7 +101,8 @@ public final class CacheMarkZnodes implements CacheMarks {
             () -> zookeeper.create().orSetData().creatingParentsIfNeeded(),
             path,
             content.getBytes(UTF_8))
-        .thenAccept(expecting(Code.OK)::apply);
+        .thenApply(expecting(Code.OK))
+        .thenAccept(answer -> {});
   }
 
   private static String path(Volume volume, Mark mark) {

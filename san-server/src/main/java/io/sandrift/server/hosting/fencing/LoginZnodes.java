@@ -94,7 +94,8 @@ public record LoginZnodes(Map<String, Long> epochs, long lastListChange) impleme
             () -> zookeeper.setData().withVersion(login.getStat().getVersion()),
             login.getPath(),
             lost)
-        .thenAccept(expecting(Code.OK, Code.BADVERSION, Code.NONODE)::apply);
+        .thenApply(expecting(Code.OK, Code.BADVERSION, Code.NONODE))
+        .thenAccept(answer -> {});
   }
 
   /** Ends the login of that epoch as a logout would. Fails unless it is certain to have ended. */

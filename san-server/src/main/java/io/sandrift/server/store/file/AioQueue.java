@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -91,17 +92,20 @@ public final class AioQueue {
   private final ByteBuffer memory =
       ByteBuffer.allocateDirect(CONTEXT + Long.BYTES).order(ByteOrder.nativeOrder());
   private final long address = CachedReads.addressOf(memory);
-  private volatile boolean isClosed;
+  private final LoopCalls loop;
+  private final int signal;
 
   /** By their numbers. Guarded by this, since the loop may have got another thread. */
   private final Map<Long, Access> accesses = new HashMap<>();
 
   // Owned by the queue's thread.
-  private int signal;
   private long next;
   private int unsent;
 
-  private AioQueue() {}
+  private AioQueue(LoopCalls loop) {
+    this.loop = loop;
+    this.signal = loop.signal();
+  }
 
   /** Null if this thread drives no loop, or the system has no such calls, or refuses them. */
   public static @Nullable AioQueue ofThisThread() {
@@ -113,18 +117,15 @@ public final class AioQueue {
       return null;
     }
     try {
-      AioQueue queue = new AioQueue();
-      if (Calls.syscall(SETUP, DEPTH, queue.address + CONTEXT, 0, 0, 0) != 0) {
+      AioQueue queue = new AioQueue(loop);
+      if (queue.signal < 0) {
+        logOnce("the event loops don't use epoll");
+      } else if (Calls.syscall(SETUP, DEPTH, queue.address + CONTEXT, 0, 0, 0) != 0) {
         logOnce("io_setup has failed with errno " + Native.getLastError());
-        return null;
-      }
-      queue.signal = loop.onSignal(queue::signalled);
-      if (queue.signal >= 0) {
+      } else {
         return queue;
       }
-      logOnce("the event loops don't use epoll");
-      queue.close();
-    } catch (LinkageError | OutOfMemoryError | ChannelException e) {
+    } catch (LinkageError | OutOfMemoryError | ChannelException | RejectedExecutionException e) {
       logOnce(e.getClass().getSimpleName());
     }
     return null;
@@ -177,6 +178,9 @@ public final class AioQueue {
         .putInt(iocb + 56, WITH_SIGNAL) // aio_flags
         .putInt(iocb + 60, signal) // aio_resfd
         .putLong(POINTERS + unsent++ * Long.BYTES, address + iocb);
+    if (accesses.isEmpty()) {
+      loop.poll(this::endDone);
+    }
     accesses.put(next++, access);
     return true;
   }
@@ -196,11 +200,6 @@ public final class AioQueue {
 
   private synchronized LongConsumer take(long number) {
     return Objects.requireNonNull(accesses.remove(number)).then;
-  }
-
-  private boolean signalled() {
-    endDone();
-    return !isClosed;
   }
 
   /** Ends the accesses that are done, and returns whether others remain. Doesn't wait. */
@@ -226,7 +225,6 @@ public final class AioQueue {
     while (endDone()) {
       LockSupport.parkNanos(LOOK_NANOS);
     }
-    isClosed = true;
     call(DESTROY, 0, 0, 0, 0);
   }
 

@@ -28,8 +28,8 @@ public final class SystemFiles implements FileLayer {
   private static final Logger LOG = LoggerFactory.getLogger(SystemFiles.class);
   private static final int PAGE_BYTES = 4096;
 
-  /** EAGAIN, EINVAL, ENOSPC, EOPNOTSUPP and EDQUOT: they tell of no failed sync. */
-  private static final Set<Long> HARMLESS_ERRORS = Set.of(11L, 22L, 28L, 95L, 122L);
+  /** EINTR, EAGAIN, EINVAL, ENOSPC, EOPNOTSUPP and EDQUOT: they tell of no failed sync. */
+  private static final Set<Long> HARMLESS_ERRORS = Set.of(4L, 11L, 22L, 28L, 95L, 122L);
 
   /** By directory, since each look-up reads the table of all mounts. */
   private final Map<Path, String> fileSystems = new ConcurrentHashMap<>();
@@ -50,7 +50,7 @@ public final class SystemFiles implements FileLayer {
 
   @Override
   public ExtentFile open(Path path) throws IOException {
-    return open(path, FileChannel.open(path, READ, WRITE, CREATE));
+    return open(path, FileChannel.open(path, READ, WRITE, CREATE), false);
   }
 
   @Override
@@ -59,7 +59,7 @@ public final class SystemFiles implements FileLayer {
       return null;
     }
     FileChannel direct = openDirect(path, CREATE);
-    return direct == null ? open(path) : open(path, direct);
+    return direct == null ? open(path) : open(path, direct, true);
   }
 
   /** Null if pages can't be written past the page cache. */
@@ -74,10 +74,10 @@ public final class SystemFiles implements FileLayer {
     return null;
   }
 
-  private ExtentFile open(Path path, FileChannel channel) throws IOException {
+  private ExtentFile open(Path path, FileChannel channel, boolean skipsCache) throws IOException {
     try {
       String fileSystem = fileSystemOf(path);
-      return new SystemFile(path, channel, LinuxFile.open(path), fileSystem);
+      return new SystemFile(path, channel, LinuxFile.open(path), fileSystem, skipsCache);
     } catch (IOException | RuntimeException e) {
       channel.close();
       throw e;
@@ -128,6 +128,7 @@ public final class SystemFiles implements FileLayer {
     private final FileChannel channel;
     private final @Nullable LinuxFile linux;
     private final boolean isInPlace;
+    private final boolean skipsCache;
     private final @Nullable GrowthAhead growth;
 
     /** Whether the file's name is known to be durable, which a sync of the file doesn't promise. */
@@ -138,7 +139,13 @@ public final class SystemFiles implements FileLayer {
 
     private volatile boolean isReopened;
 
-    SystemFile(Path path, FileChannel channel, @Nullable LinuxFile linux, String fileSystem) {
+    SystemFile(
+        Path path,
+        FileChannel channel,
+        @Nullable LinuxFile linux,
+        String fileSystem,
+        boolean skipsCache) {
+      this.skipsCache = skipsCache;
       this.path = path;
       this.channel = channel;
       this.linux = linux;
@@ -222,7 +229,8 @@ public final class SystemFiles implements FileLayer {
     public CompletableFuture<Boolean> beginDurableWrite(ByteBuffer pages, long position) {
       CompletableFuture<Boolean> written = new CompletableFuture<>();
       AioQueue queue = AioQueue.ofThisThread();
-      int descriptor = directDescriptor();
+      // A cached write could otherwise bring back the old bytes of a block that both touch.
+      int descriptor = skipsCache ? directDescriptor() : -1;
       LongConsumer ended =
           result -> {
             if (result >= 0 || HARMLESS_ERRORS.contains(-result)) {

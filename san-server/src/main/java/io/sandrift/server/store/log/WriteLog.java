@@ -238,8 +238,8 @@ public final class WriteLog<E extends LogEntry> {
               } else {
                 onThread(() -> takeOver(access, failure));
               }
-              ended.complete(null);
-            });
+            })
+        .whenComplete((isWritten, failure) -> ended.complete(null));
   }
 
   private synchronized @Nullable Access<E> takeForLoop(CompletableFuture<?> ended) {

@@ -1,0 +1,124 @@
+package io.sandrift.server.store.file;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.sandrift.server.block.LoopCalls;
+import io.sandrift.server.net.DiskLoop;
+import io.sandrift.server.store.file.FileLayer.ExtentFile;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Durable writes through the kernel's asynchronous I/O, of real files. */
+@Tag("S11")
+class AioQueueTest {
+  private static final int PAGE = 4096;
+  private static final Duration LIMIT = Duration.ofMinutes(1);
+
+  private final ByteBuffer page =
+      ByteBuffer.allocateDirect(2 * PAGE).alignedSlice(PAGE).slice(0, PAGE).put(7, (byte) 1);
+  private final CompletableFuture<Boolean> written = new CompletableFuture<>();
+
+  @TempDir Path directory;
+  private DiskLoop.Group loop;
+  private ExtentFile file;
+
+  @BeforeEach
+  void open() throws Exception {
+    assumeTrue(Epoll.isAvailable());
+    assumeTrue(Set.of("ext4", "xfs").contains(Files.getFileStore(directory).type()));
+    file = new SystemFiles().openInPlace(Files.write(directory.resolve("log"), new byte[2 * PAGE]));
+    loop =
+        new DiskLoop.Group(1, new DefaultThreadFactory("test", true), EpollIoHandler.newFactory());
+    assumeTrue(
+        loop.submit(() -> AioQueue.ofThisThread() != null).get(),
+        "the system allows asynchronous I/O");
+  }
+
+  @AfterEach
+  void close() throws Exception {
+    if (loop != null) {
+      loop.shutdownGracefully(0, 1, TimeUnit.MINUTES).sync();
+      file.close();
+    }
+  }
+
+  @Test
+  void aWriteReachesItsPlace() throws Exception {
+    write(PAGE, () -> {});
+
+    assertThat(written).succeedsWithin(LIMIT).isEqualTo(true);
+    assertThat(Files.readAllBytes(directory.resolve("log"))[PAGE + 7]).isEqualTo((byte) 1);
+  }
+
+  @Test
+  void aWriteThatTheKernelRefusesIsToBeRepeated() {
+    write(-PAGE, () -> {});
+
+    assertThat(written).succeedsWithin(LIMIT).isEqualTo(false);
+  }
+
+  @Test
+  void aFileThatIsWrittenThroughTheCacheTakesNone() throws Exception {
+    file.close();
+    file = new SystemFiles().open(directory.resolve("log"));
+
+    write(PAGE, () -> {});
+
+    assertThat(written).succeedsWithin(LIMIT).isEqualTo(false);
+  }
+
+  @Test
+  void aWriteEndsWhileItsLoopIsBlocked() {
+    CompletableFuture<Void> hang = new CompletableFuture<>();
+    try {
+      write(PAGE, hang::join);
+
+      assertThat(written).succeedsWithin(LIMIT).isEqualTo(true);
+    } finally {
+      hang.complete(null);
+    }
+  }
+
+  @Test
+  void aWriteEndsAlthoughItsLoopEndsFirst() {
+    write(PAGE, () -> loop.shutdownGracefully(0, 1, TimeUnit.MINUTES));
+
+    assertThat(written).succeedsWithin(LIMIT).isEqualTo(true);
+  }
+
+  /**
+   * @param then runs on the loop, before that looks for the end of the write
+   */
+  private void write(long position, Runnable then) {
+    LoopCalls.Call call =
+        new LoopCalls.Call() {
+          @Override
+          public void run() {
+            file.beginDurableWrite(page, position).thenAccept(written::complete);
+          }
+
+          @Override
+          public void leftBehind() {}
+
+          @Override
+          public void ended(boolean wasLeftBehind) {
+            then.run();
+          }
+        };
+    loop.execute(() -> LoopCalls.ofThisThread().add(call));
+  }
+}
