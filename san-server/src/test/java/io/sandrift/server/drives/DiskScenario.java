@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -42,8 +43,6 @@ final class DiskScenario implements Scenario {
   private final Drive drive;
   private final boolean isIsolated;
   private final Host host;
-  private final DiskLoop.Group loop =
-      new DiskLoop.Group(1, new DefaultThreadFactory("session", true), NioIoHandler.newFactory());
   private final TestLineage views = new TestLineage();
   private final Map<Long, ExpectedData> snapshots = new TreeMap<>();
   private long branch;
@@ -75,6 +74,16 @@ final class DiskScenario implements Scenario {
 
   @Override
   public void run() throws IOException {
+    DiskLoop.Group loop =
+        new DiskLoop.Group(1, new DefaultThreadFactory("session", true), NioIoHandler.newFactory());
+    try {
+      play(loop);
+    } finally {
+      loop.shutdownGracefully(0, 5, TimeUnit.SECONDS);
+    }
+  }
+
+  private void play(Executor loop) throws IOException {
     int rot = random.nextInt();
     int firstWithDamage = ROUNDS / 2 + random.nextInt(ROUNDS / 2);
     for (int round = 0; calm() && round < ROUNDS; round++) {
@@ -263,6 +272,5 @@ final class DiskScenario implements Scenario {
       end(random.nextBoolean() ? Fault.KILL : Fault.POWER_CUT);
       run.files.delete();
     }
-    loop.shutdownGracefully(0, 5, TimeUnit.SECONDS);
   }
 }
