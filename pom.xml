@@ -4,7 +4,7 @@
 
   <groupId>io.sandrift</groupId>
   <artifactId>sandrift</artifactId>
-  <version>0.5.0</version>
+  <version>0.6.0</version>
   <packaging>pom</packaging>
   <name>Sandrift</name>
   <description>A storage area network made of ordinary servers</description>
@@ -28,7 +28,7 @@
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- The date of the release, so that two builds of one commit are the same bytes. -->
-    <project.build.outputTimestamp>2026-12-31T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2027-01-02T00:00:00Z</project.build.outputTimestamp>
 
     <protobuf.version>4.36.2</protobuf.version>
     <netty.version>4.2.22.Final</netty.version>
@@ -62,7 +62,7 @@
     <awaitility.version>4.4.1</awaitility.version>
 
     <error-prone.version>2.42.0</error-prone.version>
-    <nullaway.version>0.12.12</nullaway.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <google-java-format.version>1.28.0</google-java-format.version>
 
     <!-- The tags of the unit tests and system tests that are left out; the profile "long" clears them. -->
@@ -458,7 +458,7 @@
           <!-- Writes Debian packages in Java: neither root nor Debian's tools are needed. -->
           <groupId>org.vafer</groupId>
           <artifactId>jdeb</artifactId>
-          <version>1.14</version>
+          <version>1.15</version>
         </plugin>
         <plugin>
           <!-- Writes container images in Java: no Docker engine is needed. -->
@@ -477,7 +477,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.5.4</version>
+          <version>3.6.1</version>
           <configuration>
             <forkCount>${test.forks}</forkCount>
             <excludedGroups>${test.excludedTags}</excludedGroups>
@@ -499,7 +499,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.5.4</version>
+          <version>3.6.1</version>
           <configuration>
             <forkCount>${it.forks}</forkCount>
             <!-- The same on all machines, so that no long test begins last by chance. -->
