@@ -1,13 +1,9 @@
 package io.sandrift.server.store;
 
-import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.LoopCalls;
 import io.sandrift.server.store.file.AioQueue;
 import io.sandrift.volume.catalog.VolumeId;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Reads past the page cache while nearly all short reads miss it, since filling it costs more
@@ -30,7 +26,7 @@ final class DirectReads {
     void readThroughCache();
   }
 
-  private final InlineIo inline;
+  private final TurnBatches<Read> batches;
 
   private volatile boolean isCold;
   private volatile boolean isPossible = true;
@@ -38,11 +34,9 @@ final class DirectReads {
   private int hits;
   private int offered;
 
-  /** The reads of each loop's turn. A batch that loops shared would wait for the slowest. */
-  private final Map<Thread, List<Read>> batches = new ConcurrentHashMap<>();
-
   DirectReads(InlineIo inline) {
-    this.inline = inline;
+    this.batches =
+        new TurnBatches<>(inline, this::begin, rest -> rest.forEach(Read::readThroughCache));
   }
 
   /** Learns whether a read found its data in the cache. */
@@ -69,31 +63,16 @@ final class DirectReads {
 
   /** Only for a loop's thread. */
   void read(VolumeId volume, Read read) {
-    Thread loop = Thread.currentThread();
-    List<Read> batch = batches.computeIfAbsent(loop, first -> new ArrayList<>());
-    batch.add(read);
-    if (batch.size() == 1) {
-      inline.attemptOnLoop(
-          volume,
-          () -> {
-            batches.remove(loop);
-            return begin(batch);
-          },
-          status -> {
-            batches.remove(loop);
-            batch.forEach(Read::readThroughCache);
-          });
-    }
+    batches.add(volume, read);
   }
 
   /** Leaves those in the batch that it hasn't begun. */
-  private IoStatus begin(List<Read> batch) {
+  private void begin(List<Read> batch) {
     AioQueue queue = AioQueue.ofThisThread();
     isPossible = queue != null;
     if (queue != null) {
       batch.removeIf(read -> read.begin(queue));
       queue.submit();
     }
-    return IoStatus.OK;
   }
 }

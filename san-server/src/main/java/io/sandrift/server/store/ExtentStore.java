@@ -151,7 +151,7 @@ public final class ExtentStore implements AutoCloseable {
     this.scrubber =
         new Scrubber(this::families, layer, directory.resolve("scrub"), InstantSource.system());
     this.ioThreads = new IoThreads(options.ioThreads());
-    this.misses = new MissedReads(ioThreads, ioThreads::executeAtOnce, System::nanoTime);
+    this.misses = new MissedReads(inline, ioThreads, ioThreads::executeAtOnce, System::nanoTime);
     this.directReads = new DirectReads(inline);
     for (WriteWay way : WriteWay.values()) {
       writes.put(way, new LongAdder());

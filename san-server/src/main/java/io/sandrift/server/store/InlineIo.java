@@ -51,12 +51,13 @@ final class InlineIo {
   /** The same as on an isolated store: only a loop tries it, between its turns. */
   void attemptOnLoop(
       Object subject, Supplier<@Nullable IoStatus> work, Consumer<@Nullable IoStatus> then) {
-    onLoop(new Call(() -> guarded(subject, work), then));
-  }
-
-  /** Runs a task when the calling loop has handled what it has received; elsewhere at once. */
-  void afterTurn(Runnable task) {
-    onLoop(new Call(() -> null, none -> task.run()));
+    Call call = new Call(() -> guarded(subject, work), then);
+    LoopCalls loop = LoopCalls.ofThisThread();
+    if (loop == null) {
+      call.ended(false);
+    } else {
+      loop.add(call);
+    }
   }
 
   /**
@@ -85,15 +86,6 @@ final class InlineIo {
     } catch (RuntimeException | Error e) {
       LOG.error("an I/O of {} failed for a reason that should not be", subject, e);
       return IoStatus.MEDIUM_ERROR;
-    }
-  }
-
-  private void onLoop(Call call) {
-    LoopCalls loop = LoopCalls.ofThisThread();
-    if (loop == null) {
-      call.ended(false);
-    } else {
-      loop.add(call);
     }
   }
 

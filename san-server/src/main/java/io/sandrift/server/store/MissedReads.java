@@ -1,6 +1,6 @@
 package io.sandrift.server.store;
 
-import java.util.ArrayList;
+import io.sandrift.volume.catalog.VolumeId;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -34,48 +34,43 @@ final class MissedReads {
     void refuse();
   }
 
+  private final TurnBatches<Read> batches;
   private final Executor threads;
   private final Executor atOnce;
   private final LongSupplier nanoTime;
   private volatile boolean isDiskQuick = true;
-
-  /** Guarded by this. */
-  private List<Read> batch = new ArrayList<>();
 
   /**
    * @param atOnce for a slow disk's short reads. In a queue they would hold up its writes, and a
    *     cache that is short of memory would drop their data before their turn, so each would be
    *     read twice.
    */
-  MissedReads(Executor threads, Executor atOnce, LongSupplier nanoTime) {
+  MissedReads(InlineIo inline, Executor threads, Executor atOnce, LongSupplier nanoTime) {
+    this.batches = new TurnBatches<>(inline, batch -> {}, this::handOver);
     this.threads = threads;
     this.atOnce = atOnce;
     this.nanoTime = nanoTime;
   }
 
-  /** Returns true if it begins a batch. The caller must then see to {@link #handOver}. */
-  synchronized boolean add(Read read) {
-    batch.add(read);
-    return batch.size() == 1;
+  /** Takes a read that has just missed the cache. */
+  void read(VolumeId volume, Read read) {
+    if (read.isLong()) {
+      readAlone(read);
+    } else {
+      batches.add(volume, read);
+    }
   }
 
   boolean isDiskQuick() {
     return isDiskQuick;
   }
 
-  void handOver() {
-    List<Read> reads = take();
+  private void handOver(List<Read> reads) {
     if (isDiskQuick) {
       execute(threads, () -> serve(reads), reads);
     } else {
       reads.forEach(this::readAlone);
     }
-  }
-
-  private synchronized List<Read> take() {
-    List<Read> taken = batch;
-    batch = new ArrayList<>();
-    return taken;
   }
 
   private void serve(List<Read> reads) {

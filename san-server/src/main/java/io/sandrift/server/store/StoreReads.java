@@ -66,10 +66,8 @@ final class StoreReads {
     }
     if (status != null) {
       request.end(status);
-    } else if (request.length() > MissedReads.MAX_BYTES) {
-      store.misses().readAlone(new Waiting(request, true));
-    } else if (store.misses().add(new Waiting(request, true))) {
-      store.inline().afterTurn(store.misses()::handOver);
+    } else {
+      store.misses().read(id, new Waiting(request, true));
     }
   }
 

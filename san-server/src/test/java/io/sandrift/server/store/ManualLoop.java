@@ -21,6 +21,14 @@ final class ManualLoop extends Thread implements LoopCalls {
     return loop.calls;
   }
 
+  /** For the work of such a thread: ends its turn. */
+  static void makeOwnCalls() {
+    List<Call> own = ((ManualLoop) Thread.currentThread()).calls;
+    while (!own.isEmpty()) {
+      make(own.remove(0));
+    }
+  }
+
   static void make(Call call) {
     call.run();
     call.ended(false);

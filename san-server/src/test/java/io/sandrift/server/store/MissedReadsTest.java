@@ -2,6 +2,7 @@ package io.sandrift.server.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.volume.catalog.VolumeId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,37 +14,31 @@ import org.junit.jupiter.api.Test;
 class MissedReadsTest {
   private final Queue<Runnable> handOffs = new ArrayDeque<>();
   private final Queue<Runnable> atOnce = new ArrayDeque<>();
+  private final InlineIo inline = new InlineIo(true);
   private final List<String> ends = new ArrayList<>();
 
   @Test
-  void oneThreadServesABatchAndHandsOnWhatIsStillMissing() {
-    MissedReads misses = new MissedReads(handOffs::add, atOnce::add, () -> 0);
-    assertThat(misses.add(read("late", false))).isTrue();
-    assertThat(misses.add(read("early", true))).isFalse();
-    misses.add(read("newest", false));
+  void oneThreadServesABatchAndHandsOnWhatIsStillMissing() throws Exception {
+    MissedReads misses = new MissedReads(inline, handOffs::add, atOnce::add, () -> 0);
+    missInOneTurn(misses, read("late", false), read("early", true), read("newest", false));
 
-    misses.handOver();
     handOffs.remove().run();
 
     assertThat(ends).containsExactly("newest waited", "early was cached");
     handOffs.remove().run();
     assertThat(ends).endsWith("late waited");
     assertThat(handOffs).isEmpty();
-    assertThat(misses.add(read("next", true))).as("begins a new batch").isTrue();
   }
 
   @Test
-  void onASlowDiskNoShortReadWaitsForAnother() {
+  void onASlowDiskNoShortReadWaitsForAnother() throws Exception {
     AtomicLong clock = new AtomicLong();
     MissedReads misses =
         new MissedReads(
-            handOffs::add, atOnce::add, () -> clock.addAndGet(MissedReads.QUICK_NANOS + 1));
+            inline, handOffs::add, atOnce::add, () -> clock.addAndGet(MissedReads.QUICK_NANOS + 1));
     misses.readAlone(read("slow", false));
     handOffs.remove().run();
-    misses.add(read("a", true));
-    misses.add(read("b", true));
-
-    misses.handOver();
+    missInOneTurn(misses, read("a", true), read("b", true));
 
     misses.readAlone(read("c", false));
     misses.readAlone(read("long", false));
@@ -52,20 +47,24 @@ class MissedReadsTest {
   }
 
   @Test
-  void aFullQueueRefusesTheWholeBatch() {
+  void aFullQueueRefusesTheWholeBatch() throws Exception {
     MissedReads misses =
         new MissedReads(
+            inline,
             work -> {
               throw new RejectedExecutionException();
             },
             atOnce::add,
             () -> 0);
-    misses.add(read("a", true));
-    misses.add(read("b", true));
-
-    misses.handOver();
+    missInOneTurn(misses, read("a", true), read("b", true));
 
     assertThat(ends).containsExactly("a refused", "b refused");
+  }
+
+  private static void missInOneTurn(MissedReads misses, MissedReads.Read... reads)
+      throws Exception {
+    ManualLoop.callsOf(() -> List.of(reads).forEach(read -> misses.read(VolumeId.random(), read)))
+        .forEach(ManualLoop::make);
   }
 
   private MissedReads.Read read(String name, boolean isCached) {

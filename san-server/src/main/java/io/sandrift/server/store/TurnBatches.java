@@ -1,0 +1,55 @@
+package io.sandrift.server.store;
+
+import io.sandrift.server.block.LoopCalls;
+import io.sandrift.volume.catalog.VolumeId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/**
+ * Gathers the reads of an event loop's turn. Each loop has its own batch, since one that they
+ * shared would wait for the slowest. Safe for all threads.
+ */
+final class TurnBatches<R> {
+  private final InlineIo inline;
+  private final Consumer<List<R>> inCall;
+  private final Consumer<List<R>> then;
+
+  /** A thread adds nothing while it is in a call, so a batch needs no lock. */
+  private final Map<LoopCalls, List<R>> batches = new ConcurrentHashMap<>();
+
+  /**
+   * @param inCall may block, and takes out the reads that it sees to. It is skipped where {@link
+   *     InlineIo} makes no call.
+   * @param then gets the rest. On a thread that drives no loop, it gets each read at once.
+   */
+  TurnBatches(InlineIo inline, Consumer<List<R>> inCall, Consumer<List<R>> then) {
+    this.inline = inline;
+    this.inCall = inCall;
+    this.then = then;
+  }
+
+  void add(VolumeId volume, R read) {
+    LoopCalls loop = LoopCalls.ofThisThread();
+    if (loop == null) {
+      then.accept(List.of(read));
+      return;
+    }
+    List<R> batch = batches.computeIfAbsent(loop, first -> new ArrayList<>());
+    batch.add(read);
+    if (batch.size() == 1) {
+      inline.attemptOnLoop(
+          volume,
+          () -> {
+            inCall.accept(batch);
+            return null;
+          },
+          status -> {
+            batches.remove(loop);
+            then.accept(batch);
+          });
+    }
+  }
+}
