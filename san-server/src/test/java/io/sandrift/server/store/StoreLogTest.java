@@ -412,12 +412,24 @@ class StoreLogTest {
     CompletableFuture<IoStatus> applied;
     synchronized (store.files) { // which hangs all I/O
       applied = CompletableFuture.supplyAsync(() -> apply(write, 2));
-      Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> writes.underWay() > 0);
+      Awaitility.await().atMost(Duration.ofMinutes(1)).until(writes::isBusy);
     }
 
     await(applied);
 
     Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> !writes.isBusy());
+  }
+
+  @Test
+  void aCheckpointWritesWhatABlockedLoopWasToWrite() throws Exception {
+    LoggedWrite write =
+        store.volume.append(View.PLAIN, 0, 0, ByteBuffer.wrap(filled(BLOCK, 2)), GRAIN);
+    assertThat(ManualLoop.callsOf(write::commit)).as("calls that are never made").hasSize(1);
+
+    store.store.log().checkpoint();
+
+    assertThat(write.written()).succeedsWithin(Duration.ofSeconds(20)).isEqualTo(true);
+    assertThat(apply(write, 2)).isEqualTo(IoStatus.OK);
   }
 
   @Test
