@@ -49,12 +49,8 @@ public final class DiskWatch {
 
     /** Whether some of this work is under way. */
     boolean isBusy() {
-      return underWay() != 0;
-    }
-
-    long underWay() {
       long endedNow = ended.sum(); // first, so that work which ends meanwhile hides no other
-      return begun.sum() - endedNow;
+      return begun.sum() != endedNow;
     }
 
     private boolean moves(long now, boolean isDeviceWriting) {
