@@ -228,9 +228,9 @@ public final class SystemFiles implements FileLayer {
     @Override
     public CompletableFuture<Boolean> beginDurableWrite(ByteBuffer pages, long position) {
       CompletableFuture<Boolean> written = new CompletableFuture<>();
-      AioQueue queue = AioQueue.ofThisThread();
       // A cached write could otherwise bring back the old bytes of a block that both touch.
       int descriptor = skipsCache ? directDescriptor() : -1;
+      AioQueue queue = descriptor >= 0 ? AioQueue.ofThisThread() : null;
       LongConsumer ended =
           result -> {
             if (result >= 0 || HARMLESS_ERRORS.contains(-result)) {
@@ -239,9 +239,7 @@ public final class SystemFiles implements FileLayer {
               written.completeExceptionally(LinuxFile.failure((int) -result));
             }
           };
-      if (queue != null
-          && descriptor >= 0
-          && queue.addDurableWrite(descriptor, position, pages, ended)) {
+      if (queue != null && queue.addDurableWrite(descriptor, position, pages, ended)) {
         queue.submit();
       } else {
         written.complete(false);
