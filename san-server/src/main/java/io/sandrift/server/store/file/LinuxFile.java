@@ -276,14 +276,18 @@ final class LinuxFile implements AutoCloseable {
    */
   private static long checked(long result) {
     if (result == -1) {
-      int errno = Native.getLastError();
-      throw new LastErrorException("[" + errno + "] " + Calls.strerror(errno));
+      throw new LastErrorException(describe(Native.getLastError()));
     }
     return result;
   }
 
   static IOException failure(int errno) {
-    return new IOException(Calls.strerror(errno));
+    return new IOException(describe(errno));
+  }
+
+  /** In the form from which a {@link LastErrorException} takes its code. */
+  private static String describe(int errno) {
+    return "[" + errno + "] " + Calls.strerror(errno);
   }
 
   /** The C library's. Linked when the first of them is called; a LinkageError if that fails. */
