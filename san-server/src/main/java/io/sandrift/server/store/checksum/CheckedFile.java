@@ -152,13 +152,12 @@ public final class CheckedFile implements ExtentFile {
             descriptor,
             position,
             length,
-            blocks ->
-                then.accept(
-                    blocks != null
-                            && !disk.hasSyncFailed()
-                            && matching(blocks, 0, expected) == expected.length
-                        ? blocks
-                        : null));
+            blocks -> then.accept(blocks != null && areSound(blocks, expected) ? blocks : null));
+  }
+
+  /** After a failed sync, even blocks that match their sums may be outdated. */
+  private boolean areSound(ByteBuffer blocks, long[] expected) {
+    return !disk.hasSyncFailed() && matching(blocks, 0, expected) == expected.length;
   }
 
   /** How many blocks from an index on match their sums, up to the first that doesn't. */
