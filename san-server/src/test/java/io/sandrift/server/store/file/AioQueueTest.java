@@ -9,6 +9,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.sandrift.server.block.LoopCalls;
 import io.sandrift.server.net.DiskLoop;
 import io.sandrift.server.store.file.FileLayer.ExtentFile;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,6 +73,27 @@ class AioQueueTest {
   }
 
   @Test
+  void aWriteThatEndsWithAHarmlessErrorIsToBeRepeated() {
+    write(1, () -> {}); // The kernel takes it, and then finds it unaligned.
+
+    assertThat(written).succeedsWithin(LIMIT).isEqualTo(false);
+  }
+
+  @Test
+  void aWriteThatEndsWithAnotherErrorFails() throws Exception {
+    assumeTrue(Files.getFileStore(directory).type().equals("ext4"), "files have a largest size");
+
+    write(1L << 62, () -> {});
+
+    assertThat(written)
+        .failsWithin(LIMIT)
+        .withThrowableThat()
+        .havingRootCause()
+        .isInstanceOf(IOException.class)
+        .withMessageStartingWith("[27]"); // EFBIG
+  }
+
+  @Test
   void aFileThatIsWrittenThroughTheCacheTakesNone() throws Exception {
     file.close();
     file = new SystemFiles().open(directory.resolve("log"));
@@ -108,7 +130,15 @@ class AioQueueTest {
         new LoopCalls.Call() {
           @Override
           public void run() {
-            file.beginDurableWrite(page, position).thenAccept(written::complete);
+            file.beginDurableWrite(page, position)
+                .whenComplete(
+                    (isWritten, failure) -> {
+                      if (failure == null) {
+                        written.complete(isWritten);
+                      } else {
+                        written.completeExceptionally(failure);
+                      }
+                    });
           }
 
           @Override
