@@ -170,7 +170,7 @@ final class AdminResources {
     ending = new SessionEnding(distribution, volumes.disconnects());
     detachments = new Detachments(volumes.access().lists(), ending::fence);
     moves = new MoveOperations(distribution, status, questions, clock);
-    lineageLookup = new LineageLookup(catalog, mirror);
+    lineageLookup = new LineageLookup(catalog, mirror::catchUp, mirror::lineage, mirror::volumesOf);
     mounts = new Mounts(distribution.lists());
     use = new VolumeUse(volumes.access().qos(), cluster::servers, questions);
     clones =

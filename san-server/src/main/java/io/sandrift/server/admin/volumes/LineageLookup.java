@@ -9,77 +9,50 @@ import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.lineage.Lineage;
 import io.sandrift.volume.lineage.SnapshotName;
-import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.text.Words;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Finds volumes' relatives and snapshots. Safe for all threads; blocks on ZooKeeper. */
 public final class LineageLookup {
 
   private final VolumeCatalog catalog;
-  private final Function<VolumeId, Lineage> one;
+  private final Runnable catchUp;
+  private final Function<VolumeId, Lineage> lineages;
   private final Function<VolumeId, List<Volume>> membersOf;
 
-  /** Given the catalog's list, which was just read. */
-  private final Function<List<Volume>, Function<Volume, NamedLineage>> ofListed;
-
-  /** Finds them in memory, with one request to catch up. */
-  public LineageLookup(VolumeCatalog catalog, CatalogMirror mirror) {
-    this.catalog = catalog;
-    this.one =
-        id -> {
-          mirror.catchUp();
-          return mirror.lineage(id);
-        };
-    this.membersOf = mirror::volumesOf;
-    this.ofListed = listed -> volume -> family(volume, mirror.lineage(volume.lineage()));
-  }
-
   /**
-   * @param one reads a lineage
-   * @param all reads those that aren't plain
+   * @param catchUp brings the two functions, which answer from memory, up to date
    */
   public LineageLookup(
-      VolumeCatalog catalog, Function<VolumeId, Lineage> one, Supplier<List<Lineage>> all) {
+      VolumeCatalog catalog,
+      Runnable catchUp,
+      Function<VolumeId, Lineage> lineages,
+      Function<VolumeId, List<Volume>> membersOf) {
     this.catalog = catalog;
-    this.one = one;
-    this.membersOf =
-        id -> catalog.list().stream().filter(other -> other.lineage().equals(id)).toList();
-    this.ofListed = listed -> grouped(listed, all.get());
+    this.catchUp = catchUp;
+    this.lineages = lineages;
+    this.membersOf = membersOf;
   }
 
   NamedLineage of(Volume volume) {
-    return family(volume, one.apply(volume.lineage()));
+    catchUp.run();
+    return ofListed(volume);
   }
 
-  /** The family of each volume that the catalog has just listed. */
-  Function<Volume, NamedLineage> ofAll(List<Volume> volumes) {
-    return ofListed.apply(volumes);
-  }
-
-  /** The result has a member even if the last volume was deleted just now. */
-  private NamedLineage family(Volume volume, Lineage lineage) {
+  /**
+   * The family of a volume that the catalog has just listed. It has a member even if the last
+   * volume was deleted just now.
+   */
+  NamedLineage ofListed(Volume volume) {
+    Lineage lineage = lineages.apply(volume.lineage());
     List<Volume> members = membersOf.apply(lineage.id());
     return new NamedLineage(lineage, members.isEmpty() ? List.of(volume) : members);
-  }
-
-  private static Function<Volume, NamedLineage> grouped(List<Volume> volumes, List<Lineage> all) {
-    Map<VolumeId, Lineage> lineages =
-        all.stream().collect(Collectors.toMap(Lineage::id, lineage -> lineage));
-    Map<VolumeId, List<Volume>> members =
-        volumes.stream().collect(Collectors.groupingBy(Volume::lineage));
-    return volume ->
-        new NamedLineage(
-            lineages.getOrDefault(volume.lineage(), Lineage.plain(volume.lineage())),
-            Objects.requireNonNull(members.get(volume.lineage())));
   }
 
   /** In the order of their keys, without those in the trash. */
@@ -88,11 +61,9 @@ public final class LineageLookup {
   }
 
   private List<Snapshot> snapshotsOf(Predicate<Volume> which) {
-    List<Volume> volumes = catalog.list();
-    Function<Volume, NamedLineage> families = ofAll(volumes);
-    return volumes.stream()
+    return catalog.list().stream()
         .filter(which)
-        .flatMap(volume -> families.apply(volume).snapshotsOf(volume).stream())
+        .flatMap(volume -> ofListed(volume).snapshotsOf(volume).stream())
         .toList();
   }
 

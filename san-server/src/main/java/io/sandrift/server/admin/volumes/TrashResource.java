@@ -76,7 +76,6 @@ public final class TrashResource implements AdminResource {
         exchange.parameter("volume").map(this::matching).orElseGet(this::newestFirst);
     Map<VolumeId, UsageQuery.Share> usage =
         usageQuery.totals(volumes.stream().map(Volume::lineage).toList());
-    Function<Volume, NamedLineage> families = lineageLookup.ofAll(volumes);
     ObjectNode answer = JsonNodeFactory.instance.objectNode();
     answer.put("retentionSeconds", trash.retention().toSeconds());
     answer.putArray("olderServers");
@@ -84,7 +83,9 @@ public final class TrashResource implements AdminResource {
     for (Volume volume : volumes) {
       list.add(
           view(
-              volume, families.apply(volume), Objects.requireNonNull(usage.get(volume.lineage()))));
+              volume,
+              lineageLookup.ofListed(volume),
+              Objects.requireNonNull(usage.get(volume.lineage()))));
     }
     exchange.answer(answer);
   }

@@ -78,7 +78,7 @@ public final class VolumeViews {
     VolumeSelection selection =
         Problem.checked(400, () -> new VolumeSelection(exchange, usageQuery, redundancies));
     List<Volume> volumes = all.get();
-    Function<Volume, NamedLineage> familyOf = lineageLookup.ofAll(volumes);
+    Function<Volume, NamedLineage> familyOf = lineageLookup::ofListed;
     List<Volume> matching =
         selection.matching(volumes.stream().filter(each -> !each.isDeleted()).toList());
     Slice<Volume> page = selection.page(matching, familyOf);

@@ -557,7 +557,12 @@ class AdminServerTest {
                 () -> ClusterSpace.UNKNOWN),
             new PeerQuestions(peers),
             Duration.ofMinutes(15));
-    LineageLookup lineages = new LineageLookup(volumes, Lineage::plain, List::of);
+    LineageLookup lineages =
+        new LineageLookup(
+            volumes,
+            () -> {},
+            Lineage::plain,
+            id -> volumes.list().stream().filter(volume -> volume.lineage().equals(id)).toList());
     CuratorFramework unstarted =
         CuratorFrameworkFactory.newClient("127.0.0.1:1", new RetryOneTime(1));
     Quotas quotas = new Quotas(unstarted, volumes);
