@@ -26,15 +26,6 @@ public record ReplicaStatus(
     Map<ServerId, Long> stalledBytes,
     Set<ServerId> awaited) {
 
-  public ReplicaStatus(
-      int partition,
-      boolean isLeading,
-      long lastInSync,
-      boolean isUnsure,
-      Map<ServerId, Long> bytesToCopy) {
-    this(partition, isLeading, lastInSync, isUnsure, bytesToCopy, Map.of(), Set.of());
-  }
-
   /** On a primary, the replicas whose resyncs have stalled for lack of space. */
   public Set<ServerId> withoutSpace() {
     return stalledBytes.keySet();

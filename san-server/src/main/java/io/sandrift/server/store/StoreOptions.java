@@ -41,11 +41,6 @@ public record StoreOptions(
         capacityBytes, reserveBytes, ioThreads, flushTarget, logBytes, true, cache);
   }
 
-  StoreOptions with(StoreCache other) {
-    return new StoreOptions(
-        capacityBytes, reserveBytes, ioThreads, flushTarget, logBytes, isIsolated, other);
-  }
-
   public StoreOptions {
     if (capacityBytes < 0 || reserveBytes < 0 || ioThreads < 1) {
       throw new IllegalArgumentException(

@@ -16,6 +16,7 @@ import io.sandrift.server.block.LineageGates;
 import io.sandrift.server.disks.DiskList;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
+import io.sandrift.server.replication.disks.OneDisk;
 import io.sandrift.server.store.StoreOptions;
 import io.sandrift.volume.balance.Part;
 import io.sandrift.volume.balance.ServerReport.CopyLoad;
@@ -70,7 +71,7 @@ final class OneServer implements HostedLineages, KnownLineages, AutoCloseable {
   }
 
   OneServer(Path directory) throws Exception {
-    disks = Disks.one(A, Disk.open(Disk.FIRST, directory, new StoreOptions(0, 0, 2)));
+    disks = OneDisk.of(A, Disk.open(Disk.FIRST, directory, new StoreOptions(0, 0, 2)));
     disk = disks.first();
   }
 

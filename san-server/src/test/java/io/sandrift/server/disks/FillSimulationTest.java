@@ -202,7 +202,10 @@ class FillSimulationTest {
       ClusterFacts standing =
           new ClusterFacts(
               servers.values().stream()
-                  .map(its -> new ServerFacts(its.id, 1, its.capacity(), its.free(), 0, false, ""))
+                  .map(
+                      its ->
+                          new ServerFacts(
+                              its.id, 1, its.capacity(), its.free(), 0, false, "", Map.of()))
                   .toList(),
               volumes.stream().map(Cluster::standing).toList());
       Planning planning = PlanMaker.plan(standing, PlanRequest.rebalancing(Rebalance.CAPACITY), 0);

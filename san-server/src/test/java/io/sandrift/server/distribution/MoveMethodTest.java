@@ -39,6 +39,14 @@ class MoveMethodTest {
   }
 
   private static SessionIdentity session(String name, long isid) {
-    return new SessionIdentity(name, new Isid(isid), "iqn.2026-11.io.sandrift:v", 1, 1, 0);
+    return new SessionIdentity(
+        name,
+        new Isid(isid),
+        "iqn.2026-11.io.sandrift:v",
+        1,
+        1,
+        0,
+        SessionIdentity.idOf(name, new Isid(isid), "iqn.2026-11.io.sandrift:v"),
+        null);
   }
 }

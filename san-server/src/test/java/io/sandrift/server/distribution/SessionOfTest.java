@@ -46,7 +46,15 @@ final class SessionOfTest implements AutoCloseable {
             null);
     session =
         new Session(
-            new SessionIdentity(initiator, new Isid(number), TARGET, 1, number, 0),
+            new SessionIdentity(
+                initiator,
+                new Isid(number),
+                TARGET,
+                1,
+                number,
+                0,
+                SessionIdentity.idOf(initiator, new Isid(number), TARGET),
+                null),
             parameters,
             new SessionLimits(8, 2, Duration.ofSeconds(60), Duration.ofSeconds(30)),
             new DataInFlight(1 << 20),

@@ -30,6 +30,7 @@ import io.sandrift.server.replication.Splits;
 import io.sandrift.server.replication.TrustedCatalog;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
+import io.sandrift.server.replication.disks.OneDisk;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.StoreOptions;
 import io.sandrift.volume.catalog.DeletionMarks;
@@ -684,7 +685,7 @@ class HostingTest {
   }
 
   private Hosting volumes(VolumeCatalog followed, Duration lookEvery) {
-    Disks disks = Disks.one(SELF, dataDirectory);
+    Disks disks = OneDisk.of(SELF, dataDirectory);
     online = new OnlineVolumes(mirror, disks, (servers, since) -> false);
     return new Hosting(
         new VolumeOpener(

@@ -22,6 +22,7 @@ import io.sandrift.server.replication.Splits;
 import io.sandrift.server.replication.TrustedCatalog;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
+import io.sandrift.server.replication.disks.OneDisk;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.StoreOptions;
 import io.sandrift.volume.catalog.LineageSpec;
@@ -127,7 +128,7 @@ public final class StorageServer implements AutoCloseable {
             lanes,
             NioSocketChannel.class,
             peer -> Optional.ofNullable(addresses.get(peer)));
-    Disks disks = Disks.one(id, dataDirectory);
+    Disks disks = OneDisk.of(id, dataDirectory);
     replication =
         new Replication(
             id,

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
+import io.sandrift.server.replication.disks.OneDisk;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.StoreOptions;
 import java.nio.file.Files;
@@ -20,7 +21,7 @@ class NodeStatusTest {
 
   private static Disks only(ExtentStore store) {
     // The status never asks the ledger.
-    return Disks.one(new ServerId("a"), new Disk(Disk.FIRST, store, null));
+    return OneDisk.of(new ServerId("a"), new Disk(Disk.FIRST, store, null));
   }
 
   @Test

@@ -48,7 +48,7 @@ class CacheBudgetTest {
     store =
         ExtentStore.open(
             directory,
-            StoreOptions.DEFAULT.with(cache),
+            options(cache),
             InterceptedFiles.of(
                 new VolatileFiles(),
                 (file, method, arguments) -> {
@@ -184,5 +184,17 @@ class CacheBudgetTest {
           request.setView(view);
           volume.submit(request);
         });
+  }
+
+  private static StoreOptions options(StoreCache cache) {
+    StoreOptions usual = StoreOptions.DEFAULT;
+    return new StoreOptions(
+        usual.capacityBytes(),
+        usual.reserveBytes(),
+        usual.ioThreads(),
+        usual.flushTarget(),
+        usual.logBytes(),
+        usual.isIsolated(),
+        cache);
   }
 }

@@ -5,7 +5,6 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.partition.PackedMap;
 import io.sandrift.volume.partition.PartitionEntry;
-import io.sandrift.volume.partition.PartitionMap;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -103,16 +102,9 @@ public final class Redundancy {
   /**
    * @param reports of all servers that answer, and of no others
    * @param zones of the servers whose zone is known
-   */
-  public Redundancy(
-      Volume volume, PartitionMap map, Map<ServerId, Report> reports, Map<ServerId, String> zones) {
-    this(volume, PackedMap.of(map), reports, zones, false);
-  }
-
-  /**
    * @param isClosed whether it is unused, so that no copy takes over before the next login
    */
-  Redundancy(
+  public Redundancy(
       Volume volume,
       PackedMap map,
       Map<ServerId, Report> reports,

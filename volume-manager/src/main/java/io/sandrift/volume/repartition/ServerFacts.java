@@ -37,18 +37,6 @@ public record ServerFacts(
     }
   }
 
-  /** Creates a server whose classes of disks aren't known. */
-  public ServerFacts(
-      ServerId id,
-      double weight,
-      long capacityBytes,
-      long freeBytes,
-      double pressure,
-      boolean isDraining,
-      String zone) {
-    this(id, weight, capacityBytes, freeBytes, pressure, isDraining, zone, Map.of());
-  }
-
   /** The bytes a plan may add to the server, which leaves the hosts their reserve. */
   public long roomBytes() {
     return Math.max(0, freeBytes - Level.RESERVE.headroom(capacityBytes));

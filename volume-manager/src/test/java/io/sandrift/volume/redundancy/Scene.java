@@ -6,6 +6,7 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeSpec;
+import io.sandrift.volume.partition.PackedMap;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
 import java.time.Duration;
@@ -86,6 +87,6 @@ final class Scene {
   }
 
   Redundancy judged() {
-    return new Redundancy(volume, map(), reports, zones);
+    return new Redundancy(volume, PackedMap.of(map()), reports, zones, false);
   }
 }

@@ -28,7 +28,7 @@ class ClassRoomTest {
     ClusterFacts standing =
         new ClusterFacts(
             List.of(
-                new ServerFacts(A, 1, 20 * GIB, 4 * GIB, 0, false, ""),
+                new ServerFacts(A, 1, 20 * GIB, 4 * GIB, 0, false, "", Map.of()),
                 new ServerFacts(B, 1, 20 * GIB, 20 * GIB, 0, false, "", room)),
             List.of(
                 new VolumeFacts(

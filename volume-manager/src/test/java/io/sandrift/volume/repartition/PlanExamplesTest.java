@@ -12,6 +12,7 @@ import io.sandrift.volume.catalog.VolumeName;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.IntStream;
@@ -32,9 +33,9 @@ class PlanExamplesTest {
 
   @Test
   void twoPercentOfADiskIsLeftForClientWrites() {
-    ServerFacts full = new ServerFacts(B, 1, 100 * GIB, 12 * GIB, 0, false, "");
+    ServerFacts full = new ServerFacts(B, 1, 100 * GIB, 12 * GIB, 0, false, "", Map.of());
     assertThat(full.roomBytes()).isEqualTo(10 * GIB);
-    assertThat(new ServerFacts(B, 1, 100 * GIB, GIB, 0, false, "").roomBytes()).isZero();
+    assertThat(new ServerFacts(B, 1, 100 * GIB, GIB, 0, false, "", Map.of()).roomBytes()).isZero();
     assertThat(plan(PlanRequest.removing(A), List.of(idle(A), full), on(A, 10)).moves()).hasSize(1);
     assertThat(refusal(PlanRequest.removing(A), List.of(idle(A), full), on(A, 11)))
         .isEqualTo(
@@ -46,7 +47,7 @@ class PlanExamplesTest {
   @Test
   void allPartitionsSentToAServerFitThereTogether() {
     List<ServerFacts> servers =
-        List.of(idle(A), new ServerFacts(B, 1, 100 * GIB, 12 * GIB, 0, false, ""));
+        List.of(idle(A), new ServerFacts(B, 1, 100 * GIB, 12 * GIB, 0, false, "", Map.of()));
     assertThat(plan(PlanRequest.removing(A), servers, on(A, 6, 4)).bytes()).isEqualTo(10 * GIB);
     assertThat(refusal(PlanRequest.removing(A), servers, on(A, 6, 5))).contains("partition 1");
     assertThat(plan(PlanRequest.adding(B), servers, on(A, 11, 11)).moves()).isEmpty();
@@ -59,8 +60,8 @@ class PlanExamplesTest {
     List<ServerFacts> servers =
         List.of(
             idle(A),
-            new ServerFacts(B, 1, 100 * GIB, 12 * GIB, 0, false, ""),
-            new ServerFacts(C, 1, 100 * GIB, 6 * GIB, 0, false, ""));
+            new ServerFacts(B, 1, 100 * GIB, 12 * GIB, 0, false, "", Map.of()),
+            new ServerFacts(C, 1, 100 * GIB, 6 * GIB, 0, false, "", Map.of()));
     Plan plan = plan(PlanRequest.removing(A), servers, on(A, 2, 2, 10));
     assertThat(plan.moves())
         .extracting(Move::partition, Move::to)
@@ -155,7 +156,8 @@ class PlanExamplesTest {
   @Test
   void theServerWithMoreRoomTakesThePartitionWhenTwoLackAsMuch() {
     List<ServerFacts> servers =
-        List.of(idle(A), idle(B), new ServerFacts(C, 1, 100 * GIB, 50 * GIB, 0, false, ""));
+        List.of(
+            idle(A), idle(B), new ServerFacts(C, 1, 100 * GIB, 50 * GIB, 0, false, "", Map.of()));
     assertThat(plan(PlanRequest.removing(A), servers, on(A, 1)).moves())
         .extracting(Move::to)
         .containsExactly(B);
@@ -175,7 +177,7 @@ class PlanExamplesTest {
   @Test
   void aServerOfTwiceTheWeightTakesTwiceAsMuch() {
     List<ServerFacts> servers =
-        List.of(idle(A), new ServerFacts(B, 2, 100 * GIB, 100 * GIB, 0, false, ""));
+        List.of(idle(A), new ServerFacts(B, 2, 100 * GIB, 100 * GIB, 0, false, "", Map.of()));
     assertThat(plan(PlanRequest.adding(B), servers, volume(0, A, A, A, A, A, A)).moves())
         .hasSize(4);
   }
@@ -235,7 +237,7 @@ class PlanExamplesTest {
   @Test
   void balancingByCapacityGivesALargerDiskMore() {
     List<ServerFacts> servers =
-        List.of(idle(A), new ServerFacts(B, 1, 200 * GIB, 200 * GIB, 0, false, ""));
+        List.of(idle(A), new ServerFacts(B, 1, 200 * GIB, 200 * GIB, 0, false, "", Map.of()));
     Plan plan =
         plan(PlanRequest.rebalancing(Rebalance.CAPACITY), servers, volume(0, A, A, A, A, A, A));
     assertThat(plan.moves()).hasSize(4);
@@ -260,7 +262,7 @@ class PlanExamplesTest {
   @Test
   void balancingByLoadMovesHalfOfTheBusyServersLoad() {
     List<ServerFacts> servers =
-        List.of(new ServerFacts(A, 1, 100 * GIB, 50 * GIB, 0.8, false, ""), idle(B));
+        List.of(new ServerFacts(A, 1, 100 * GIB, 50 * GIB, 0.8, false, "", Map.of()), idle(B));
     VolumeFacts volume =
         new VolumeFacts(
             new VolumeName("v0"),
@@ -285,8 +287,8 @@ class PlanExamplesTest {
   void aPartitionAddsLessPressureToAStrongerServer() {
     List<ServerFacts> servers =
         List.of(
-            new ServerFacts(A, 1, 100 * GIB, 50 * GIB, 0.8, false, ""),
-            new ServerFacts(B, 4, 100 * GIB, 50 * GIB, 0, false, ""));
+            new ServerFacts(A, 1, 100 * GIB, 50 * GIB, 0.8, false, "", Map.of()),
+            new ServerFacts(B, 4, 100 * GIB, 50 * GIB, 0, false, "", Map.of()));
     VolumeFacts volume =
         new VolumeFacts(
             new VolumeName("v0"),
@@ -423,11 +425,11 @@ class PlanExamplesTest {
   // ---- Standings.
 
   private static ServerFacts idle(ServerId server) {
-    return new ServerFacts(server, 1, 100 * GIB, 100 * GIB, 0, false, "");
+    return new ServerFacts(server, 1, 100 * GIB, 100 * GIB, 0, false, "", Map.of());
   }
 
   private static ServerFacts busy(ServerId server, double pressure) {
-    return new ServerFacts(server, 1, 100 * GIB, 50 * GIB, pressure, false, "");
+    return new ServerFacts(server, 1, 100 * GIB, 50 * GIB, pressure, false, "", Map.of());
   }
 
   private static VolumeFacts volume(PartitionFacts... partitions) {

@@ -39,7 +39,7 @@ class PlanMakerTest {
           ClusterFacts before = random(seed, 100 * GIB);
           List<ServerFacts> servers = new ArrayList<>(before.servers());
           double weight = 0.25 + new Random(seed).nextDouble() * 4;
-          servers.add(new ServerFacts(NEW, weight, 1000 * GIB, 1000 * GIB, 0, false, ""));
+          servers.add(new ServerFacts(NEW, weight, 1000 * GIB, 1000 * GIB, 0, false, "", Map.of()));
           ClusterFacts standing = new ClusterFacts(servers, before.volumes());
 
           Plan plan = planned(standing, PlanRequest.adding(NEW));
@@ -68,7 +68,7 @@ class PlanMakerTest {
           int percent = draw.anInt(1, 400);
           double weight = percent / 100.0;
           List<ServerFacts> all = servers(servers, 1000 * GIB);
-          all.add(new ServerFacts(NEW, weight, 1000 * GIB, 1000 * GIB, 0, false, ""));
+          all.add(new ServerFacts(NEW, weight, 1000 * GIB, 1000 * GIB, 0, false, "", Map.of()));
           List<PartitionFacts> partitions = new ArrayList<>();
           for (int p = 0; p < 64; p++) {
             partitions.add(new PartitionFacts(all.get(p % servers).id(), GIB, 0));
@@ -87,7 +87,7 @@ class PlanMakerTest {
   void inALargeClusterAJoiningServerGetsItsShareFromFewVolumes() {
     List<ServerFacts> all = servers(24, 10_000 * GIB);
     List<VolumeFacts> volumes = narrowVolumes(all);
-    all.add(new ServerFacts(NEW, 1, 10_000 * GIB, 10_000 * GIB, 0, false, ""));
+    all.add(new ServerFacts(NEW, 1, 10_000 * GIB, 10_000 * GIB, 0, false, "", Map.of()));
 
     Plan plan = planned(new ClusterFacts(all, volumes), PlanRequest.adding(NEW));
 
@@ -330,8 +330,8 @@ class PlanMakerTest {
     ServerId cold = new ServerId("s1");
     List<ServerFacts> servers =
         List.of(
-            new ServerFacts(hot, 1, 100 * GIB, 50 * GIB, 0.9, false, ""),
-            new ServerFacts(cold, 1, 100 * GIB, 50 * GIB, 0.1, false, ""));
+            new ServerFacts(hot, 1, 100 * GIB, 50 * GIB, 0.9, false, "", Map.of()),
+            new ServerFacts(cold, 1, 100 * GIB, 50 * GIB, 0.1, false, "", Map.of()));
     ClusterFacts standing =
         new ClusterFacts(
             servers,
@@ -358,8 +358,8 @@ class PlanMakerTest {
     ClusterFacts standing =
         new ClusterFacts(
             List.of(
-                new ServerFacts(hot, 1, 1000 * GIB, 1000 * GIB, 0.5, false, ""),
-                new ServerFacts(cold, 1, 1000 * GIB, 1000 * GIB, 0.3, false, "")),
+                new ServerFacts(hot, 1, 1000 * GIB, 1000 * GIB, 0.5, false, "", Map.of()),
+                new ServerFacts(cold, 1, 1000 * GIB, 1000 * GIB, 0.3, false, "", Map.of())),
             List.of(
                 volume(
                     "v",
@@ -381,8 +381,10 @@ class PlanMakerTest {
     ClusterFacts standing =
         new ClusterFacts(
             List.of(
-                new ServerFacts(new ServerId("s0"), 1, 100 * GIB, 50 * GIB, 0.2, false, ""),
-                new ServerFacts(new ServerId("s1"), 1, 100 * GIB, 50 * GIB, 0, false, "")),
+                new ServerFacts(
+                    new ServerId("s0"), 1, 100 * GIB, 50 * GIB, 0.2, false, "", Map.of()),
+                new ServerFacts(
+                    new ServerId("s1"), 1, 100 * GIB, 50 * GIB, 0, false, "", Map.of())),
             List.of(volume("v", List.of(new PartitionFacts(new ServerId("s0"), 0, 100)))));
     assertThat(planned(standing, PlanRequest.rebalancing(Rebalance.LOAD)).moves()).isEmpty();
   }
@@ -391,7 +393,7 @@ class PlanMakerTest {
   @Tag("S12")
   void nothingMovesToAServerThatIsBeingEmptied() {
     List<ServerFacts> servers = servers(2, 100 * GIB);
-    servers.add(new ServerFacts(NEW, 1, 1000 * GIB, 1000 * GIB, 0, true, ""));
+    servers.add(new ServerFacts(NEW, 1, 1000 * GIB, 1000 * GIB, 0, true, "", Map.of()));
     List<PartitionFacts> partitions = new ArrayList<>();
     for (int p = 0; p < 8; p++) {
       partitions.add(new PartitionFacts(servers.get(p % 2).id(), GIB, 100));
@@ -488,7 +490,8 @@ class PlanMakerTest {
   private static List<ServerFacts> servers(int count, long freeBytes) {
     List<ServerFacts> servers = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      servers.add(new ServerFacts(new ServerId("s" + i), 1, freeBytes, freeBytes, 0, false, ""));
+      servers.add(
+          new ServerFacts(new ServerId("s" + i), 1, freeBytes, freeBytes, 0, false, "", Map.of()));
     }
     return servers;
   }
@@ -513,7 +516,8 @@ class PlanMakerTest {
               (long) (freeBytes * (0.1 + 0.9 * random.nextDouble())),
               random.nextDouble(),
               false,
-              ""));
+              "",
+              Map.of()));
     }
     RendezvousPlacement placement = new RendezvousPlacement(weights);
     List<VolumeFacts> volumes = new ArrayList<>();

@@ -8,6 +8,7 @@ import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.partition.PartitionEntry;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -84,7 +85,9 @@ class ReplicaPlansTest {
     List<ServerFacts> servers = new ArrayList<>();
     for (int i = 0; i < zones.length(); i++) {
       ServerId id = new ServerId(Character.toString('a' + i));
-      servers.add(new ServerFacts(id, 1, 100 * GIB, 50 * GIB, 0, false, zones.substring(i, i + 1)));
+      servers.add(
+          new ServerFacts(
+              id, 1, 100 * GIB, 50 * GIB, 0, false, zones.substring(i, i + 1), Map.of()));
     }
     VolumeFacts volume =
         new VolumeFacts(

@@ -16,11 +16,6 @@ import io.sandrift.load.membership.ServerId;
 public record IntakeCandidate(
     ServerId server, String node, double rating, double load, double pressure, boolean admits) {
 
-  /** Creates a candidate that is alone on its node, or whose node reports no load. */
-  public IntakeCandidate(ServerId server, String node, double rating, double load, boolean admits) {
-    this(server, node, rating, load, load, admits);
-  }
-
   public IntakeCandidate {
     if (!(rating >= 0 && rating <= 1)) {
       throw new IllegalArgumentException(server + "'s rating is " + rating + ", expected 0 to 1");

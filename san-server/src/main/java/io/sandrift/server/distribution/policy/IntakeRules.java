@@ -134,15 +134,6 @@ public record IntakeRules(
         : new IntakeRules(choice, threshold, hysteresis, tenure, paced, step, longest);
   }
 
-  /** Builds the rules from a spec whose policy is {@code intake}. */
-  public static IntakeRules of(PolicySpec spec) {
-    if (!spec.policy().equals(IntakePolicy.KIND.name())) {
-      throw new IllegalArgumentException(
-          "the policy is " + spec.policy() + ", expected " + IntakePolicy.KIND.name());
-    }
-    return of(new PolicyValues(spec.values()));
-  }
-
   /**
    * Decides for the intake itself. It hands over, or gives up, when its load is above the threshold
    * and a fit successor exists, or when it takes no more new clients. It stays while all other

@@ -31,25 +31,6 @@ public record SessionIdentity(
 
   private static final int ID_DIGITS = 12;
 
-  /** With the id that follows from the initiator's port and the target. */
-  public SessionIdentity(
-      String initiatorName,
-      Isid isid,
-      @Nullable String targetName,
-      int portalGroupTag,
-      int tsih,
-      int connectionId) {
-    this(
-        initiatorName,
-        isid,
-        targetName,
-        portalGroupTag,
-        tsih,
-        connectionId,
-        idOf(initiatorName, isid, targetName),
-        null);
-  }
-
   /**
    * The id of an initiator port's session with a target: a hash over both names (the port's is the
    * initiator's with its ISID, RFC 7143 clause 4.4.1).

@@ -53,13 +53,9 @@ public final class DataDirectory implements AutoCloseable {
    * Makes the directory if it's missing, and locks it.
    *
    * @param wantedId the server's id as set; empty for the one that is kept there, or a new one
+   * @param newDataId the id that a new directory gets
    * @throws SetupException if another process has it, or it is another server's
    */
-  public static DataDirectory open(Path directory, String wantedId) throws SetupException {
-    return open(directory, wantedId, UUID.randomUUID());
-  }
-
-  /** The same, with the id that a new directory gets. */
   public static DataDirectory open(Path directory, String wantedId, UUID newDataId)
       throws SetupException {
     Path path = directory.toAbsolutePath().normalize();

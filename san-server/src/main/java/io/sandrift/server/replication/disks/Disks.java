@@ -82,11 +82,6 @@ public final class Disks {
     open.put(Disk.FIRST, first);
   }
 
-  /** The disks of a server that has only its data directory. */
-  public static Disks one(ServerId self, Disk first) {
-    return new Disks(self, first, LocationRecords.ONE_DISK);
-  }
-
   public Disk first() {
     return first;
   }

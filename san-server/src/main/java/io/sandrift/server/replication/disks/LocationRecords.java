@@ -6,47 +6,6 @@ import java.util.Set;
 
 /** The durable records of this server's disks and locations. Safe for all threads. */
 public interface LocationRecords {
-  /** The records of a server that has only its data directory. */
-  LocationRecords ONE_DISK =
-      new LocationRecords() {
-        @Override
-        public boolean hasAddedDisks() {
-          return false;
-        }
-
-        @Override
-        public Set<Integer> disks() {
-          return Set.of(Disk.FIRST);
-        }
-
-        @Override
-        public boolean takesCopies(int disk) {
-          return true;
-        }
-
-        @Override
-        public boolean isGivenUp(int disk) {
-          return false;
-        }
-
-        @Override
-        public Optional<Locations> find(VolumeId lineage) {
-          return Optional.empty();
-        }
-
-        @Override
-        public Set<VolumeId> lineages() {
-          return Set.of();
-        }
-
-        @Override
-        public void save(VolumeId lineage, Locations locations) {
-          throw new IllegalStateException("a server with one disk has no locations to save");
-        }
-
-        @Override
-        public void delete(VolumeId lineage) {}
-      };
 
   /** Whether a disk was ever added. Until then, no locations are recorded. */
   boolean hasAddedDisks();

@@ -27,15 +27,16 @@ class IntakeRulesTest {
       IntakeState.initial(GOLD).takenBy(id("a"), NOW.minusSeconds(60));
 
   private static IntakeRules rules(IntakeChoice choice) {
-    return IntakeRules.of(new PolicySpec("intake", Map.of("choice", choice.word())));
+    return IntakeRules.of(
+        new PolicyValues(new PolicySpec("intake", Map.of("choice", choice.word())).values()));
   }
 
   private static IntakeCandidate candidate(String server, double rating, double load) {
-    return new IntakeCandidate(id(server), "node-of-" + server, rating, load, true);
+    return new IntakeCandidate(id(server), "node-of-" + server, rating, load, load, true);
   }
 
   private static IntakeCandidate onNode(String server, String node, double load) {
-    return new IntakeCandidate(id(server), node, Math.max(0, 1 - load), load, true);
+    return new IntakeCandidate(id(server), node, Math.max(0, 1 - load), load, load, true);
   }
 
   private static ServerId follower(IntakeChoice choice, IntakeCandidate... candidates) {
@@ -97,7 +98,7 @@ class IntakeRulesTest {
   @Test
   void aDrainingIntakeHandsOverAtOnceToAnyServer() {
     IntakeState young = IntakeState.initial(GOLD).takenBy(id("a"), NOW);
-    IntakeCandidate draining = new IntakeCandidate(id("a"), "n", 0.9, 0.1, false);
+    IntakeCandidate draining = new IntakeCandidate(id("a"), "n", 0.9, 0.1, 0.1, false);
     assertThat(
             rules(IntakeChoice.RATING)
                 .asIntake(young, id("a"), List.of(draining, candidate("b", 0, 0.99)), NOW))
@@ -223,15 +224,18 @@ class IntakeRulesTest {
     IntakeRules four = rules(IntakeChoice.RATING);
     assertThat(four.at(Duration.ofSeconds(2)).silence()).isEqualTo(Duration.ofSeconds(8));
     assertThat(four.at(Duration.ofSeconds(20)).silence()).isEqualTo(Duration.ofSeconds(80));
-    IntakeRules least = IntakeRules.of(new PolicySpec("intake", Map.of("silence", "3")));
+    IntakeRules least =
+        IntakeRules.of(new PolicyValues(new PolicySpec("intake", Map.of("silence", "3")).values()));
     assertThat(least.at(Duration.ofSeconds(20)).silence()).isEqualTo(Duration.ofSeconds(30));
-    IntakeRules patient = IntakeRules.of(new PolicySpec("intake", Map.of("silence", "600")));
+    IntakeRules patient =
+        IntakeRules.of(
+            new PolicyValues(new PolicySpec("intake", Map.of("silence", "600")).values()));
     assertThat(patient.at(Duration.ofSeconds(20)).silence()).isEqualTo(Duration.ofSeconds(600));
   }
 
   @Test
   void aServerThatTakesNoNewClientsDoesNotTakeOver() {
-    IntakeCandidate draining = new IntakeCandidate(id("b"), "n", 0.9, 0.1, false);
+    IntakeCandidate draining = new IntakeCandidate(id("b"), "n", 0.9, 0.1, 0.1, false);
     assertThat(
             rules(IntakeChoice.RATING)
                 .asOther(
@@ -501,6 +505,5 @@ class IntakeRulesTest {
                     "",
                     Map.of()))
         .hasMessageContaining("doesn't follow");
-    assertThatThrownBy(() -> IntakeRules.of(PolicySpec.DEFAULT)).hasMessageContaining("adaptive");
   }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.replication.disks.Disk;
-import io.sandrift.server.replication.disks.Disks;
+import io.sandrift.server.replication.disks.OneDisk;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
 import io.sandrift.server.store.StoreOptions;
 import io.sandrift.volume.partition.PackedMap;
@@ -48,7 +48,7 @@ class LocalCopiesTest {
       disk.ledger().pack(map.volume());
 
       LocalCopies.Finding found =
-          new LocalCopies(new ServerId("a"), Disks.one(new ServerId("a"), disk))
+          new LocalCopies(new ServerId("a"), OneDisk.of(new ServerId("a"), disk))
               .examine(map, false, PlacementNeedsTest.ids(present)::contains, false);
 
       assertThat(found).isEqualTo(new LocalCopies.Finding(isUsable, needsWork, false));

@@ -76,6 +76,14 @@ class SessionCountersTest extends SessionOnAWire {
 
   private static SessionIdentity identity(
       String initiator, long isid, @Nullable String target, int tag, int tsih) {
-    return new SessionIdentity(initiator, new Isid(isid), target, tag, tsih, 0);
+    return new SessionIdentity(
+        initiator,
+        new Isid(isid),
+        target,
+        tag,
+        tsih,
+        0,
+        SessionIdentity.idOf(initiator, new Isid(isid), target),
+        null);
   }
 }

@@ -130,7 +130,12 @@ abstract class SessionOnAWire {
             isDiscovery ? null : "iqn.2026-01.test:target",
             1,
             1,
-            0);
+            0,
+            SessionIdentity.idOf(
+                "iqn.2026-01.test:initiator",
+                new Isid(1),
+                isDiscovery ? null : "iqn.2026-01.test:target"),
+            null);
     SessionLimits limits =
         new SessionLimits(DEPTH, 2, Duration.ofSeconds(60), Duration.ofSeconds(30));
     LoginOutcome outcome =

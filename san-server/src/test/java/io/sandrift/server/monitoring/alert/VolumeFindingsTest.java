@@ -8,6 +8,7 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeSpec;
+import io.sandrift.volume.partition.PackedMap;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.redundancy.MaintenanceEffect;
@@ -134,8 +135,11 @@ class VolumeFindingsTest {
             .changed(JsonNodeFactory.instance.objectNode().put("replicas", 2).put("minInSync", 1));
     return new Redundancy(
         volume,
-        new PartitionMap(volume.id(), 0, List.of(new PartitionEntry(9, List.of(A, B), List.of(A)))),
+        PackedMap.of(
+            new PartitionMap(
+                volume.id(), 0, List.of(new PartitionEntry(9, List.of(A, B), List.of(A))))),
         reports,
-        Map.of());
+        Map.of(),
+        false);
   }
 }

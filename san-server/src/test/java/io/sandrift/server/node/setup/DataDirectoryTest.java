@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -16,35 +17,35 @@ class DataDirectoryTest {
   @Test
   void theFirstStartGivesTheServerAnIdThatItKeeps() throws Exception {
     String id;
-    try (DataDirectory first = DataDirectory.open(parent.resolve("a/b"), "")) {
+    try (DataDirectory first = open(parent.resolve("a/b"), "")) {
       id = first.serverId().value();
     }
-    try (DataDirectory again = DataDirectory.open(parent.resolve("a/b"), "")) {
+    try (DataDirectory again = open(parent.resolve("a/b"), "")) {
       assertThat(again.serverId().value()).isEqualTo(id).startsWith("server-");
     }
   }
 
   @Test
   void aWantedIdIsKept() throws Exception {
-    DataDirectory.open(parent, "alpha").close();
-    try (DataDirectory again = DataDirectory.open(parent, "")) {
+    open(parent, "alpha").close();
+    try (DataDirectory again = open(parent, "")) {
       assertThat(again.serverId().value()).isEqualTo("alpha");
     }
   }
 
   @Test
   void theDirectoryOfAnotherServerIsRefused() throws Exception {
-    DataDirectory.open(parent, "alpha").close();
-    assertThatThrownBy(() -> DataDirectory.open(parent, "beta"))
+    open(parent, "alpha").close();
+    assertThatThrownBy(() -> open(parent, "beta"))
         .isInstanceOf(SetupException.class)
         .hasMessageContaining("belongs to server 'alpha'");
   }
 
   @Test
   void aDirectoryInUseIsRefusedAndItsHolderNamed() throws Exception {
-    try (DataDirectory held = DataDirectory.open(parent, "")) {
+    try (DataDirectory held = open(parent, "")) {
       assertThat(held.store().getParent()).isEqualTo(parent);
-      assertThatThrownBy(() -> DataDirectory.open(parent, ""))
+      assertThatThrownBy(() -> open(parent, ""))
           .isInstanceOf(SetupException.class)
           .hasMessageContaining("process " + ProcessHandle.current().pid());
     }
@@ -54,7 +55,7 @@ class DataDirectoryTest {
   void dataDirectoryIsMadePrivateEvenIfItWasOpen() throws Exception {
     Path store = Files.createDirectory(parent.resolve("store"));
     Files.setPosixFilePermissions(store, PosixFilePermissions.fromString("rwxr-xr-x"));
-    try (DataDirectory held = DataDirectory.open(parent, "")) {
+    try (DataDirectory held = open(parent, "")) {
       assertThat(Files.getPosixFilePermissions(held.store()))
           .isEqualTo(PosixFilePermissions.fromString("rwx------"));
     }
@@ -62,16 +63,16 @@ class DataDirectoryTest {
 
   @Test
   void aDirectoryThatWasGivenBackCanBeTakenAgain() throws Exception {
-    DataDirectory directory = DataDirectory.open(parent, "");
+    DataDirectory directory = open(parent, "");
     directory.close();
     directory.close();
-    DataDirectory.open(parent, "").close();
+    open(parent, "").close();
   }
 
   @Test
   void aFileInThePlaceOfTheDirectoryIsRefused() throws Exception {
     Path file = Files.createFile(parent.resolve("file"));
-    assertThatThrownBy(() -> DataDirectory.open(file, ""))
+    assertThatThrownBy(() -> open(file, ""))
         .isInstanceOf(SetupException.class)
         .hasMessageContaining("choose another data-dir");
   }
@@ -89,7 +90,7 @@ class DataDirectoryTest {
   void aDamagedIdentityIsRefusedAndTheDirectoryGivenBack() throws Exception {
     Files.writeString(parent.resolve("server.json"), "{\"format\":1,");
     for (int attempt = 0; attempt < 2; attempt++) {
-      assertThatThrownBy(() -> DataDirectory.open(parent, ""))
+      assertThatThrownBy(() -> open(parent, ""))
           .isInstanceOf(SetupException.class)
           .hasMessageContaining("server.json")
           .hasMessageContaining("backup");
@@ -99,10 +100,10 @@ class DataDirectoryTest {
   /** A new one would leave what the store holds without an owner. */
   @Test
   void aStoreThatHasLostItsServersIdentityGetsNoNewOne() throws Exception {
-    DataDirectory.open(parent, "alpha").close();
+    open(parent, "alpha").close();
     Files.createFile(parent.resolve("store/store.json"));
     Files.delete(parent.resolve("server.json"));
-    assertThatThrownBy(() -> DataDirectory.open(parent, "alpha"))
+    assertThatThrownBy(() -> open(parent, "alpha"))
         .isInstanceOf(SetupException.class)
         .hasMessageContaining("server.json is missing");
     assertThat(parent.resolve("server.json")).doesNotExist();
@@ -111,6 +112,10 @@ class DataDirectoryTest {
   @Test
   void anIdentityOfANewerVersionIsRefused() throws Exception {
     Files.writeString(parent.resolve("server.json"), "{\"format\":3}");
-    assertThatThrownBy(() -> DataDirectory.open(parent, "")).hasMessageContaining("newer version");
+    assertThatThrownBy(() -> open(parent, "")).hasMessageContaining("newer version");
+  }
+
+  private static DataDirectory open(Path directory, String wantedId) throws SetupException {
+    return DataDirectory.open(directory, wantedId, UUID.randomUUID());
   }
 }

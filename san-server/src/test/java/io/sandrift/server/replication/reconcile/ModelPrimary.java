@@ -146,7 +146,10 @@ final class ModelPrimary implements ReplicaControl, ClusterView, PeerCalls {
   public List<ReplicaStatus> standings(VolumeId volume) {
     questions++;
     return toCopy.entrySet().stream()
-        .map(each -> new ReplicaStatus(each.getKey(), true, 1, false, each.getValue()))
+        .map(
+            each ->
+                new ReplicaStatus(
+                    each.getKey(), true, 1, false, each.getValue(), Map.of(), Set.of()))
         .toList();
   }
 

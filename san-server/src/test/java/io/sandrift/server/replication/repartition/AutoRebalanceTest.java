@@ -15,6 +15,7 @@ import io.sandrift.volume.repartition.VolumeFacts;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -112,8 +113,8 @@ class AutoRebalanceTest {
   private static ClusterFacts standing(List<ServerId> owners, double pressure) {
     return new ClusterFacts(
         List.of(
-            new ServerFacts(OLD, 1, 100 * GIB, 90 * GIB, pressure, false, ""),
-            new ServerFacts(NEW, 1, 100 * GIB, 90 * GIB, 0, false, "")),
+            new ServerFacts(OLD, 1, 100 * GIB, 90 * GIB, pressure, false, "", Map.of()),
+            new ServerFacts(NEW, 1, 100 * GIB, 90 * GIB, 0, false, "", Map.of())),
         List.of(
             new VolumeFacts(
                 new VolumeName("v"),
@@ -128,7 +129,8 @@ class AutoRebalanceTest {
     List<ServerFacts> standings = new ArrayList<>();
     for (ServerId server : servers) {
       standings.add(
-          new ServerFacts(server, 1, 100 * GIB, 90 * GIB, 0, draining.contains(server), ""));
+          new ServerFacts(
+              server, 1, 100 * GIB, 90 * GIB, 0, draining.contains(server), "", Map.of()));
     }
     List<PartitionFacts> partitions = new ArrayList<>();
     for (int p = 0; p < 8; p++) {

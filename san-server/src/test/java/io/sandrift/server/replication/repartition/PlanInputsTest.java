@@ -92,8 +92,8 @@ class PlanInputsTest {
     ClusterFacts standing = surveyOfA.take(LineageSpec.allOf(List.of(VOLUME, volume(2))));
     assertThat(standing.servers())
         .containsExactly(
-            new ServerFacts(A, 1, 1000, 600, 0.5, false, ""),
-            new ServerFacts(B, 2, 500, 0, 0, true, ""));
+            new ServerFacts(A, 1, 1000, 600, 0.5, false, "", Map.of()),
+            new ServerFacts(B, 2, 500, 0, 0, true, "", Map.of()));
     assertThat(standing.volumes()).as("those that are open here").hasSize(1);
     assertThat(standing.volumes().get(0).partitions())
         .extracting(PartitionFacts::owner, PartitionFacts::usedBytes)

@@ -31,6 +31,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
@@ -415,8 +416,8 @@ class RepartitionerTest {
     b.isDraining = true;
     assertThat(a.repartitioner.standing().servers())
         .containsExactly(
-            new ServerFacts(a.id, 1, 1L << 30, (1L << 30) - 2 * PARTITION, 0, false, ""),
-            new ServerFacts(b.id, 3, 1000, 0, 0.5, true, ""));
+            new ServerFacts(a.id, 1, 1L << 30, (1L << 30) - 2 * PARTITION, 0, false, "", Map.of()),
+            new ServerFacts(b.id, 3, 1000, 0, 0.5, true, "", Map.of()));
     assertThat(a.repartitioner.standing().volumes().get(0).partitions())
         .allSatisfy(
             partition -> {

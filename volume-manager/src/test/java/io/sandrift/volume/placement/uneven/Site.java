@@ -140,7 +140,8 @@ final class Site {
                     its.capacity - used(id),
                     0,
                     leaving.contains(id),
-                    its.zone)));
+                    its.zone,
+                    Map.of())));
     return new ClusterFacts(
         all,
         volumes.stream()
