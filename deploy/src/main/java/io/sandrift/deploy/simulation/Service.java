@@ -59,7 +59,9 @@ record Service(@Nullable Bottleneck fault, double answered, double failed, doubl
         failed,
         operationsPerSecond * linkMillis() / 1000,
         0,
-        null);
+        null,
+        0,
+        0);
   }
 
   private double waitFor(Bottleneck cause) {

@@ -274,7 +274,8 @@ final class SimulatedDisks {
                       noisy(volume.iops * writes),
                       List.of(holders.get(0).part.server(), holders.get(1).part.server()),
                       true,
-                      ""));
+                      "",
+                      volume.partitionBytes));
         });
     Map<ServerId, List<DiskLoad>> loads = new LinkedHashMap<>();
     disks.forEach(
@@ -303,7 +304,8 @@ final class SimulatedDisks {
                     List.of(),
                     null,
                     reports.isEmpty() ? used : List.of(),
-                    lacksCopies)));
+                    lacksCopies,
+                    null)));
     return new Survey(reports, sites, Set.of(), !bytesLeft.isEmpty());
   }
 
@@ -320,6 +322,7 @@ final class SimulatedDisks {
         true,
         CAPACITY_BYTES,
         copies.stream().mapToLong(CopyLoad::bytes).sum(),
+        0,
         new Activity(busy, waitMillis, disk.done, heat),
         Double.isNaN(disk.testedAt) ? null : new Speed(disk.tested, now - disk.testedAt),
         outcome.wantsCopies() ? copies : List.of());

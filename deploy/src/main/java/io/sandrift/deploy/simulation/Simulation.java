@@ -439,7 +439,10 @@ final class Simulation {
                 share * inFlight,
                 clients.locality(client),
                 service.linkMillis(),
-                service.failed()));
+                service.failed(),
+                null,
+                false,
+                ""));
       }
     }
     return new Sample(

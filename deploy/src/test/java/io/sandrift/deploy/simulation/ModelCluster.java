@@ -419,7 +419,7 @@ final class ModelCluster {
   private DiskLoad load(ModelDisk disk, List<CopyLoad> copies) {
     if (!disk.works) {
       return new DiskLoad(
-          disk.part, disk.diskClass, false, true, 0, 0, Activity.NONE, null, List.of());
+          disk.part, disk.diskClass, false, true, 0, 0, 0, Activity.NONE, null, List.of());
     }
     double waitMillis = 1000 / disk.gauge.speed / Math.max(1 - disk.busy(), 0.25 / HOST_DEPTH);
     return new DiskLoad(
@@ -429,6 +429,7 @@ final class ModelCluster {
         true,
         disk.capacity,
         disk.used,
+        0,
         new Activity(
             disk.busy(),
             waitMillis,

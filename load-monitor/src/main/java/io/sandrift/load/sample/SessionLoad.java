@@ -43,35 +43,10 @@ public record SessionLoad(
     locality = Map.copyOf(locality);
   }
 
-  /** Creates the load of a session whose volume has no home server. */
-  public SessionLoad(
-      String session,
-      String client,
-      String service,
-      Instant since,
-      double operationsPerSecond,
-      double bytesPerSecond,
-      double queue,
-      Map<ServerId, Double> locality,
-      double linkMillis,
-      double failedShare) {
-    this(
-        session,
-        client,
-        service,
-        since,
-        operationsPerSecond,
-        bytesPerSecond,
-        queue,
-        locality,
-        linkMillis,
-        failedShare,
-        null,
-        false,
-        "");
-  }
-
-  /** Creates the load of a session that neither waits for its link nor fails. */
+  /**
+   * Creates the load of a session that has no home server, and neither waits for its link nor
+   * fails.
+   */
   public SessionLoad(
       String session,
       String client,
@@ -91,7 +66,10 @@ public record SessionLoad(
         queue,
         locality,
         0,
-        0);
+        0,
+        null,
+        false,
+        "");
   }
 
   /** The mean number of commands that the host waits for, in the server or on the link. */

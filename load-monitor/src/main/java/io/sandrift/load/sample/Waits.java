@@ -30,30 +30,7 @@ public record Waits(
     double loopDelayMillis) {
 
   /** Nothing waits. */
-  public static final Waits NONE = new Waits(0, 0, 0, 0, 0, 0, 0, null);
-
-  /** Creates waits that haven't been compared with other servers'. */
-  public Waits(
-      double linkMillis,
-      double peersMillis,
-      double diskMillis,
-      double processorMillis,
-      double failedShare,
-      double onLink,
-      double heldByHosts,
-      @Nullable Impairment impairment) {
-    this(
-        linkMillis,
-        peersMillis,
-        diskMillis,
-        processorMillis,
-        failedShare,
-        onLink,
-        heldByHosts,
-        impairment,
-        0,
-        0);
-  }
+  public static final Waits NONE = new Waits(0, 0, 0, 0, 0, 0, 0, null, 0, 0);
 
   /** Returns the same waits with the results of a comparison with other servers. */
   public Waits with(@Nullable Impairment found, double usualMillis) {

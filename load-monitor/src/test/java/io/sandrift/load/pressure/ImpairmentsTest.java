@@ -19,10 +19,10 @@ import org.junit.jupiter.api.Test;
 class ImpairmentsTest {
 
   private static final PressureFormula FORMULA = PressureFormula.DEFAULT;
-  private static final Waits FULL_LINK = new Waits(100, 0, 0, 0, 0, 16, 0, null);
-  private static final Waits SLOW_DISK = new Waits(0, 0, 80, 0, 0, 0, 0, null);
-  private static final Waits STARVED = new Waits(0, 0, 0, 80, 0, 0, 0, null);
-  private static final Waits FAILING = new Waits(0, 0, 0, 0, 0.3, 0, 0, null);
+  private static final Waits FULL_LINK = new Waits(100, 0, 0, 0, 0, 16, 0, null, 0, 0);
+  private static final Waits SLOW_DISK = new Waits(0, 0, 80, 0, 0, 0, 0, null, 0, 0);
+  private static final Waits STARVED = new Waits(0, 0, 0, 80, 0, 0, 0, null, 0, 0);
+  private static final Waits FAILING = new Waits(0, 0, 0, 0, 0.3, 0, 0, null, 0, 0);
 
   private Impairments impairments = new Impairments(FORMULA, 0);
   private Instant now = Samples.NOON;
@@ -66,7 +66,7 @@ class ImpairmentsTest {
   @Test
   void anImpairedServerKeepsItsPressureAfterItsClientsHaveLeft() {
     pass(10, 40, FULL_LINK);
-    pass(1, 0, new Waits(10, 0, 0, 0, 0, 0, 0, null));
+    pass(1, 0, new Waits(10, 0, 0, 0, 0, 0, 0, null, 0, 0));
     Impairment kept = pass(600, 0, Waits.NONE);
     Pressure pressure = FORMULA.of(sample(0, Waits.NONE.with(kept, 0)));
     assertThat(pressure.value()).isEqualTo(20);
@@ -134,7 +134,7 @@ class ImpairmentsTest {
   @Test
   void commandsThatWaitForTheirHostAreNoPressure() {
     Sample deep = Samples.of("a", 1, now, 64, 32, 900_000, 200);
-    assertThat(FORMULA.of(deep.with(new Waits(0, 0, 0, 0, 0, 0, 63, null))).value())
+    assertThat(FORMULA.of(deep.with(new Waits(0, 0, 0, 0, 0, 0, 63, null, 0, 0))).value())
         .isLessThan(0.05);
   }
 

@@ -127,7 +127,8 @@ class SampleJsonTest {
   void waitsAndAnImpairmentArriveAsTheyWereSent() throws Exception {
     Sample sample =
         Samples.idle("a")
-            .with(new Waits(1, 2, 3, 4, 0.5, 6, 7, new Impairment(Bottleneck.PEERS, 8, 0.25)));
+            .with(
+                new Waits(1, 2, 3, 4, 0.5, 6, 7, new Impairment(Bottleneck.PEERS, 8, 0.25), 0, 0));
     assertThat(SampleJson.decode(SampleJson.encode(sample, 1024))).isEqualTo(sample);
   }
 

@@ -284,7 +284,7 @@ public final class BalanceAgent implements SlowCopies, AutoCloseable {
     String diskClass = local.service.classOf.apply(number);
     Disk disk = local.disks.find(number).orElse(null);
     if (disk == null) {
-      return new DiskLoad(part, diskClass, false, false, 0, 0, Activity.NONE, null, List.of());
+      return new DiskLoad(part, diskClass, false, false, 0, 0, 0, Activity.NONE, null, List.of());
     }
     DiskGauge gauge =
         gauges.computeIfAbsent(

@@ -135,7 +135,8 @@ final class OneServer implements HostedLineages, KnownLineages, AutoCloseable {
 
   static Shift shift(VolumeId id, int partition, Part from, Part to, Shift.Goal goal) {
     return new Shift(
-        new CopyLoad(id, new VolumeName("db"), partition, UNIT, 0, 0, List.of(A, B), true, ""),
+        new CopyLoad(
+            id, new VolumeName("db"), partition, UNIT, 0, 0, List.of(A, B), true, "", UNIT),
         from,
         to,
         goal);

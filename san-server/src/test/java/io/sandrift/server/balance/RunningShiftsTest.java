@@ -181,7 +181,7 @@ class RunningShiftsTest {
   private void answer(int secondsLater, boolean isReady, boolean isCopying, Shift... awaited) {
     nanos += Duration.ofSeconds(secondsLater).toNanos();
     ServerReport report =
-        new ServerReport(OneServer.A, List.of(), List.of(), null, List.of(), false);
+        new ServerReport(OneServer.A, List.of(), List.of(), null, List.of(), false, null);
     shifts.follow(
         Map.of(OneServer.A, new Orders.Answer(report, List.of(awaited), isReady, isCopying)));
   }

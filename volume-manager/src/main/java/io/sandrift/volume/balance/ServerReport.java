@@ -30,17 +30,6 @@ public record ServerReport(
     boolean lacksCopies,
     @Nullable VolumeId listed) {
 
-  /** A report that lists no lineage in full. */
-  public ServerReport(
-      ServerId server,
-      List<DiskLoad> disks,
-      List<LatePeer> latePeers,
-      @Nullable Speed link,
-      List<VolumeLoad> volumes,
-      boolean lacksCopies) {
-    this(server, disks, latePeers, link, volumes, lacksCopies, null);
-  }
-
   /**
    * What a part did while a probe kept it busy.
    *
@@ -127,32 +116,7 @@ public record ServerReport(
       long trashBytes,
       Activity activity,
       @Nullable Speed speed,
-      List<CopyLoad> copies) {
-
-    /** A disk without trash. */
-    public DiskLoad(
-        Part part,
-        String diskClass,
-        boolean works,
-        boolean takesCopies,
-        long capacityBytes,
-        long usedBytes,
-        Activity activity,
-        @Nullable Speed speed,
-        List<CopyLoad> copies) {
-      this(
-          part,
-          diskClass,
-          works,
-          takesCopies,
-          capacityBytes,
-          usedBytes,
-          0,
-          activity,
-          speed,
-          copies);
-    }
-  }
+      List<CopyLoad> copies) {}
 
   /**
    * @param reads only those that the cache didn't answer
@@ -171,22 +135,7 @@ public record ServerReport(
       List<ServerId> replicas,
       boolean settled,
       String diskClass,
-      long fullBytes) {
-
-    /** A copy that can't grow. */
-    public CopyLoad(
-        VolumeId lineage,
-        VolumeName volume,
-        int partition,
-        long bytes,
-        double reads,
-        double writes,
-        List<ServerId> replicas,
-        boolean settled,
-        String diskClass) {
-      this(lineage, volume, partition, bytes, reads, writes, replicas, settled, diskClass, bytes);
-    }
-  }
+      long fullBytes) {}
 
   /**
    * @param name of a volume or a published snapshot

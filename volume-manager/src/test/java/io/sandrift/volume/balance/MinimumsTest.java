@@ -247,14 +247,15 @@ class MinimumsTest {
           new VolumeLoad(
               host.name, host.id, host.minIops, host.iops, hasBacklog || waits ? 4 : 0.1));
       VolumeName name = new VolumeName(host.name);
-      copies.add(new CopyLoad(host.id, name, 0, 0, host.iops, 0, List.of(SERVER), true, ""));
+      copies.add(new CopyLoad(host.id, name, 0, 0, host.iops, 0, List.of(SERVER), true, "", 0));
     }
     leastOfOne = Math.min(leastOfOne, one.iops);
     Activity activity =
         new Activity(hasBacklog ? 1 : 1 - left / DISK_IOPS, 20, DISK_IOPS - left, DISK_IOPS - left);
     DiskLoad disk =
-        new DiskLoad(new Part(SERVER, 1, "d1"), "ssd", true, true, 1, 0, activity, null, copies);
-    ServerReport report = new ServerReport(SERVER, List.of(disk), List.of(), null, loads, false);
+        new DiskLoad(new Part(SERVER, 1, "d1"), "ssd", true, true, 1, 0, 0, activity, null, copies);
+    ServerReport report =
+        new ServerReport(SERVER, List.of(disk), List.of(), null, loads, false, null);
     return new Survey(List.of(report), Map.of(), Set.of(), false);
   }
 

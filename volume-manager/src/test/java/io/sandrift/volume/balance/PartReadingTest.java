@@ -133,7 +133,8 @@ class PartReadingTest {
                         each.equals(A) ? List.of() : List.of(new LatePeer(A, 200)),
                         null,
                         volumes,
-                        false))
+                        false,
+                        null))
             .toList();
     return PartReading.allOf(new Survey(reports, Map.of(), Set.of(), false)).get(0).waitMillis();
   }
@@ -151,7 +152,7 @@ class PartReadingTest {
   private static List<PartReading> readings(DiskLoad first, Work others) {
     List<DiskLoad> disks =
         IntStream.range(0, 6).mapToObj(n -> n == 0 ? first : disk(n, others)).toList();
-    ServerReport report = new ServerReport(A, disks, List.of(), null, List.of(), false);
+    ServerReport report = new ServerReport(A, disks, List.of(), null, List.of(), false, null);
     return PartReading.allOf(new Survey(List.of(report), Map.of(), Set.of(), false)).subList(1, 7);
   }
 
@@ -164,6 +165,7 @@ class PartReadingTest {
         true,
         9,
         1,
+        0,
         Activity.NONE,
         speed,
         List.of());

@@ -54,7 +54,7 @@ class SlowServersTest {
                 : null;
         List<LatePeer> late =
             witnesses.contains(server.value()) ? List.of(new LatePeer(C, 200)) : List.of();
-        reports.add(new ServerReport(server, List.of(), late, link, USED, false));
+        reports.add(new ServerReport(server, List.of(), late, link, USED, false, null));
       }
       DataPlanner.Outcome outcome =
           planner.plan(

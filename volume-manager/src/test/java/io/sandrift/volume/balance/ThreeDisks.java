@@ -131,7 +131,8 @@ final class ThreeDisks {
                 ? null
                 : new Speed(disk.speed.applyAsDouble(disk.probes), second - disk.probedAt),
             disk.copies);
-    return new ServerReport(disk.part.server(), List.of(load), List.of(), null, List.of(), false);
+    return new ServerReport(
+        disk.part.server(), List.of(load), List.of(), null, List.of(), false, null);
   }
 
   SlowPart named() {

@@ -263,7 +263,8 @@ class ZoneStaysTest {
         List<ServerId> replicas = ids(volume.partitions.get(number));
         if (wantsCopies && isListed && replicas.contains(server)) {
           double reads = replicas.get(0).equals(server) ? 100 : 0;
-          copies.add(new CopyLoad(volume.id, name, number, 10, reads, 0, replicas, isSettled, ""));
+          copies.add(
+              new CopyLoad(volume.id, name, number, 10, reads, 0, replicas, isSettled, "", 10));
         }
       }
       if (volume.sessions.contains(server.value())) {
@@ -286,6 +287,7 @@ class ZoneStaysTest {
             true,
             100_000,
             1000,
+            0,
             isBusy ? new Activity(1, 200, 5, 400) : new Activity(0.1, 20, 5, 50),
             new Speed(slow.contains(server.value()) ? 10 : 100, 1),
             copies);

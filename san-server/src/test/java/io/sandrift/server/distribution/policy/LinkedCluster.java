@@ -162,7 +162,10 @@ final class LinkedCluster {
                 queue,
                 locality,
                 waitMillis * slower,
-                failing[server]));
+                failing[server],
+                null,
+                false,
+                ""));
       }
     }
     Waits waits =
@@ -174,7 +177,9 @@ final class LinkedCluster {
             count == 0 ? 0 : failing[server],
             count * DEPTH,
             0,
-            null);
+            null,
+            0,
+            0);
     return new Sample(
         id(server),
         now.getEpochSecond(),

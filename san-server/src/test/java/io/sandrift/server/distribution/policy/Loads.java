@@ -93,7 +93,7 @@ final class Loads {
   }
 
   Loads impaired() {
-    waits = new Waits(1, 0, 0, 0, 0, 0, 0, new Impairment(Bottleneck.PEERS, 8, 0.25));
+    waits = new Waits(1, 0, 0, 0, 0, 0, 0, new Impairment(Bottleneck.PEERS, 8, 0.25), 0, 0);
     return this;
   }
 

@@ -105,7 +105,7 @@ class WaitingClientsTest {
     LinkedCluster cluster = new LinkedCluster(1, 12, 0, 0, 0);
     cluster.queue = 8;
     cluster.locality = Map.of(id(0), 0.5, id(1), 0.5);
-    Waits waits = new Waits(0, peersMillis, diskMillis, 0, 0, 0, 0, null);
+    Waits waits = new Waits(0, peersMillis, diskMillis, 0, 0, 0, 0, null, 0, 0);
     cluster.reported = sample -> sample.with(sample.server().equals(id(slow)) ? waits : Waits.NONE);
     cluster.run(120);
     assertThat(!cluster.moves.isEmpty()).isEqualTo(move);

@@ -135,7 +135,10 @@ class WaitSamplerTest {
             0,
             Map.of(),
             linkMillis,
-            failed));
+            failed,
+            null,
+            false,
+            ""));
   }
 
   private Waits waits() {

@@ -377,11 +377,13 @@ final class Site {
                   true,
                   server.capacity,
                   used(id),
+                  0,
                   Activity.NONE,
                   null,
                   copies);
           sites.put(id, new Survey.Site(server.zone, 1, false));
-          reports.add(new ServerReport(id, List.of(disk), List.of(), null, List.of(), lacksCopies));
+          reports.add(
+              new ServerReport(id, List.of(disk), List.of(), null, List.of(), lacksCopies, null));
         });
     return new Survey(reports, sites, Set.of(), false);
   }
