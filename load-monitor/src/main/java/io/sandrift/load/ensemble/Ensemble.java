@@ -210,9 +210,7 @@ public record Ensemble(
     } catch (EnsembleException e) {
       throw e;
     } catch (Exception e) {
-      if (e instanceof InterruptedException) {
-        Thread.currentThread().interrupt();
-      }
+      ZnodeRequests.keepInterrupt(e);
       throw new EnsembleException("ZooKeeper at " + connectString + " doesn't answer: " + e, e);
     }
   }

@@ -51,14 +51,19 @@ public final class ZnodeRequests {
     };
   }
 
+  /** For those who catch all that Curator throws: that may be the thread's interrupt. */
+  public static void keepInterrupt(Throwable failure) {
+    if (failure instanceof InterruptedException) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
   private static CompletableFuture<CuratorEvent> answerTo(Sending sending) {
     CompletableFuture<CuratorEvent> answer = new CompletableFuture<>();
     try {
       sending.begin((client, event) -> answer.complete(event));
     } catch (Exception e) {
-      if (e instanceof InterruptedException) {
-        Thread.currentThread().interrupt();
-      }
+      keepInterrupt(e);
       answer.completeExceptionally(e);
     }
     return answer;

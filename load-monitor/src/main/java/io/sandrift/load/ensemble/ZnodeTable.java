@@ -371,9 +371,7 @@ public final class ZnodeTable<T> implements AutoCloseable {
     } catch (IOException e) {
       throw format.failure().apply(path(key) + " in ZooKeeper can't be read: " + e.getMessage(), e);
     } catch (Exception e) {
-      if (e instanceof InterruptedException) {
-        Thread.currentThread().interrupt();
-      }
+      ZnodeRequests.keepInterrupt(e);
       throw format
           .failure()
           .apply(

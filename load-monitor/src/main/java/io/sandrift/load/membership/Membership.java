@@ -1,5 +1,6 @@
 package io.sandrift.load.membership;
 
+import io.sandrift.load.ensemble.ZnodeRequests;
 import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.task.Worker;
 import java.time.Duration;
@@ -175,9 +176,7 @@ public final class Membership implements AutoCloseable {
         }
       }
     } catch (Exception e) {
-      if (e instanceof InterruptedException) {
-        Thread.currentThread().interrupt();
-      }
+      ZnodeRequests.keepInterrupt(e);
       throw new MembershipException("could not read the registration of " + server + ": " + e, e);
     }
   }

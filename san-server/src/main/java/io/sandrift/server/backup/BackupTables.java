@@ -4,6 +4,7 @@ import static io.sandrift.load.ensemble.ZnodeRequests.expecting;
 import static io.sandrift.load.ensemble.ZnodeRequests.send;
 
 import io.sandrift.load.ensemble.Ensemble;
+import io.sandrift.load.ensemble.ZnodeRequests;
 import io.sandrift.load.ensemble.ZnodeTable;
 import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.volume.backup.retention.TargetLedger;
@@ -64,9 +65,7 @@ record BackupTables(
     try {
       send(zookeeper::sync, Ensemble.ROOT).thenApply(expecting(Code.OK)).get(10, TimeUnit.SECONDS);
     } catch (Exception e) {
-      if (e instanceof InterruptedException) {
-        Thread.currentThread().interrupt();
-      }
+      ZnodeRequests.keepInterrupt(e);
       throw new UnavailableException("ZooKeeper doesn't answer; check that it runs", e);
     }
   }

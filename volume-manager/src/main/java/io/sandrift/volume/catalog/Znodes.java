@@ -1,5 +1,6 @@
 package io.sandrift.volume.catalog;
 
+import io.sandrift.load.ensemble.ZnodeRequests;
 import java.io.DataOutputStream;
 import java.io.OutputStream;
 import java.util.ArrayList;
@@ -158,9 +159,7 @@ public final class Znodes {
 
   /** Creates the exception for a request that failed, and keeps an interrupt. */
   public static CatalogException failure(String action, Throwable cause) {
-    if (cause instanceof InterruptedException) {
-      Thread.currentThread().interrupt();
-    }
+    ZnodeRequests.keepInterrupt(cause);
     return new UnavailableException(
         "could not " + action + " (" + cause + "); check that ZooKeeper runs, then repeat", cause);
   }

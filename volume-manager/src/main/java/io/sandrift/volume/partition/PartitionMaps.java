@@ -1,5 +1,6 @@
 package io.sandrift.volume.partition;
 
+import io.sandrift.load.ensemble.ZnodeRequests;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.CatalogRefusedException;
 import io.sandrift.volume.catalog.DamagedCatalogException;
@@ -317,9 +318,7 @@ public final class PartitionMaps {
     if (cause instanceof CatalogException explained) {
       return explained;
     }
-    if (cause instanceof InterruptedException) {
-      Thread.currentThread().interrupt();
-    }
+    ZnodeRequests.keepInterrupt(cause);
     return new UnavailableException(
         "could not reach the partition map of volume '"
             + name

@@ -1,5 +1,6 @@
 package io.sandrift.load.ensemble.roster;
 
+import io.sandrift.load.ensemble.ZnodeRequests;
 import io.sandrift.load.ensemble.ZnodeTable;
 import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.json.Json;
@@ -140,9 +141,7 @@ public final class RosterZnodes {
     try {
       return request.call();
     } catch (Exception e) {
-      if (e instanceof InterruptedException) {
-        Thread.currentThread().interrupt();
-      }
+      ZnodeRequests.keepInterrupt(e);
       throw new RosterException(
           "ZooKeeper doesn't answer (" + e + "); check that most of its voters run, then repeat",
           e);

@@ -1,5 +1,6 @@
 package io.sandrift.server.admin.cluster;
 
+import io.sandrift.load.ensemble.ZnodeRequests;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.query.RedundancyQuery;
@@ -55,9 +56,7 @@ public final class GoneServers {
       return replicasAt(server) > 0
           || zookeeper.checkExists().forPath(DeletionMarks.SERVERS + "/" + server) != null;
     } catch (Exception e) {
-      if (e instanceof InterruptedException) {
-        Thread.currentThread().interrupt();
-      }
+      ZnodeRequests.keepInterrupt(e);
       throw new UnavailableException(
           "the cluster's servers can't be read (" + e + "); check that ZooKeeper runs", e);
     }

@@ -3,6 +3,7 @@ package io.sandrift.server.hosting.fencing;
 import static io.sandrift.load.ensemble.ZnodeRequests.code;
 import static io.sandrift.load.ensemble.ZnodeRequests.send;
 
+import io.sandrift.load.ensemble.ZnodeRequests;
 import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.NexusEpochs;
@@ -130,9 +131,7 @@ public final class NexusEpochZnodes implements NexusEpochs {
                           .toArray(CompletableFuture<?>[]::new)))
           .get(FORGETTING_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (Exception e) {
-      if (e instanceof InterruptedException) {
-        Thread.currentThread().interrupt();
-      }
+      ZnodeRequests.keepInterrupt(e);
       log.debug("earlier nexuses of volume {} stay in ZooKeeper: {}", volume, e.toString());
     }
   }
@@ -170,9 +169,7 @@ public final class NexusEpochZnodes implements NexusEpochs {
         }
       }
     } catch (Exception e) {
-      if (e instanceof InterruptedException) {
-        Thread.currentThread().interrupt();
-      }
+      ZnodeRequests.keepInterrupt(e);
       log.debug(
           "nexuses of a deleted volume stay until lineage {} ends: {}", lineage, e.toString());
     }
@@ -185,9 +182,7 @@ public final class NexusEpochZnodes implements NexusEpochs {
       zookeeper.delete().quietly().deletingChildrenIfNeeded().forPath(CacheMarkZnodes.path(volume));
       zookeeper.delete().quietly().deletingChildrenIfNeeded().forPath(NEXUSES + "/" + volume);
     } catch (Exception e) {
-      if (e instanceof InterruptedException) {
-        Thread.currentThread().interrupt();
-      }
+      ZnodeRequests.keepInterrupt(e);
       log.debug("the nexuses of volume {} stay in ZooKeeper: {}", volume, e.toString());
     }
   }

@@ -1,5 +1,6 @@
 package io.sandrift.server.iscsi.access;
 
+import io.sandrift.load.ensemble.ZnodeRequests;
 import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.UnavailableException;
@@ -31,9 +32,7 @@ public final class PassSalt {
     try {
       zookeeper.create().orSetData().forPath(PATH, salt);
     } catch (Exception e) {
-      if (e instanceof InterruptedException) {
-        Thread.currentThread().interrupt();
-      }
+      ZnodeRequests.keepInterrupt(e);
       throw new UnavailableException("ZooKeeper doesn't answer (" + e + "); repeat the command", e);
     }
   }

@@ -1,5 +1,6 @@
 package io.sandrift.server.node.setup;
 
+import io.sandrift.load.ensemble.ZnodeRequests;
 import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
@@ -79,9 +80,7 @@ public final class ClusterSecret {
         return zookeeper.getData().forPath(PATH);
       }
     } catch (Exception e) {
-      if (e instanceof InterruptedException) {
-        Thread.currentThread().interrupt();
-      }
+      ZnodeRequests.keepInterrupt(e);
       throw new SetupException(
           "the cluster's secret at " + PATH + " can't be read (" + e + "); check ZooKeeper", e);
     }

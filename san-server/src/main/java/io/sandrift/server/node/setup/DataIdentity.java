@@ -1,5 +1,6 @@
 package io.sandrift.server.node.setup;
 
+import io.sandrift.load.ensemble.ZnodeRequests;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.net.versions.ClusterVersions;
@@ -117,9 +118,7 @@ public final class DataIdentity {
   }
 
   private static SetupException unreadable(String path, Exception cause) {
-    if (cause instanceof InterruptedException) {
-      Thread.currentThread().interrupt();
-    }
+    ZnodeRequests.keepInterrupt(cause);
     return new SetupException(
         "the record of this server's data at " + path + " can't be read (" + cause + ")", cause);
   }
