@@ -6,10 +6,10 @@ import io.sandrift.server.store.layer.BlockMasks;
 import io.sandrift.server.store.layer.ResolvedUnit;
 import io.sandrift.server.store.layer.UnitLayers;
 import io.sandrift.volume.lineage.View;
+import io.sandrift.volume.text.Hashes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -36,7 +36,7 @@ final class UnitDigests {
 
   private final UnitRecords records;
   private final long unit;
-  private final MessageDigest sha = sha256();
+  private final MessageDigest sha = Hashes.sha256();
 
   UnitDigests(UnitRecords records, long unit) {
     this.records = records;
@@ -121,7 +121,7 @@ final class UnitDigests {
       throws IOException {
     Map<Place, byte[]> hashes = new HashMap<>();
     Map<Place, byte[]> checksums = new HashMap<>();
-    MessageDigest all = sha256();
+    MessageDigest all = Hashes.sha256();
     for (ResolvedUnit map : maps) {
       boolean readsData = read.contains(map);
       Map<Place, byte[]> known = readsData ? hashes : checksums;
@@ -158,13 +158,5 @@ final class UnitDigests {
     return block.clear().equals(Zeros.buffer(BlockMasks.BYTES))
         ? new byte[sha.getDigestLength()]
         : sha.digest(block.array());
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
-    }
   }
 }

@@ -2,10 +2,7 @@ package io.sandrift.server.iscsi.session;
 
 import io.sandrift.iscsi.pdu.Isid;
 import io.sandrift.server.scsi.task.NexusId;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
+import io.sandrift.volume.text.Hashes;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -42,13 +39,7 @@ public record SessionIdentity(
             + isid
             + " "
             + (targetName == null ? "" : targetName.toLowerCase(Locale.ROOT));
-    try {
-      byte[] hash =
-          MessageDigest.getInstance("SHA-256").digest(names.getBytes(StandardCharsets.UTF_8));
-      return HexFormat.of().formatHex(hash).substring(0, ID_DIGITS);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has SHA-256", e);
-    }
+    return Hashes.hex(names, ID_DIGITS / 2);
   }
 
   public boolean isDiscovery() {
