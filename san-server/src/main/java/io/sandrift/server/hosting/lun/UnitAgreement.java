@@ -2,6 +2,7 @@ package io.sandrift.server.hosting.lun;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Worker;
+import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.scsi.unit.SharedUnit;
 import io.sandrift.server.scsi.unit.SimpleReservation;
 import io.sandrift.server.scsi.unit.UnitChange;
@@ -17,7 +18,6 @@ import java.util.Deque;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -370,10 +370,7 @@ final class UnitAgreement {
   }
 
   private static String reason(Throwable failure) {
-    Throwable cause = failure;
-    while (cause.getCause() != null && cause instanceof CompletionException) {
-      cause = cause.getCause();
-    }
+    Throwable cause = PeerRpc.unwrapped(failure);
     return cause.getCause() == null ? cause.toString() : cause + " (" + cause.getCause() + ")";
   }
 }

@@ -117,7 +117,7 @@ public final class VolumeWatches implements AutoCloseable {
                     id,
                     isStarting(e)
                         ? "server " + id + " is starting"
-                        : String.valueOf(cause(e).getMessage()));
+                        : String.valueOf(PeerRpc.unwrapped(e).getMessage()));
           }
         });
     return result;
@@ -160,13 +160,7 @@ public final class VolumeWatches implements AutoCloseable {
   }
 
   private static boolean isStarting(Throwable failure) {
-    return cause(failure) instanceof PeerException refusal
+    return PeerRpc.unwrapped(failure) instanceof PeerException refusal
         && refusal.reason() == PeerException.Reason.UNKNOWN_TOPIC;
-  }
-
-  private static Throwable cause(Throwable failure) {
-    return failure instanceof CompletionException && failure.getCause() != null
-        ? failure.getCause()
-        : failure;
   }
 }

@@ -141,7 +141,8 @@ public final class PeerRpc {
         });
   }
 
-  private static Throwable unwrapped(Throwable failure) {
+  /** The failure itself, without the wrappers that dependent futures add. */
+  public static Throwable unwrapped(Throwable failure) {
     return failure instanceof CompletionException && failure.getCause() != null
         ? unwrapped(failure.getCause())
         : failure;

@@ -5,7 +5,6 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.net.peer.PeerException.Reason;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -78,10 +77,7 @@ final class TopicHandlers {
    * server.
    */
   private static void failed(Throwable failure, PendingCall.Listener listener) {
-    Throwable cause =
-        failure instanceof CompletionException && failure.getCause() != null
-            ? failure.getCause()
-            : failure;
+    Throwable cause = PeerRpc.unwrapped(failure);
     if (cause instanceof PeerException) {
       listener.failed(Reason.REFUSED, String.valueOf(cause.getMessage()));
     } else {
