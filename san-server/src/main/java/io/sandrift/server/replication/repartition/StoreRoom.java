@@ -1,6 +1,5 @@
 package io.sandrift.server.replication.repartition;
 
-import io.sandrift.volume.space.Fullness.Level;
 import java.io.IOException;
 import java.util.Map;
 
@@ -12,11 +11,6 @@ public interface StoreRoom {
 
   /** The bytes that new extents can still take; reserved space isn't free. */
   long freeBytes() throws IOException;
-
-  /** Space available to copies. Negative when writes use their reserve. */
-  default long unreservedBytes() throws IOException {
-    return freeBytes() - Level.RESERVE.headroom(capacityBytes());
-  }
 
   /** The bytes that balancing may still bring to each class of disk; empty if that isn't known. */
   default Map<String, Long> roomByClass() {
