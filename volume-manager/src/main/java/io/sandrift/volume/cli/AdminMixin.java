@@ -69,6 +69,18 @@ public class AdminMixin {
     err().flush();
   }
 
+  /**
+   * Refuses arguments of the command above this one. Otherwise {@code schedule --every 1h remove
+   * db} would remove all schedules, and {@code --admin} would be ignored.
+   *
+   * @param what the user is told to write later
+   */
+  public void requireNothingBefore(String what) {
+    if (!command.parent().commandLine().getParseResult().matchedArgs().isEmpty()) {
+      throw misuse("write " + what + " after '" + command.name() + "'");
+    }
+  }
+
   /** The failure of a command line that is wrong. */
   public ParameterException misuse(String advice) {
     return new ParameterException(command.commandLine(), advice);

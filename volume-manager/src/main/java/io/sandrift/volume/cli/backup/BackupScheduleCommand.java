@@ -23,11 +23,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParentCommand;
 
 /** {@code sandrift backup schedule}, with {@code list} and {@code remove}. */
 @Command(
@@ -226,26 +224,17 @@ final class BackupScheduleCommand implements Runnable {
     return table;
   }
 
-  /** Refuses options before a subcommand, where {@code --admin} would be ignored. */
-  private void requireNothingBefore(CommandSpec subcommand) {
-    if (!shared.command().commandLine().getParseResult().matchedArgs().isEmpty()) {
-      throw new ParameterException(
-          subcommand.commandLine(), "write all options after '" + subcommand.name() + "'");
-    }
-  }
-
   @Command(
       name = "list",
       description = "List the schedules of backups.",
       footer = "  sandrift backup schedule list")
   static final class Listing implements Runnable {
 
-    @ParentCommand private BackupScheduleCommand parent = new BackupScheduleCommand();
     @Mixin private BackupMixin shared = new BackupMixin();
 
     @Override
     public void run() {
-      parent.requireNothingBefore(shared.command());
+      shared.requireNothingBefore("all options");
       ObjectNode answer =
           ((ObjectNode) shared.connect().get(BackupMixin.STATUS)).retain("schedules");
       shared.print(answer, () -> table(answer.path("schedules")));
@@ -261,12 +250,11 @@ final class BackupScheduleCommand implements Runnable {
     @Parameters(index = "0", paramLabel = "SCHEDULE", description = "As the list shows it.")
     private String schedule = "";
 
-    @ParentCommand private BackupScheduleCommand parent = new BackupScheduleCommand();
     @Mixin private BackupMixin shared = new BackupMixin();
 
     @Override
     public void run() {
-      parent.requireNothingBefore(shared.command());
+      shared.requireNothingBefore("all options");
       shared.connect().delete("/v1/backup-schedules/" + ApiPaths.encoded(schedule));
       shared.tell(
           BackupMixin.object().put("removed", schedule),

@@ -22,11 +22,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParentCommand;
 
 /** {@code sandrift snapshot schedule}, with {@code list} and {@code remove}. */
 @Command(
@@ -99,18 +96,6 @@ final class SnapshotScheduleCommand implements Runnable {
     print(shared, server.put(path(volume), body));
   }
 
-  /**
-   * Refuses options before a subcommand. Otherwise {@code --every 1h remove db} would remove all
-   * schedules, and {@code --admin} would be ignored.
-   */
-  private void requireNothingBefore(CommandSpec subcommand) {
-    if (!shared.command().commandLine().getParseResult().matchedArgs().isEmpty()) {
-      throw new ParameterException(
-          subcommand.commandLine(),
-          "write the volume and all options after '" + subcommand.name() + "'");
-    }
-  }
-
   private static String path(@Nullable VolumeName volume) {
     return ApiPaths.VOLUMES + "/" + volume + "/schedules";
   }
@@ -147,12 +132,11 @@ final class SnapshotScheduleCommand implements Runnable {
         description = "Only those of this volume.")
     private @Nullable VolumeName volume;
 
-    @ParentCommand private SnapshotScheduleCommand parent = new SnapshotScheduleCommand();
     @Mixin private VolumeMixin shared = new VolumeMixin();
 
     @Override
     public void run() {
-      parent.requireNothingBefore(shared.command());
+      shared.requireNothingBefore("the volume and all options");
       print(shared, shared.connect().get(volume == null ? "/v1/schedules" : path(volume)));
     }
   }
@@ -176,12 +160,11 @@ final class SnapshotScheduleCommand implements Runnable {
         description = "Only the one with this interval.")
     private @Nullable Interval every;
 
-    @ParentCommand private SnapshotScheduleCommand parent = new SnapshotScheduleCommand();
     @Mixin private VolumeMixin shared = new VolumeMixin();
 
     @Override
     public void run() {
-      parent.requireNothingBefore(shared.command());
+      shared.requireNothingBefore("the volume and all options");
       print(
           shared,
           shared
