@@ -8,11 +8,15 @@ import io.sandrift.volume.catalog.LineageMembers;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.NameIndex;
 import io.sandrift.volume.catalog.UnavailableException;
+import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.Znodes;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -187,6 +191,30 @@ public final class PartitionMaps {
    */
   public Optional<PartitionMap> find(VolumeName name, VolumeId lineage) {
     return read(name, lineage).map(StoredMap::map);
+  }
+
+  /**
+   * Reads the volumes' maps in few requests, and returns them by each volume's own id. Volumes
+   * without a map are left out.
+   *
+   * @throws CatalogException if ZooKeeper doesn't answer, or a map can't be read
+   */
+  public Map<VolumeId, PartitionMap> findAll(Collection<Volume> volumes) {
+    Map<VolumeId, PackedMap> found =
+        new BulkMaps(
+                zookeeper,
+                (path, failure) -> {
+                  throw failure;
+                })
+            .read(volumes);
+    Map<VolumeId, PartitionMap> byVolume = new HashMap<>();
+    for (Volume volume : volumes) {
+      PackedMap map = found.get(volume.lineage());
+      if (map != null) {
+        byVolume.put(volume.id(), map.unpack());
+      }
+    }
+    return byVolume;
   }
 
   /**

@@ -169,7 +169,7 @@ class ClonesTest extends WithLineages {
         maps.replace(db.name(), shared.moved(0, List.of(B), List.of(B))).orElseThrow();
     assertThat(maps.findOrPlace(LineageSpec.of(test), List::of)).isEqualTo(moved);
     assertThat(maps.follower(db.name(), shared, map -> {}).refresh(shared).join()).isEqualTo(moved);
-    assertThat(findAll(List.of(db, test, stranger)))
+    assertThat(maps.findAll(List.of(db, test, stranger)))
         .isEqualTo(Map.of(db.id(), moved, test.id(), moved, stranger.id(), strangers));
   }
 

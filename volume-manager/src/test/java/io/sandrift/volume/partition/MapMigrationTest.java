@@ -172,7 +172,7 @@ class MapMigrationTest extends WithZooKeeper {
     }
     Volume last = placed("z");
     long before = requests();
-    Map<VolumeId, PartitionMap> all = findAll(catalog.list());
+    Map<VolumeId, PartitionMap> all = maps.findAll(catalog.list());
     assertThat(requests() - before).isLessThan(10);
     assertThat(all).isEqualTo(Map.of(volume.id(), mapOf(volume), last.id(), mapOf(last)));
   }

@@ -4,7 +4,6 @@ import io.sandrift.load.ensemble.TestZooKeeper;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
-import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
@@ -12,9 +11,7 @@ import java.lang.management.ManagementFactory;
 import java.time.Clock;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 import javax.management.ObjectName;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
@@ -120,19 +117,5 @@ public abstract class WithZooKeeper {
 
   static PartitionEntry at(long epoch, ServerId server) {
     return new PartitionEntry(epoch, List.of(server), List.of(server));
-  }
-
-  /** Reads maps in bulk, and returns them by each volume's own id. */
-  protected Map<VolumeId, PartitionMap> findAll(List<Volume> volumes) {
-    Map<VolumeId, PackedMap> found =
-        new BulkMaps(
-                zookeeper,
-                (path, failure) -> {
-                  throw failure;
-                })
-            .read(volumes);
-    return volumes.stream()
-        .filter(volume -> found.containsKey(volume.lineage()))
-        .collect(Collectors.toMap(Volume::id, volume -> found.get(volume.lineage()).unpack()));
   }
 }

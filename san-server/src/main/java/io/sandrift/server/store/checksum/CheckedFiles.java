@@ -35,6 +35,13 @@ public final class CheckedFiles {
   /**
    * @param areSumsKept false if a version without checksums has had the store last
    * @param hasRoom whether the disk has space beyond the reserve; asked with each write
+   */
+  public CheckedFiles(
+      FileLayer layer, boolean hasLostPower, BooleanSupplier areSumsKept, BooleanSupplier hasRoom) {
+    this(layer, hasLostPower, areSumsKept, hasRoom, () -> false, () -> {});
+  }
+
+  /**
    * @param hasSyncFailed whether any sync of the store has failed
    * @param onUpkeep run when a region was marked or damage was found; must not block
    */

@@ -317,9 +317,7 @@ class CheckedFileTest {
     if (file != null) {
       file.close();
     }
-    file =
-        new CheckedFiles(layer, hasLostPower, () -> true, () -> hasRoom, () -> false, () -> {})
-            .open(path("extents"));
+    file = new CheckedFiles(layer, hasLostPower, () -> true, () -> hasRoom).open(path("extents"));
   }
 
   private Path path(String kind) {

@@ -61,7 +61,7 @@ public final class VolatileFiles implements FileLayer {
 
   /** Opens files as a store does that has lost nothing. */
   public static CheckedFiles checked(FileLayer layer) {
-    return new CheckedFiles(layer, false, () -> true, () -> true, () -> false, () -> {});
+    return new CheckedFiles(layer, false, () -> true, () -> true);
   }
 
   /** One that no thread runs. */
