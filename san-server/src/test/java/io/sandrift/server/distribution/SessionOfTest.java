@@ -35,7 +35,6 @@ final class SessionOfTest implements AutoCloseable {
         new LoginOutcome(
             SessionType.NORMAL,
             new IscsiName(initiator),
-            null,
             new IscsiName(TARGET),
             new Isid(number),
             0,

@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a login led to.
  *
- * @param initiatorAlias a name for people, as the initiator gave it; may be anything
  * @param targetName null in a discovery session
  * @param requestedTsih 0 for a new session, else the session that the initiator wants to add this
  *     connection to; whether that exists is the session layer's to say
@@ -20,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 public record LoginOutcome(
     SessionType sessionType,
     IscsiName initiatorName,
-    @Nullable String initiatorAlias,
     @Nullable IscsiName targetName,
     Isid isid,
     int requestedTsih,

@@ -81,8 +81,6 @@ public final class LoginPhase {
   /** The initiator and its target; set once the first text is complete. */
   private @Nullable Login login;
 
-  private @Nullable String initiatorAlias;
-
   /** The request that waits for the routing decision. */
   private @Nullable Waiting waiting;
 
@@ -300,10 +298,7 @@ public final class LoginPhase {
           login.query.targetName() == null
               ? null
               : checkSame(key, pair.value(), login.query.targetName().value());
-      case INITIATOR_ALIAS -> {
-        initiatorAlias = pair.value();
-        yield null;
-      }
+      case INITIATOR_ALIAS -> null; // a name for people, which may be anything
       case TARGET_ALIAS, TARGET_ADDRESS, TARGET_PORTAL_GROUP_TAG ->
           error("%s is the target's to say".formatted(pair.key()));
       case SEND_TARGETS -> error("SendTargets in the login phase; it belongs after it");
@@ -372,7 +367,6 @@ public final class LoginPhase {
     return new LoginOutcome(
         query.sessionType(),
         query.initiatorName(),
-        initiatorAlias,
         query.targetName(),
         query.isid(),
         query.tsih(),

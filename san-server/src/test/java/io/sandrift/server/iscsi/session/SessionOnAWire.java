@@ -142,7 +142,6 @@ abstract class SessionOnAWire {
         new LoginOutcome(
             SessionType.NORMAL,
             new IscsiName("iqn.2026-01.test:initiator"),
-            null,
             new IscsiName("iqn.2026-01.test:target"),
             new Isid(1),
             0,
