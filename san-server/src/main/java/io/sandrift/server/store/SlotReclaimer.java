@@ -74,11 +74,6 @@ final class SlotReclaimer implements AutoCloseable {
     }
   }
 
-  /** How many bytes of slots are not fit for use yet. */
-  long waitingBytes() {
-    return families.stream().mapToLong(SlotPool::freedBytes).sum();
-  }
-
   private void run() {
     try {
       while (!isClosed) {

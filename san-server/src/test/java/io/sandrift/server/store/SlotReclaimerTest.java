@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -27,6 +28,8 @@ class SlotReclaimerTest {
 
   private static final int SLOT = 1 << 20;
   private static final int SLOTS = 40;
+
+  private final List<SlotPool> pools = new ArrayList<>();
 
   @TempDir Path directory;
   private final VolatileFiles files = new VolatileFiles();
@@ -63,12 +66,22 @@ class SlotReclaimerTest {
     for (int slot = 0; slot < slots; slot++) {
       family.write(slot, 0, ByteBuffer.wrap(filled(slotBytes, 1)));
     }
-    reclaimer.add(family);
+    add(family);
     return family;
   }
 
+  private void add(SlotPool pool) {
+    pools.add(pool);
+    reclaimer.add(pool);
+  }
+
+  /** How many bytes of slots are not fit for use yet. */
+  private long waitingBytes() {
+    return pools.stream().mapToLong(SlotPool::freedBytes).sum();
+  }
+
   private void awaitCleared() {
-    await().atMost(Duration.ofSeconds(10)).until(() -> reclaimer.waitingBytes() == 0);
+    await().atMost(Duration.ofSeconds(10)).until(() -> waitingBytes() == 0);
   }
 
   @Test
@@ -125,10 +138,10 @@ class SlotReclaimerTest {
         new SlotPool(
             VolatileFiles.checked(new Lost()), VolatileFiles.idleWriteback(), directory, SLOT);
     broken.free(0);
-    reclaimer.add(broken);
+    add(broken);
     used(SLOT / 2, 1).free(0);
     reclaimer.wake();
-    await().atMost(Duration.ofSeconds(10)).until(() -> reclaimer.waitingBytes() == SLOT);
+    await().atMost(Duration.ofSeconds(10)).until(() -> waitingBytes() == SLOT);
   }
 
   /** A disk that is there no more. */
@@ -178,6 +191,6 @@ class SlotReclaimerTest {
     reclaimer.wake();
     reclaimer.close();
     assertThat(family.take(false)).isEqualTo(-1);
-    assertThat(reclaimer.waitingBytes()).isEqualTo(2 * SLOT);
+    assertThat(waitingBytes()).isEqualTo(2 * SLOT);
   }
 }

@@ -31,11 +31,6 @@ public record PartitionFacts(
     }
   }
 
-  /** Creates a partition with a single copy. */
-  public PartitionFacts(ServerId owner, long usedBytes, double operationsPerSecond) {
-    this(owner, usedBytes, operationsPerSecond, List.of(owner), List.of());
-  }
-
   /** Creates a partition of a volume that asks for {@code wanted} replicas. */
   public static PartitionFacts of(
       PartitionEntry entry, int wanted, long usedBytes, double operationsPerSecond) {

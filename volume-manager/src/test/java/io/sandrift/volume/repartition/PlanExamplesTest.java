@@ -1,5 +1,6 @@
 package io.sandrift.volume.repartition;
 
+import static io.sandrift.volume.repartition.PlanMakerTest.single;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
@@ -117,10 +118,10 @@ class PlanExamplesTest {
             PlanRequest.adding(B),
             List.of(idle(A), idle(B)),
             volume(
-                new PartitionFacts(A, 2 * GIB, 0),
-                new PartitionFacts(A, 2 * GIB, 0),
-                new PartitionFacts(A, 8 * GIB, 0),
-                new PartitionFacts(B, 4 * GIB, 0)));
+                single(A, 2 * GIB, 0),
+                single(A, 2 * GIB, 0),
+                single(A, 8 * GIB, 0),
+                single(B, 4 * GIB, 0)));
     assertThat(plan.moves()).extracting(Move::partition).containsExactly(0);
     assertThat(plan.leastBytes()).isEqualTo(4 * GIB);
   }
@@ -146,10 +147,7 @@ class PlanExamplesTest {
         plan(
             PlanRequest.adding(B),
             List.of(idle(A), idle(B), idle(C)),
-            volume(
-                new PartitionFacts(A, 10 * GIB, 0),
-                new PartitionFacts(A, 10 * GIB, 0),
-                new PartitionFacts(C, GIB, 0)));
+            volume(single(A, 10 * GIB, 0), single(A, 10 * GIB, 0), single(C, GIB, 0)));
     assertThat(plan.moves()).as("what a could give is more than b's share").isEmpty();
   }
 
@@ -229,7 +227,7 @@ class PlanExamplesTest {
             List.of(busy(A, 0.9), busy(B, 0.5)),
             volume(
                 Stream.of(A, A, B, B)
-                    .map(owner -> new PartitionFacts(owner, GIB, 100))
+                    .map(owner -> single(owner, GIB, 100))
                     .toArray(PartitionFacts[]::new)));
     assertThat(plan.moves()).extracting(Move::to).containsExactly(B, A);
   }
@@ -267,10 +265,7 @@ class PlanExamplesTest {
         new VolumeFacts(
             new VolumeName("v0"),
             new VolumeId(new UUID(0, 0)),
-            List.of(
-                new PartitionFacts(A, GIB, 300),
-                new PartitionFacts(A, GIB, 100),
-                new PartitionFacts(A, GIB, 200)),
+            List.of(single(A, GIB, 300), single(A, GIB, 100), single(A, GIB, 200)),
             "",
             Set.of(),
             0);
@@ -293,7 +288,7 @@ class PlanExamplesTest {
         new VolumeFacts(
             new VolumeName("v0"),
             new VolumeId(new UUID(0, 0)),
-            List.of(new PartitionFacts(A, GIB, 300), new PartitionFacts(A, GIB, 100)),
+            List.of(single(A, GIB, 300), single(A, GIB, 100)),
             "",
             Set.of(),
             0);
@@ -311,7 +306,7 @@ class PlanExamplesTest {
             servers,
             volume(
                 Stream.of(A, A, A, A, B, B, B, B)
-                    .map(owner -> new PartitionFacts(owner, GIB, 100))
+                    .map(owner -> single(owner, GIB, 100))
                     .toArray(PartitionFacts[]::new)));
     assertThat(plan.moves()).extracting(Move::from).containsExactlyInAnyOrder(A, B);
     assertThat(plan.moves()).extracting(Move::to).containsOnly(C);
@@ -323,10 +318,7 @@ class PlanExamplesTest {
         plan(
             PlanRequest.rebalancing(Rebalance.LOAD),
             List.of(busy(A, 0.8), busy(B, 0.75)),
-            volume(
-                new PartitionFacts(A, GIB, 780),
-                new PartitionFacts(A, GIB, 20),
-                new PartitionFacts(B, GIB, 750)));
+            volume(single(A, GIB, 780), single(A, GIB, 20), single(B, GIB, 750)));
     assertThat(plan.moves()).isEmpty();
   }
 
@@ -337,11 +329,7 @@ class PlanExamplesTest {
         plan(
             request,
             List.of(idle(A), idle(B), busy(C, 0.8)),
-            volume(
-                new PartitionFacts(C, GIB, 100),
-                new PartitionFacts(C, GIB, 100),
-                new PartitionFacts(A, GIB, 0),
-                new PartitionFacts(A, GIB, 0)));
+            volume(single(C, GIB, 100), single(C, GIB, 100), single(A, GIB, 0), single(A, GIB, 0)));
     assertThat(plan.moves()).extracting(Move::to).containsExactlyInAnyOrder(A, B);
   }
 
@@ -442,7 +430,7 @@ class PlanExamplesTest {
     return new VolumeFacts(
         new VolumeName("v0"),
         new VolumeId(new UUID(0, 0)),
-        Arrays.stream(gib).mapToObj(size -> new PartitionFacts(server, size * GIB, 0)).toList(),
+        Arrays.stream(gib).mapToObj(size -> single(server, size * GIB, 0)).toList(),
         "",
         Set.of(),
         0);
@@ -453,7 +441,7 @@ class PlanExamplesTest {
     return new VolumeFacts(
         new VolumeName("v" + number),
         new VolumeId(new UUID(0, number)),
-        Arrays.stream(owners).map(owner -> new PartitionFacts(owner, GIB, 0)).toList(),
+        Arrays.stream(owners).map(owner -> single(owner, GIB, 0)).toList(),
         "",
         Set.of(),
         0);

@@ -71,7 +71,7 @@ class PlanMakerTest {
           all.add(new ServerFacts(NEW, weight, 1000 * GIB, 1000 * GIB, 0, false, "", Map.of()));
           List<PartitionFacts> partitions = new ArrayList<>();
           for (int p = 0; p < 64; p++) {
-            partitions.add(new PartitionFacts(all.get(p % servers).id(), GIB, 0));
+            partitions.add(single(all.get(p % servers).id(), GIB, 0));
           }
           Plan plan =
               planned(
@@ -114,7 +114,7 @@ class PlanMakerTest {
     for (int v = 0; v < 100; v++) {
       List<PartitionFacts> partitions = new ArrayList<>();
       for (int p = 0; p < 60; p++) {
-        partitions.add(new PartitionFacts(servers.get((v + p % 6) % servers.size()).id(), GIB, 0));
+        partitions.add(single(servers.get((v + p % 6) % servers.size()).id(), GIB, 0));
       }
       volumes.add(volume("v" + v, partitions));
     }
@@ -266,8 +266,8 @@ class PlanMakerTest {
                 volume(
                     "db",
                     List.of(
-                        new PartitionFacts(servers.get(0).id(), 20 * GIB, 0),
-                        new PartitionFacts(servers.get(1).id(), GIB, 0)))));
+                        single(servers.get(0).id(), 20 * GIB, 0),
+                        single(servers.get(1).id(), GIB, 0)))));
     Planning planning = PlanMaker.plan(standing, PlanRequest.removing(servers.get(0).id()), 0);
     assertThat(planning)
         .isInstanceOfSatisfying(
@@ -282,8 +282,7 @@ class PlanMakerTest {
   void theLastServerCannotBeRemoved() {
     ClusterFacts standing =
         new ClusterFacts(
-            servers(1, GIB),
-            List.of(volume("v", List.of(new PartitionFacts(new ServerId("s0"), 0, 0)))));
+            servers(1, GIB), List.of(volume("v", List.of(single(new ServerId("s0"), 0, 0)))));
     assertThat(PlanMaker.plan(standing, PlanRequest.removing(new ServerId("s0")), 0))
         .isInstanceOf(Planning.Refused.class);
   }
@@ -293,8 +292,7 @@ class PlanMakerTest {
   void aDeadServersPartitionsCannotBeMovedAndTheRefusalSaysSo() {
     ClusterFacts standing =
         new ClusterFacts(
-            servers(2, GIB),
-            List.of(volume("v", List.of(new PartitionFacts(new ServerId("dead"), 0, 0)))));
+            servers(2, GIB), List.of(volume("v", List.of(single(new ServerId("dead"), 0, 0)))));
     assertThat(PlanMaker.plan(standing, PlanRequest.removing(new ServerId("dead")), 0))
         .isInstanceOfSatisfying(
             Planning.Refused.class,
@@ -306,9 +304,7 @@ class PlanMakerTest {
   void onlyTheVolumesThatWereNamedMove() {
     List<ServerFacts> servers = servers(2, 100 * GIB);
     List<PartitionFacts> all =
-        List.of(
-            new PartitionFacts(servers.get(0).id(), GIB, 0),
-            new PartitionFacts(servers.get(0).id(), GIB, 0));
+        List.of(single(servers.get(0).id(), GIB, 0), single(servers.get(0).id(), GIB, 0));
     ClusterFacts standing = new ClusterFacts(servers, List.of(volume("a", all), volume("b", all)));
     Plan plan =
         planned(
@@ -339,10 +335,10 @@ class PlanMakerTest {
                 volume(
                     "v",
                     List.of(
-                        new PartitionFacts(hot, GIB, 5000),
-                        new PartitionFacts(hot, GIB, 4000),
-                        new PartitionFacts(cold, GIB, 1000),
-                        new PartitionFacts(cold, GIB, 0)))));
+                        single(hot, GIB, 5000),
+                        single(hot, GIB, 4000),
+                        single(cold, GIB, 1000),
+                        single(cold, GIB, 0)))));
     Plan plan = planned(standing, PlanRequest.rebalancing(Rebalance.LOAD));
     assertThat(plan.moves()).isNotEmpty();
     assertThat(plan.effects().get(0).pressureAfter()).isBetween(0.4, 0.6);
@@ -364,9 +360,9 @@ class PlanMakerTest {
                 volume(
                     "v",
                     List.of(
-                        new PartitionFacts(hot, 500 * GIB, 100),
-                        new PartitionFacts(hot, 500 * GIB, 900),
-                        new PartitionFacts(cold, GIB, 0)))));
+                        single(hot, 500 * GIB, 100),
+                        single(hot, 500 * GIB, 900),
+                        single(cold, GIB, 0)))));
     PlanRequest request = PlanRequest.rebalancing(Rebalance.LOAD);
     Planning slow = PlanMaker.plan(standing, request, 1e6);
     assertThat(((Planning.Planned) slow).plan().moves()).isEmpty();
@@ -385,7 +381,7 @@ class PlanMakerTest {
                     new ServerId("s0"), 1, 100 * GIB, 50 * GIB, 0.2, false, "", Map.of()),
                 new ServerFacts(
                     new ServerId("s1"), 1, 100 * GIB, 50 * GIB, 0, false, "", Map.of())),
-            List.of(volume("v", List.of(new PartitionFacts(new ServerId("s0"), 0, 100)))));
+            List.of(volume("v", List.of(single(new ServerId("s0"), 0, 100)))));
     assertThat(planned(standing, PlanRequest.rebalancing(Rebalance.LOAD)).moves()).isEmpty();
   }
 
@@ -396,7 +392,7 @@ class PlanMakerTest {
     servers.add(new ServerFacts(NEW, 1, 1000 * GIB, 1000 * GIB, 0, true, "", Map.of()));
     List<PartitionFacts> partitions = new ArrayList<>();
     for (int p = 0; p < 8; p++) {
-      partitions.add(new PartitionFacts(servers.get(p % 2).id(), GIB, 100));
+      partitions.add(single(servers.get(p % 2).id(), GIB, 100));
     }
     ClusterFacts standing = new ClusterFacts(servers, List.of(volume("v", partitions)));
 
@@ -478,8 +474,7 @@ class PlanMakerTest {
           PartitionFacts old = partitions.get(move.partition());
           assertThat(old.owner()).isEqualTo(move.from());
           partitions.set(
-              move.partition(),
-              new PartitionFacts(move.to(), old.usedBytes(), old.operationsPerSecond()));
+              move.partition(), single(move.to(), old.usedBytes(), old.operationsPerSecond()));
         }
       }
       volumes.add(new VolumeFacts(volume.name(), volume.id(), partitions, "", Set.of(), 0));
@@ -530,7 +525,7 @@ class PlanMakerTest {
       boolean even = random.nextBoolean();
       for (ServerId server : placed) {
         partitions.add(
-            new PartitionFacts(
+            single(
                 server,
                 even ? GIB / 4 : (long) (GIB * random.nextDouble() * random.nextInt(2)),
                 random.nextInt(3) * 100.0 * random.nextInt(10)));
@@ -546,5 +541,10 @@ class PlanMakerTest {
 
   private static VolumeId id(String name) {
     return new VolumeId(UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)));
+  }
+
+  /** A partition with a single copy. */
+  static PartitionFacts single(ServerId owner, long usedBytes, double operationsPerSecond) {
+    return new PartitionFacts(owner, usedBytes, operationsPerSecond, List.of(owner), List.of());
   }
 }

@@ -119,7 +119,7 @@ class AutoRebalanceTest {
             new VolumeFacts(
                 new VolumeName("v"),
                 VolumeId.random(),
-                owners.stream().map(owner -> new PartitionFacts(owner, GIB, 100)).toList(),
+                owners.stream().map(owner -> single(owner, GIB, 100)).toList(),
                 "",
                 Set.of(),
                 0)));
@@ -134,11 +134,16 @@ class AutoRebalanceTest {
     }
     List<PartitionFacts> partitions = new ArrayList<>();
     for (int p = 0; p < 8; p++) {
-      partitions.add(new PartitionFacts(OLD, GIB, 0));
+      partitions.add(single(OLD, GIB, 0));
     }
     return new ClusterFacts(
         standings,
         List.of(
             new VolumeFacts(new VolumeName("v"), VolumeId.random(), partitions, "", Set.of(), 0)));
+  }
+
+  /** A partition with a single copy. */
+  private static PartitionFacts single(ServerId owner, long usedBytes, double operationsPerSecond) {
+    return new PartitionFacts(owner, usedBytes, operationsPerSecond, List.of(owner), List.of());
   }
 }
