@@ -208,7 +208,9 @@ class FillSimulationTest {
                               its.id, 1, its.capacity(), its.free(), 0, false, "", Map.of()))
                   .toList(),
               volumes.stream().map(Cluster::standing).toList());
-      Planning planning = PlanMaker.plan(standing, PlanRequest.rebalancing(Rebalance.CAPACITY), 0);
+      Planning planning =
+          PlanMaker.plan(
+              standing, new PlanRequest(Set.of(), Set.of(), Rebalance.CAPACITY, Set.of()), 0);
       for (Move move : ((Planning.Planned) planning).plan().moves()) {
         Volume volume =
             volumes.stream()

@@ -48,11 +48,6 @@ public record PlanRequest(
     return new PlanRequest(Set.of(), Set.of(server), Rebalance.NONE, Set.of());
   }
 
-  /** A plan that rebalances the servers. */
-  public static PlanRequest rebalancing(Rebalance rebalance) {
-    return new PlanRequest(Set.of(), Set.of(), rebalance, Set.of());
-  }
-
   /**
    * Returns a copy that names the lineages of the named volumes. A name that none of the given
    * volumes has is kept.

@@ -1,5 +1,6 @@
 package io.sandrift.volume.repartition;
 
+import static io.sandrift.volume.repartition.PlanMakerTest.rebalancing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.membership.ServerId;
@@ -39,7 +40,7 @@ class ClassRoomTest {
                     Set.of(),
                     0)));
 
-    Planning planning = PlanMaker.plan(standing, PlanRequest.rebalancing(Rebalance.CAPACITY), 0);
+    Planning planning = PlanMaker.plan(standing, rebalancing(Rebalance.CAPACITY), 0);
 
     assertThat(((Planning.Planned) planning).plan().moves()).hasSize(moves);
   }

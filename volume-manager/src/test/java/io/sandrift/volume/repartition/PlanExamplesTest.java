@@ -1,5 +1,6 @@
 package io.sandrift.volume.repartition;
 
+import static io.sandrift.volume.repartition.PlanMakerTest.rebalancing;
 import static io.sandrift.volume.repartition.PlanMakerTest.single;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -52,8 +53,7 @@ class PlanExamplesTest {
     assertThat(plan(PlanRequest.removing(A), servers, on(A, 6, 4)).bytes()).isEqualTo(10 * GIB);
     assertThat(refusal(PlanRequest.removing(A), servers, on(A, 6, 5))).contains("partition 1");
     assertThat(plan(PlanRequest.adding(B), servers, on(A, 11, 11)).moves()).isEmpty();
-    assertThat(plan(PlanRequest.rebalancing(Rebalance.CAPACITY), servers, on(A, 11, 11)).moves())
-        .isEmpty();
+    assertThat(plan(rebalancing(Rebalance.CAPACITY), servers, on(A, 11, 11)).moves()).isEmpty();
   }
 
   @Test
@@ -210,8 +210,7 @@ class PlanExamplesTest {
     List<ServerFacts> servers = List.of(idle(A), idle(B), idle(C));
 
     assertThat(plan(PlanRequest.adding(B), servers, pinned).moves()).isEmpty();
-    for (PlanRequest request :
-        List.of(PlanRequest.removing(A), PlanRequest.rebalancing(Rebalance.CAPACITY))) {
+    for (PlanRequest request : List.of(PlanRequest.removing(A), rebalancing(Rebalance.CAPACITY))) {
       assertThat(plan(request, servers, pinned).moves()).extracting(Move::to).containsOnly(C);
     }
     assertThat(plan(PlanRequest.removing(A), servers.subList(0, 2), pinned).moves()).hasSize(6);
@@ -223,7 +222,7 @@ class PlanExamplesTest {
   void twoPartitionsChangePlacesWhereOneMoveWouldOverloadTheOtherServer() {
     Plan plan =
         plan(
-            PlanRequest.rebalancing(Rebalance.LOAD),
+            rebalancing(Rebalance.LOAD),
             List.of(busy(A, 0.9), busy(B, 0.5)),
             volume(
                 Stream.of(A, A, B, B)
@@ -236,8 +235,7 @@ class PlanExamplesTest {
   void balancingByCapacityGivesALargerDiskMore() {
     List<ServerFacts> servers =
         List.of(idle(A), new ServerFacts(B, 1, 200 * GIB, 200 * GIB, 0, false, "", Map.of()));
-    Plan plan =
-        plan(PlanRequest.rebalancing(Rebalance.CAPACITY), servers, volume(0, A, A, A, A, A, A));
+    Plan plan = plan(rebalancing(Rebalance.CAPACITY), servers, volume(0, A, A, A, A, A, A));
     assertThat(plan.moves()).hasSize(4);
     assertThat(plan.leastBytes()).isEqualTo(4 * GIB);
     assertThat(plan.effects())
@@ -249,10 +247,7 @@ class PlanExamplesTest {
   @Test
   void balancingByCapacityMovesTheLargestPartitionThatFitsBothGaps() {
     Plan plan =
-        plan(
-            PlanRequest.rebalancing(Rebalance.CAPACITY),
-            List.of(idle(A), idle(B)),
-            on(A, 1, 9, 4, 2, 0));
+        plan(rebalancing(Rebalance.CAPACITY), List.of(idle(A), idle(B)), on(A, 1, 9, 4, 2, 0));
     assertThat(plan.moves()).extracting(Move::partition).containsExactly(0, 3, 2);
     assertThat(plan.leastBytes()).isEqualTo(8 * GIB);
   }
@@ -269,7 +264,7 @@ class PlanExamplesTest {
             "",
             Set.of(),
             0);
-    Plan plan = plan(PlanRequest.rebalancing(Rebalance.LOAD), servers, volume);
+    Plan plan = plan(rebalancing(Rebalance.LOAD), servers, volume);
     assertThat(plan.moves()).extracting(Move::partition).containsExactly(0);
     assertThat(plan.leastBytes()).isEqualTo(GIB);
     for (ServerEffect effect : plan.effects()) {
@@ -292,7 +287,7 @@ class PlanExamplesTest {
             "",
             Set.of(),
             0);
-    Plan plan = plan(PlanRequest.rebalancing(Rebalance.LOAD), servers, volume);
+    Plan plan = plan(rebalancing(Rebalance.LOAD), servers, volume);
     assertThat(plan.moves()).extracting(Move::partition).containsExactly(0);
     assertThat(plan.effects().get(1).pressureAfter()).isCloseTo(0.15, within(1e-9));
   }
@@ -302,7 +297,7 @@ class PlanExamplesTest {
     List<ServerFacts> servers = List.of(busy(A, 0.8), busy(B, 0.8), idle(C));
     Plan plan =
         plan(
-            PlanRequest.rebalancing(Rebalance.LOAD),
+            rebalancing(Rebalance.LOAD),
             servers,
             volume(
                 Stream.of(A, A, A, A, B, B, B, B)
@@ -316,7 +311,7 @@ class PlanExamplesTest {
   void balancingByLoadLeavesAboutEquallyBusyServersAlone() {
     Plan plan =
         plan(
-            PlanRequest.rebalancing(Rebalance.LOAD),
+            rebalancing(Rebalance.LOAD),
             List.of(busy(A, 0.8), busy(B, 0.75)),
             volume(single(A, GIB, 780), single(A, GIB, 20), single(B, GIB, 750)));
     assertThat(plan.moves()).isEmpty();
@@ -352,7 +347,7 @@ class PlanExamplesTest {
     assertThat(
             new PlanRequest(Set.of(B, A), Set.of(C), Rebalance.LOAD, Set.of(new VolumeName("v"))))
         .hasToString("add a, add b, remove c, rebalance load, volume v");
-    assertThat(PlanRequest.rebalancing(Rebalance.CAPACITY)).hasToString("rebalance capacity");
+    assertThat(rebalancing(Rebalance.CAPACITY)).hasToString("rebalance capacity");
   }
 
   @Test

@@ -155,8 +155,8 @@ class PlanMakerTest {
               switch (kind) {
                 case 0 -> PlanRequest.adding(standing.servers().get(0).id());
                 case 1 -> PlanRequest.removing(standing.servers().get(0).id());
-                case 2 -> PlanRequest.rebalancing(Rebalance.CAPACITY);
-                default -> PlanRequest.rebalancing(Rebalance.LOAD);
+                case 2 -> rebalancing(Rebalance.CAPACITY);
+                default -> rebalancing(Rebalance.LOAD);
               };
           if (!(PlanMaker.plan(standing, request, 1e8) instanceof Planning.Planned planned)) {
             return;
@@ -182,7 +182,7 @@ class PlanMakerTest {
         draw -> {
           long seed = draw.seed();
           ClusterFacts standing = random(seed, 1000 * GIB);
-          Plan plan = planned(standing, PlanRequest.rebalancing(Rebalance.CAPACITY));
+          Plan plan = planned(standing, rebalancing(Rebalance.CAPACITY));
           assertThat(plan.bytes()).isLessThanOrEqualTo(plan.leastBytes());
           double fullestBefore =
               plan.effects().stream()
@@ -207,7 +207,7 @@ class PlanMakerTest {
         draw -> {
           long seed = draw.seed();
           ClusterFacts standing = random(seed, 1000 * GIB);
-          Plan plan = planned(standing, PlanRequest.rebalancing(Rebalance.LOAD));
+          Plan plan = planned(standing, rebalancing(Rebalance.LOAD));
           double[] before = descending(plan, ServerEffect::pressureBefore);
           double[] after = descending(plan, ServerEffect::pressureAfter);
           assertThat(Integer.signum(Arrays.compare(after, before)))
@@ -241,7 +241,7 @@ class PlanMakerTest {
               switch (kind) {
                 case 0 -> PlanRequest.adding(first);
                 case 1 -> PlanRequest.removing(first);
-                default -> PlanRequest.rebalancing(Rebalance.CAPACITY);
+                default -> rebalancing(Rebalance.CAPACITY);
               };
           ClusterFacts after = carriedOut(standing, planned(standing, request));
           Plan again = planned(after, request);
@@ -339,7 +339,7 @@ class PlanMakerTest {
                         single(hot, GIB, 4000),
                         single(cold, GIB, 1000),
                         single(cold, GIB, 0)))));
-    Plan plan = planned(standing, PlanRequest.rebalancing(Rebalance.LOAD));
+    Plan plan = planned(standing, rebalancing(Rebalance.LOAD));
     assertThat(plan.moves()).isNotEmpty();
     assertThat(plan.effects().get(0).pressureAfter()).isBetween(0.4, 0.6);
     assertThat(plan.effects().get(1).pressureAfter()).isBetween(0.4, 0.6);
@@ -363,7 +363,7 @@ class PlanMakerTest {
                         single(hot, 500 * GIB, 100),
                         single(hot, 500 * GIB, 900),
                         single(cold, GIB, 0)))));
-    PlanRequest request = PlanRequest.rebalancing(Rebalance.LOAD);
+    PlanRequest request = rebalancing(Rebalance.LOAD);
     Planning slow = PlanMaker.plan(standing, request, 1e6);
     assertThat(((Planning.Planned) slow).plan().moves()).isEmpty();
     Planning fast = PlanMaker.plan(standing, request, 1e12);
@@ -382,7 +382,7 @@ class PlanMakerTest {
                 new ServerFacts(
                     new ServerId("s1"), 1, 100 * GIB, 50 * GIB, 0, false, "", Map.of())),
             List.of(volume("v", List.of(single(new ServerId("s0"), 0, 100)))));
-    assertThat(planned(standing, PlanRequest.rebalancing(Rebalance.LOAD)).moves()).isEmpty();
+    assertThat(planned(standing, rebalancing(Rebalance.LOAD)).moves()).isEmpty();
   }
 
   @Test
@@ -403,7 +403,7 @@ class PlanMakerTest {
     assertThat(planned(standing, PlanRequest.removing(servers.get(0).id())).moves())
         .hasSize(4)
         .allMatch(move -> move.to().equals(servers.get(1).id()));
-    assertThat(planned(standing, PlanRequest.rebalancing(Rebalance.CAPACITY)).moves())
+    assertThat(planned(standing, rebalancing(Rebalance.CAPACITY)).moves())
         .noneMatch(move -> move.to().equals(NEW));
   }
 
@@ -424,8 +424,7 @@ class PlanMakerTest {
         50,
         draw -> {
           long seed = draw.seed();
-          Plan plan =
-              planned(random(seed, 1000 * GIB), PlanRequest.rebalancing(Rebalance.CAPACITY));
+          Plan plan = planned(random(seed, 1000 * GIB), rebalancing(Rebalance.CAPACITY));
           assertThat(PlanTrees.decode(PlanJson.encode(plan))).isEqualTo(plan);
         });
   }
@@ -546,5 +545,9 @@ class PlanMakerTest {
   /** A partition with a single copy. */
   static PartitionFacts single(ServerId owner, long usedBytes, double operationsPerSecond) {
     return new PartitionFacts(owner, usedBytes, operationsPerSecond, List.of(owner), List.of());
+  }
+
+  static PlanRequest rebalancing(Rebalance rebalance) {
+    return new PlanRequest(Set.of(), Set.of(), rebalance, Set.of());
   }
 }

@@ -1,5 +1,6 @@
 package io.sandrift.volume.repartition;
 
+import static io.sandrift.volume.repartition.PlanMakerTest.rebalancing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.membership.ServerId;
@@ -70,8 +71,7 @@ class ReplicaPlansTest {
 
   @Test
   void rebalancingLosesNoZone() {
-    assertThat(
-            moves(plan("xyy", PlanRequest.rebalancing(Rebalance.CAPACITY), "ab", "ab", "ab", "ab")))
+    assertThat(moves(plan("xyy", rebalancing(Rebalance.CAPACITY), "ab", "ab", "ab", "ab")))
         .containsExactly("0 b>c");
   }
 
