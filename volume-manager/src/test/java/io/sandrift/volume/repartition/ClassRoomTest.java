@@ -1,5 +1,6 @@
 package io.sandrift.volume.repartition;
 
+import static io.sandrift.volume.repartition.PlanMakerTest.rebalancing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.membership.ServerId;
@@ -28,7 +29,7 @@ class ClassRoomTest {
     ClusterFacts standing =
         new ClusterFacts(
             List.of(
-                new ServerFacts(A, 1, 20 * GIB, 4 * GIB, 0, false, ""),
+                new ServerFacts(A, 1, 20 * GIB, 4 * GIB, 0, false, "", Map.of()),
                 new ServerFacts(B, 1, 20 * GIB, 20 * GIB, 0, false, "", room)),
             List.of(
                 new VolumeFacts(
@@ -39,7 +40,7 @@ class ClassRoomTest {
                     Set.of(),
                     0)));
 
-    Planning planning = PlanMaker.plan(standing, PlanRequest.rebalancing(Rebalance.CAPACITY), 0);
+    Planning planning = PlanMaker.plan(standing, rebalancing(Rebalance.CAPACITY), 0);
 
     assertThat(((Planning.Planned) planning).plan().moves()).hasSize(moves);
   }

@@ -1,5 +1,7 @@
 package io.sandrift.volume.repartition;
 
+import static io.sandrift.volume.repartition.PlanMakerTest.rebalancing;
+import static io.sandrift.volume.repartition.PlanMakerTest.single;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
@@ -12,6 +14,7 @@ import io.sandrift.volume.catalog.VolumeName;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.IntStream;
@@ -32,9 +35,9 @@ class PlanExamplesTest {
 
   @Test
   void twoPercentOfADiskIsLeftForClientWrites() {
-    ServerFacts full = new ServerFacts(B, 1, 100 * GIB, 12 * GIB, 0, false, "");
+    ServerFacts full = new ServerFacts(B, 1, 100 * GIB, 12 * GIB, 0, false, "", Map.of());
     assertThat(full.roomBytes()).isEqualTo(10 * GIB);
-    assertThat(new ServerFacts(B, 1, 100 * GIB, GIB, 0, false, "").roomBytes()).isZero();
+    assertThat(new ServerFacts(B, 1, 100 * GIB, GIB, 0, false, "", Map.of()).roomBytes()).isZero();
     assertThat(plan(PlanRequest.removing(A), List.of(idle(A), full), on(A, 10)).moves()).hasSize(1);
     assertThat(refusal(PlanRequest.removing(A), List.of(idle(A), full), on(A, 11)))
         .isEqualTo(
@@ -46,12 +49,11 @@ class PlanExamplesTest {
   @Test
   void allPartitionsSentToAServerFitThereTogether() {
     List<ServerFacts> servers =
-        List.of(idle(A), new ServerFacts(B, 1, 100 * GIB, 12 * GIB, 0, false, ""));
+        List.of(idle(A), new ServerFacts(B, 1, 100 * GIB, 12 * GIB, 0, false, "", Map.of()));
     assertThat(plan(PlanRequest.removing(A), servers, on(A, 6, 4)).bytes()).isEqualTo(10 * GIB);
     assertThat(refusal(PlanRequest.removing(A), servers, on(A, 6, 5))).contains("partition 1");
     assertThat(plan(PlanRequest.adding(B), servers, on(A, 11, 11)).moves()).isEmpty();
-    assertThat(plan(PlanRequest.rebalancing(Rebalance.CAPACITY), servers, on(A, 11, 11)).moves())
-        .isEmpty();
+    assertThat(plan(rebalancing(Rebalance.CAPACITY), servers, on(A, 11, 11)).moves()).isEmpty();
   }
 
   @Test
@@ -59,8 +61,8 @@ class PlanExamplesTest {
     List<ServerFacts> servers =
         List.of(
             idle(A),
-            new ServerFacts(B, 1, 100 * GIB, 12 * GIB, 0, false, ""),
-            new ServerFacts(C, 1, 100 * GIB, 6 * GIB, 0, false, ""));
+            new ServerFacts(B, 1, 100 * GIB, 12 * GIB, 0, false, "", Map.of()),
+            new ServerFacts(C, 1, 100 * GIB, 6 * GIB, 0, false, "", Map.of()));
     Plan plan = plan(PlanRequest.removing(A), servers, on(A, 2, 2, 10));
     assertThat(plan.moves())
         .extracting(Move::partition, Move::to)
@@ -116,10 +118,10 @@ class PlanExamplesTest {
             PlanRequest.adding(B),
             List.of(idle(A), idle(B)),
             volume(
-                new PartitionFacts(A, 2 * GIB, 0),
-                new PartitionFacts(A, 2 * GIB, 0),
-                new PartitionFacts(A, 8 * GIB, 0),
-                new PartitionFacts(B, 4 * GIB, 0)));
+                single(A, 2 * GIB, 0),
+                single(A, 2 * GIB, 0),
+                single(A, 8 * GIB, 0),
+                single(B, 4 * GIB, 0)));
     assertThat(plan.moves()).extracting(Move::partition).containsExactly(0);
     assertThat(plan.leastBytes()).isEqualTo(4 * GIB);
   }
@@ -145,17 +147,15 @@ class PlanExamplesTest {
         plan(
             PlanRequest.adding(B),
             List.of(idle(A), idle(B), idle(C)),
-            volume(
-                new PartitionFacts(A, 10 * GIB, 0),
-                new PartitionFacts(A, 10 * GIB, 0),
-                new PartitionFacts(C, GIB, 0)));
+            volume(single(A, 10 * GIB, 0), single(A, 10 * GIB, 0), single(C, GIB, 0)));
     assertThat(plan.moves()).as("what a could give is more than b's share").isEmpty();
   }
 
   @Test
   void theServerWithMoreRoomTakesThePartitionWhenTwoLackAsMuch() {
     List<ServerFacts> servers =
-        List.of(idle(A), idle(B), new ServerFacts(C, 1, 100 * GIB, 50 * GIB, 0, false, ""));
+        List.of(
+            idle(A), idle(B), new ServerFacts(C, 1, 100 * GIB, 50 * GIB, 0, false, "", Map.of()));
     assertThat(plan(PlanRequest.removing(A), servers, on(A, 1)).moves())
         .extracting(Move::to)
         .containsExactly(B);
@@ -175,7 +175,7 @@ class PlanExamplesTest {
   @Test
   void aServerOfTwiceTheWeightTakesTwiceAsMuch() {
     List<ServerFacts> servers =
-        List.of(idle(A), new ServerFacts(B, 2, 100 * GIB, 100 * GIB, 0, false, ""));
+        List.of(idle(A), new ServerFacts(B, 2, 100 * GIB, 100 * GIB, 0, false, "", Map.of()));
     assertThat(plan(PlanRequest.adding(B), servers, volume(0, A, A, A, A, A, A)).moves())
         .hasSize(4);
   }
@@ -210,8 +210,7 @@ class PlanExamplesTest {
     List<ServerFacts> servers = List.of(idle(A), idle(B), idle(C));
 
     assertThat(plan(PlanRequest.adding(B), servers, pinned).moves()).isEmpty();
-    for (PlanRequest request :
-        List.of(PlanRequest.removing(A), PlanRequest.rebalancing(Rebalance.CAPACITY))) {
+    for (PlanRequest request : List.of(PlanRequest.removing(A), rebalancing(Rebalance.CAPACITY))) {
       assertThat(plan(request, servers, pinned).moves()).extracting(Move::to).containsOnly(C);
     }
     assertThat(plan(PlanRequest.removing(A), servers.subList(0, 2), pinned).moves()).hasSize(6);
@@ -223,11 +222,11 @@ class PlanExamplesTest {
   void twoPartitionsChangePlacesWhereOneMoveWouldOverloadTheOtherServer() {
     Plan plan =
         plan(
-            PlanRequest.rebalancing(Rebalance.LOAD),
+            rebalancing(Rebalance.LOAD),
             List.of(busy(A, 0.9), busy(B, 0.5)),
             volume(
                 Stream.of(A, A, B, B)
-                    .map(owner -> new PartitionFacts(owner, GIB, 100))
+                    .map(owner -> single(owner, GIB, 100))
                     .toArray(PartitionFacts[]::new)));
     assertThat(plan.moves()).extracting(Move::to).containsExactly(B, A);
   }
@@ -235,9 +234,8 @@ class PlanExamplesTest {
   @Test
   void balancingByCapacityGivesALargerDiskMore() {
     List<ServerFacts> servers =
-        List.of(idle(A), new ServerFacts(B, 1, 200 * GIB, 200 * GIB, 0, false, ""));
-    Plan plan =
-        plan(PlanRequest.rebalancing(Rebalance.CAPACITY), servers, volume(0, A, A, A, A, A, A));
+        List.of(idle(A), new ServerFacts(B, 1, 200 * GIB, 200 * GIB, 0, false, "", Map.of()));
+    Plan plan = plan(rebalancing(Rebalance.CAPACITY), servers, volume(0, A, A, A, A, A, A));
     assertThat(plan.moves()).hasSize(4);
     assertThat(plan.leastBytes()).isEqualTo(4 * GIB);
     assertThat(plan.effects())
@@ -249,10 +247,7 @@ class PlanExamplesTest {
   @Test
   void balancingByCapacityMovesTheLargestPartitionThatFitsBothGaps() {
     Plan plan =
-        plan(
-            PlanRequest.rebalancing(Rebalance.CAPACITY),
-            List.of(idle(A), idle(B)),
-            on(A, 1, 9, 4, 2, 0));
+        plan(rebalancing(Rebalance.CAPACITY), List.of(idle(A), idle(B)), on(A, 1, 9, 4, 2, 0));
     assertThat(plan.moves()).extracting(Move::partition).containsExactly(0, 3, 2);
     assertThat(plan.leastBytes()).isEqualTo(8 * GIB);
   }
@@ -260,19 +255,16 @@ class PlanExamplesTest {
   @Test
   void balancingByLoadMovesHalfOfTheBusyServersLoad() {
     List<ServerFacts> servers =
-        List.of(new ServerFacts(A, 1, 100 * GIB, 50 * GIB, 0.8, false, ""), idle(B));
+        List.of(new ServerFacts(A, 1, 100 * GIB, 50 * GIB, 0.8, false, "", Map.of()), idle(B));
     VolumeFacts volume =
         new VolumeFacts(
             new VolumeName("v0"),
             new VolumeId(new UUID(0, 0)),
-            List.of(
-                new PartitionFacts(A, GIB, 300),
-                new PartitionFacts(A, GIB, 100),
-                new PartitionFacts(A, GIB, 200)),
+            List.of(single(A, GIB, 300), single(A, GIB, 100), single(A, GIB, 200)),
             "",
             Set.of(),
             0);
-    Plan plan = plan(PlanRequest.rebalancing(Rebalance.LOAD), servers, volume);
+    Plan plan = plan(rebalancing(Rebalance.LOAD), servers, volume);
     assertThat(plan.moves()).extracting(Move::partition).containsExactly(0);
     assertThat(plan.leastBytes()).isEqualTo(GIB);
     for (ServerEffect effect : plan.effects()) {
@@ -285,17 +277,17 @@ class PlanExamplesTest {
   void aPartitionAddsLessPressureToAStrongerServer() {
     List<ServerFacts> servers =
         List.of(
-            new ServerFacts(A, 1, 100 * GIB, 50 * GIB, 0.8, false, ""),
-            new ServerFacts(B, 4, 100 * GIB, 50 * GIB, 0, false, ""));
+            new ServerFacts(A, 1, 100 * GIB, 50 * GIB, 0.8, false, "", Map.of()),
+            new ServerFacts(B, 4, 100 * GIB, 50 * GIB, 0, false, "", Map.of()));
     VolumeFacts volume =
         new VolumeFacts(
             new VolumeName("v0"),
             new VolumeId(new UUID(0, 0)),
-            List.of(new PartitionFacts(A, GIB, 300), new PartitionFacts(A, GIB, 100)),
+            List.of(single(A, GIB, 300), single(A, GIB, 100)),
             "",
             Set.of(),
             0);
-    Plan plan = plan(PlanRequest.rebalancing(Rebalance.LOAD), servers, volume);
+    Plan plan = plan(rebalancing(Rebalance.LOAD), servers, volume);
     assertThat(plan.moves()).extracting(Move::partition).containsExactly(0);
     assertThat(plan.effects().get(1).pressureAfter()).isCloseTo(0.15, within(1e-9));
   }
@@ -305,11 +297,11 @@ class PlanExamplesTest {
     List<ServerFacts> servers = List.of(busy(A, 0.8), busy(B, 0.8), idle(C));
     Plan plan =
         plan(
-            PlanRequest.rebalancing(Rebalance.LOAD),
+            rebalancing(Rebalance.LOAD),
             servers,
             volume(
                 Stream.of(A, A, A, A, B, B, B, B)
-                    .map(owner -> new PartitionFacts(owner, GIB, 100))
+                    .map(owner -> single(owner, GIB, 100))
                     .toArray(PartitionFacts[]::new)));
     assertThat(plan.moves()).extracting(Move::from).containsExactlyInAnyOrder(A, B);
     assertThat(plan.moves()).extracting(Move::to).containsOnly(C);
@@ -319,12 +311,9 @@ class PlanExamplesTest {
   void balancingByLoadLeavesAboutEquallyBusyServersAlone() {
     Plan plan =
         plan(
-            PlanRequest.rebalancing(Rebalance.LOAD),
+            rebalancing(Rebalance.LOAD),
             List.of(busy(A, 0.8), busy(B, 0.75)),
-            volume(
-                new PartitionFacts(A, GIB, 780),
-                new PartitionFacts(A, GIB, 20),
-                new PartitionFacts(B, GIB, 750)));
+            volume(single(A, GIB, 780), single(A, GIB, 20), single(B, GIB, 750)));
     assertThat(plan.moves()).isEmpty();
   }
 
@@ -335,11 +324,7 @@ class PlanExamplesTest {
         plan(
             request,
             List.of(idle(A), idle(B), busy(C, 0.8)),
-            volume(
-                new PartitionFacts(C, GIB, 100),
-                new PartitionFacts(C, GIB, 100),
-                new PartitionFacts(A, GIB, 0),
-                new PartitionFacts(A, GIB, 0)));
+            volume(single(C, GIB, 100), single(C, GIB, 100), single(A, GIB, 0), single(A, GIB, 0)));
     assertThat(plan.moves()).extracting(Move::to).containsExactlyInAnyOrder(A, B);
   }
 
@@ -362,7 +347,7 @@ class PlanExamplesTest {
     assertThat(
             new PlanRequest(Set.of(B, A), Set.of(C), Rebalance.LOAD, Set.of(new VolumeName("v"))))
         .hasToString("add a, add b, remove c, rebalance load, volume v");
-    assertThat(PlanRequest.rebalancing(Rebalance.CAPACITY)).hasToString("rebalance capacity");
+    assertThat(rebalancing(Rebalance.CAPACITY)).hasToString("rebalance capacity");
   }
 
   @Test
@@ -423,11 +408,11 @@ class PlanExamplesTest {
   // ---- Standings.
 
   private static ServerFacts idle(ServerId server) {
-    return new ServerFacts(server, 1, 100 * GIB, 100 * GIB, 0, false, "");
+    return new ServerFacts(server, 1, 100 * GIB, 100 * GIB, 0, false, "", Map.of());
   }
 
   private static ServerFacts busy(ServerId server, double pressure) {
-    return new ServerFacts(server, 1, 100 * GIB, 50 * GIB, pressure, false, "");
+    return new ServerFacts(server, 1, 100 * GIB, 50 * GIB, pressure, false, "", Map.of());
   }
 
   private static VolumeFacts volume(PartitionFacts... partitions) {
@@ -440,7 +425,7 @@ class PlanExamplesTest {
     return new VolumeFacts(
         new VolumeName("v0"),
         new VolumeId(new UUID(0, 0)),
-        Arrays.stream(gib).mapToObj(size -> new PartitionFacts(server, size * GIB, 0)).toList(),
+        Arrays.stream(gib).mapToObj(size -> single(server, size * GIB, 0)).toList(),
         "",
         Set.of(),
         0);
@@ -451,7 +436,7 @@ class PlanExamplesTest {
     return new VolumeFacts(
         new VolumeName("v" + number),
         new VolumeId(new UUID(0, number)),
-        Arrays.stream(owners).map(owner -> new PartitionFacts(owner, GIB, 0)).toList(),
+        Arrays.stream(owners).map(owner -> single(owner, GIB, 0)).toList(),
         "",
         Set.of(),
         0);

@@ -39,7 +39,7 @@ class PlanMakerTest {
           ClusterFacts before = random(seed, 100 * GIB);
           List<ServerFacts> servers = new ArrayList<>(before.servers());
           double weight = 0.25 + new Random(seed).nextDouble() * 4;
-          servers.add(new ServerFacts(NEW, weight, 1000 * GIB, 1000 * GIB, 0, false, ""));
+          servers.add(new ServerFacts(NEW, weight, 1000 * GIB, 1000 * GIB, 0, false, "", Map.of()));
           ClusterFacts standing = new ClusterFacts(servers, before.volumes());
 
           Plan plan = planned(standing, PlanRequest.adding(NEW));
@@ -68,10 +68,10 @@ class PlanMakerTest {
           int percent = draw.anInt(1, 400);
           double weight = percent / 100.0;
           List<ServerFacts> all = servers(servers, 1000 * GIB);
-          all.add(new ServerFacts(NEW, weight, 1000 * GIB, 1000 * GIB, 0, false, ""));
+          all.add(new ServerFacts(NEW, weight, 1000 * GIB, 1000 * GIB, 0, false, "", Map.of()));
           List<PartitionFacts> partitions = new ArrayList<>();
           for (int p = 0; p < 64; p++) {
-            partitions.add(new PartitionFacts(all.get(p % servers).id(), GIB, 0));
+            partitions.add(single(all.get(p % servers).id(), GIB, 0));
           }
           Plan plan =
               planned(
@@ -87,7 +87,7 @@ class PlanMakerTest {
   void inALargeClusterAJoiningServerGetsItsShareFromFewVolumes() {
     List<ServerFacts> all = servers(24, 10_000 * GIB);
     List<VolumeFacts> volumes = narrowVolumes(all);
-    all.add(new ServerFacts(NEW, 1, 10_000 * GIB, 10_000 * GIB, 0, false, ""));
+    all.add(new ServerFacts(NEW, 1, 10_000 * GIB, 10_000 * GIB, 0, false, "", Map.of()));
 
     Plan plan = planned(new ClusterFacts(all, volumes), PlanRequest.adding(NEW));
 
@@ -114,7 +114,7 @@ class PlanMakerTest {
     for (int v = 0; v < 100; v++) {
       List<PartitionFacts> partitions = new ArrayList<>();
       for (int p = 0; p < 60; p++) {
-        partitions.add(new PartitionFacts(servers.get((v + p % 6) % servers.size()).id(), GIB, 0));
+        partitions.add(single(servers.get((v + p % 6) % servers.size()).id(), GIB, 0));
       }
       volumes.add(volume("v" + v, partitions));
     }
@@ -155,8 +155,8 @@ class PlanMakerTest {
               switch (kind) {
                 case 0 -> PlanRequest.adding(standing.servers().get(0).id());
                 case 1 -> PlanRequest.removing(standing.servers().get(0).id());
-                case 2 -> PlanRequest.rebalancing(Rebalance.CAPACITY);
-                default -> PlanRequest.rebalancing(Rebalance.LOAD);
+                case 2 -> rebalancing(Rebalance.CAPACITY);
+                default -> rebalancing(Rebalance.LOAD);
               };
           if (!(PlanMaker.plan(standing, request, 1e8) instanceof Planning.Planned planned)) {
             return;
@@ -182,7 +182,7 @@ class PlanMakerTest {
         draw -> {
           long seed = draw.seed();
           ClusterFacts standing = random(seed, 1000 * GIB);
-          Plan plan = planned(standing, PlanRequest.rebalancing(Rebalance.CAPACITY));
+          Plan plan = planned(standing, rebalancing(Rebalance.CAPACITY));
           assertThat(plan.bytes()).isLessThanOrEqualTo(plan.leastBytes());
           double fullestBefore =
               plan.effects().stream()
@@ -207,7 +207,7 @@ class PlanMakerTest {
         draw -> {
           long seed = draw.seed();
           ClusterFacts standing = random(seed, 1000 * GIB);
-          Plan plan = planned(standing, PlanRequest.rebalancing(Rebalance.LOAD));
+          Plan plan = planned(standing, rebalancing(Rebalance.LOAD));
           double[] before = descending(plan, ServerEffect::pressureBefore);
           double[] after = descending(plan, ServerEffect::pressureAfter);
           assertThat(Integer.signum(Arrays.compare(after, before)))
@@ -241,7 +241,7 @@ class PlanMakerTest {
               switch (kind) {
                 case 0 -> PlanRequest.adding(first);
                 case 1 -> PlanRequest.removing(first);
-                default -> PlanRequest.rebalancing(Rebalance.CAPACITY);
+                default -> rebalancing(Rebalance.CAPACITY);
               };
           ClusterFacts after = carriedOut(standing, planned(standing, request));
           Plan again = planned(after, request);
@@ -266,8 +266,8 @@ class PlanMakerTest {
                 volume(
                     "db",
                     List.of(
-                        new PartitionFacts(servers.get(0).id(), 20 * GIB, 0),
-                        new PartitionFacts(servers.get(1).id(), GIB, 0)))));
+                        single(servers.get(0).id(), 20 * GIB, 0),
+                        single(servers.get(1).id(), GIB, 0)))));
     Planning planning = PlanMaker.plan(standing, PlanRequest.removing(servers.get(0).id()), 0);
     assertThat(planning)
         .isInstanceOfSatisfying(
@@ -282,8 +282,7 @@ class PlanMakerTest {
   void theLastServerCannotBeRemoved() {
     ClusterFacts standing =
         new ClusterFacts(
-            servers(1, GIB),
-            List.of(volume("v", List.of(new PartitionFacts(new ServerId("s0"), 0, 0)))));
+            servers(1, GIB), List.of(volume("v", List.of(single(new ServerId("s0"), 0, 0)))));
     assertThat(PlanMaker.plan(standing, PlanRequest.removing(new ServerId("s0")), 0))
         .isInstanceOf(Planning.Refused.class);
   }
@@ -293,8 +292,7 @@ class PlanMakerTest {
   void aDeadServersPartitionsCannotBeMovedAndTheRefusalSaysSo() {
     ClusterFacts standing =
         new ClusterFacts(
-            servers(2, GIB),
-            List.of(volume("v", List.of(new PartitionFacts(new ServerId("dead"), 0, 0)))));
+            servers(2, GIB), List.of(volume("v", List.of(single(new ServerId("dead"), 0, 0)))));
     assertThat(PlanMaker.plan(standing, PlanRequest.removing(new ServerId("dead")), 0))
         .isInstanceOfSatisfying(
             Planning.Refused.class,
@@ -306,9 +304,7 @@ class PlanMakerTest {
   void onlyTheVolumesThatWereNamedMove() {
     List<ServerFacts> servers = servers(2, 100 * GIB);
     List<PartitionFacts> all =
-        List.of(
-            new PartitionFacts(servers.get(0).id(), GIB, 0),
-            new PartitionFacts(servers.get(0).id(), GIB, 0));
+        List.of(single(servers.get(0).id(), GIB, 0), single(servers.get(0).id(), GIB, 0));
     ClusterFacts standing = new ClusterFacts(servers, List.of(volume("a", all), volume("b", all)));
     Plan plan =
         planned(
@@ -330,8 +326,8 @@ class PlanMakerTest {
     ServerId cold = new ServerId("s1");
     List<ServerFacts> servers =
         List.of(
-            new ServerFacts(hot, 1, 100 * GIB, 50 * GIB, 0.9, false, ""),
-            new ServerFacts(cold, 1, 100 * GIB, 50 * GIB, 0.1, false, ""));
+            new ServerFacts(hot, 1, 100 * GIB, 50 * GIB, 0.9, false, "", Map.of()),
+            new ServerFacts(cold, 1, 100 * GIB, 50 * GIB, 0.1, false, "", Map.of()));
     ClusterFacts standing =
         new ClusterFacts(
             servers,
@@ -339,11 +335,11 @@ class PlanMakerTest {
                 volume(
                     "v",
                     List.of(
-                        new PartitionFacts(hot, GIB, 5000),
-                        new PartitionFacts(hot, GIB, 4000),
-                        new PartitionFacts(cold, GIB, 1000),
-                        new PartitionFacts(cold, GIB, 0)))));
-    Plan plan = planned(standing, PlanRequest.rebalancing(Rebalance.LOAD));
+                        single(hot, GIB, 5000),
+                        single(hot, GIB, 4000),
+                        single(cold, GIB, 1000),
+                        single(cold, GIB, 0)))));
+    Plan plan = planned(standing, rebalancing(Rebalance.LOAD));
     assertThat(plan.moves()).isNotEmpty();
     assertThat(plan.effects().get(0).pressureAfter()).isBetween(0.4, 0.6);
     assertThat(plan.effects().get(1).pressureAfter()).isBetween(0.4, 0.6);
@@ -358,16 +354,16 @@ class PlanMakerTest {
     ClusterFacts standing =
         new ClusterFacts(
             List.of(
-                new ServerFacts(hot, 1, 1000 * GIB, 1000 * GIB, 0.5, false, ""),
-                new ServerFacts(cold, 1, 1000 * GIB, 1000 * GIB, 0.3, false, "")),
+                new ServerFacts(hot, 1, 1000 * GIB, 1000 * GIB, 0.5, false, "", Map.of()),
+                new ServerFacts(cold, 1, 1000 * GIB, 1000 * GIB, 0.3, false, "", Map.of())),
             List.of(
                 volume(
                     "v",
                     List.of(
-                        new PartitionFacts(hot, 500 * GIB, 100),
-                        new PartitionFacts(hot, 500 * GIB, 900),
-                        new PartitionFacts(cold, GIB, 0)))));
-    PlanRequest request = PlanRequest.rebalancing(Rebalance.LOAD);
+                        single(hot, 500 * GIB, 100),
+                        single(hot, 500 * GIB, 900),
+                        single(cold, GIB, 0)))));
+    PlanRequest request = rebalancing(Rebalance.LOAD);
     Planning slow = PlanMaker.plan(standing, request, 1e6);
     assertThat(((Planning.Planned) slow).plan().moves()).isEmpty();
     Planning fast = PlanMaker.plan(standing, request, 1e12);
@@ -381,20 +377,22 @@ class PlanMakerTest {
     ClusterFacts standing =
         new ClusterFacts(
             List.of(
-                new ServerFacts(new ServerId("s0"), 1, 100 * GIB, 50 * GIB, 0.2, false, ""),
-                new ServerFacts(new ServerId("s1"), 1, 100 * GIB, 50 * GIB, 0, false, "")),
-            List.of(volume("v", List.of(new PartitionFacts(new ServerId("s0"), 0, 100)))));
-    assertThat(planned(standing, PlanRequest.rebalancing(Rebalance.LOAD)).moves()).isEmpty();
+                new ServerFacts(
+                    new ServerId("s0"), 1, 100 * GIB, 50 * GIB, 0.2, false, "", Map.of()),
+                new ServerFacts(
+                    new ServerId("s1"), 1, 100 * GIB, 50 * GIB, 0, false, "", Map.of())),
+            List.of(volume("v", List.of(single(new ServerId("s0"), 0, 100)))));
+    assertThat(planned(standing, rebalancing(Rebalance.LOAD)).moves()).isEmpty();
   }
 
   @Test
   @Tag("S12")
   void nothingMovesToAServerThatIsBeingEmptied() {
     List<ServerFacts> servers = servers(2, 100 * GIB);
-    servers.add(new ServerFacts(NEW, 1, 1000 * GIB, 1000 * GIB, 0, true, ""));
+    servers.add(new ServerFacts(NEW, 1, 1000 * GIB, 1000 * GIB, 0, true, "", Map.of()));
     List<PartitionFacts> partitions = new ArrayList<>();
     for (int p = 0; p < 8; p++) {
-      partitions.add(new PartitionFacts(servers.get(p % 2).id(), GIB, 100));
+      partitions.add(single(servers.get(p % 2).id(), GIB, 100));
     }
     ClusterFacts standing = new ClusterFacts(servers, List.of(volume("v", partitions)));
 
@@ -405,7 +403,7 @@ class PlanMakerTest {
     assertThat(planned(standing, PlanRequest.removing(servers.get(0).id())).moves())
         .hasSize(4)
         .allMatch(move -> move.to().equals(servers.get(1).id()));
-    assertThat(planned(standing, PlanRequest.rebalancing(Rebalance.CAPACITY)).moves())
+    assertThat(planned(standing, rebalancing(Rebalance.CAPACITY)).moves())
         .noneMatch(move -> move.to().equals(NEW));
   }
 
@@ -426,8 +424,7 @@ class PlanMakerTest {
         50,
         draw -> {
           long seed = draw.seed();
-          Plan plan =
-              planned(random(seed, 1000 * GIB), PlanRequest.rebalancing(Rebalance.CAPACITY));
+          Plan plan = planned(random(seed, 1000 * GIB), rebalancing(Rebalance.CAPACITY));
           assertThat(PlanTrees.decode(PlanJson.encode(plan))).isEqualTo(plan);
         });
   }
@@ -476,8 +473,7 @@ class PlanMakerTest {
           PartitionFacts old = partitions.get(move.partition());
           assertThat(old.owner()).isEqualTo(move.from());
           partitions.set(
-              move.partition(),
-              new PartitionFacts(move.to(), old.usedBytes(), old.operationsPerSecond()));
+              move.partition(), single(move.to(), old.usedBytes(), old.operationsPerSecond()));
         }
       }
       volumes.add(new VolumeFacts(volume.name(), volume.id(), partitions, "", Set.of(), 0));
@@ -488,7 +484,8 @@ class PlanMakerTest {
   private static List<ServerFacts> servers(int count, long freeBytes) {
     List<ServerFacts> servers = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      servers.add(new ServerFacts(new ServerId("s" + i), 1, freeBytes, freeBytes, 0, false, ""));
+      servers.add(
+          new ServerFacts(new ServerId("s" + i), 1, freeBytes, freeBytes, 0, false, "", Map.of()));
     }
     return servers;
   }
@@ -513,7 +510,8 @@ class PlanMakerTest {
               (long) (freeBytes * (0.1 + 0.9 * random.nextDouble())),
               random.nextDouble(),
               false,
-              ""));
+              "",
+              Map.of()));
     }
     RendezvousPlacement placement = new RendezvousPlacement(weights);
     List<VolumeFacts> volumes = new ArrayList<>();
@@ -526,7 +524,7 @@ class PlanMakerTest {
       boolean even = random.nextBoolean();
       for (ServerId server : placed) {
         partitions.add(
-            new PartitionFacts(
+            single(
                 server,
                 even ? GIB / 4 : (long) (GIB * random.nextDouble() * random.nextInt(2)),
                 random.nextInt(3) * 100.0 * random.nextInt(10)));
@@ -542,5 +540,14 @@ class PlanMakerTest {
 
   private static VolumeId id(String name) {
     return new VolumeId(UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)));
+  }
+
+  /** A partition with a single copy. */
+  static PartitionFacts single(ServerId owner, long usedBytes, double operationsPerSecond) {
+    return new PartitionFacts(owner, usedBytes, operationsPerSecond, List.of(owner), List.of());
+  }
+
+  static PlanRequest rebalancing(Rebalance rebalance) {
+    return new PlanRequest(Set.of(), Set.of(), rebalance, Set.of());
   }
 }

@@ -15,6 +15,7 @@ import io.sandrift.volume.repartition.VolumeFacts;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -112,13 +113,13 @@ class AutoRebalanceTest {
   private static ClusterFacts standing(List<ServerId> owners, double pressure) {
     return new ClusterFacts(
         List.of(
-            new ServerFacts(OLD, 1, 100 * GIB, 90 * GIB, pressure, false, ""),
-            new ServerFacts(NEW, 1, 100 * GIB, 90 * GIB, 0, false, "")),
+            new ServerFacts(OLD, 1, 100 * GIB, 90 * GIB, pressure, false, "", Map.of()),
+            new ServerFacts(NEW, 1, 100 * GIB, 90 * GIB, 0, false, "", Map.of())),
         List.of(
             new VolumeFacts(
                 new VolumeName("v"),
                 VolumeId.random(),
-                owners.stream().map(owner -> new PartitionFacts(owner, GIB, 100)).toList(),
+                owners.stream().map(owner -> single(owner, GIB, 100)).toList(),
                 "",
                 Set.of(),
                 0)));
@@ -128,15 +129,21 @@ class AutoRebalanceTest {
     List<ServerFacts> standings = new ArrayList<>();
     for (ServerId server : servers) {
       standings.add(
-          new ServerFacts(server, 1, 100 * GIB, 90 * GIB, 0, draining.contains(server), ""));
+          new ServerFacts(
+              server, 1, 100 * GIB, 90 * GIB, 0, draining.contains(server), "", Map.of()));
     }
     List<PartitionFacts> partitions = new ArrayList<>();
     for (int p = 0; p < 8; p++) {
-      partitions.add(new PartitionFacts(OLD, GIB, 0));
+      partitions.add(single(OLD, GIB, 0));
     }
     return new ClusterFacts(
         standings,
         List.of(
             new VolumeFacts(new VolumeName("v"), VolumeId.random(), partitions, "", Set.of(), 0)));
+  }
+
+  /** A partition with a single copy. */
+  private static PartitionFacts single(ServerId owner, long usedBytes, double operationsPerSecond) {
+    return new PartitionFacts(owner, usedBytes, operationsPerSecond, List.of(owner), List.of());
   }
 }
