@@ -1,5 +1,6 @@
 package io.sandrift.server.store;
 
+import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.LoopCalls;
 import io.sandrift.volume.catalog.VolumeId;
 import java.util.ArrayList;
@@ -43,11 +44,14 @@ final class TurnBatches<R> {
       inline.attemptOnLoop(
           volume,
           () -> {
+            batches.remove(loop); // more reads may come before the call's end
             inCall.accept(batch);
-            return null;
+            return IoStatus.OK;
           },
           status -> {
-            batches.remove(loop);
+            if (status == null) { // the call was skipped
+              batches.remove(loop);
+            }
             then.accept(batch);
           });
     }

@@ -23,10 +23,17 @@ final class ManualLoop extends Thread implements LoopCalls {
 
   /** For the work of such a thread: ends its turn. */
   static void makeOwnCalls() {
+    makeOwnCalls(() -> {});
+  }
+
+  /** The same, with a task between the calls and their ends. */
+  static void makeOwnCalls(Runnable between) {
     List<Call> own = ((ManualLoop) Thread.currentThread()).calls;
-    while (!own.isEmpty()) {
-      make(own.remove(0));
-    }
+    List<Call> made = List.copyOf(own);
+    own.clear();
+    made.forEach(Call::run);
+    between.run();
+    made.forEach(call -> call.ended(false));
   }
 
   static void make(Call call) {

@@ -35,9 +35,15 @@ class TurnBatchesTest {
   void aBatchWhoseCallIsSkippedIsHandedOnWhole() throws Exception {
     inline.close(0);
 
-    ManualLoop.callsOf(() -> add("begun", "a")).forEach(ManualLoop::make);
+    ManualLoop.callsOf(
+        () -> {
+          add("begun", "a");
+          ManualLoop.makeOwnCalls();
+          add("next");
+          ManualLoop.makeOwnCalls();
+        });
 
-    assertThat(handedOn).containsExactly(List.of("begun", "a"));
+    assertThat(handedOn).containsExactly(List.of("begun", "a"), List.of("next"));
   }
 
   @Test
@@ -51,6 +57,19 @@ class TurnBatchesTest {
         });
 
     assertThat(handedOn).containsExactly(List.of("a"), List.of("b"));
+  }
+
+  /** A loop makes all its calls before it ends any, and the end of one may bring a read. */
+  @Test
+  void aReadBetweenACallAndItsEndIsHandedOnOnce() throws Exception {
+    ManualLoop.callsOf(
+        () -> {
+          add("begun");
+          ManualLoop.makeOwnCalls(() -> add("late"));
+          ManualLoop.makeOwnCalls();
+        });
+
+    assertThat(handedOn).containsExactly(List.of(), List.of("late"));
   }
 
   @Test
