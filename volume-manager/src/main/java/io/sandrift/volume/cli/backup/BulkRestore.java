@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -79,7 +80,7 @@ final class BulkRestore {
           Set.copyOf(server.get(BackupMixin.STATUS).path("jobs").findValuesAsText("id"));
       for (String operation : List.copyOf(running.keySet())) {
         if (!listed.contains(operation)) {
-          ObjectNode row = running.remove(operation);
+          ObjectNode row = Objects.requireNonNull(running.remove(operation));
           attempt(
               row,
               () -> {
