@@ -108,7 +108,7 @@ final class VolumeDeleteCommand implements Runnable {
         .formatted(
             name,
             new ByteSize(volume.path("sizeBytes").asLong()),
-            VolumeViews.used(volume),
+            VolumeViews.used(volume, "space counted with "),
             snapshots == 0 || keepSnapshots
                 ? ""
                 : ", with " + Words.counted(snapshots, "snapshot"));

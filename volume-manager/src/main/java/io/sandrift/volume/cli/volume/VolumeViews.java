@@ -29,7 +29,7 @@ final class VolumeViews {
       String[] cells = {
         volume.path("name").asText(),
         size(volume, "sizeBytes"),
-        used(volume),
+        used(volume, "in:"),
         volume.path("online").asBoolean() ? "yes" : "no",
         volume.path("sessions").asText(),
         copies(volume.path("redundancy")),
@@ -49,11 +49,7 @@ final class VolumeViews {
     TextTable table =
         TextTable.ofPairs()
             .row("Name", volume.path("name").asText())
-            .row(
-                "Used",
-                volume.has("countedAt")
-                    ? "counted with " + volume.path("countedAt").asText()
-                    : used(volume));
+            .row("Used", used(volume, "counted with "));
     if (volume.path("replicas").asInt() > 1 && !volume.has("countedAt")) {
       table.row("Used by all copies", size(volume, "allocatedBytes"));
     }
@@ -183,9 +179,9 @@ final class VolumeViews {
   }
 
   /** What one copy takes, or with which relative that is counted. */
-  static String used(JsonNode volume) {
+  static String used(JsonNode volume, String beforeRelative) {
     if (volume.has("countedAt")) {
-      return "in:" + volume.path("countedAt").asText();
+      return beforeRelative + volume.path("countedAt").asText();
     }
     return size(volume, volume.has("dataBytes") ? "dataBytes" : "allocatedBytes");
   }
