@@ -114,8 +114,7 @@ public final class Initiator implements AutoCloseable {
     if (execution instanceof Execution.Later later) {
       later.start((response, dataIn) -> reply.complete(reply(response, dataIn)));
     } else if (execution instanceof Execution.SendData send) {
-      ByteBuf data = Unpooled.directBuffer((int) send.length());
-      readOn(send, data, 0, reply);
+      return readAll(send);
     } else {
       Execution.ReceiveData receive = (Execution.ReceiveData) execution;
       int length = (int) Math.min(receive.length(), dataOut.length);
@@ -124,28 +123,29 @@ public final class Initiator implements AutoCloseable {
     return reply;
   }
 
-  private static void readOn(
-      Execution.SendData send, ByteBuf data, int offset, CompletableFuture<Reply> reply) {
-    int size = (int) Math.min(PIECE_BYTES, send.length() - offset);
-    if (size == 0) {
-      data.writerIndex(offset);
-      reply.complete(reply(Response.GOOD, data));
-      return;
+  /** A loop chains the pieces, since callbacks that are called at once would fill the stack. */
+  private static CompletableFuture<Reply> readAll(Execution.SendData send) {
+    int length = (int) send.length();
+    ByteBuf data = Unpooled.directBuffer(length);
+    CompletableFuture<Response> last = CompletableFuture.completedFuture(Response.GOOD);
+    for (int offset = 0; offset < length; offset += PIECE_BYTES) {
+      last = readPiece(last, send, data, offset);
     }
-    send.source()
-        .read(
-            offset,
-            data,
-            offset,
-            size,
-            response -> {
-              if (response.status() == ScsiStatus.GOOD) {
-                readOn(send, data, offset + size, reply);
-              } else {
-                data.release();
-                reply.complete(new Reply(response, new byte[0]));
-              }
-            });
+    return last.thenApply(end -> reply(end, data.writerIndex(end.isSuccess() ? length : 0)));
+  }
+
+  private static CompletableFuture<Response> readPiece(
+      CompletableFuture<Response> before, Execution.SendData send, ByteBuf data, int offset) {
+    int size = (int) Math.min(PIECE_BYTES, send.length() - offset);
+    return before.thenCompose(
+        response -> {
+          if (!response.isSuccess()) {
+            return before;
+          }
+          CompletableFuture<Response> piece = new CompletableFuture<>();
+          send.source().read(offset, data, offset, size, piece::complete);
+          return piece;
+        });
   }
 
   private static void writeOn(
