@@ -110,68 +110,74 @@ public final class Initiator implements AutoCloseable {
     if (execution instanceof Execution.Done done) {
       return CompletableFuture.completedFuture(reply(done.response(), done.dataIn()));
     }
-    CompletableFuture<Reply> reply = new CompletableFuture<>();
     if (execution instanceof Execution.Later later) {
+      CompletableFuture<Reply> reply = new CompletableFuture<>();
       later.start((response, dataIn) -> reply.complete(reply(response, dataIn)));
-    } else if (execution instanceof Execution.SendData send) {
-      return readAll(send);
-    } else {
-      Execution.ReceiveData receive = (Execution.ReceiveData) execution;
-      int length = (int) Math.min(receive.length(), dataOut.length);
-      writeOn(receive.sink(), Unpooled.wrappedBuffer(dataOut), 0, length, reply);
+      return reply;
     }
-    return reply;
+    return execution instanceof Execution.SendData send
+        ? readAll(send)
+        : writeAll((Execution.ReceiveData) execution, dataOut);
   }
 
-  /** A loop chains the pieces, since callbacks that are called at once would fill the stack. */
   private static CompletableFuture<Reply> readAll(Execution.SendData send) {
     int length = (int) send.length();
     ByteBuf data = Unpooled.directBuffer(length);
+    return inPieces(
+            length,
+            (offset, size, end) -> send.source().read(offset, data, offset, size, end::complete))
+        .thenApply(last -> reply(last, data.writerIndex(isGood(last) ? length : 0)));
+  }
+
+  private static CompletableFuture<Reply> writeAll(Execution.ReceiveData receive, byte[] dataOut) {
+    int length = (int) Math.min(receive.length(), dataOut.length);
+    ByteBuf data = Unpooled.wrappedBuffer(dataOut);
+    Execution.DataSink sink = receive.sink();
+    return inPieces(
+            length, (offset, size, end) -> sink.write(offset, data, offset, size, end::complete))
+        .thenCompose(
+            last -> {
+              CompletableFuture<Response> end = new CompletableFuture<>();
+              if (isGood(last)) {
+                sink.finish(length, end::complete);
+              } else {
+                sink.discard();
+                end.complete(last);
+              }
+              return end;
+            })
+        .thenApply(response -> new Reply(response, new byte[0]));
+  }
+
+  private interface Transfer {
+    void begin(int offset, int size, CompletableFuture<Response> end);
+  }
+
+  /**
+   * Transfers one piece after another, until one fails. A loop chains them, since callbacks that
+   * are called at once would fill the stack.
+   */
+  private static CompletableFuture<Response> inPieces(int length, Transfer transfer) {
     CompletableFuture<Response> last = CompletableFuture.completedFuture(Response.GOOD);
-    for (int offset = 0; offset < length; offset += PIECE_BYTES) {
-      last = readPiece(last, send, data, offset);
+    for (int next = 0; next < length; next += PIECE_BYTES) {
+      int offset = next;
+      last =
+          last.thenCompose(
+              before -> {
+                CompletableFuture<Response> end = new CompletableFuture<>();
+                if (isGood(before)) {
+                  transfer.begin(offset, Math.min(PIECE_BYTES, length - offset), end);
+                } else {
+                  end.complete(before);
+                }
+                return end;
+              });
     }
-    return last.thenApply(end -> reply(end, data.writerIndex(end.isSuccess() ? length : 0)));
+    return last;
   }
 
-  private static CompletableFuture<Response> readPiece(
-      CompletableFuture<Response> before, Execution.SendData send, ByteBuf data, int offset) {
-    int size = (int) Math.min(PIECE_BYTES, send.length() - offset);
-    return before.thenCompose(
-        response -> {
-          if (!response.isSuccess()) {
-            return before;
-          }
-          CompletableFuture<Response> piece = new CompletableFuture<>();
-          send.source().read(offset, data, offset, size, piece::complete);
-          return piece;
-        });
-  }
-
-  private static void writeOn(
-      Execution.DataSink sink,
-      ByteBuf data,
-      int offset,
-      int length,
-      CompletableFuture<Reply> reply) {
-    int size = Math.min(PIECE_BYTES, length - offset);
-    if (size == 0) {
-      sink.finish(length, response -> reply.complete(new Reply(response, new byte[0])));
-      return;
-    }
-    sink.write(
-        offset,
-        data,
-        offset,
-        size,
-        response -> {
-          if (response.status() == ScsiStatus.GOOD) {
-            writeOn(sink, data, offset + size, length, reply);
-          } else {
-            sink.discard();
-            reply.complete(new Reply(response, new byte[0]));
-          }
-        });
+  private static boolean isGood(Response response) {
+    return response.status() == ScsiStatus.GOOD;
   }
 
   private static Reply reply(Response response, ByteBuf dataIn) {
