@@ -28,10 +28,12 @@ s3_request() {
   "${request[@]}" -H 'x-amz-content-sha256: UNSIGNED-PAYLOAD' "${@:2}"
 }
 has_bucket() { s3_request bench -I || s3_request bench -X PUT; }
+takes_object() { s3_request bench/probe -X PUT -d x && s3_request bench/probe -X DELETE; }
 
 start_s3() {
   command -v weed >/dev/null || { echo "${0##*/}: weed is missing; conda-forge has it in seaweedfs" >&2; exit 1; }
-  mkdir -p "$work/s3"
+  local is_new=false
+  [[ -d $work/s3 ]] || { mkdir "$work/s3" && is_new=true; }
   jq -n '{identities: [{name: "bench", actions: ["Admin", "Read", "Write", "List"],
     credentials: [{accessKey: env.AWS_ACCESS_KEY_ID, secretKey: env.AWS_SECRET_ACCESS_KEY}]}]}' >"$work/s3.json"
   (cd "$work/s3" && exec env -u AWS_ACCESS_KEY_ID -u AWS_SECRET_ACCESS_KEY weed server -dir=. -ip=127.0.0.1 -master.telemetry=false -master.volumeSizeLimitMB=1024 -volume.max=100 \
@@ -40,6 +42,8 @@ start_s3() {
   weed=$!
   pids+=("$weed")
   await 90 has_bucket
+  # A new SeaweedFS takes one object at once, but holds back the next until it has run for 15 s. "backup target add" doesn't wait so long.
+  if $is_new; then await 30 takes_object && await 30 takes_object; fi
 }
 
 s3_far_away() {

@@ -84,10 +84,22 @@ final class RunningS3 implements AutoCloseable {
               .baseUrlFactory((service, region) -> "http://127.0.0.1:" + port)
               .retryMaxAttempts(1)
               .build();
-      await()
-          .atMost(Duration.ofSeconds(90))
-          .ignoreExceptions()
-          .until(() -> client.path(BUCKET).method(HttpMethod.PUT).response().isOk());
+      // A new SeaweedFS takes one object at once, but holds back the next until it has run for
+      // 15 s. That is longer than "backup target add" waits.
+      for (String path : List.of(BUCKET, BUCKET + "/first", BUCKET + "/second")) {
+        byte[] content = new byte[path.equals(BUCKET) ? 0 : 1];
+        await()
+            .atMost(Duration.ofSeconds(90))
+            .ignoreExceptions()
+            .until(
+                () ->
+                    client
+                        .path(path)
+                        .method(HttpMethod.PUT)
+                        .requestBody(content)
+                        .response()
+                        .isOk());
+      }
     } catch (RuntimeException e) {
       close();
       throw e;
