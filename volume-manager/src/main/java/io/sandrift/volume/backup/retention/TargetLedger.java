@@ -95,11 +95,17 @@ public record TargetLedger(
   /**
    * Registers a user, unless its key is registered. A deleted base is left out. The base's root
    * must be read afterwards, since it may have been collected before.
+   *
+   * @throws IllegalStateException if the backup to write is deleted. The user would keep its root
+   *     from removal, although its pieces may be gone
    */
   public TargetLedger register(
       String key, String job, @Nullable BackupName writes, @Nullable BackupName base, Instant now) {
     if (users.containsKey(key)) {
       return this;
+    }
+    if (writes != null && deleted.contains(writes)) {
+      throw new IllegalStateException("the backup was deleted meanwhile");
     }
     long current = generation == 0 ? now.toEpochMilli() : generation;
     Map<String, User> more = new HashMap<>(users);

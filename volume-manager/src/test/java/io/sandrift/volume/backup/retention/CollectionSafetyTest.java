@@ -169,14 +169,20 @@ class CollectionSafetyTest {
                 repository.contents().backups().stream()
                     .filter(name -> !name.equals(job.name))
                     .toList();
-            BackupRegistration registration =
-                BackupRegistration.register(
-                    repository,
-                    this,
-                    job.name.id(),
-                    job.name,
-                    bases.isEmpty() ? null : any(bases),
-                    this::now);
+            BackupRegistration registration;
+            try {
+              registration =
+                  BackupRegistration.register(
+                      repository,
+                      this,
+                      job.name.id(),
+                      job.name,
+                      bases.isEmpty() ? null : any(bases),
+                      this::now);
+            } catch (IllegalStateException deleted) {
+              assertThat(job.hasEnded).as("only a former leader is refused").isTrue();
+              return;
+            }
             save.run();
             ObjectId top =
                 registration

@@ -52,4 +52,17 @@ class TargetLedgerTest {
     assertThatThrownBy(() -> ended(running).announce("key", user, "token", NOW))
         .isInstanceOf(IllegalStateException.class);
   }
+
+  @Test
+  void aFormerLeaderDoesNotRegisterADeletedBackupAgain() {
+    assertThatThrownBy(() -> ended(announced).register("key", "job", NEW, null, NOW))
+        .isInstanceOf(IllegalStateException.class);
+  }
+
+  @Test
+  void aNewLeaderFindsTheRegistrationOfABackupThatWasDeletedMeanwhile() {
+    TargetLedger deleted = running.delete(List.of(NEW));
+
+    assertThat(deleted.register("key", "job", NEW, null, NOW)).isEqualTo(deleted);
+  }
 }
