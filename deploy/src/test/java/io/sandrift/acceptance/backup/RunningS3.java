@@ -1,5 +1,6 @@
 package io.sandrift.acceptance.backup;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 
@@ -37,6 +38,7 @@ final class RunningS3 implements AutoCloseable {
   private final Random random = new Random(1);
   private final AtomicInteger faults = new AtomicInteger();
   private volatile double faultShare;
+  private volatile String cutRequest = "";
 
   RunningS3(Path directory) throws Exception {
     Path identities =
@@ -124,6 +126,11 @@ final class RunningS3 implements AutoCloseable {
     faultShare = share;
   }
 
+  /** Cuts the connection of each request that begins with this text; empty for none. */
+  void cut(String request) {
+    cutRequest = request;
+  }
+
   int faults() {
     return faults.get();
   }
@@ -140,6 +147,10 @@ final class RunningS3 implements AutoCloseable {
       to.setTcpNoDelay(true);
       byte[] buffer = new byte[256 << 10];
       for (int length; (length = from.getInputStream().read(buffer)) > 0; ) {
+        String cut = cutRequest;
+        if (!cut.isEmpty() && new String(buffer, 0, length, ISO_8859_1).startsWith(cut)) {
+          return;
+        }
         if (random.nextDouble() < faultShare) {
           if (faults.incrementAndGet() % 2 == 0 && isRequest) {
             from.getOutputStream().write(SLOW_DOWN);

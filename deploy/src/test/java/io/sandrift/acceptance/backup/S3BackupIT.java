@@ -27,10 +27,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,6 +62,15 @@ class S3BackupIT {
     }
   }
 
+  @BeforeEach
+  void restartKilledServers() throws Exception {
+    for (RunningCluster.Server server : cluster.servers()) {
+      if (!server.isAlive()) {
+        server.restart();
+      }
+    }
+  }
+
   private static String run(int exitCode, String command) {
     return Sandrift.runHere(cluster.liveAdmin(), exitCode, command);
   }
@@ -71,13 +82,18 @@ class S3BackupIT {
 
   private static String addTarget(String bucket, String accessKey, String secretKey)
       throws IOException {
+    return addTarget("offsite", bucket, accessKey, secretKey);
+  }
+
+  private static String addTarget(String name, String bucket, String accessKey, String secretKey)
+      throws IOException {
     Path credentials = Files.createTempFile(files, "s3", ".ini");
     Files.writeString(
         credentials,
         "[default]\naws_access_key_id = %s\naws_secret_access_key = %s\n"
             .formatted(accessKey, secretKey));
-    return "backup target add offsite s3://%s/site/one --endpoint %s --credentials-file %s --key-file %s"
-        .formatted(bucket, s3.endpoint(), credentials, files.resolve("key"));
+    return "backup target add %s s3://%s/site/%s --endpoint %s --credentials-file %s --key-file %s"
+        .formatted(name, bucket, name, s3.endpoint(), credentials, files.resolve(name + ".key"));
   }
 
   @Test
@@ -131,9 +147,7 @@ class S3BackupIT {
       s3.fail(0.02);
       awaitJob(job, state -> state.path("progress").asDouble() >= 0.3);
       s3.fail(1);
-      JsonNode waiting =
-          awaitJob(job, state -> state.path("detail").asText().contains("waiting: "));
-      int leader = cluster.server(1).id().equals(waiting.path("server").asText()) ? 1 : 2;
+      int leader = leaderOf(awaitWaiting(job));
       cluster.server(leader).kill();
       s3.fail(0.02);
       try (BlockDevice db = mount(host, cluster.server(3 - leader), "db")) {
@@ -163,6 +177,72 @@ class S3BackupIT {
     } finally {
       s3.fail(0);
     }
+  }
+
+  @Test
+  void aBackupWhoseLeaderDiesWhileWritingItsRootIsFinishedByAnother() throws Exception {
+    JsonNode job = killLeaderAtSecondRoot("same", base -> {});
+
+    assertThat(job.path("state").asText()).as("%s", job).isEqualTo("done");
+  }
+
+  /** Without its base's snapshot, the next leader builds a tree that shares no page with it. */
+  @Test
+  void aBackupGetsNoOtherTreeWhileAFormerLeadersRootMayArrive() throws Exception {
+    JsonNode job =
+        killLeaderAtSecondRoot(
+            "other", base -> run(0, "snapshot delete --yes --force other:backup-" + base));
+
+    assertThat(job.path("state").asText()).as("%s", job).isEqualTo("failed");
+    assertThat(job.toString()).contains("make a new one");
+    run(0, "backup create other --to other");
+  }
+
+  /**
+   * Backs a new volume up twice, to a target of the same name, and returns the second job when it
+   * has ended.
+   *
+   * @param beforeKill gets the first backup's id
+   */
+  private static JsonNode killLeaderAtSecondRoot(String name, Consumer<String> beforeKill)
+      throws Exception {
+    run(0, addTarget(name, RunningS3.BUCKET, RunningS3.ACCESS_KEY, RunningS3.SECRET_KEY));
+    cluster.createVolume(name, Map.of("sizeBytes", 1024 * MIB, "partitions", 1, "replicas", 2));
+    write(name, 0);
+    String create = "backup create %s --to %s --no-wait".formatted(name, name);
+    String base = json(create).path("id").asText();
+    awaitJob(base, state -> state.path("state").asText().equals("done"));
+    // A collection begins a new generation, so that pages which are built anew get new names.
+    run(0, "backup collect " + name);
+    write(name, 600 * MIB); // in another page of the index
+
+    String job;
+    s3.cut("PUT /%s/site/%s/backups/".formatted(RunningS3.BUCKET, name));
+    try {
+      job = json(create).path("id").asText();
+      JsonNode waiting = awaitWaiting(job);
+      beforeKill.accept(base.replace("backup-", ""));
+      cluster.server(leaderOf(waiting)).kill();
+    } finally {
+      s3.cut("");
+    }
+    return awaitJob(job, state -> state.has("ended"));
+  }
+
+  private static void write(String volume, long offset) throws Exception {
+    try (Initiator host = new Initiator(InitiatorOptions.DEFAULT);
+        BlockDevice device = mount(host, cluster.server(1), volume)) {
+      device.write(offset, ByteBuffer.allocate(4096).put(0, (byte) 1));
+      device.flush();
+    }
+  }
+
+  private static JsonNode awaitWaiting(String job) {
+    return awaitJob(job, state -> state.path("detail").asText().contains("waiting: "));
+  }
+
+  private static int leaderOf(JsonNode job) {
+    return cluster.server(1).id().equals(job.path("server").asText()) ? 1 : 2;
   }
 
   private static BlockDevice mount(Initiator host, RunningCluster.Server server, String volume) {

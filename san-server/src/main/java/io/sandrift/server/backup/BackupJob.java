@@ -57,24 +57,43 @@ public record BackupJob(
    *
    * @param volume its id; in a verification, the one that the target has
    * @param backup that is restored or verified; null to verify all
+   * @param tree that a backup's root names; null until a leader is about to write the root
    */
   public record Part(
       String volume,
       String name,
       @Nullable BackupName backup,
       @Nullable Checkpoint checkpoint,
+      @Nullable String tree,
       boolean done) {
 
+    static Part of(String volume, String name, @Nullable BackupName backup) {
+      return new Part(volume, name, backup, null, null, false);
+    }
+
     static Part of(Volume volume, @Nullable BackupName backup) {
-      return new Part(volume.id().toString(), volume.name().value(), backup, null, false);
+      return of(volume.id().toString(), volume.name().value(), backup);
     }
 
     Part at(@Nullable Checkpoint reached) {
-      return new Part(volume, name, backup, reached, done);
+      return new Part(volume, name, backup, reached, tree, done);
+    }
+
+    /**
+     * Settles the tree, and refuses a second one. A former leader's write of the root may arrive at
+     * any time, and would bring back a tree whose objects a collection has deleted.
+     */
+    Part settledOn(@Nullable ObjectId top) {
+      String own = top == null ? "" : top.name();
+      if (tree != null && !tree.equals(own)) {
+        throw BackupException.conflict(
+            "the backup was interrupted at its very end, and can't go on; make a new one");
+      }
+      return new Part(volume, name, backup, checkpoint, own, done);
     }
 
     Part finished() {
-      return new Part(volume, name, backup, checkpoint, true);
+      return new Part(volume, name, backup, checkpoint, tree, true);
     }
   }
 

@@ -127,7 +127,7 @@ record BackupTables(
       queue(
           new BackupJob.Order(
               BackupJob.Kind.VERIFY, order.target(), "", now, order.bytesPerSecond(), false),
-          List.of(new BackupJob.Part(volume, name, null, null, false)));
+          List.of(BackupJob.Part.of(volume, name, null)));
     }
   }
 

@@ -244,8 +244,7 @@ public final class Backups implements AutoCloseable {
     BackupIndex index = index(target);
     if (!backup.isEmpty()) {
       BackupName name = named(target, index, volume).find(backup);
-      return tables.queue(
-          order, List.of(new BackupJob.Part(name.volume(), volume, name, null, false)));
+      return tables.queue(order, List.of(BackupJob.Part.of(name.volume(), volume, name)));
     }
     List<BackupName> names = volume.isEmpty() ? List.of() : named(target, index, volume).all();
     return tables.queue(
@@ -253,7 +252,7 @@ public final class Backups implements AutoCloseable {
         names.stream()
             .map(BackupName::volume)
             .distinct()
-            .map(id -> new BackupJob.Part(id, volume, null, null, false))
+            .map(id -> BackupJob.Part.of(id, volume, null))
             .toList());
   }
 

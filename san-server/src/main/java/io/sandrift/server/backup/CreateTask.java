@@ -169,6 +169,7 @@ final class CreateTask implements JobTask {
                   index.relatives(
                       job, name, volumeName, previous, coverage.status().notes().origin())));
       repository.requireWriter(targets.cluster());
+      control.save(current(control, part).settledOn(top));
       registration.commit(root);
       tables.changeStatus(
           target.name(),

@@ -115,8 +115,7 @@ public final class Restores {
     VolumeId id = existing.map(Volume::id).orElseGet(VolumeId::randomOfSecondKind);
     BackupJob job =
         BackupJob.queued(
-            order,
-            List.of(new BackupJob.Part(id.toString(), spec.name().value(), name, null, false)));
+            order, List.of(BackupJob.Part.of(id.toString(), spec.name().value(), name)));
     if (spec.live().replicas() < original.live().replicas()) {
       warnings.add(
           "the volume had %d copies, and gets %d"

@@ -48,7 +48,7 @@ class RestoreChoiceTest {
     return new BackupJob(
         "%d1221-090000-%08x".formatted(2099 - jobs, ++jobs),
         new BackupJob.Order(BackupJob.Kind.CREATE, "nas", "me", Instant.EPOCH, 0, false),
-        Stream.of(volumes).map(id -> new BackupJob.Part(id, "", null, null, false)).toList(),
+        Stream.of(volumes).map(id -> BackupJob.Part.of(id, "", null)).toList(),
         new BackupJob.Progress(0, 0, 0, "", 0),
         "",
         0,
