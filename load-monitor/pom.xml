@@ -28,6 +28,12 @@
       <artifactId>jackson-databind</artifactId>
     </dependency>
     <dependency>
+      <!-- For LibraryFaults, which only Logback's configuration loads. -->
+      <groupId>ch.qos.logback</groupId>
+      <artifactId>logback-classic</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <groupId>org.apache.curator</groupId>
       <artifactId>curator-test</artifactId>
       <scope>test</scope>
@@ -37,7 +43,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- Offers FreshZooKeeper and QuickPolling to the tests of the other modules. -->
+        <!-- Offers FreshZooKeeper, FaultCheck and the rest of the test kit to the tests of the other modules. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
@@ -61,6 +67,10 @@
                 <include>io/sandrift/load/Seeded*</include>
                 <include>io/sandrift/load/Draws.class</include>
                 <include>io/sandrift/load/Draws$*</include>
+                <include>io/sandrift/load/TestProgress*</include>
+                <include>**/ExpectedFault.class</include>
+                <include>**/FaultCheck.class</include>
+                <include>junit-platform.properties</include>
                 <include>failed-seeds.txt</include>
                 <include>META-INF/services/*</include>
               </includes>

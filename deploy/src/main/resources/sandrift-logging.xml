@@ -2,6 +2,7 @@
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
   <!-- Defines the appender "console"; the setting log.format chooses which. -->
   <include resource="sandrift-logging-${sandrift.log.format:-text}.xml"/>
+  <turboFilter class="io.sandrift.load.fault.LibraryFaults"/>
   <appender name="recent" class="io.sandrift.deploy.logging.RecentLines"/>
   <logger name="org.apache.zookeeper" level="ERROR"/>
   <!-- It logs a stack trace for each connection that fails. Commands say themselves when none succeeds. -->

@@ -12,6 +12,7 @@ import io.sandrift.deploy.help.WrongCommandLine;
 import io.sandrift.deploy.host.HostCommand;
 import io.sandrift.deploy.machine.MachineCommands;
 import io.sandrift.deploy.simulation.SimulateCommand;
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.server.node.ServerCommand;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
@@ -75,6 +76,7 @@ public final class Sandrift {
     if (System.getProperty("logback.configurationFile") == null) {
       System.setProperty("logback.configurationFile", "sandrift-logging.xml");
     }
+    Thread.setDefaultUncaughtExceptionHandler(FaultHandler::threadDied);
     System.exit(
         commandLineFor(arguments.length > 0 ? arguments[0] : "", System.getenv())
             .execute(arguments));

@@ -1,6 +1,9 @@
 package io.sandrift.load.ensemble;
 
+import io.sandrift.load.fault.FaultHandler;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collection;
@@ -58,8 +61,7 @@ public final class ConnectionGate {
         boolean isHurried = Thread.interrupted();
         if (!passes(now, probes, new OneAttempt(host, hosts.size()))) {
           LockSupport.parkNanos(isHurried ? 0 : PAUSE.toNanos());
-          // The client takes this for a failed attempt: it fails its requests, and tries again.
-          throw new IllegalStateException("ZooKeeper at " + host + " hasn't passed the check");
+          throw failedAttempt("ZooKeeper at " + host + " hasn't passed the check");
         }
         if (isHurried) {
           Thread.currentThread().interrupt();
@@ -84,12 +86,18 @@ public final class ConnectionGate {
     };
   }
 
+  /** The client takes this for a failed attempt: it fails its requests, and tries again. */
+  private static UncheckedIOException failedAttempt(String reason) {
+    return new UncheckedIOException(new ConnectException(reason));
+  }
+
   private static boolean passes(Check check, Probes probes, HostProvider host) {
     try (ZooKeeper probe = probes.open(host)) {
       return check.passes(probe);
     } catch (KeeperException.ConnectionLossException | InterruptedException e) {
       return false;
     } catch (KeeperException | IOException | RuntimeException e) {
+      FaultHandler.reportIfBug("Checking ZooKeeper", e);
       LOG.warn("ZooKeeper can't be checked, and so isn't used: {}", e.toString());
       return false;
     }
@@ -110,7 +118,7 @@ public final class ConnectionGate {
     public InetSocketAddress next(long spinDelay) {
       if (isUsed) {
         LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
-        throw new IllegalStateException("the probe has had its attempt");
+        throw failedAttempt("the probe has had its attempt");
       }
       isUsed = true;
       return host;

@@ -2,6 +2,7 @@ package io.sandrift.load.gossip;
 
 import io.sandrift.load.ensemble.Ensemble;
 import io.sandrift.load.ensemble.ZnodeTree;
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.sample.Sample;
 import io.sandrift.load.sample.SampleFormatException;
@@ -281,6 +282,7 @@ public final class ZooKeeperGossip implements AutoCloseable {
   }
 
   private void failed(String what, Exception e) {
+    FaultHandler.reportIfBug("Exchanging load samples", e);
     failures.increment();
     if (!closed) {
       LOG.warn("{}: {}; retrying", what, e.toString());

@@ -2,6 +2,7 @@ package io.sandrift.load.service;
 
 import io.sandrift.load.ensemble.ZnodeTable;
 import io.sandrift.load.ensemble.ZnodeTree;
+import io.sandrift.load.membership.MembershipException;
 import io.sandrift.load.membership.ServerId;
 import java.io.IOException;
 import java.util.HashMap;
@@ -35,7 +36,7 @@ public final class NodeDirectory implements AutoCloseable {
             zookeeper,
             NODES,
             new ZnodeTable.Format<>(
-                ServiceJson::encode, NodeDirectory::decode, IllegalStateException::new));
+                ServiceJson::encode, NodeDirectory::decode, MembershipException::new));
     table.onChange(node -> index());
   }
 

@@ -1,6 +1,7 @@
 package io.sandrift.load.service;
 
 import io.sandrift.load.ensemble.Ensemble;
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.task.Worker;
 import java.time.Clock;
 import java.time.Duration;
@@ -62,6 +63,7 @@ public final class NodePublisher implements AutoCloseable {
           zookeeper, NodeDirectory.NODES + "/" + report.node(), ServiceJson.encode(report));
       published = report;
     } catch (Exception e) {
+      FaultHandler.reportIfBug("Publishing the node's report", e);
       published = null;
       LOG.warn("Could not publish the node's report: {}; retrying", e.toString());
     }

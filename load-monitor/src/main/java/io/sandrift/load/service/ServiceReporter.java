@@ -1,5 +1,6 @@
 package io.sandrift.load.service;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.task.Worker;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -108,7 +109,7 @@ public final class ServiceReporter implements AutoCloseable {
             e.getMessage());
       }
     } catch (RuntimeException e) {
-      LOG.error("Could not send a service message", e);
+      FaultHandler.report("Sending a service message", e);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.sandrift.load.task;
 
+import io.sandrift.load.fault.FaultHandler;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -18,7 +19,8 @@ import org.slf4j.LoggerFactory;
  * A named background thread. Safe for all threads.
  *
  * <ul>
- *   <li>A task that throws is logged. It affects no other task, and not its own repetition.
+ *   <li>A task that throws is reported to the {@link FaultHandler}. It affects no other task, and
+ *       not its own repetition.
  *   <li>After {@link #close}, tasks are dropped, so callers need not care whether the server stops.
  *   <li>The thread is never interrupted, because Java would close any file that it is using.
  * </ul>
@@ -99,6 +101,10 @@ public final class Worker implements Executor, AutoCloseable {
         result.complete(task.call());
       }
     } catch (Throwable e) {
+      // The caller may have stopped waiting, or may take any failure for one of a disk or a peer.
+      if (!isClosed) {
+        FaultHandler.reportIfBug("A task on thread " + Thread.currentThread().getName(), e);
+      }
       result.completeExceptionally(e);
     }
   }
@@ -191,7 +197,7 @@ public final class Worker implements Executor, AutoCloseable {
         if (isClosed) {
           LOG.debug("A task failed while its thread was closing", e);
         } else {
-          LOG.error("A task on thread {} failed", Thread.currentThread().getName(), e);
+          FaultHandler.report("A task on thread " + Thread.currentThread().getName(), e);
         }
       }
     };

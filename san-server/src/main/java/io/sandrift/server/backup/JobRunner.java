@@ -1,9 +1,11 @@
 package io.sandrift.server.backup;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.task.Rounds;
 import io.sandrift.load.task.Worker;
 import io.sandrift.volume.backup.format.WrongKeyException;
+import io.sandrift.volume.backup.retention.BackupEndedException;
 import io.sandrift.volume.backup.target.TargetException;
 import io.sandrift.volume.backup.transfer.Window;
 import io.sandrift.volume.catalog.CatalogException;
@@ -199,6 +201,7 @@ final class JobRunner implements AutoCloseable {
     } catch (JobControl.LeadLostException e) {
       log.info("Backup job {} is left to another server", job.id());
     } catch (RuntimeException e) {
+      FaultHandler.reportIfBug("Finishing a backup job", e);
       log.warn("Backup job {} is finished later: {}", job.id(), e.toString());
       LockSupport.parkNanos(RETRY_PAUSE.toNanos());
     } finally {
@@ -220,9 +223,14 @@ final class JobRunner implements AutoCloseable {
       return rest(control, e) ? null : String.valueOf(e.getMessage());
     } catch (JobControl.LeadLostException e) {
       throw e;
-    } catch (BackupException | TargetException | LineageException | WrongKeyException e) {
+    } catch (BackupException
+        | BackupEndedException
+        | TargetException
+        | LineageException
+        | WrongKeyException e) {
       return String.valueOf(e.getMessage());
     } catch (RuntimeException e) {
+      FaultHandler.reportIfBug("A backup job", e);
       log.warn("Backup job {} has failed", control.job().id(), e);
       return e.toString();
     }

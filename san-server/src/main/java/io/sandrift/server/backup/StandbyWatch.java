@@ -63,6 +63,16 @@ final class StandbyWatch implements AutoCloseable {
 
   private void look(String name, List<Standby> standbys) {
     try {
+      update(name, standbys);
+    } catch (CatalogException e) {
+      log.debug("Standby volumes wait for ZooKeeper: {}", e.getMessage());
+    } finally {
+      beingLookedAt.remove(name);
+    }
+  }
+
+  private void update(String name, List<Standby> standbys) {
+    try {
       BackupTarget target = targets.get(name);
       if (target.location().needsCredentials() && !isBucketDue(name)) {
         return;
@@ -78,10 +88,6 @@ final class StandbyWatch implements AutoCloseable {
           .forEach(
               standby ->
                   tables.changeStandby(standby.volume().toString(), its -> its.failed(failure)));
-    } catch (CatalogException e) {
-      log.debug("Standby volumes wait for ZooKeeper: {}", e.getMessage());
-    } finally {
-      beingLookedAt.remove(name);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.sandrift.server.backup;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.task.Worker;
 import io.sandrift.volume.backup.format.Repository;
 import io.sandrift.volume.backup.target.TargetException;
@@ -65,7 +66,9 @@ final class TargetCalls {
     } finally {
       if (!answer.isDone()) {
         abandoned.incrementAndGet();
-        answer.whenComplete((result, failure) -> abandoned.decrementAndGet());
+        answer
+            .whenComplete((result, failure) -> abandoned.decrementAndGet())
+            .exceptionally(FaultHandler::endOfChain);
       }
     }
   }

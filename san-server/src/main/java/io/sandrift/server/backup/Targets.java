@@ -2,6 +2,7 @@ package io.sandrift.server.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
@@ -220,6 +221,7 @@ public final class Targets {
       Repository repository = open(target);
       return new ProbeResult("", target.writable() && !repository.requireWritable());
     } catch (RuntimeException e) {
+      FaultHandler.reportIfBug("Probing a backup target", e);
       return new ProbeResult(String.valueOf(e.getMessage()), false);
     }
   }

@@ -1,5 +1,6 @@
 package io.sandrift.server.balance;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Worker;
@@ -115,7 +116,8 @@ public final class FirstHome implements AutoCloseable {
                   && mayBeHome.test(volume.spec())) {
                 gather(volume, zones);
               }
-            });
+            })
+        .exceptionally(FaultHandler::endOfChain);
   }
 
   private void gather(HostedLineage volume, Map<ServerId, String> zones) {

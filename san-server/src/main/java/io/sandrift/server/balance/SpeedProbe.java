@@ -1,5 +1,6 @@
 package io.sandrift.server.balance;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.task.Worker;
 import java.io.IOException;
 import java.time.Duration;
@@ -90,7 +91,8 @@ final class SpeedProbe<C> {
             (done, failure) -> {
               threads.decrementAndGet();
               then.run();
-            });
+            })
+        .exceptionally(FaultHandler::endOfChain);
     IntStream.range(0, LANES).forEach(lane -> worker.execute(() -> run(exercise, lane, counters)));
     worker.finish();
   }
@@ -109,6 +111,7 @@ final class SpeedProbe<C> {
     try {
       exercise.run(lane, () -> takeAStep(counters));
     } catch (IOException | RuntimeException e) {
+      FaultHandler.reportIfBug("A speed probe", e);
       hasFailed = true;
       LOG.debug("A speed probe has failed: {}", e.toString());
     } finally {

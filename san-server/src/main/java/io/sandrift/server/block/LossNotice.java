@@ -1,5 +1,6 @@
 package io.sandrift.server.block;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.server.block.BlockRequest.Operation;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
@@ -177,7 +178,8 @@ public final class LossNotice implements Stage {
     inheritedAfterFlush(isWhole)
         .whenComplete(
             (isInherited, failure) ->
-                flush.end(failure == null ? judge(isWhole, noticesBefore) : IoStatus.UNAVAILABLE));
+                flush.end(failure == null ? judge(isWhole, noticesBefore) : IoStatus.UNAVAILABLE))
+        .exceptionally(FaultHandler::endOfChain);
   }
 
   private synchronized CompletableFuture<Boolean> inheritedAfterFlush(boolean isWhole) {

@@ -1,5 +1,6 @@
 package io.sandrift.server.block;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.server.block.BlockRequest.Operation;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -230,7 +231,8 @@ final class NexusGates {
               admitOnly(valid);
               dropCovered(floorBefore);
             })
-        .whenComplete((read, failure) -> endReading());
+        .whenComplete((read, failure) -> endReading())
+        .exceptionally(FaultHandler::endOfChain);
   }
 
   /**

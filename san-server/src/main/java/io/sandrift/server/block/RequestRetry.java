@@ -1,5 +1,6 @@
 package io.sandrift.server.block;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.DeadlineClock;
 import io.sandrift.server.block.BlockRequest.Operation;
@@ -236,7 +237,8 @@ class RequestRetry implements EndListener {
                 } else {
                   afterPause();
                 }
-              });
+              })
+          .exceptionally(FaultHandler::endOfChain);
     } else {
       if (map.isReplicated()) {
         route.expectChange();

@@ -1,6 +1,7 @@
 package io.sandrift.server.block;
 
 import io.netty.util.concurrent.EventExecutor;
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.DeadlineClock;
 import io.sandrift.volume.partition.PartitionEntry;
@@ -165,7 +166,9 @@ public final class Route implements Stage, AutoCloseable {
                       .filter(owner -> !isHere(owner))
                       .map(owner -> remote(owner).open().exceptionally(failure -> null))
                       .toArray(CompletableFuture[]::new);
-              CompletableFuture.allOf(openings).thenRun(() -> all.complete(null));
+              CompletableFuture.allOf(openings)
+                  .thenRun(() -> all.complete(null))
+                  .exceptionally(FaultHandler::endOfChain);
             });
     if (!begun) {
       all.complete(null);
@@ -316,7 +319,7 @@ public final class Route implements Stage, AutoCloseable {
   /** Runs the work after a pause; false if the nexus's thread has ended. */
   boolean later(Runnable work, long pauseMillis) {
     try {
-      loop.schedule(work, pauseMillis, TimeUnit.MILLISECONDS);
+      loop.schedule(FaultHandler.guarded(work), pauseMillis, TimeUnit.MILLISECONDS);
       return true;
     } catch (RejectedExecutionException e) {
       return false;

@@ -2,6 +2,7 @@ package io.sandrift.server.disks;
 
 import static java.util.Objects.requireNonNull;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.server.disks.DiskBalance.Shedding;
 import io.sandrift.server.disks.DiskBalance.Site;
 import io.sandrift.server.disks.MovePolicy.Duty;
@@ -9,7 +10,6 @@ import io.sandrift.server.disks.MovePolicy.Health;
 import io.sandrift.server.disks.MovePolicy.State;
 import io.sandrift.server.disks.MovePolicy.Step;
 import io.sandrift.server.replication.FaultPoint;
-import io.sandrift.server.replication.disks.Bugs;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.replication.disks.Locations;
@@ -185,7 +185,8 @@ final class DiskMover {
       task.run();
     } catch (StoreException | RuntimeException e) {
       String name = copies.spec(id).map(spec -> spec.name().toString()).orElse(id.toString());
-      String why = Bugs.report("A move", e) ? "see the server's log: " + e : e.getMessage();
+      String why =
+          FaultHandler.reportIfBug("A move", e) ? "see the server's log: " + e : e.getMessage();
       String problem = "volume '%s' can't move: %s".formatted(name, why);
       if (work.problem == null && !isStopping()) {
         LOG.warn("{}", problem);

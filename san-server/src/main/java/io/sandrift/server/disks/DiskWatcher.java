@@ -1,7 +1,7 @@
 package io.sandrift.server.disks;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.task.Worker;
-import io.sandrift.server.replication.disks.Bugs;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.store.file.StoreException;
@@ -104,7 +104,8 @@ final class DiskWatcher implements AutoCloseable {
     for (AddedDisk added : open.values()) {
       Disk.State state = added.judge();
       synchronized (this) {
-        if (state == added.disk().state() || !open.containsValue(added)) {
+        Disk.State before = added.disk().state();
+        if (state == before || before == Disk.State.GONE || !open.containsValue(added)) {
           continue;
         }
         disks.setState(added.disk(), state);
@@ -139,7 +140,8 @@ final class DiskWatcher implements AutoCloseable {
                 withFailedSync.add(number);
               }
               released.complete(true);
-            });
+            })
+        .exceptionally(FaultHandler::endOfChain);
   }
 
   /** Whether a disk that has vanished still has open files. */
@@ -218,7 +220,7 @@ final class DiskWatcher implements AutoCloseable {
         return true;
       }
     } catch (IOException | StoreException | RuntimeException e) {
-      Bugs.report("Opening " + mount, e);
+      FaultHandler.reportIfBug("Opening " + mount, e);
       refuse(entry, mount + " can't be opened: " + e.getMessage());
     }
     if (added != null) {

@@ -1,9 +1,9 @@
 package io.sandrift.server.disks;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.KnownLineage;
 import io.sandrift.server.replication.FaultPoint;
-import io.sandrift.server.replication.disks.Bugs;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.replication.disks.Locations;
@@ -50,7 +50,7 @@ record Leftovers(
     try {
       return hasTrueLocations(known) && judge(work, disk, known.spec(), arrival);
     } catch (StoreException | RuntimeException e) {
-      if (Bugs.report("Freeing leftovers", e)) {
+      if (FaultHandler.reportIfBug("Freeing orphaned data", e)) {
         work.fail(kept(known.spec(), "see the server's log: " + e), clock.getAsLong());
       }
       LOG.debug("Leftovers of volume {} are freed later: {}", id, e.toString());

@@ -1,5 +1,6 @@
 package io.sandrift.server.disks;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.hosting.ClosableLineage;
 import io.sandrift.server.replication.FaultPoint;
@@ -320,6 +321,7 @@ final class Relocation {
       LOG.warn(
           "A move in volume '{}' waits for ZooKeeper: {}", extents.spec().name(), e.getMessage());
     } catch (RuntimeException e) {
+      FaultHandler.reportIfBug("Recording a move", e);
       // The record may be saved nevertheless, so not even a bug may end the suspension.
       LOG.error("A move in volume '{}' can't be recorded", extents.spec().name(), e);
     }

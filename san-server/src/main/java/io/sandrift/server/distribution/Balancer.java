@@ -1,5 +1,6 @@
 package io.sandrift.server.distribution;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.sample.Sample;
 import io.sandrift.load.sample.SessionLoad;
@@ -88,7 +89,8 @@ final class Balancer {
             Trace.begin().toString());
     move.apply(order, each.from())
         .whenCompleteAsync(
-            (done, failure) -> allocator.moved(service, each, failure == null), thread);
+            (done, failure) -> allocator.moved(service, each, failure == null), thread)
+        .exceptionally(FaultHandler::endOfChain);
   }
 
   /** Returns the types of service whose sessions put load on some server. */

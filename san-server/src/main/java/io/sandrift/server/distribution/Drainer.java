@@ -1,5 +1,6 @@
 package io.sandrift.server.distribution;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.net.Trace;
 import io.sandrift.server.net.peer.PeerRpc;
@@ -136,7 +137,8 @@ final class Drainer {
                     path.target().alias());
               }
             },
-            thread);
+            thread)
+        .exceptionally(FaultHandler::endOfChain);
   }
 
   /** A silent host can't be asked to move. */
@@ -173,7 +175,8 @@ final class Drainer {
               if (failure != null) {
                 LOG.info("{} did not ask {} to log in again: {}", server, session, failure);
               }
-            });
+            })
+        .exceptionally(FaultHandler::endOfChain);
   }
 
   private void moveAway(ServedSessions.Served each, String reason) {

@@ -1,5 +1,6 @@
 package io.sandrift.server.distribution;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Worker;
 import io.sandrift.load.view.Expected;
@@ -163,7 +164,8 @@ final class Handover {
                 end(move, conflict(id, place.detail()));
               }
             },
-            thread);
+            thread)
+        .exceptionally(FaultHandler::endOfChain);
     return move.outcome();
   }
 
@@ -175,7 +177,8 @@ final class Handover {
             move.to().value(),
             valid);
     rpc.askAll(environment.members(), DistributionMessages.MOVING, news, NEWS_LIMIT)
-        .thenRunAsync(() -> askForLogout(move), thread);
+        .thenRunAsync(() -> askForLogout(move), thread)
+        .exceptionally(FaultHandler::endOfChain);
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.sandrift.server.distribution;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.service.IntakeClaim;
 import io.sandrift.load.service.NodeIntake;
@@ -233,7 +234,8 @@ final class Intakes implements AutoCloseable {
                       if (failure == null && answer.ok()) {
                         list.confirm(state.service(), intake, state.epoch());
                       }
-                    }));
+                    }))
+        .exceptionally(FaultHandler::endOfChain);
   }
 
   private boolean isConfirmed(String service, long epoch) {

@@ -1,6 +1,7 @@
 package io.sandrift.server.distribution;
 
 import io.sandrift.iscsi.text.TargetAddress;
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Worker;
 import io.sandrift.load.view.ServerLoad;
@@ -149,13 +150,17 @@ final class LoginRouter {
                         known -> route(locator.traced(known), target, reached), thread)
                     .whenComplete(
                         (found, failure) -> {
-                          if (failure != null) {
+                          if (failure != null
+                              && !FaultHandler.reportIfBug("Choosing a server", failure)) {
                             LOG.error("no decision for {}", who, failure);
                           }
                           route.complete(failure == null ? found : here);
-                        });
+                        })
+                    .exceptionally(FaultHandler::endOfChain);
               } catch (RuntimeException e) {
-                LOG.error("no decision for {}", who, e);
+                if (!FaultHandler.reportIfBug("Choosing a server", e)) {
+                  LOG.error("no decision for {}", who, e);
+                }
                 route.complete(here);
               }
             });

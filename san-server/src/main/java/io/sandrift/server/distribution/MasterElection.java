@@ -2,6 +2,7 @@ package io.sandrift.server.distribution;
 
 import io.sandrift.load.ensemble.Ensemble;
 import io.sandrift.load.ensemble.ZnodeTree;
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -143,6 +144,7 @@ final class MasterElection implements KnownMaster, AutoCloseable {
         elected.accept(before, now);
       }
     } catch (Exception e) {
+      FaultHandler.reportIfBug("Recording the election", e);
       // Until then, each server decides for itself. The latch is lost with the session
       // anyway.
       LOG.warn(

@@ -1,5 +1,6 @@
 package io.sandrift.server.distribution;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.peer.Topic;
@@ -51,7 +52,8 @@ final class MoveClaim {
                 }
                 claimNext();
               },
-              thread);
+              thread)
+          .exceptionally(FaultHandler::endOfChain);
     }
     claimNext();
     return outcome;
@@ -79,7 +81,8 @@ final class MoveClaim {
               }
               claimNext();
             },
-            thread);
+            thread)
+        .exceptionally(FaultHandler::endOfChain);
   }
 
   private <Q> CompletableFuture<DistributionMessages.Done> ask(

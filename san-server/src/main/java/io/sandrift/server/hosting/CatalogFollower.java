@@ -1,5 +1,6 @@
 package io.sandrift.server.hosting;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.task.Worker;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.DeletionMarks;
@@ -363,6 +364,7 @@ final class CatalogFollower implements VolumeListener, AutoCloseable {
   }
 
   private void hasFailed(Volume volume, Throwable cause) {
+    FaultHandler.reportIfBug("Presenting a volume", cause);
     boolean isNews = failed.add(volume.key());
     if (cause instanceof CatalogException) {
       log.warn("Volume '{}' isn't online yet: {}", volume.name(), cause.getMessage());

@@ -1,5 +1,6 @@
 package io.sandrift.server.hosting;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerRpc;
@@ -65,7 +66,8 @@ public final class ColdResets {
                       target,
                       failure.getMessage());
                   return new byte[0];
-                });
+                })
+            .exceptionally(FaultHandler::endOfChain);
       }
     }
   }

@@ -3,6 +3,7 @@ package io.sandrift.server.hosting;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.EventLoop;
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.server.block.IoCompletion;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.StripedDevice;
@@ -167,7 +168,9 @@ final class CopyAttempt {
     try {
       return opening.copy().orTimeout(OPEN_LIMIT.toMillis(), TimeUnit.MILLISECONDS).join();
     } catch (CompletionException e) {
-      opening.thenAccept(late -> loop.execute(release.apply(late)));
+      opening
+          .thenAccept(late -> loop.execute(release.apply(late)))
+          .exceptionally(FaultHandler::endOfChain);
       throw new UnavailableException("the volumes can't be opened now (" + e.getCause() + ")", e);
     }
   }

@@ -1,6 +1,7 @@
 package io.sandrift.server.hosting;
 
 import io.netty.channel.EventLoop;
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.server.hosting.OpenLun.NexusDevice;
 import io.sandrift.server.hosting.fencing.CopyLogins;
 import io.sandrift.server.iscsi.Host;
@@ -61,7 +62,7 @@ record CopyingHost(
     CopyLogins.Tie tie =
         new CopyLogins.Tie(
             session, CopyLogins.Login.of(open.volume().lineage(), its.way().login()));
-    its.way().settled().thenRun(() -> copies.remove(tie));
+    its.way().settled().thenRun(() -> copies.remove(tie)).exceptionally(FaultHandler::endOfChain);
     return copies
         .add(tie)
         .whenComplete(

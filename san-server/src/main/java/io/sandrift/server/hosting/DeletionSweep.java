@@ -1,5 +1,6 @@
 package io.sandrift.server.hosting;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Worker;
@@ -74,6 +75,7 @@ public final class DeletionSweep implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (CatalogException | ExecutionException e) {
+      FaultHandler.reportIfBug("Checking deleted volumes", e);
       log.debug("Deleted volumes are looked at again later: {}", e.getMessage());
     }
   }

@@ -1,6 +1,7 @@
 package io.sandrift.server.hosting;
 
 import io.netty.channel.EventLoop;
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.ExtentUsage;
 import io.sandrift.server.block.LineageGates;
@@ -305,11 +306,13 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
     logins.put(login, routed);
     // The login stays on record until then, so that the host's next one finds it.
     CompletableFuture<Void> settled = new CompletableFuture<>();
-    settled.thenRun(
-        () -> {
-          logins.remove(login);
-          epochs.release(volume, login.nexus(), login.epoch());
-        });
+    settled
+        .thenRun(
+            () -> {
+              logins.remove(login);
+              epochs.release(volume, login.nexus(), login.epoch());
+            })
+        .exceptionally(FaultHandler::endOfChain);
     return new Way(
         routed,
         login,

@@ -1,5 +1,6 @@
 package io.sandrift.server.hosting;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.SpaceSource;
 import io.sandrift.server.net.peer.PeerRpc;
@@ -95,6 +96,7 @@ public final class SpaceRequests implements SpaceSource {
                 declinedNanos.put(server, sentNanos);
               }
               isUnderWay.set(false);
-            });
+            })
+        .exceptionally(FaultHandler::endOfChain);
   }
 }

@@ -1,5 +1,6 @@
 package io.sandrift.server.hosting;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.server.recovery.UnconfirmedCatalogException;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.catalog.ByteSize;
@@ -179,7 +180,10 @@ final class VolumeLifecycle {
     for (PublishedLun disk : online.openDisks()) {
       OpenLun open = disk.opened().orElseThrow();
       if (open.retireIfUnusedFor(time)) {
-        presentation.closed(disk.disk()).thenRun(open::close);
+        presentation
+            .closed(disk.disk())
+            .thenRun(open::close)
+            .exceptionally(FaultHandler::endOfChain);
         online.setOpen(disk, null);
       }
     }

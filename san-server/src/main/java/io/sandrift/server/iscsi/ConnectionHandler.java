@@ -18,6 +18,7 @@ import io.sandrift.iscsi.pdu.NopOut;
 import io.sandrift.iscsi.pdu.TargetPdu;
 import io.sandrift.iscsi.text.SessionParameters;
 import io.sandrift.iscsi.text.TargetAddress;
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.task.DeadlineClock;
 import io.sandrift.server.iscsi.login.LoginOutcome;
 import io.sandrift.server.iscsi.login.LoginPhase;
@@ -106,7 +107,10 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
   @Override
   public void channelActive(ChannelHandlerContext ctx) {
     long millis = server.limits().loginTimeout().toMillis();
-    loginTimer = ctx.executor().schedule(() -> loginTimedOut(ctx), millis, TimeUnit.MILLISECONDS);
+    loginTimer =
+        ctx.executor()
+            .schedule(
+                FaultHandler.guarded(() -> loginTimedOut(ctx)), millis, TimeUnit.MILLISECONDS);
   }
 
   @Override
@@ -176,10 +180,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     if (cause instanceof IOException) {
       LOG.debug("connection from {} failed: {}", ctx.channel().remoteAddress(), cause.toString());
     } else {
-      LOG.error(
-          "connection from {} is closed after an internal error",
-          ctx.channel().remoteAddress(),
-          cause);
+      FaultHandler.report("The iSCSI connection from " + ctx.channel().remoteAddress(), cause);
     }
     ctx.close();
   }
@@ -231,7 +232,8 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
       waiting
           .decision()
           .whenCompleteAsync(
-              (lookup, failure) -> decided(ctx, waiting, lookup, failure), ctx.executor());
+              (lookup, failure) -> decided(ctx, waiting, lookup, failure), ctx.executor())
+          .exceptionally(FaultHandler::endOfChain);
     } else if (step instanceof LoginStep.Completed completed) {
       phase = Phase.ADMISSION;
       admit(ctx, completed);
@@ -263,7 +265,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     } else if (lookup != null) {
       take(ctx, login.decided(lookup));
     } else {
-      LOG.error("where a login belongs could not be decided", failure);
+      if (failure == null || !FaultHandler.reportIfBug("Routing a login", failure)) {
+        LOG.error("where a login belongs could not be decided", failure);
+      }
       take(ctx, login.decided(TargetLookup.unavailable("the decision failed")));
     }
   }
@@ -294,7 +298,8 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
               phase = Phase.CLOSED;
               ctx.pipeline().remove(decoder);
               ctx.pipeline().remove(this);
-            });
+            })
+        .exceptionally(FaultHandler::endOfChain);
   }
 
   /**
@@ -345,7 +350,8 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     if (earlier != null) {
       earlier
           .drop("reinstated by a new login of the same initiator")
-          .thenRunAsync(() -> admit(ctx, completed), ctx.executor());
+          .thenRunAsync(() -> admit(ctx, completed), ctx.executor())
+          .exceptionally(FaultHandler::endOfChain);
       return;
     }
     if (target == null) {
@@ -382,7 +388,8 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
                 open(ctx, completed, identity, target);
               }
             },
-            ctx.executor());
+            ctx.executor())
+        .exceptionally(FaultHandler::endOfChain);
   }
 
   private void refuseAsTooMany(ChannelHandlerContext ctx, LoginStep.Completed completed) {
@@ -433,7 +440,8 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
                         () -> fenced(ctx)))
         .whenCompleteAsync(
             (opened, failure) -> opened(ctx, completed, identity, target, opened, failure),
-            ctx.executor());
+            ctx.executor())
+        .exceptionally(FaultHandler::endOfChain);
   }
 
   private void opened(
@@ -511,7 +519,11 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     long interval = server.sessionLimits().nopTimeout().toMillis();
     aliveTimer =
         ctx.executor()
-            .scheduleWithFixedDelay(created::checkAlive, interval, interval, TimeUnit.MILLISECONDS);
+            .scheduleWithFixedDelay(
+                FaultHandler.guarded(created::checkAlive),
+                interval,
+                interval,
+                TimeUnit.MILLISECONDS);
     if (identity.isDiscovery()) {
       limitDiscovery(ctx, created);
     } else {
@@ -545,7 +557,10 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     discoveryTimer =
         ctx.executor()
             .schedule(
-                () -> discovery.close("discovery takes no longer than " + time.toSeconds() + " s"),
+                FaultHandler.guarded(
+                    () ->
+                        discovery.close(
+                            "discovery takes no longer than " + time.toSeconds() + " s")),
                 time.toMillis(),
                 TimeUnit.MILLISECONDS);
   }

@@ -2,6 +2,7 @@ package io.sandrift.server.iscsi;
 
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
+import io.sandrift.load.fault.FaultHandler;
 import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.NavigableMap;
@@ -64,21 +65,25 @@ final class LoginQueue {
               });
     }
     CompletableFuture<T> result = turn.thenCompose(granted -> work.get());
-    turn.thenRun(() -> holdUntil(result, step, connection.eventLoop()));
+    turn.thenRun(() -> holdUntil(result, step, connection.eventLoop()))
+        .exceptionally(FaultHandler::endOfChain);
     return result;
   }
 
   private void holdUntil(CompletableFuture<?> result, Step step, EventLoop loop) {
     long began = System.nanoTime();
     Runnable end = () -> passOn(step, Duration.ofNanos(System.nanoTime() - began));
-    Future<?> timer = loop.schedule(end, LONGEST_TURN.toMillis(), TimeUnit.MILLISECONDS);
-    result.whenComplete(
-        (value, failure) -> {
-          // Netty cancels no task that has begun, so the turn is passed on once.
-          if (timer.cancel(false)) {
-            end.run();
-          }
-        });
+    Future<?> timer =
+        loop.schedule(FaultHandler.guarded(end), LONGEST_TURN.toMillis(), TimeUnit.MILLISECONDS);
+    result
+        .whenComplete(
+            (value, failure) -> {
+              // Netty cancels no task that has begun, so the turn is passed on once.
+              if (timer.cancel(false)) {
+                end.run();
+              }
+            })
+        .exceptionally(FaultHandler::endOfChain);
   }
 
   private synchronized boolean takeOrWait(long rank, Runnable grant) {

@@ -12,6 +12,7 @@ import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
 import io.sandrift.iscsi.codec.PduReceiveAllocator;
 import io.sandrift.iscsi.text.TargetAddress;
+import io.sandrift.load.fault.FaultHandler;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -98,7 +99,8 @@ final class Relay extends ChannelInboundHandlerAdapter {
                       .carries(address, (InetSocketAddress) destination.localAddress(), from)
                       .whenCompleteAsync(
                           (told, failure) -> tie(client, destination, said, begun),
-                          client.eventLoop());
+                          client.eventLoop())
+                      .exceptionally(FaultHandler::endOfChain);
                 });
     return begun;
   }
@@ -108,7 +110,7 @@ final class Relay extends ChannelInboundHandlerAdapter {
     if (!client.isActive() || !destination.isActive()) {
       said.release();
       destination.close();
-      begun.completeExceptionally(new IllegalStateException("one of the two has gone"));
+      begun.completeExceptionally(new IOException("one of the two has gone"));
       return;
     }
     destination.writeAndFlush(said, destination.voidPromise());
@@ -189,6 +191,7 @@ final class Relay extends ChannelInboundHandlerAdapter {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+    FaultHandler.reportIfBug("A relayed connection", cause);
     ctx.close();
   }
 
@@ -196,7 +199,9 @@ final class Relay extends ChannelInboundHandlerAdapter {
   private static void closeWhenSent(Channel channel) {
     if (channel.isActive()) {
       channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
-      channel.eventLoop().schedule(() -> channel.close(), 5, TimeUnit.SECONDS);
+      channel
+          .eventLoop()
+          .schedule(FaultHandler.guarded(() -> channel.close()), 5, TimeUnit.SECONDS);
     }
   }
 }

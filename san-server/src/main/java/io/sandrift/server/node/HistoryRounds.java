@@ -1,5 +1,6 @@
 package io.sandrift.server.node;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
@@ -167,6 +168,7 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
       try {
         step.run();
       } catch (Exception e) {
+        FaultHandler.reportIfBug("Recording alerts", e);
         if (!thread.isClosed()) {
           log.warn("Alerts and events are recorded later: {}", e.toString());
         }

@@ -1,5 +1,6 @@
 package io.sandrift.server.node;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.monitoring.audit.AuditTrail;
 import java.time.Clock;
@@ -48,6 +49,7 @@ final class HistorySaving implements AutoCloseable {
       try {
         step.run();
       } catch (RuntimeException e) {
+        FaultHandler.reportIfBug("Saving trends and events", e);
         log.warn("Saving trends and events failed, and will be retried: {}", e.toString());
       }
     };

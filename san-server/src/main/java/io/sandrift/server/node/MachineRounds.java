@@ -4,6 +4,7 @@ import io.sandrift.load.ensemble.roster.EnsembleState;
 import io.sandrift.load.ensemble.roster.Machine;
 import io.sandrift.load.ensemble.roster.Presence;
 import io.sandrift.load.ensemble.roster.RosterZnodes;
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Worker;
@@ -174,6 +175,7 @@ final class MachineRounds implements AutoCloseable {
         leavingSinceNanos.clear();
       }
     } catch (Exception e) {
+      FaultHandler.reportIfBug("Checking the ZooKeeper ensemble", e);
       LOG.debug("The ensemble is looked at later", e);
     }
   }

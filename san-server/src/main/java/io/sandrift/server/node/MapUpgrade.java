@@ -1,5 +1,6 @@
 package io.sandrift.server.node;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Rounds;
@@ -75,6 +76,7 @@ final class MapUpgrade implements AutoCloseable {
     } catch (CatalogException e) {
       log.debug("Partition maps are migrated later: {}", e.getMessage());
     } catch (RuntimeException e) {
+      FaultHandler.reportIfBug("Migrating partition maps", e);
       log.warn("Partition maps can't be migrated", e);
     }
   }

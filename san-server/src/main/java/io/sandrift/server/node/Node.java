@@ -1,5 +1,6 @@
 package io.sandrift.server.node;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.MembershipException;
@@ -122,7 +123,12 @@ public final class Node implements AutoCloseable {
       isAwaitingRecovery = false;
       return Optional.empty();
     }
-    storage.catalog().check().contradiction().thenAccept(outdated::complete);
+    storage
+        .catalog()
+        .check()
+        .contradiction()
+        .thenAccept(outdated::complete)
+        .exceptionally(FaultHandler::endOfChain);
     return Optional.of(open(address, storage, parts));
   }
 

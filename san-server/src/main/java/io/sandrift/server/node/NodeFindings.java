@@ -1,5 +1,6 @@
 package io.sandrift.server.node;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.cluster.TokenFindings;
 import io.sandrift.server.admin.query.ZoneQuery;
@@ -8,6 +9,7 @@ import io.sandrift.server.balance.DataBalancer;
 import io.sandrift.server.disks.DiskFindings;
 import io.sandrift.server.monitoring.alert.AlertType;
 import io.sandrift.server.monitoring.alert.ChecksumFindings;
+import io.sandrift.server.monitoring.alert.FaultFindings;
 import io.sandrift.server.monitoring.alert.Finding;
 import io.sandrift.server.monitoring.alert.HostFindings;
 import io.sandrift.server.monitoring.alert.LoadFindings;
@@ -36,9 +38,11 @@ final class NodeFindings {
   private final ZoneQuery zones;
   private final VolumeFindings volumeFindings;
   private final ChecksumFindings checksums = new ChecksumFindings();
+  private final FaultFindings faults;
   private final BackupHealth backups;
   private final MachineRounds machine;
   private final DataBalancer balancer;
+  private List<Finding> lastOfServer = List.of();
 
   NodeFindings(
       History history,
@@ -63,6 +67,7 @@ final class NodeFindings {
             queries.redundancies()::maintenance,
             queries.redundancies()::isRemoved,
             queries.redundancies().rebuildAfter());
+    this.faults = new FaultFindings(storage.self());
     this.backups = backups;
     this.machine = machine;
     this.balancer = balancer;
@@ -100,7 +105,21 @@ final class NodeFindings {
     return findings;
   }
 
+  /** A bug in one of the checks must not hide its own alert, nor end the alerts that are open. */
   List<Finding> ofServer() {
+    try {
+      lastOfServer = checkServer();
+    } catch (RuntimeException e) {
+      if (!FaultHandler.reportIfBug("Checking the server for alerts", e)) {
+        throw e;
+      }
+    }
+    List<Finding> findings = new ArrayList<>(lastOfServer);
+    faults.next(FaultHandler.kept(), System.nanoTime()).ifPresent(findings::add);
+    return findings;
+  }
+
+  private List<Finding> checkServer() {
     ServerId self = storage.self();
     NodeDisks disks = volumes.data().disks();
     List<Finding> space =

@@ -1,5 +1,6 @@
 package io.sandrift.server.node;
 
+import io.sandrift.load.fault.FaultHandler;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.slf4j.Logger;
@@ -27,6 +28,7 @@ final class OpenParts implements AutoCloseable {
       try {
         last.close();
       } catch (Exception e) {
+        FaultHandler.reportIfBug("Stopping a part of the server", e);
         log.warn("{} failed to close", last.getClass().getSimpleName(), e);
       }
     }

@@ -1,5 +1,6 @@
 package io.sandrift.server.node;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.node.setup.SetupException;
 import java.time.Duration;
@@ -72,7 +73,7 @@ final class StartLoop<T> implements AutoCloseable {
       try {
         Optional<T> serving = attempt.open(parts, outdated);
         if (serving.isPresent()) {
-          outdated.thenAcceptAsync(this::restart, restarts);
+          outdated.thenAcceptAsync(this::restart, restarts).exceptionally(FaultHandler::endOfChain);
           return serving.get();
         }
       } catch (SetupException | RuntimeException e) {

@@ -1,5 +1,6 @@
 package io.sandrift.server.replication;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.LineageGates;
 import io.sandrift.server.block.MapSource;
@@ -296,7 +297,8 @@ public final class LineageReplicas {
                     .soon(
                         () ->
                             then.accept(
-                                Optional.ofNullable(after).map(found -> found.entry(partition)))));
+                                Optional.ofNullable(after).map(found -> found.entry(partition)))))
+        .exceptionally(FaultHandler::endOfChain);
   }
 
   /** See {@link io.sandrift.server.replication.protocol.ReplicaEnvironment#fence}. */
@@ -347,7 +349,10 @@ public final class LineageReplicas {
   void handOver(int partition, ServerId to) {
     LineageMaps through = maps;
     if (through != null) {
-      through.isReadBy(to).thenRun(() -> context.loop().soon(() -> handOverNow(partition, to)));
+      through
+          .isReadBy(to)
+          .thenRun(() -> context.loop().soon(() -> handOverNow(partition, to)))
+          .exceptionally(FaultHandler::endOfChain);
     }
   }
 
@@ -378,7 +383,8 @@ public final class LineageReplicas {
     } else {
       through
           .refresh(through.current())
-          .whenComplete((newest, failure) -> context.loop().soon(then));
+          .whenComplete((newest, failure) -> context.loop().soon(then))
+          .exceptionally(FaultHandler::endOfChain);
     }
   }
 

@@ -2,6 +2,7 @@ package io.sandrift.server.replication;
 
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.FastThreadLocal;
+import io.sandrift.load.fault.FaultHandler;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Optional;
@@ -12,8 +13,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Drives all replicas, in <em>turns</em> that never overlap. Work submitted to its thread after the
@@ -29,8 +28,6 @@ import org.slf4j.LoggerFactory;
  * then does that work in one go. This keeps code and data in the processor's caches.
  */
 final class ReplicaLoop {
-
-  private static final Logger LOG = LoggerFactory.getLogger(ReplicaLoop.class);
 
   /**
    * Spins this often for a turn. That takes some microseconds: longer than a request's turn,
@@ -96,7 +93,7 @@ final class ReplicaLoop {
   /** Runs the work after a pause, on the loop's thread; false if that has ended. */
   boolean after(Duration pause, Runnable work) {
     try {
-      loop.schedule(() -> run(work), pause.toNanos(), TimeUnit.NANOSECONDS);
+      loop.schedule(FaultHandler.guarded(() -> run(work)), pause.toNanos(), TimeUnit.NANOSECONDS);
       return true;
     } catch (RejectedExecutionException e) {
       return false;
@@ -213,7 +210,7 @@ final class ReplicaLoop {
         try {
           work.run();
         } catch (RuntimeException | Error e) {
-          LOG.error("a replica's I/O failed unexpectedly", e);
+          FaultHandler.report("A replica's I/O", e);
         }
       }
       isDoingDue = false;

@@ -1,6 +1,7 @@
 package io.sandrift.server.replication;
 
 import io.netty.buffer.ByteBuf;
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.LineageGates;
 import io.sandrift.server.block.NexusEpochs;
@@ -262,7 +263,9 @@ public final class Replication implements ReplicaControl, AutoCloseable {
         || (message instanceof Message.AskSalvage ask && !ask.needsLink())) {
       CompletableFuture<?> opened =
           messages.open(((Message.OfPartition) message).partition().volume());
-      opened.whenComplete((volume, failure) -> loop.run(() -> handle(from, message, reply)));
+      opened
+          .whenComplete((volume, failure) -> loop.run(() -> handle(from, message, reply)))
+          .exceptionally(FaultHandler::endOfChain);
     } else {
       // A helper that gets no turn leaves the message to the loop's thread.
       bytes.retain();

@@ -1,6 +1,7 @@
 package io.sandrift.server.replication;
 
 import io.netty.buffer.ByteBuf;
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.BootClock;
 import io.sandrift.server.net.peer.PeerMessages;
@@ -168,7 +169,9 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
                   .filter(server -> !to.inSync().contains(server))
                   .map(server -> splits.beforeRemoving(server, partition.volume()))
                   .toArray(CompletableFuture<?>[]::new));
-      allowed.whenComplete((done, closing) -> loop.soon(change));
+      allowed
+          .whenComplete((done, closing) -> loop.soon(change))
+          .exceptionally(FaultHandler::endOfChain);
     }
   }
 
@@ -191,7 +194,8 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
   public void raiseCounter(Consumer<Boolean> then) {
     checks
         .raiseCounter()
-        .whenComplete((done, failure) -> loop.soon(() -> then.accept(failure == null)));
+        .whenComplete((done, failure) -> loop.soon(() -> then.accept(failure == null)))
+        .exceptionally(FaultHandler::endOfChain);
   }
 
   /** Hosts' writes wait for a run that they touch, and a low rate is kept only in small steps. */
@@ -244,12 +248,13 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
 
   @Override
   public void wentOutOfService(PartitionId partition, String flaw) {
-    LOG.error(
-        "This server's copy of partition {} of volume {} is out of service, because {}. That is a"
-            + " fault of Sandrift: please report it. Restarting this server brings the copy back",
-        partition.number(),
-        partition.volume(),
-        flaw);
+    FaultHandler.report(
+        "This server's copy of partition "
+            + partition.number()
+            + " of volume "
+            + partition.volume(),
+        new IllegalStateException(
+            "it is out of service until this server restarts, because " + flaw));
   }
 
   /** Nothing is done for a volume that was deleted. */

@@ -5,6 +5,7 @@ import static io.sandrift.server.replication.ledger.PartitionLedger.GRAIN_BYTES;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.BlockRequest.Operation;
 import io.sandrift.server.block.IoCompletion;
@@ -603,7 +604,10 @@ final class StoredCopy implements LocalCopy {
       if (logged.written().isDone()) {
         apply.run();
       } else {
-        logged.written().thenRunAsync(apply, loop.hereOr(data::release));
+        logged
+            .written()
+            .thenRunAsync(apply, loop.hereOr(data::release))
+            .exceptionally(FaultHandler::endOfChain);
       }
     }
 

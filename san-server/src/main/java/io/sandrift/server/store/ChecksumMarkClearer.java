@@ -1,5 +1,6 @@
 package io.sandrift.server.store;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.server.store.checksum.CheckedFile;
 import io.sandrift.server.store.checksum.StaleChecksumMap;
 import io.sandrift.server.store.file.Threads;
@@ -127,6 +128,7 @@ final class ChecksumMarkClearer implements AutoCloseable {
                         .clearIdleMarks(() -> syncer.syncFiles(Map.of(family, Set.of(index))));
                   }
                 } catch (IOException | RuntimeException e) {
+                  FaultHandler.reportIfBug("Making checksums durable", e);
                   LOG.error(
                       "the checksums of {} can't be made durable; check the disk",
                       family.path(index),

@@ -1,5 +1,6 @@
 package io.sandrift.server.store;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.LoopCalls;
 import io.sandrift.volume.catalog.VolumeId;
@@ -19,7 +20,6 @@ import org.slf4j.LoggerFactory;
  * While a loop has left one of its calls behind, all its I/O goes to its own threads.
  */
 final class InlineIo {
-
   private static final Logger LOG = LoggerFactory.getLogger(InlineIo.class);
 
   private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
@@ -84,7 +84,9 @@ final class InlineIo {
     try {
       return work.get();
     } catch (RuntimeException | Error e) {
-      LOG.error("an I/O of {} failed for a reason that should not be", subject, e);
+      if (!FaultHandler.reportIfBug("An I/O of " + subject, e)) {
+        LOG.error("An I/O of {} has failed; check the disk", subject, e);
+      }
       return IoStatus.MEDIUM_ERROR;
     }
   }

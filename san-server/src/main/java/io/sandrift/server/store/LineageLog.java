@@ -1,5 +1,6 @@
 package io.sandrift.server.store;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.IoCompletion;
 import io.sandrift.server.block.IoStatus;
@@ -231,7 +232,9 @@ final class LineageLog {
           if (status != IoStatus.OK || toRevoke.isEmpty()) {
             completion.done(flushed(number, status));
           } else {
-            revoke(toRevoke).thenAccept(revoked -> completion.done(flushed(number, revoked)));
+            revoke(toRevoke)
+                .thenAccept(revoked -> completion.done(flushed(number, revoked)))
+                .exceptionally(FaultHandler::endOfChain);
           }
         });
   }

@@ -1,5 +1,6 @@
 package io.sandrift.server.store;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.ExtentUsage;
 import io.sandrift.server.block.IoCompletion;
@@ -236,7 +237,7 @@ public final class LineageStore implements Stage, ExtentUsage {
         append(
             request.view(), request.unit(), request.offset(), data(request), LogRecord.Grains.NONE);
     if (write != null) {
-      write.written().thenRun(() -> write.apply(request));
+      write.written().thenRun(() -> write.apply(request)).exceptionally(FaultHandler::endOfChain);
       write.commit();
     }
     return write != null;

@@ -1,5 +1,6 @@
 package io.sandrift.server.store;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.store.log.LogEntry;
@@ -86,7 +87,8 @@ public final class LoggedWrite extends LogEntry {
             () -> {
               isSettled = true;
               then.run();
-            });
+            })
+        .exceptionally(FaultHandler::endOfChain);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.sandrift.server.store;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.server.store.file.Threads;
 import io.sandrift.server.store.index.IndexDatabase;
 import io.sandrift.server.store.slot.SlotPool;
@@ -84,7 +85,7 @@ final class SlotReclaimer implements AutoCloseable {
         }
       }
     } catch (InterruptedException e) {
-      LOG.error("the slot reclaimer's thread was interrupted unexpectedly", e);
+      FaultHandler.report("The thread that clears freed slots", e);
     }
   }
 
@@ -111,6 +112,7 @@ final class SlotReclaimer implements AutoCloseable {
         LockSupport.parkNanos(Math.min(GATHER_NANOS, 2 * (System.nanoTime() - began)));
       } catch (IOException | RocksDBException | RuntimeException | Error e) {
         slots.putBack(freed);
+        FaultHandler.reportIfBug("Clearing freed slots", e);
         if (!(e instanceof RocksDBException index) || !IndexDatabase.isNoSpace(index)) {
           LOG.error(
               "{} freed slots of {} can't be cleared now, and stay out of use until they are",

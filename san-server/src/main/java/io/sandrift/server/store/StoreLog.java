@@ -1,5 +1,6 @@
 package io.sandrift.server.store;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.task.Rounds;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.IoStatus;
@@ -200,7 +201,7 @@ public final class StoreLog {
       return null;
     }
     store.waits().logRecord.begin();
-    write.written().thenRun(store.waits().logRecord::end);
+    write.written().thenRun(store.waits().logRecord::end).exceptionally(FaultHandler::endOfChain);
     return write;
   }
 

@@ -1,5 +1,6 @@
 package io.sandrift.server.store;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.store.file.AioQueue;
@@ -8,16 +9,12 @@ import io.sandrift.volume.catalog.VolumeId;
 import java.nio.ByteBuffer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Chooses the thread for each read of a lineage: the caller's for cached data, else one of the
  * store's. While the cache is cold, most short ones are {@link DirectReads}. Safe for all threads.
  */
 final class StoreReads {
-
-  private static final Logger LOG = LoggerFactory.getLogger(StoreReads.class);
 
   private final ExtentStore store;
   private final VolumeId id;
@@ -150,7 +147,7 @@ final class StoreReads {
         try {
           request.end(status);
         } catch (RuntimeException | Error e) {
-          LOG.error("volume {}: a read's completion failed", id, e); // the batch goes on
+          FaultHandler.report("The completion of a read of volume " + id, e); // the batch continues
         }
       }
       return status != null;

@@ -1,5 +1,6 @@
 package io.sandrift.server.store;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.server.block.IoCompletion;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.store.UnsyncedFiles.Written;
@@ -215,7 +216,7 @@ final class Syncer implements AutoCloseable {
         }
       }
     } catch (InterruptedException e) {
-      LOG.error("the syncing thread was interrupted, which nobody should do", e);
+      FaultHandler.report("The thread that syncs a disk", e);
     }
   }
 
@@ -273,7 +274,7 @@ final class Syncer implements AutoCloseable {
     try {
       flush.completion.done(status);
     } catch (RuntimeException | Error e) {
-      LOG.error("a flush's completion failed", e);
+      FaultHandler.report("A flush's completion", e);
     }
   }
 
@@ -330,6 +331,7 @@ final class Syncer implements AutoCloseable {
     } catch (RuntimeException | Error e) {
       // Every waiting flush needs an answer, and so do all later ones.
       failed(e);
+      FaultHandler.reportIfBug("A sync", e);
       return IoStatus.MEDIUM_ERROR;
     }
   }

@@ -1,5 +1,6 @@
 package io.sandrift.server.store;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.store.checksum.ChecksumException;
@@ -192,7 +193,8 @@ final class UnitIo {
                   request.length(),
                   blocks -> then.accept(lock.validate(version) ? blocks : null));
     } catch (IOException | RuntimeException | Error e) {
-      return false; // the next read reports it
+      FaultHandler.reportIfBug("A direct read", e);
+      return false; // the next read reports an I/O error
     } finally {
       lock.unlockRead(stamp);
     }

@@ -2,6 +2,7 @@ package io.sandrift.volume.catalog;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.load.ensemble.ZnodeTree;
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.volume.catalog.VolumeCatalog.Creation;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
@@ -354,6 +355,7 @@ public final class ZooKeeperVolumeCatalog implements TransactionalCatalog, AutoC
     try {
       notification.run();
     } catch (RuntimeException e) {
+      FaultHandler.reportIfBug("Applying a change of the catalog", e);
       log.error("Could not apply the change of {}", path, e);
     }
   }

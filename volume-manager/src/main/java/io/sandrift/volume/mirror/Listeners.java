@@ -1,5 +1,6 @@
 package io.sandrift.volume.mirror;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.volume.catalog.VolumeListener;
 import io.sandrift.volume.lineage.Lineage;
 import io.sandrift.volume.partition.PackedMap;
@@ -36,6 +37,7 @@ final class Listeners {
       try {
         listener.accept(change);
       } catch (RuntimeException e) {
+        FaultHandler.reportIfBug("Applying a change of the catalog", e);
         log.error("A change of the catalog could not be applied", e);
       }
     }

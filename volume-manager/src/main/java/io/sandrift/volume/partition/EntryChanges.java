@@ -1,5 +1,6 @@
 package io.sandrift.volume.partition;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.UnavailableException;
 import java.time.Duration;
@@ -134,7 +135,9 @@ public final class EntryChanges {
       // now.
       StoredMap known = volume.stored();
       boolean allFit = changes.stream().allMatch(change -> change.fits(known.map().entries()));
-      (known.isById() && allFit ? write() : readAndWrite()).whenComplete(this::end);
+      (known.isById() && allFit ? write() : readAndWrite())
+          .whenComplete(this::end)
+          .exceptionally(FaultHandler::endOfChain);
     }
 
     private CompletableFuture<PartitionMap> readAndWrite() {

@@ -1,5 +1,6 @@
 package io.sandrift.volume.partition;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.volume.catalog.VolumeName;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -170,7 +171,7 @@ public final class PartitionMapFollower implements AutoCloseable {
       lastLook = mine;
       hasLastLookBegun = false;
     }
-    before.whenComplete((found, failure) -> begin(mine));
+    before.whenComplete((found, failure) -> begin(mine)).exceptionally(FaultHandler::endOfChain);
     return mine;
   }
 
@@ -189,7 +190,8 @@ public final class PartitionMapFollower implements AutoCloseable {
               } else {
                 look.completeExceptionally(failure);
               }
-            });
+            })
+        .exceptionally(FaultHandler::endOfChain);
   }
 
   /**
@@ -219,7 +221,8 @@ public final class PartitionMapFollower implements AutoCloseable {
       znodes
           .read(stored, watcher)
           .thenApply(found -> !isClosed && take(found))
-          .whenComplete((isOurs, failure) -> listened(failure));
+          .whenComplete((isOurs, failure) -> listened(failure))
+          .exceptionally(FaultHandler::endOfChain);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.sandrift.volume.schedule;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.task.CheckedClock;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.Volume;
@@ -118,6 +119,7 @@ public final class ScheduleRunner {
       }
       return schedule.succeeded(begun);
     } catch (RuntimeException e) {
+      FaultHandler.reportIfBug("A snapshot schedule", e);
       Schedule failed =
           schedule.failed(
               clock.instant(), Objects.requireNonNullElse(e.getMessage(), e.toString()));

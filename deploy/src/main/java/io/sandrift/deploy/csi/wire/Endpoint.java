@@ -16,6 +16,7 @@ import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerDomainSocketChannel;
 import io.netty.channel.unix.DomainSocketAddress;
 import io.sandrift.deploy.linux.HostFailure;
+import io.sandrift.load.fault.FaultHandler;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -161,7 +162,7 @@ public final class Endpoint implements AutoCloseable {
     } catch (Refusal refusal) {
       refuse(call, out, refusal);
     } catch (RuntimeException e) {
-      LOG.error("{} has failed", call.getBareMethodName(), e);
+      FaultHandler.report("The call " + call.getBareMethodName(), e);
       out.onError(
           Status.INTERNAL.withDescription(e + "; the driver's log has more").asRuntimeException());
     }

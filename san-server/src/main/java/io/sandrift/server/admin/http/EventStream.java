@@ -1,6 +1,7 @@
 package io.sandrift.server.admin.http;
 
 import io.javalin.http.Context;
+import io.sandrift.load.fault.FaultHandler;
 import jakarta.servlet.AsyncContext;
 import jakarta.servlet.ServletOutputStream;
 import jakarta.servlet.WriteListener;
@@ -87,7 +88,7 @@ public final class EventStream {
 
   /** Calls {@code listener} once the stream has ended, whoever ended it; at once, if it has. */
   public void onEnd(Runnable listener) {
-    end.thenRun(listener);
+    end.thenRun(listener).exceptionally(FaultHandler::endOfChain);
   }
 
   /** Ends it. May be called twice. */

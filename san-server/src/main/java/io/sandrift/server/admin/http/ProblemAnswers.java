@@ -5,6 +5,7 @@ import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.HttpResponseException;
 import io.javalin.http.MethodNotAllowedResponse;
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.VolumeRefusal;
 import io.sandrift.volume.lineage.LineageException;
@@ -36,7 +37,9 @@ final class ProblemAnswers {
     routes.exception(
         Exception.class,
         (failure, context) -> {
-          log.error("{} {} failed", context.method(), context.path(), failure);
+          if (!FaultHandler.reportIfBug("An admin request", failure)) {
+            log.error("{} {} failed", context.method(), context.path(), failure);
+          }
           answer(context, unexpected());
         });
   }
@@ -47,7 +50,7 @@ final class ProblemAnswers {
 
   /** For example, a class is missing because the server's files were replaced. */
   private static void broke(HttpServletResponse response, Error error) {
-    log.error("An admin request failed", error);
+    FaultHandler.report("An admin request", error);
     response.setStatus(500);
     response.setContentType(Problem.CONTENT_TYPE);
     try {

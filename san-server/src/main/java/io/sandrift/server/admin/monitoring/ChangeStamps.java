@@ -2,6 +2,7 @@ package io.sandrift.server.admin.monitoring;
 
 import io.sandrift.load.ensemble.Ensemble;
 import io.sandrift.load.ensemble.ZnodeTree;
+import io.sandrift.load.fault.FaultHandler;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -88,6 +89,7 @@ public final class ChangeStamps {
         }
       }
     } catch (Exception e) {
+      FaultHandler.reportIfBug("Counting changes", e);
       log.debug("Changes are counted once ZooKeeper answers", e);
     }
     return new TreeMap<>(counts);

@@ -3,6 +3,7 @@ package io.sandrift.server.admin.monitoring;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
@@ -102,9 +103,11 @@ public final class EventsResource implements AdminResource, AutoCloseable {
         stamps
             .get()
             .thenAccept(
-                now -> thread.after(Duration.ofMillis(SETTLE_MILLIS), () -> tellChanges(now)));
+                now -> thread.after(Duration.ofMillis(SETTLE_MILLIS), () -> tellChanges(now)))
+            .exceptionally(FaultHandler::endOfChain);
       }
     } catch (RuntimeException e) {
+      FaultHandler.reportIfBug("Sending an event", e);
       // One second's event is lost; an exception that escapes would end all that follow.
       log.warn("An event could not be sent: {}", e.toString());
     }

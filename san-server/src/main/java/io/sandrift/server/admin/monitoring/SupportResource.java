@@ -1,5 +1,6 @@
 package io.sandrift.server.admin.monitoring;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
@@ -132,6 +133,7 @@ public final class SupportResource implements AdminResource {
         }
         routes.read(exchange, request).ifPresent(view -> bundle.addStatus(file, view));
       } catch (Exception e) {
+        FaultHandler.reportIfBug("Collecting a support bundle", e);
         bundle.lacks(file, e instanceof Problem ? String.valueOf(e.getMessage()) : e.toString());
       }
     }

@@ -1,6 +1,7 @@
 package io.sandrift.server.admin.query;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Daemons;
@@ -132,7 +133,9 @@ public final class PeerQuestions implements AutoCloseable {
     } catch (Problem problem) {
       return bytes(problem.view());
     } catch (Exception e) {
-      log.error("query {} from {} failed", topic, from, e);
+      if (!FaultHandler.reportIfBug("The query " + topic, e)) {
+        log.error("query {} from {} failed", topic, from, e);
+      }
       throw new PeerException(PeerException.Reason.REFUSED, "it failed there; its log says why");
     }
   }

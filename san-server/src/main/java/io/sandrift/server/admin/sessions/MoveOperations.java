@@ -2,6 +2,7 @@ package io.sandrift.server.admin.sessions;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.Operation;
 import io.sandrift.server.admin.http.OperationSource;
@@ -64,7 +65,8 @@ public final class MoveOperations implements OperationSource {
     put(begun);
     distribution
         .transfer(session, to, reason, trace)
-        .whenComplete((nothing, failure) -> put(ended(begun, to, failure)));
+        .whenComplete((nothing, failure) -> put(ended(begun, to, failure)))
+        .exceptionally(FaultHandler::endOfChain);
     return begun.id();
   }
 

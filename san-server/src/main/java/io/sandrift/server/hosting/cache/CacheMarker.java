@@ -2,6 +2,7 @@ package io.sandrift.server.hosting.cache;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.hosting.cache.CacheMarks.Mark;
@@ -135,7 +136,7 @@ public final class CacheMarker {
   }
 
   private void ageLater(long number) {
-    timer.after(IDLE_TIME).thenRun(() -> age(number));
+    timer.after(IDLE_TIME).thenRun(() -> age(number)).exceptionally(FaultHandler::endOfChain);
   }
 
   private synchronized void age(long number) {
@@ -146,7 +147,7 @@ public final class CacheMarker {
       transition(State.UNUSED);
       ageLater(number);
     } else {
-      settle().thenRun(() -> ageLater(number));
+      settle().thenRun(() -> ageLater(number)).exceptionally(FaultHandler::endOfChain);
     }
   }
 

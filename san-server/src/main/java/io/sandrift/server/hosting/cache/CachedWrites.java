@@ -2,6 +2,7 @@ package io.sandrift.server.hosting.cache;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.volume.catalog.CacheMode;
@@ -57,7 +58,10 @@ public final class CachedWrites {
                         .reduce(
                             mayBeUnmarked(volumes), (a, b) -> a.thenCombine(b, Boolean::logicalOr)))
             .exceptionally(unknown -> true);
-    timer.after(ANSWER_LIMIT).thenRun(() -> answer.complete(true));
+    timer
+        .after(ANSWER_LIMIT)
+        .thenRun(() -> answer.complete(true))
+        .exceptionally(FaultHandler::endOfChain);
     return answer;
   }
 

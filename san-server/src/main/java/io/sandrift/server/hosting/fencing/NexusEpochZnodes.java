@@ -5,6 +5,7 @@ import static io.sandrift.load.ensemble.ZnodeRequests.send;
 
 import io.sandrift.load.ensemble.ZnodeRequests;
 import io.sandrift.load.ensemble.ZnodeTree;
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.NexusEpochs;
 import io.sandrift.server.block.OwedNotices;
@@ -131,6 +132,7 @@ public final class NexusEpochZnodes implements NexusEpochs {
                           .toArray(CompletableFuture<?>[]::new)))
           .get(FORGETTING_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (Exception e) {
+      FaultHandler.reportIfBug("Deleting earlier nexuses", e);
       ZnodeRequests.keepInterrupt(e);
       log.debug("earlier nexuses of volume {} stay in ZooKeeper: {}", volume, e.toString());
     }
@@ -169,6 +171,7 @@ public final class NexusEpochZnodes implements NexusEpochs {
         }
       }
     } catch (Exception e) {
+      FaultHandler.reportIfBug("Deleting a deleted volume's nexuses", e);
       ZnodeRequests.keepInterrupt(e);
       log.debug(
           "nexuses of a deleted volume stay until lineage {} ends: {}", lineage, e.toString());
@@ -182,6 +185,7 @@ public final class NexusEpochZnodes implements NexusEpochs {
       zookeeper.delete().quietly().deletingChildrenIfNeeded().forPath(CacheMarkZnodes.path(volume));
       zookeeper.delete().quietly().deletingChildrenIfNeeded().forPath(NEXUSES + "/" + volume);
     } catch (Exception e) {
+      FaultHandler.reportIfBug("Deleting a volume's nexuses", e);
       ZnodeRequests.keepInterrupt(e);
       log.debug("the nexuses of volume {} stay in ZooKeeper: {}", volume, e.toString());
     }

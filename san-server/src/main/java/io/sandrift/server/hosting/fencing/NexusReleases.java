@@ -1,5 +1,6 @@
 package io.sandrift.server.hosting.fencing;
 
+import io.sandrift.load.fault.FaultHandler;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -83,7 +84,8 @@ final class NexusReleases {
               } else {
                 AFTER_PAUSE.execute(() -> attempt(epochs, left - 1));
               }
-            });
+            })
+        .exceptionally(FaultHandler::endOfChain);
   }
 
   private synchronized Map<String, Long> takeWaiting() {

@@ -5,6 +5,7 @@ import static io.sandrift.load.ensemble.ZnodeRequests.send;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.server.block.OwedNotices;
 import io.sandrift.volume.catalog.VolumeId;
 import java.util.List;
@@ -103,7 +104,8 @@ public final class OwedNoticesZnode implements OwedNotices {
               if (failure != null && attempts > 1) {
                 unlist(name, attempts - 1);
               }
-            });
+            })
+        .exceptionally(FaultHandler::endOfChain);
   }
 
   private CompletableFuture<CuratorEvent> write(Stream<String> names, int version) {

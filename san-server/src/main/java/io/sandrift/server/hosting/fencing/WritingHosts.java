@@ -5,6 +5,7 @@ import static io.sandrift.load.ensemble.ZnodeRequests.send;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.sandrift.load.ensemble.ZnodeTree;
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.json.Json;
 import io.sandrift.volume.catalog.VolumeId;
 import java.io.IOException;
@@ -130,7 +131,8 @@ final class WritingHosts {
               } else {
                 AFTER_PAUSE.execute(() -> attempt(changes, left - 1));
               }
-            });
+            })
+        .exceptionally(FaultHandler::endOfChain);
   }
 
   private static Map<String, Long> changed(Map<String, Long> found, List<Change> changes) {

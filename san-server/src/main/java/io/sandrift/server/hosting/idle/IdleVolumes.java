@@ -1,5 +1,6 @@
 package io.sandrift.server.hosting.idle;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Worker;
@@ -18,6 +19,7 @@ import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -192,8 +194,10 @@ public final class IdleVolumes implements AutoCloseable {
       }
     } catch (CatalogException e) {
       LOG.debug("Closed volumes wait for ZooKeeper: {}", e.getMessage());
+    } catch (UncheckedIOException e) {
+      LOG.warn("Closed volumes wait until their disk can be read: {}", e.getMessage());
     } catch (RuntimeException e) {
-      LOG.error("Opening and closing volumes has failed; trying again", e);
+      FaultHandler.report("Opening and closing volumes", e);
     }
     waiting = backlog.size();
     if (waiting > 0 || !openedForWork.isEmpty() || !beingClosed.isEmpty()) {

@@ -1,6 +1,7 @@
 package io.sandrift.server.hosting.isolation;
 
 import io.sandrift.load.ensemble.Ensemble;
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.hosting.isolation.Isolation.Heard;
 import io.sandrift.server.net.peer.PeerCalls;
@@ -61,7 +62,10 @@ public final class PeerProbes {
   }
 
   private void ask(ServerId server) {
-    peers.ask(server, PING, NOTHING, ANSWER_LIMIT).thenRun(() -> answered.set(server));
+    peers
+        .ask(server, PING, NOTHING, ANSWER_LIMIT)
+        .thenRun(() -> answered.set(server))
+        .exceptionally(FaultHandler::endOfChain);
   }
 
   /** Bypasses Curator, which would queue and retry the requests. */
@@ -80,6 +84,7 @@ public final class PeerProbes {
               },
               null);
     } catch (Exception e) {
+      FaultHandler.reportIfBug("Probing ZooKeeper", e);
       LOG.debug("ZooKeeper can't be asked", e);
     }
   }

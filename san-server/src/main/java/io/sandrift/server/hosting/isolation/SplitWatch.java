@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.sandrift.load.ensemble.Ensemble;
 import io.sandrift.load.ensemble.ZnodeTable;
 import io.sandrift.load.ensemble.ZnodeTree;
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Rounds;
@@ -17,6 +18,7 @@ import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.zone.Zones;
 import io.sandrift.server.replication.Splits;
+import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
@@ -126,7 +128,7 @@ public final class SplitWatch implements Splits, AutoCloseable {
             new ZnodeTable.Format<>(
                 sides -> Json.stored(FORMAT, sides),
                 znode -> decode(znode.getData()),
-                IllegalStateException::new));
+                UnavailableException::new));
     peers.serve(PeerProbes.PING, (from, ping) -> completedFuture(replyTo(from, ping)));
     table.onChange(key -> thread.execute(this::act));
     table.start();
@@ -363,12 +365,14 @@ public final class SplitWatch implements Splits, AutoCloseable {
   private void ping(ServerId server) {
     largeFrames
         .ask(server, PeerProbes.PING, rule.isTroubled() ? TROUBLED_PING : CALM_PING, PING_LIMIT)
-        .whenCompleteAsync((answer, failure) -> pingEnded(server, answer, failure), thread);
+        .whenCompleteAsync((answer, failure) -> pingEnded(server, answer, failure), thread)
+        .exceptionally(FaultHandler::endOfChain);
     if (rule.links.isSilent(server)) {
       peers
           .ask(server, PeerProbes.PING, new byte[0], PING_LIMIT)
           .whenCompleteAsync(
-              (answer, failure) -> rule.links.smallPingEnded(server, failure == null), thread);
+              (answer, failure) -> rule.links.smallPingEnded(server, failure == null), thread)
+          .exceptionally(FaultHandler::endOfChain);
     }
   }
 

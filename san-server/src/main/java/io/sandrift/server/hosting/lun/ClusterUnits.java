@@ -1,5 +1,6 @@
 package io.sandrift.server.hosting.lun;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.BootClock;
 import io.sandrift.load.task.Worker;
@@ -330,7 +331,8 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
                       } else {
                         log.debug("The membership isn't confirmed", failure);
                       }
-                    }));
+                    }))
+        .exceptionally(FaultHandler::endOfChain);
   }
 
   private void told(Optional<Long> membership, long asked) {
@@ -357,7 +359,8 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
                       } else {
                         log.debug("The members aren't listed", failure);
                       }
-                    }));
+                    }))
+        .exceptionally(FaultHandler::endOfChain);
   }
 
   private void listed(Map<ServerId, Long> listed) {

@@ -1,5 +1,6 @@
 package io.sandrift.server.hosting.lun;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.net.peer.PeerRpc;
@@ -182,7 +183,8 @@ final class UnitAgreement {
                   pump();
                 }
               },
-              thread);
+              thread)
+          .exceptionally(FaultHandler::endOfChain);
       return;
     }
     Waiting<?> next = waiting.poll();
@@ -214,7 +216,8 @@ final class UnitAgreement {
               next.listener().done(failure == null ? outcome : new Outcome.Busy<>());
               pump();
             },
-            thread);
+            thread)
+        .exceptionally(FaultHandler::endOfChain);
   }
 
   private <R> CompletableFuture<Outcome<R>> attempt(

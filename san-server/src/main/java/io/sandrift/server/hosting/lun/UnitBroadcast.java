@@ -1,5 +1,6 @@
 package io.sandrift.server.hosting.lun;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.hosting.lun.UnitMessage.Answer;
@@ -162,7 +163,8 @@ final class UnitBroadcast {
                 } else {
                   askWhetherItMatters(failure);
                 }
-              });
+              })
+          .exceptionally(FaultHandler::endOfChain);
     }
 
     private void askWhetherItMatters(Throwable why) {
@@ -179,7 +181,8 @@ final class UnitBroadcast {
                 } else {
                   thread.after(RETRY_AFTER, () -> attempt(ANSWER_LIMIT));
                 }
-              });
+              })
+          .exceptionally(FaultHandler::endOfChain);
     }
   }
 }

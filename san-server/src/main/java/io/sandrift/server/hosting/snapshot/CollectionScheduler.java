@@ -1,5 +1,6 @@
 package io.sandrift.server.hosting.snapshot;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.KnownLineage;
@@ -43,6 +44,7 @@ final class CollectionScheduler {
     }
 
     void failed(RuntimeException e) {
+      FaultHandler.reportIfBug("Freeing deleted snapshots", e);
       isComplete = false;
       LOG.warn(
           "The space of deleted snapshots of volume '{}' will be freed later: {}",

@@ -6,6 +6,7 @@ import io.sandrift.server.block.KnownLineages;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.FoldRules;
+import io.sandrift.volume.lineage.LineageException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -66,7 +67,7 @@ final class FoldScheduler {
         fold.accept(id);
       }
       waiting.remove(id);
-    } catch (RetryableSnapshotException | CatalogException e) {
+    } catch (RetryableSnapshotException | LineageException | CatalogException e) {
       LOG.debug("The old branches of lineage {} are folded later: {}", id, e.getMessage());
       waiting.put(
           id,

@@ -1,5 +1,6 @@
 package io.sandrift.server.hosting.snapshot;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.server.block.HostedLineages;
 import io.sandrift.volume.catalog.VolumeId;
@@ -65,6 +66,7 @@ final class OrphanedSnapshots {
     try {
       removeIfGone(coordinators);
     } catch (Exception e) {
+      FaultHandler.reportIfBug("Checking unfinished snapshots", e);
       LOG.debug("Unfinished snapshots are looked at again later", e);
     }
   }

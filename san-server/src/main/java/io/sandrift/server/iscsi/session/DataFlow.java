@@ -2,6 +2,7 @@ package io.sandrift.server.iscsi.session;
 
 import io.netty.channel.Channel;
 import io.sandrift.iscsi.codec.Digests;
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.server.net.DataShare;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -91,7 +92,7 @@ final class DataFlow {
     if (!stalled.isEmpty() && !isResumeDue && transmitter.isWritable()) {
       isResumeDue = true;
       // Unlike execute, this lets the event loop read its sockets first.
-      channel.eventLoop().schedule(this::resume, 0, TimeUnit.NANOSECONDS);
+      channel.eventLoop().schedule(FaultHandler.guarded(this::resume), 0, TimeUnit.NANOSECONDS);
     }
   }
 
@@ -147,10 +148,11 @@ final class DataFlow {
       channel
           .eventLoop()
           .schedule(
-              () -> {
-                isLookScheduled = false;
-                look();
-              },
+              FaultHandler.guarded(
+                  () -> {
+                    isLookScheduled = false;
+                    look();
+                  }),
               LOOK_MILLIS,
               TimeUnit.MILLISECONDS);
     }
@@ -231,7 +233,9 @@ final class DataFlow {
       isPaused = true;
       share.countWait();
       updateReading();
-      channel.eventLoop().schedule(this::pauseTooLong, left, TimeUnit.NANOSECONDS);
+      channel
+          .eventLoop()
+          .schedule(FaultHandler.guarded(this::pauseTooLong), left, TimeUnit.NANOSECONDS);
     }
   }
 

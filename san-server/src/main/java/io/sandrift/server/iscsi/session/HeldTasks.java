@@ -1,5 +1,6 @@
 package io.sandrift.server.iscsi.session;
 
+import io.sandrift.load.fault.FaultHandler;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -120,7 +121,7 @@ final class HeldTasks {
 
   private void releaseAfter(long nanos) {
     isReleasing = true;
-    session.eventLoop().schedule(this::release, nanos, TimeUnit.NANOSECONDS);
+    session.eventLoop().schedule(FaultHandler.guarded(this::release), nanos, TimeUnit.NANOSECONDS);
   }
 
   /** Returns the time. */

@@ -1,5 +1,6 @@
 package io.sandrift.server.iscsi.session;
 
+import io.sandrift.load.fault.FaultHandler;
 import java.time.Duration;
 import java.util.OptionalInt;
 import java.util.concurrent.RejectedExecutionException;
@@ -134,7 +135,7 @@ public final class HostLease {
   }
 
   private void checkAfter(Duration time, Renewal begun) {
-    loop.schedule(() -> check(begun), time.toMillis(), TimeUnit.MILLISECONDS);
+    loop.schedule(FaultHandler.guarded(() -> check(begun)), time.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   private void check(Renewal begun) {

@@ -27,6 +27,7 @@ import io.sandrift.iscsi.pdu.TaskManagementRequest;
 import io.sandrift.iscsi.pdu.TextRequest;
 import io.sandrift.iscsi.pdu.TextResponse;
 import io.sandrift.iscsi.text.SessionParameters;
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.server.iscsi.login.TextPhase;
 import io.sandrift.server.iscsi.login.TextStep;
 import io.sandrift.server.net.DataInFlight;
@@ -757,7 +758,8 @@ public final class Session {
           if (left.isDone()) {
             loggedOut(pdu);
           } else {
-            left.thenRunAsync(() -> loggedOut(pdu), eventLoop());
+            left.thenRunAsync(() -> loggedOut(pdu), eventLoop())
+                .exceptionally(FaultHandler::endOfChain);
           }
         });
   }

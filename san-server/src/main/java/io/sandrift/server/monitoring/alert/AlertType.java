@@ -50,6 +50,7 @@ public enum AlertType {
   TOKEN_EXPIRED("TokenExpired", "critical", Duration.ZERO),
   ZOOKEEPER_MEMBER_DOWN("ZooKeeperMemberDown", "warning", Duration.ofSeconds(30)),
   RESTART_NEEDED("RestartNeeded", "warning", Duration.ofSeconds(30)),
+  INTERNAL_ERROR("InternalError", "warning", Duration.ZERO),
   CLOCK_WRONG("ClockWrong", "warning", Duration.ZERO),
   SCHEDULE_FAILING("ScheduleFailing", "warning", Duration.ofMinutes(10)),
   BACKUP_OVERDUE("BackupOverdue", "warning", Duration.ofMinutes(1)),

@@ -1,5 +1,6 @@
 package io.sandrift.server.monitoring.diagnosis;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.net.peer.PeerCalls;
@@ -156,7 +157,8 @@ public final class VolumeWatches implements AutoCloseable {
               if (failure == null || isStarting(failure)) {
                 thread.execute(() -> watch.pinged(peer, nanos));
               }
-            });
+            })
+        .exceptionally(FaultHandler::endOfChain);
   }
 
   private static boolean isStarting(Throwable failure) {

@@ -1,5 +1,6 @@
 package io.sandrift.server.monitoring.metrics;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.gossip.GossipTraffic;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.monitor.LoadMonitor;
@@ -98,6 +99,7 @@ public final class LoadGauges {
 
   private static void process(Measurements measurements) {
     Machine machine = new Machine();
+    measurements.tell(ServerMetrics.INTERNAL_ERRORS, FaultHandler::count);
     measurements.tell(ServerMetrics.GC_SECONDS, () -> machine.gcMillis() / MILLIS_PER_SECOND);
     Supplier<MemoryUsage> heap = () -> ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
     measurements.tell(ServerMetrics.HEAP_USED, () -> heap.get().getUsed());

@@ -223,6 +223,13 @@ public final class ServerMetrics {
           null,
           "Share of the network's speed that it uses; 0 if the speed is unknown.");
 
+  public static final Metric INTERNAL_ERRORS =
+      counter(
+          "sandrift_internal_errors",
+          "",
+          null,
+          "Unexpected exceptions. Each is a bug in Sandrift.");
+
   public static final Metric GC_PAUSE =
       gauge(
           "sandrift_gc_pause_ratio", "ratio", null, "Share of a window spent collecting garbage.");

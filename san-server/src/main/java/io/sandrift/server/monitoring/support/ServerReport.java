@@ -3,8 +3,11 @@ package io.sandrift.server.monitoring.support;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.fault.Fault;
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.text.Words;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryUsage;
 import java.lang.management.RuntimeMXBean;
@@ -15,10 +18,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** This server's files of a support bundle. Safe for all threads. */
 public final class ServerReport {
   private static final int MOST_FRAMES = 64;
+  private static final int MAX_FAULT_CHARACTERS = 8 << 10;
   private static final List<String> PROPERTIES =
       List.of(
           "java.vendor",
@@ -60,6 +65,7 @@ public final class ServerReport {
         .put("settings.json", hidden.json(Json.MAPPER.valueToTree(settings)).toPrettyString())
         .put("system.json", hidden.json(system()).toPrettyString())
         .put("log.txt", hidden.text(log.tail(mostLogCharacters)))
+        .put("internal-errors.txt", hidden.text(faults()))
         .put("threads.txt", hidden.text(threads()));
   }
 
@@ -93,6 +99,14 @@ public final class ServerReport {
     ManagementFactory.getGarbageCollectorMXBeans()
         .forEach(each -> collections.put(each.getName(), each.getCollectionTime()));
     return view;
+  }
+
+  /** The log may no longer hold these. */
+  private static String faults() {
+    return FaultHandler.kept().stream()
+        .map(Fault::describe)
+        .map(text -> Words.shortened(text, MAX_FAULT_CHARACTERS))
+        .collect(Collectors.joining("\n"));
   }
 
   private static String threads() {

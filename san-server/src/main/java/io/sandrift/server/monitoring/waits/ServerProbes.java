@@ -1,6 +1,7 @@
 package io.sandrift.server.monitoring.waits;
 
 import io.netty.util.concurrent.EventExecutor;
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.net.peer.LinkReading;
 import io.sandrift.server.net.peer.PeerLinks;
@@ -108,7 +109,10 @@ public final class ServerProbes implements Probes {
     try {
       for (int timer = 1; timer <= TIMERS; timer++) {
         long due = System.nanoTime() + timer * TIMER_SPACING_NANOS;
-        loop.schedule(() -> fired(due), timer * TIMER_SPACING_NANOS, TimeUnit.NANOSECONDS);
+        loop.schedule(
+            FaultHandler.guarded(() -> fired(due)),
+            timer * TIMER_SPACING_NANOS,
+            TimeUnit.NANOSECONDS);
       }
     } catch (RejectedExecutionException stopping) {
       // Nothing needs to be measured any more.

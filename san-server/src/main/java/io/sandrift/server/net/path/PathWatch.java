@@ -9,6 +9,7 @@ import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Rounds;
 import io.sandrift.load.task.Worker;
+import io.sandrift.volume.catalog.UnavailableException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -145,7 +146,7 @@ public final class PathWatch implements AutoCloseable {
             new ZnodeTable.Format<>(
                 report -> Json.stored(FORMAT, report),
                 znode -> decode(znode.getData()),
-                IllegalStateException::new));
+                UnavailableException::new));
   }
 
   /**

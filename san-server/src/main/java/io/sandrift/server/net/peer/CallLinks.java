@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoop;
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.net.peer.PeerException.Reason;
 import java.time.Duration;
@@ -82,20 +83,23 @@ public final class CallLinks implements PeerCalls {
     try {
       Future<?> timer =
           loop.schedule(
-              () ->
-                  answer.completeExceptionally(
-                      new PeerException(
-                          Reason.NO_ANSWER,
-                          "no answer of server "
-                              + to
-                              + " to "
-                              + topic
-                              + " within "
-                              + deadline.toMillis()
-                              + " ms")),
+              FaultHandler.guarded(
+                  () ->
+                      answer.completeExceptionally(
+                          new PeerException(
+                              Reason.NO_ANSWER,
+                              "no answer of server "
+                                  + to
+                                  + " to "
+                                  + topic
+                                  + " within "
+                                  + deadline.toMillis()
+                                  + " ms"))),
               deadline.toMillis(),
               TimeUnit.MILLISECONDS);
-      answer.whenComplete((answered, failure) -> timer.cancel(false));
+      answer
+          .whenComplete((answered, failure) -> timer.cancel(false))
+          .exceptionally(FaultHandler::endOfChain);
       loop.execute(() -> begin(to, topic, request, answer));
     } catch (RejectedExecutionException e) {
       request.release();

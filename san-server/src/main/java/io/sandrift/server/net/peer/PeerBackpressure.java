@@ -1,6 +1,7 @@
 package io.sandrift.server.net.peer;
 
 import io.netty.channel.Channel;
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.server.net.DataShare;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -101,13 +102,14 @@ final class PeerBackpressure {
       channel
           .eventLoop()
           .schedule(
-              () -> {
-                isLookScheduled = false;
-                look();
-                if (!waiting.isEmpty()) {
-                  lookLater();
-                }
-              },
+              FaultHandler.guarded(
+                  () -> {
+                    isLookScheduled = false;
+                    look();
+                    if (!waiting.isEmpty()) {
+                      lookLater();
+                    }
+                  }),
               LOOK_MILLIS,
               TimeUnit.MILLISECONDS);
     }

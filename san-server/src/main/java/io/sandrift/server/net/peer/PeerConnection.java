@@ -6,6 +6,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.concurrent.ScheduledFuture;
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Rounds;
 import io.sandrift.load.task.Worker;
@@ -115,7 +116,9 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         channel
             .eventLoop()
             .schedule(
-                this::handshakeTooLong, limits.connectTimeout().toMillis(), TimeUnit.MILLISECONDS);
+                FaultHandler.guarded(this::handshakeTooLong),
+                limits.connectTimeout().toMillis(),
+                TimeUnit.MILLISECONDS);
   }
 
   /** To be in the channel's pipeline before this. */
@@ -385,7 +388,9 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     if (overdue() != null) {
       // This thread may have stood still itself. Unlike execute, this has it read its sockets
       // first.
-      channel.eventLoop().schedule(this::closeIfOverdue, 0, TimeUnit.NANOSECONDS);
+      channel
+          .eventLoop()
+          .schedule(FaultHandler.guarded(this::closeIfOverdue), 0, TimeUnit.NANOSECONDS);
     } else if (!isPingUnderWay
         && System.nanoTime() - lastHeardNanos
             > Math.min(limits.silence().toNanos(), SUSPECT_LIMIT_NANOS) / 3) {
@@ -447,7 +452,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     } else if (cause instanceof IOException || cause instanceof MalformedFrameException) {
       close(String.valueOf(cause.getMessage()));
     } else {
-      LOG.error("connection to {} is closed after an internal error", peer, cause);
+      FaultHandler.report("The connection to server " + peer, cause);
       close(cause.toString());
     }
   }

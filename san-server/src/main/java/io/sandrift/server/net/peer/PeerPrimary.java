@@ -1,6 +1,7 @@
 package io.sandrift.server.net.peer;
 
 import io.netty.channel.EventLoop;
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.IoStatus;
@@ -108,10 +109,11 @@ public final class PeerPrimary implements RemotePrimary {
     if (!isWaitTimed && !waiting.isEmpty() && !loop.isShuttingDown()) {
       isWaitTimed = true;
       loop.schedule(
-          () -> {
-            isWaitTimed = false;
-            endWaiting(IoStatus.UNAVAILABLE);
-          },
+          FaultHandler.guarded(
+              () -> {
+                isWaitTimed = false;
+                endWaiting(IoStatus.UNAVAILABLE);
+              }),
           WAIT_LIMIT.toMillis(),
           TimeUnit.MILLISECONDS);
     }
@@ -179,7 +181,8 @@ public final class PeerPrimary implements RemotePrimary {
                 end(IoStatus.FENCED);
               }
             },
-            loop);
+            loop)
+        .exceptionally(FaultHandler::endOfChain);
   }
 
   private void open(PeerConnection next) {

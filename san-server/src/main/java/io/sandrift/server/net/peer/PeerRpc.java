@@ -1,5 +1,6 @@
 package io.sandrift.server.net.peer;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Worker;
 import java.time.Duration;
@@ -116,11 +117,15 @@ public final class PeerRpc {
 
   private static <Q, A> CompletableFuture<byte[]> answer(
       Topic<Q, A> topic, Handler<Q, A> handler, ServerId from, byte[] request) {
+    boolean isDecoded = false;
     try {
-      return handler
-          .answer(from, topic.question().decoder().apply(request))
-          .thenApply(topic.answer().encoder());
+      Q question = topic.question().decoder().apply(request);
+      isDecoded = true;
+      return handler.answer(from, question).thenApply(topic.answer().encoder());
     } catch (RuntimeException e) {
+      if (isDecoded) { // a malformed request is no bug of this server
+        FaultHandler.reportIfBug("Answering another server", e);
+      }
       return CompletableFuture.failedFuture(e instanceof PeerException ? e : refusal(e.toString()));
     }
   }
@@ -131,14 +136,16 @@ public final class PeerRpc {
 
   /** Passes a failure on without the wrappers of futures, because people read its message. */
   private static <T> void forward(CompletableFuture<T> source, CompletableFuture<T> target) {
-    source.whenComplete(
-        (value, failure) -> {
-          if (failure == null) {
-            target.complete(value);
-          } else {
-            target.completeExceptionally(unwrapped(failure));
-          }
-        });
+    source
+        .whenComplete(
+            (value, failure) -> {
+              if (failure == null) {
+                target.complete(value);
+              } else {
+                target.completeExceptionally(unwrapped(failure));
+              }
+            })
+        .exceptionally(FaultHandler::endOfChain);
   }
 
   /** The failure itself, without the wrappers that dependent futures add. */

@@ -5,6 +5,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.util.collection.IntObjectHashMap;
 import io.netty.util.collection.IntObjectMap;
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.DeadlineClock;
 import io.sandrift.server.block.BlockRequest;
@@ -76,7 +77,8 @@ final class ServedNexuses {
     } else {
       server
           .open(open.volume())
-          .whenComplete((opened, failure) -> sender.later(() -> enter(open, from)));
+          .whenComplete((opened, failure) -> sender.later(() -> enter(open, from)))
+          .exceptionally(FaultHandler::endOfChain);
     }
   }
 

@@ -7,6 +7,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.DeadlineClock;
 import io.sandrift.server.block.IoStatus;
@@ -84,11 +85,12 @@ final class ServingHandler extends ChannelInboundHandlerAdapter {
     timer =
         ctx.executor()
             .schedule(
-                () -> {
-                  if (state != State.SERVING) {
-                    ctx.close();
-                  }
-                },
+                FaultHandler.guarded(
+                    () -> {
+                      if (state != State.SERVING) {
+                        ctx.close();
+                      }
+                    }),
                 limits.connectTimeout().toMillis() * 2,
                 TimeUnit.MILLISECONDS);
   }
@@ -190,7 +192,7 @@ final class ServingHandler extends ChannelInboundHandlerAdapter {
           peer == null ? "not proven" : peer,
           cause.getMessage() == null ? "it has ended" : cause.getMessage());
     } else {
-      LOG.error("Closing the connection of {} after an internal error", peer, cause);
+      FaultHandler.report("The connection from server " + peer, cause);
     }
     // Ignore any further frames that were received together with this one.
     closed();

@@ -1,6 +1,7 @@
 package io.sandrift.server.net.peer;
 
 import io.netty.buffer.ByteBuf;
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.net.peer.PeerException.Reason;
 import java.util.Map;
@@ -58,7 +59,8 @@ final class TopicHandlers {
                 } else {
                   failed(failure, listener);
                 }
-              });
+              })
+          .exceptionally(FaultHandler::endOfChain);
     }
   }
 

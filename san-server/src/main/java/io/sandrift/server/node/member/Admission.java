@@ -6,6 +6,7 @@ import io.sandrift.load.ensemble.roster.JoinRefusedException;
 import io.sandrift.load.ensemble.roster.Machine;
 import io.sandrift.load.ensemble.roster.Roster;
 import io.sandrift.load.ensemble.roster.RosterZnodes;
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.json.Json;
 import io.sandrift.server.node.setup.MachineState;
 import io.sandrift.server.recovery.ClusterIdentity;
@@ -72,6 +73,7 @@ final class Admission {
           String.valueOf(e.getMessage()),
           null);
     } catch (Exception e) {
+      FaultHandler.reportIfBug("Admitting a machine", e);
       LOG.warn("Machine {} can't be admitted now: {}", joiner.name(), e.toString());
       return new JoinMessages.Answer(
           JoinMessages.Outcome.UNAVAILABLE, "it can't admit machines now; its log says why", null);

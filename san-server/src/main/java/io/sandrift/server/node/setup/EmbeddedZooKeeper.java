@@ -1,5 +1,6 @@
 package io.sandrift.server.node.setup;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.task.Worker;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -160,6 +161,7 @@ public final class EmbeddedZooKeeper implements AutoCloseable {
       server = run(directory, port);
       log.info("The embedded ZooKeeper had stopped, and was restarted");
     } catch (SetupException | RuntimeException e) {
+      FaultHandler.reportIfBug("Restarting the embedded ZooKeeper", e);
       log.debug("The ZooKeeper inside can't run yet", e);
     }
   }

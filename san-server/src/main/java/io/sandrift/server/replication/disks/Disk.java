@@ -2,6 +2,7 @@ package io.sandrift.server.replication.disks;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.EndListener;
@@ -31,8 +32,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * An open disk of this server. It opens, recovers and closes its store, its ledger and its write
@@ -54,7 +53,6 @@ public final class Disk implements AutoCloseable {
   /** The number of the data directory. */
   public static final int FIRST = 0;
 
-  private static final Logger LOG = LoggerFactory.getLogger(Disk.class);
   private static final long LOOK_MILLIS = 100;
   private static final long CALL_LIMIT_NANOS = Duration.ofMinutes(3).toNanos();
 
@@ -127,7 +125,7 @@ public final class Disk implements AutoCloseable {
       store.log().start(ledger.loggedMarks());
       return new Disk(number, store, ledger);
     } catch (IOException | StoreException | RuntimeException e) {
-      Bugs.report("Opening " + path, e);
+      FaultHandler.reportIfBug("Opening " + path, e);
       if (ledger != null) {
         ledger.close();
       }
@@ -207,7 +205,9 @@ public final class Disk implements AutoCloseable {
 
   void setState(State now) {
     if (now != state && !state.mayBecome(now)) {
-      LOG.error("Disk {} is {}, and can't become {}; please report this fault", number, state, now);
+      FaultHandler.report(
+          "Changing the state of disk " + number,
+          new IllegalStateException("it is " + state + ", and can't become " + now));
       return;
     }
     state = now;
@@ -254,7 +254,6 @@ public final class Disk implements AutoCloseable {
       }
     } catch (ExecutionException e) {
       Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
-      Bugs.report("Work on disk " + number, cause);
       throw new StoreException(String.valueOf(cause.getMessage()), cause);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -1,5 +1,6 @@
 package io.sandrift.server.replication.ledger;
 
+import io.sandrift.load.fault.FaultHandler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
@@ -35,7 +36,7 @@ final class CommitWaiters {
       } catch (RejectedExecutionException e) {
         LOG.debug("an event loop has ended while it waited for the ledger", e);
       } catch (RuntimeException e) {
-        LOG.error("a task that waited for the ledger has failed", e);
+        FaultHandler.report("A task that waited for the ledger", e);
       }
     }
   }

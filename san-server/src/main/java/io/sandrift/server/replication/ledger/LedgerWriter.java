@@ -1,5 +1,6 @@
 package io.sandrift.server.replication.ledger;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.store.DiskWaits;
 import io.sandrift.volume.catalog.VolumeId;
@@ -188,6 +189,7 @@ final class LedgerWriter {
             "the ledger can't be written, so replicas on this server may fall out of sync; it keeps trying. Check the data directory's disk and its free space",
             e);
       }
+      FaultHandler.reportIfBug("Writing the ledger", e);
       return false;
     }
   }

@@ -1,5 +1,6 @@
 package io.sandrift.server.replication.reconcile;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.HostedLineages;
@@ -16,13 +17,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Owns the threads: one polls {@link Reconciliation}, one answers other primaries, one sweeps. */
 public final class Reconciler implements AutoCloseable {
-
-  private static final Logger LOG = LoggerFactory.getLogger(Reconciler.class);
 
   private static final long PAUSE_NANOS = Duration.ofMillis(250).toNanos();
 
@@ -154,7 +151,7 @@ public final class Reconciler implements AutoCloseable {
                 .collect(Collectors.toSet()));
         LockSupport.unpark(sweeping);
       } catch (RuntimeException e) {
-        LOG.error("placing replicas failed unexpectedly; trying again", e);
+        FaultHandler.report("Placing replicas", e);
         pause = LONGEST_PAUSE_NANOS;
       }
       // Rest in proportion to the poll's duration, so that thousands of waiting partitions don't
@@ -180,7 +177,7 @@ public final class Reconciler implements AutoCloseable {
       try {
         pause = sweeper.sweep() ? PAUSE_NANOS : Math.min(LONGEST_SWEEPING_PAUSE_NANOS, pause * 2);
       } catch (RuntimeException e) {
-        LOG.error("freeing leftovers failed unexpectedly; trying again", e);
+        FaultHandler.report("Freeing orphaned data", e);
         pause = LONGEST_SWEEPING_PAUSE_NANOS;
       }
       park(pause, () -> false);

@@ -13,6 +13,7 @@ import io.sandrift.server.replication.ReplicaStatus;
 import io.sandrift.server.replication.protocol.PartitionId;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionMap;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -23,6 +24,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Holds back the resync of a volume whose missed writes don't fit on this server. It would fill the
@@ -32,6 +35,8 @@ import java.util.stream.Collectors;
  * primaries for their sizes every second, on its own thread, while any replica here is behind.
  */
 final class ResyncAdmission implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ResyncAdmission.class);
+
   private record Question(String volume) {}
 
   /**
@@ -117,8 +122,14 @@ final class ResyncAdmission implements AutoCloseable {
         asked.add(ask(volume, map));
       }
     }
-    List<Need> needs = asked.stream().map(Supplier::get).filter(need -> need.bytes() > 0).toList();
-    control.holdBack(needs.isEmpty() ? Set.of() : withoutRoom(needs, room.get().freeBytes()));
+    try {
+      List<Need> needs =
+          asked.stream().map(Supplier::get).filter(need -> need.bytes() > 0).toList();
+      control.holdBack(needs.isEmpty() ? Set.of() : withoutRoom(needs, room.get().freeBytes()));
+    } catch (UncheckedIOException e) {
+      LOG.warn(
+          "The space that resyncs need is counted once the disk can be read: {}", e.getMessage());
+    }
     return isBehind;
   }
 

@@ -1,5 +1,6 @@
 package io.sandrift.server.replication.repair;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.task.Rounds;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.HostedLineage;
@@ -122,6 +123,7 @@ public final class BlockRepairer implements AutoCloseable {
     try {
       last = round(cause);
     } catch (StoreException | RuntimeException e) {
+      FaultHandler.reportIfBug("Repairing damaged blocks", e);
       LOG.warn("Damaged blocks can't be repaired now", e);
       last = new Round(cause, damage.blocks(), last.losses);
     }
@@ -135,7 +137,7 @@ public final class BlockRepairer implements AutoCloseable {
     long blocks = 0;
     for (VolumeId id : volumes.known().ids()) {
       if (volumes.hosted(id).isEmpty() && !damage.units(id).isEmpty()) {
-        volumes.open(id).exceptionally(failure -> null).join();
+        volumes.open(id).exceptionally(FaultHandler::endOfChain).join();
       }
     }
     for (HostedLineage volume : volumes.allHosted()) {

@@ -1,5 +1,6 @@
 package io.sandrift.server.replication.repair;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.HostedLineage;
@@ -255,7 +256,7 @@ public final class CopyComparer implements AutoCloseable {
       if (volumes.hosted(id).isEmpty() && ++opened > OPENED_AT_ONCE) {
         LockSupport.parkNanos(BETWEEN_OPENINGS.toNanos());
       }
-      return volumes.open(id).exceptionally(failure -> null).join();
+      return volumes.open(id).exceptionally(FaultHandler::endOfChain).join();
     }
   }
 }

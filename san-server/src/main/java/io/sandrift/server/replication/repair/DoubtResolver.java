@@ -1,5 +1,6 @@
 package io.sandrift.server.replication.repair;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.store.DamagedRange;
@@ -54,6 +55,7 @@ final class DoubtResolver {
           resolve(id);
         }
       } catch (StoreException | RuntimeException e) {
+        FaultHandler.reportIfBug("Checking blocks after a power cut", e);
         LOG.warn("Blocks from before a power cut are checked later: {}", e.toString());
       }
       dueNanos = System.nanoTime() + retryNanos;
@@ -75,7 +77,7 @@ final class DoubtResolver {
       if (entry != null
           && entry.inSync().size() == entry.replicas().size()
           && !isStopping.getAsBoolean()) {
-        HostedLineage volume = volumes.open(id).exceptionally(failure -> null).join();
+        HostedLineage volume = volumes.open(id).exceptionally(FaultHandler::endOfChain).join();
         if (volume == null) {
           return;
         }

@@ -1,5 +1,6 @@
 package io.sandrift.server.replication.repartition;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Rounds;
 import io.sandrift.load.task.Worker;
@@ -73,6 +74,7 @@ final class PlanReports implements AutoCloseable {
         }
       }
     } catch (RuntimeException e) {
+      FaultHandler.reportIfBug("Reporting a plan's progress", e);
       LOG.debug("no report could be made", e);
     }
     return !reported.isEmpty() || !records.cached().isEmpty();

@@ -1,5 +1,6 @@
 package io.sandrift.server.replication.repartition;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.replication.ResyncPace;
@@ -171,7 +172,7 @@ public final class RepartitionAgent implements AutoCloseable {
         LOG.warn("plans wait for ZooKeeper: {}", e.getMessage());
         awaitCall(false);
       } catch (RuntimeException e) {
-        LOG.error("a plan failed unexpectedly; trying again", e);
+        FaultHandler.report("A plan for moving partitions", e);
         awaitCall(false);
       }
     }
@@ -183,7 +184,7 @@ public final class RepartitionAgent implements AutoCloseable {
         called.poll(isIdle ? IDLE_MILLIS * 120 : IDLE_MILLIS, TimeUnit.MILLISECONDS);
       }
     } catch (InterruptedException e) {
-      LOG.error("the repartition thread was interrupted unexpectedly", e);
+      FaultHandler.report("The thread that moves partitions", e);
       isClosed = true;
     }
   }

@@ -1,5 +1,6 @@
 package io.sandrift.server.replication.repartition;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
@@ -189,6 +190,7 @@ public final class Repartitioner implements PlannerMoves, AutoCloseable {
                   .ifPresent(plan -> run(plan, 0, "auto-rebalance"));
             }
           } catch (RuntimeException e) {
+            FaultHandler.reportIfBug("Checking whether partitions should move", e);
             LOG.warn("checking whether partitions should move failed: {}", e.getMessage());
           }
         });

@@ -2,6 +2,7 @@ package io.sandrift.server.scsi.copy;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.server.scsi.copy.DiskDirectory.CopyDisk;
 import io.sandrift.server.scsi.copy.DiskDirectory.Destination;
 import io.sandrift.server.scsi.reservation.Access;
@@ -177,7 +178,8 @@ public final class ExtendedCopy extends SteppedWork {
                     asked.check(
                         CopyRequest.aborted(AdditionalSense.COPY_TARGET_DEVICE_NOT_REACHABLE)));
               }
-            });
+            })
+        .exceptionally(FaultHandler::endOfChain);
   }
 
   private CompletableFuture<Void> abort() {

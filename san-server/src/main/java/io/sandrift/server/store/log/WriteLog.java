@@ -2,6 +2,7 @@ package io.sandrift.server.store.log;
 
 import static io.sandrift.server.store.log.LogHeader.PAGE_BYTES;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.store.file.DiskSpace;
 import io.sandrift.server.store.file.FileLayer.ExtentFile;
@@ -18,8 +19,6 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Writes records to the ring. Those that arrive during one access share the next. Safe for all
@@ -35,7 +34,6 @@ import org.slf4j.LoggerFactory;
  * more, so that writes go on without it.
  */
 public final class WriteLog<E extends LogEntry> {
-  private static final Logger LOG = LoggerFactory.getLogger(WriteLog.class);
 
   /** Longer writes stay out of a long batch: there, writing them twice costs more than a sync. */
   private static final int SHORT_WRITE_BYTES = 16 << 10;
@@ -239,7 +237,8 @@ public final class WriteLog<E extends LogEntry> {
                 onThread(() -> takeOver(access, failure));
               }
             })
-        .whenComplete((isWritten, failure) -> ended.complete(null));
+        .whenComplete((isWritten, failure) -> ended.complete(null))
+        .exceptionally(FaultHandler::endOfChain);
   }
 
   private synchronized @Nullable Access<E> takeForLoop(CompletableFuture<?> ended) {
@@ -306,6 +305,7 @@ public final class WriteLog<E extends LogEntry> {
       isWritten = LogHeader.writeDurably(file, prepare(access), access.offset());
     } catch (IOException | RuntimeException | Error e) {
       fail(e);
+      FaultHandler.reportIfBug("Writing the log", e);
     }
     noteAccess(access, began, isWritten);
     return isWritten;
@@ -391,7 +391,8 @@ public final class WriteLog<E extends LogEntry> {
       String flaw = flaw(settled);
       if (flaw != null) {
         if (!isRefusing) {
-          LOG.error("The write log takes no more writes, since {}; please report this fault", flaw);
+          FaultHandler.report(
+              "The write log", new IllegalStateException("it takes no more writes, since " + flaw));
         }
         isRefusing = true;
         return false;

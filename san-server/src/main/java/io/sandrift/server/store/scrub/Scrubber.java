@@ -1,5 +1,6 @@
 package io.sandrift.server.store.scrub;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.server.store.checksum.BlockChecksum;
 import io.sandrift.server.store.checksum.CheckedFile;
 import io.sandrift.server.store.checksum.SealedSector;
@@ -174,6 +175,7 @@ public final class Scrubber {
           owesSums = false;
           begin(0); // the failed region isn't named again
         }
+        FaultHandler.reportIfBug("The scrub", e);
         LOG.error("the scrub has failed, and goes on in a minute; check the disk", e);
         if (!isClosed) {
           LockSupport.parkNanos(RETRY_NANOS);

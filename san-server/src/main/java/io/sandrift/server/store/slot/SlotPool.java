@@ -2,6 +2,7 @@ package io.sandrift.server.store.slot;
 
 import static io.sandrift.server.store.checksum.BlockChecksum.BLOCK_BYTES;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.server.store.checksum.CheckedFile;
 import io.sandrift.server.store.checksum.CheckedFiles;
 import io.sandrift.server.store.checksum.ChecksumException;
@@ -24,8 +25,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * All slots of one size: where they lie in files, and which of them may be given out. Safe for all
@@ -41,7 +40,6 @@ import org.slf4j.LoggerFactory;
  * whose index entry was lost with the power, has filled.
  */
 public final class SlotPool implements Closeable {
-  private static final Logger LOG = LoggerFactory.getLogger(SlotPool.class);
 
   /** 64 TiB in all. */
   public static final int MAX_FILES = 4096;
@@ -222,7 +220,8 @@ public final class SlotPool implements Closeable {
   public synchronized void free(long slot) {
     if (freed.get((int) slot) || clean.get((int) slot)) {
       // It would be cleared again, perhaps after it has got a new owner.
-      LOG.error("Slot {} is freed, but has no owner; please report this fault", slot);
+      FaultHandler.report(
+          "Freeing a slot", new IllegalStateException("slot " + slot + " has no owner"));
       return;
     }
     freed.set((int) slot);

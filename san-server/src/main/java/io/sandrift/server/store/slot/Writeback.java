@@ -1,5 +1,6 @@
 package io.sandrift.server.store.slot;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.server.store.file.FileLayer.ExtentFile;
 import java.io.IOException;
 import java.time.Duration;
@@ -94,7 +95,8 @@ public final class Writeback implements Runnable {
                 held.remove(write);
               }
               begin.run();
-            });
+            })
+        .exceptionally(FaultHandler::endOfChain);
   }
 
   @Override
@@ -117,6 +119,7 @@ public final class Writeback implements Runnable {
     } catch (IOException | RuntimeException e) {
       isStopped = true;
       onFailure.accept(e);
+      FaultHandler.reportIfBug("Writing cached data back", e);
     }
   }
 

@@ -96,7 +96,7 @@ public record TargetLedger(
    * Registers a user, unless its key is registered. A deleted base is left out. The base's root
    * must be read afterwards, since it may have been collected before.
    *
-   * @throws IllegalStateException if the backup to write is deleted. The user would keep its root
+   * @throws BackupEndedException if the backup to write is deleted. The user would keep its root
    *     from removal, although its pieces may be gone
    */
   public TargetLedger register(
@@ -105,7 +105,7 @@ public record TargetLedger(
       return this;
     }
     if (writes != null && deleted.contains(writes)) {
-      throw new IllegalStateException("the backup was deleted meanwhile");
+      throw new BackupEndedException("the backup was deleted meanwhile");
     }
     long current = generation == 0 ? now.toEpochMilli() : generation;
     Map<String, User> more = new HashMap<>(users);
@@ -124,12 +124,12 @@ public record TargetLedger(
   /**
    * Announces a write of a user's root.
    *
-   * @throws IllegalStateException if the user is no longer registered, so that its pieces may be
+   * @throws BackupEndedException if the user is no longer registered, so that its pieces may be
    *     gone
    */
   public TargetLedger announce(String key, User user, String token, Instant now) {
     if (!user.equals(users.get(key))) {
-      throw new IllegalStateException("the backup has ended meanwhile");
+      throw new BackupEndedException("the backup has ended meanwhile");
     }
     Map<String, Announcement> more = new HashMap<>(announced);
     more.putIfAbsent(

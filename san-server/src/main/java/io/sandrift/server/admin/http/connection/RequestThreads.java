@@ -1,5 +1,6 @@
 package io.sandrift.server.admin.http.connection;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.task.Daemons;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -59,6 +60,7 @@ final class RequestThreads extends Handler.Wrapper {
         Response.writeError(request, letter, handled, HttpStatus.NOT_FOUND_404);
       }
     } catch (Throwable e) {
+      FaultHandler.reportIfBug("An admin request", e);
       Response.writeError(request, letter, handled, e);
     }
   }

@@ -1,5 +1,6 @@
 package io.sandrift.server.iscsi.portal.group;
 
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.BootClock;
 import io.sandrift.load.task.Worker;
@@ -167,6 +168,7 @@ public final class GroupPortal implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (Exception e) {
+      FaultHandler.reportIfBug("Finding a group portal's holder", e);
       LOG.debug("ZooKeeper doesn't say who holds group portal {}", name, e);
     }
   }
@@ -209,6 +211,7 @@ public final class GroupPortal implements AutoCloseable {
         address.keep();
       }
     } catch (IOException | RuntimeException e) {
+      FaultHandler.reportIfBug("Taking a group portal", e);
       String failure = String.valueOf(e.getMessage());
       if (!failure.equals(lastFailure)) {
         LOG.warn("This server can't hold group portal {}, and lets others try: {}", name, failure);
@@ -231,6 +234,7 @@ public final class GroupPortal implements AutoCloseable {
       socket = null;
       address.release();
     } catch (IOException | RuntimeException e) {
+      FaultHandler.reportIfBug("Releasing a group portal", e);
       LOG.warn("The address of group portal {} may still be here: {}", name, e.getMessage());
     }
   }
