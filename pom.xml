@@ -65,16 +65,23 @@
     <nullaway.version>0.14.4</nullaway.version>
     <google-java-format.version>1.28.0</google-java-format.version>
 
-    <!-- The tags of the unit tests and system tests that are left out; the profile "long" clears them. -->
-    <test.excludedTags>long</test.excludedTags>
-    <it.excludedTags>long &amp; !main-path</it.excludedTags>
-    <!-- Simulations try only a sixth of their seeds; the profile "long" clears this too. -->
-    <test.fewerSeeds>-Dsandrift.seeds.divisor=6</test.fewerSeeds>
+    <!-- The tags of the tests that are left out. The profiles "gate" and "long" add them: see CONTRIBUTING.md. -->
+    <test.excludedTags>(long | gate) &amp; !main-path</test.excludedTags>
+    <!-- Simulations try only a share of their seeds, and properties of their tries; the profile "long" clears this. -->
+    <test.fewerSeeds>-Dsandrift.seeds.divisor=20</test.fewerSeeds>
+    <!-- Options that shorten system tests; the profile "gate" sets them. -->
+    <it.sample/>
+    <!-- Whether servers start from an archive of classes, which pays off only for many: see the class ClassArchive. -->
+    <test.classArchive>false</test.classArchive>
+    <!-- The scripts in .ci watch every buffer for leaks, which costs a stack trace each. -->
+    <test.leaks>simple</test.leaks>
     <!-- The console gets failures and totals. Stack traces, and what a test prints, go to target/*-reports. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <test.quiet>true</test.quiet>
     <!-- What this run has skipped in all modules: see the class SkippedTests. -->
     <test.skipped>${maven.multiModuleProjectDirectory}/target/skipped/${maven.build.timestamp}.txt</test.skipped>
+    <!-- How many tests this run has done: see the class TestProgress. -->
+    <test.progress>${maven.multiModuleProjectDirectory}/target/progress/${maven.build.timestamp}</test.progress>
     <maven.build.timestamp.format>yyyyMMdd-HHmmss</maven.build.timestamp.format>
     <!-- A test that is chosen by name is in one module only, so the others must not fail for its lack. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
@@ -85,8 +92,8 @@
     <test.forks>3</test.forks>
     <it.forks>2</it.forks>
     <!-- Without the optimizing compiler, as Maven itself: on few cores it takes more than it gives. No test cuts the power of a ZooKeeper in its own process. -->
-    <!-- Every buffer is watched for leaks. A report says where the buffer was made; targetRecords would add its last uses, at a stack trace each. -->
-    <test.jvm.flags>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseParallelGC -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED -Dio.netty.jfr.enabled=false -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0 -Djava.net.preferIPv4Stack=true -Dzookeeper.forceSync=no</test.jvm.flags>
+    <!-- A report of a leak says where the buffer was made; targetRecords would add its last uses, at a stack trace each. -->
+    <test.jvm.flags>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseParallelGC -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED -Dio.netty.jfr.enabled=false -Dio.netty.leakDetection.level=${test.leaks} -Dio.netty.leakDetection.targetRecords=0 -Djava.net.preferIPv4Stack=true -Dzookeeper.forceSync=no</test.jvm.flags>
   </properties>
 
   <dependencyManagement>
@@ -489,10 +496,14 @@
             <environmentVariables>
               <!-- A folder for each process, which the class TestPath fills. -->
               <PATH>${project.build.directory}/test-path-${surefire.forkNumber}</PATH>
+              <!-- Likewise a file, which the class FaultCheck reads. -->
+              <SANDRIFT_FAULT_FILE>${project.build.directory}/faults-${surefire.forkNumber}.txt</SANDRIFT_FAULT_FILE>
             </environmentVariables>
             <systemPropertyVariables>
               <test.machinePath>${env.PATH}</test.machinePath>
               <test.skipped>${test.skipped}</test.skipped>
+              <test.progress>${test.progress}</test.progress>
+              <test.showsProgress>${test.quiet}</test.showsProgress>
             </systemPropertyVariables>
           </configuration>
         </plugin>
@@ -504,19 +515,24 @@
             <forkCount>${it.forks}</forkCount>
             <!-- The same on all machines, so that no long test begins last by chance. -->
             <runOrder>alphabetical</runOrder>
-            <excludedGroups>${it.excludedTags}</excludedGroups>
+            <excludedGroups>${test.excludedTags}</excludedGroups>
             <statelessTestsetInfoReporter>
               <disable>${test.quiet}</disable>
             </statelessTestsetInfoReporter>
-            <argLine>@{argLine} ${test.jvm.flags}</argLine>
+            <argLine>@{argLine} ${test.jvm.flags} ${it.sample}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <environmentVariables>
               <!-- A folder for each process, which the class TestPath fills. -->
               <PATH>${project.build.directory}/test-path-${surefire.forkNumber}</PATH>
+              <!-- Likewise a file, which the class FaultCheck reads. -->
+              <SANDRIFT_FAULT_FILE>${project.build.directory}/faults-${surefire.forkNumber}.txt</SANDRIFT_FAULT_FILE>
             </environmentVariables>
             <systemPropertyVariables>
               <test.machinePath>${env.PATH}</test.machinePath>
               <test.skipped>${test.skipped}</test.skipped>
+              <test.progress>${test.progress}</test.progress>
+              <test.showsProgress>${test.quiet}</test.showsProgress>
+              <test.classArchive>${test.classArchive}</test.classArchive>
               <sandrift.version>${project.version}</sandrift.version>
               <!-- For the servers inside a test's process: see the class Sensors. -->
               <sandrift.calm-readings>true</sandrift.calm-readings>
@@ -702,7 +718,16 @@
       </build>
     </profile>
     <profile>
-      <!-- Adds the tests that are tagged "long". A system test that is chosen by name runs whatever its tags. -->
+      <!-- Adds the tests that are tagged "gate", as .ci/run does. -->
+      <id>gate</id>
+      <properties>
+        <test.excludedTags>long &amp; !gate &amp; !main-path</test.excludedTags>
+        <test.classArchive>true</test.classArchive>
+        <it.sample>-Dsandrift.kinds=KILL -Dsandrift.losses=2</it.sample>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Adds all tests, and all their seeds. A system test that is chosen by name runs whatever its tags. -->
       <id>long</id>
       <activation>
         <property>
@@ -710,9 +735,9 @@
         </property>
       </activation>
       <properties>
+        <test.classArchive>true</test.classArchive>
         <test.excludedTags/>
         <test.fewerSeeds/>
-        <it.excludedTags/>
       </properties>
     </profile>
     <profile>

@@ -50,7 +50,19 @@
       <scope>runtime</scope>
     </dependency>
     <dependency>
-      <!-- Only for the tests' seeds. -->
+      <!-- Only for the tests' check of unexpected exceptions. -->
+      <groupId>io.sandrift</groupId>
+      <artifactId>load-monitor</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <!-- Only for the test kit. -->
       <groupId>io.sandrift</groupId>
       <artifactId>load-monitor</artifactId>
       <type>test-jar</type>

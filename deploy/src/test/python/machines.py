@@ -188,7 +188,9 @@ def environment(m):
         **settings[m],
     }
     return {
-        **{k: v for k, v in os.environ.items() if not k.startswith("SANDRIFT_")},
+        **{
+            k: v for k, v in os.environ.items() if not k.startswith("SANDRIFT_") or k == "SANDRIFT_FAULT_FILE"
+        },
         "XDG_STATE_HOME": WORK,
         **{"SANDRIFT_" + k.upper().replace(".", "_").replace("-", "_"): v for k, v in own.items()},
     }

@@ -7,6 +7,7 @@
       <pattern>%d{HH:mm:ss.SSS} %-5level [%thread] %logger{0}: %msg%n%ex{3}</pattern>
     </encoder>
   </appender>
+  <turboFilter class="io.sandrift.load.fault.LibraryFaults"/>
   <logger name="org.apache.zookeeper" level="OFF"/>
   <logger name="org.apache.curator" level="OFF"/>
   <logger name="io.javalin" level="OFF"/>

@@ -29,6 +29,10 @@ public final class ClassArchive {
 
   private static final Path DIRECTORY = Path.of("target/class-archive").toAbsolutePath();
   private static final Path LAUNCHER = DIRECTORY.resolve("sandrift");
+
+  /** A plain {@code mvn verify} starts too few processes to gain the time of the rehearsal. */
+  private static final boolean IS_WORTH_IT = Boolean.getBoolean("test.classArchive");
+
   private static final List<String> OPTIONS = make();
 
   private ClassArchive() {}
@@ -76,7 +80,7 @@ public final class ClassArchive {
 
   /** Java, and each entry of the class path with the time of its last change. */
   private static String describeBuild() throws IOException {
-    StringBuilder text = new StringBuilder(JAVA + " " + Runtime.version());
+    StringBuilder text = new StringBuilder(JAVA + " " + Runtime.version() + " " + IS_WORTH_IT);
     for (Path entry : classPath()) {
       try (Stream<Path> files = Files.walk(entry)) {
         long changed = files.mapToLong(file -> file.toFile().lastModified()).max().orElseThrow();
@@ -111,6 +115,9 @@ public final class ClassArchive {
                 "-Dorg.xerial.snappy.lib.path=" + natives,
                 "-cp",
                 jarsOnly(own.getParent())));
+    if (!IS_WORTH_IT) {
+      return options;
+    }
     Path archive = DIRECTORY.resolve("sandrift.jsa");
     List<String> command = new ArrayList<>(List.of(JAVA, "-XX:ArchiveClassesAtExit=" + archive));
     command.addAll(options);

@@ -1,7 +1,7 @@
 package io.sandrift.acceptance;
 
 /**
- * A suite of faults tries a sample in {@code .ci/run}, and all of them with {@code
+ * A slow test of faults tries a sample in its suite, and all of them with {@code
  * -Dsandrift.proofs=true}, as in {@code .ci/explore}.
  */
 public final class Proofs {

@@ -34,7 +34,7 @@ public final class RestartableNode implements AutoCloseable {
   private final String zookeeper;
   public final String admin = Ports.nextAddress();
   public final String portal = Ports.nextAddress();
-  private final SettingsReader settings = new SettingsReader();
+  private final SettingsReader settings;
   private Node node;
   private CompletableFuture<Running> started;
 
@@ -42,6 +42,19 @@ public final class RestartableNode implements AutoCloseable {
    * @param zookeeper empty for the embedded one
    */
   public RestartableNode(Path data, String id, String zookeeper) throws IOException {
+    this(data, id, zookeeper, new SettingsReader().flag(ServerSettings.ACCESS_OPEN, "true"));
+    with(ServerSettings.STORE_DISKS, disks().toString());
+  }
+
+  /** Starts the single server "one" with its own ZooKeeper, and otherwise only these settings. */
+  public static RestartableNode startAlone(Path data, SettingsReader settings) throws Exception {
+    RestartableNode server = new RestartableNode(data, "one", "", settings);
+    server.start();
+    return server;
+  }
+
+  private RestartableNode(Path data, String id, String zookeeper, SettingsReader settings) {
+    this.settings = settings;
     this.data = data;
     this.id = id;
     this.zookeeper = zookeeper;
@@ -60,11 +73,9 @@ public final class RestartableNode implements AutoCloseable {
             settings
                 .flag(ServerSettings.DATA_DIR, data.toString())
                 .flag(ServerSettings.SERVER_ID, id)
-                .flag(ServerSettings.STORE_DISKS, disks().toString())
                 .flag(ServerSettings.PORTALS, portal)
                 .flag(ServerSettings.ADMIN_ADDRESS, admin)
                 .flag(ServerSettings.PEER_ADDRESS, "127.0.0.1:0")
-                .flag(ServerSettings.ACCESS_OPEN, "true")
                 .flag(ServerSettings.ZOOKEEPER_CONNECT, zookeeper)
                 .conclude(),
             "test",

@@ -435,6 +435,15 @@ public final class RunningCluster implements AutoCloseable {
     }
   }
 
+  /** Starts again the servers that don't run, one after the other. */
+  public void restartStopped() throws Exception {
+    for (Server server : servers()) {
+      if (!server.isAlive()) {
+        server.restart();
+      }
+    }
+  }
+
   /** Writes what each server has printed, in all its processes, to a file of its name. */
   public void saveLogs(Path to) throws IOException {
     Files.createDirectories(to);

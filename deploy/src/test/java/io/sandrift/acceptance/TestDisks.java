@@ -102,9 +102,10 @@ public final class TestDisks {
     }
   }
 
-  public static CheckedLoad load(RestartableNode server, String volume, long bytes)
+  public static VerifiedLoad load(RestartableNode server, String volume, long bytes)
       throws IOException {
     Initiator initiator = new Initiator(InitiatorOptions.DEFAULT);
-    return new CheckedLoad(initiator, initiator.open(DeviceUrl.parse(server.url(volume))), bytes);
+    return VerifiedLoad.mixed(
+        initiator, initiator.open(DeviceUrl.parse(server.url(volume))), bytes);
   }
 }

@@ -9,6 +9,7 @@ import static com.tngtech.archunit.core.domain.properties.CanBeAnnotated.Predica
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
 import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.conditions.ArchConditions.have;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.codeUnits;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.constructors;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -28,8 +29,10 @@ import com.tngtech.archunit.core.domain.JavaFieldAccess;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.hosting.OnlineVolumes;
@@ -39,6 +42,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Timer;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.stream.Stream;
@@ -46,6 +50,7 @@ import org.apache.curator.framework.recipes.cache.CuratorCache;
 
 /** Enforces which packages may use which. */
 @AnalyzeClasses(packages = "io.sandrift", importOptions = ImportOption.DoNotIncludeTests.class)
+@ArchTag("gate")
 class ArchitectureTest {
 
   @ArchTest
@@ -374,6 +379,21 @@ class ArchitectureTest {
                               .map(JavaFieldAccess::getOrigin)
                               .anyMatch(setter -> setter.isMethod() && isCalled(setter)))));
 
+  @ArchTest
+  static final ArchRule timersOfEventLoopsAreGuarded =
+      codeUnits()
+          .that()
+          .areDeclaredInClassesThat()
+          .resideInAPackage("io.sandrift.server..")
+          .should(
+              have(
+                  DescribedPredicate.<JavaCodeUnit>describe(
+                      "a call of FaultHandler.guarded for each timer",
+                      code ->
+                          countCalls(code, ScheduledExecutorService.class, "schedule")
+                              <= countCalls(code, FaultHandler.class, "guarded"))))
+          .because("Netty hides the exception of a timer's task");
+
   /** Records are values, and may have more components. */
   @ArchTest
   static final ArchRule constructorsTakeAtMostEightArguments =
@@ -400,6 +420,13 @@ class ArchitectureTest {
           .haveSimpleNameEndingWith("Helper")
           .orShould()
           .haveSimpleNameEndingWith("Utils");
+
+  private static long countCalls(JavaCodeUnit code, Class<?> owner, String namePrefix) {
+    return code.getMethodCallsFromSelf().stream()
+        .filter(call -> call.getName().startsWith(namePrefix))
+        .filter(call -> call.getTargetOwner().isAssignableTo(owner))
+        .count();
+  }
 
   private static ArchRule topFloor(String name) {
     String floor = "io.sandrift.deploy." + name + "..";

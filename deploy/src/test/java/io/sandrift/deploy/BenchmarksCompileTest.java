@@ -13,12 +13,14 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The benchmarks and examples are in no jar, so only this test notices when a change breaks one.
  */
+@Tag("gate")
 class BenchmarksCompileTest {
 
   private static final Path BENCH = Path.of("bench");

@@ -67,6 +67,7 @@ class GuidesTest {
       Set.of(
           "SANDRIFT_JAVA_OPTS",
           "SANDRIFT_LIB",
+          "SANDRIFT_FAULT_FILE",
           "SANDRIFT_SKIP_BUILD",
           "SANDRIFT_REQUIRE_TOOLS",
           "SANDRIFT_PREVIOUS",

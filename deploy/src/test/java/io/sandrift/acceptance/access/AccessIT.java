@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sandrift.acceptance.RawLogin;
 import io.sandrift.acceptance.RunningCluster;
 import io.sandrift.acceptance.RunningCluster.Server;
+import io.sandrift.acceptance.SharedCluster;
 import io.sandrift.iscsi.pdu.LoginStatus;
 import io.sandrift.iscsi.text.ChapCredentials;
 import io.sandrift.iscsi.text.ChapSecret;
@@ -15,10 +16,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that two servers enforce access lists and CHAP users. */
@@ -32,7 +33,7 @@ class AccessIT {
   private static final ChapCredentials ALICE = user("alice");
   private static final ChapCredentials MALLORY = user("mallory");
 
-  @TempDir static Path directory;
+  @RegisterExtension static final SharedCluster SHARED = new SharedCluster();
   @TempDir static Path files;
   private static RunningCluster cluster;
 
@@ -42,7 +43,7 @@ class AccessIT {
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = RunningCluster.start(2, directory);
+    cluster = SHARED.running();
     cluster.createVolume("guarded", 1 << 20);
     for (String name : new String[] {"alice", "mallory"}) {
       Path secret = Files.writeString(files.resolve(name), "the-secret-of-" + name + "\n");
@@ -52,13 +53,6 @@ class AccessIT {
     }
     for (Server server : cluster.servers()) {
       await().atMost(PATIENCE).until(() -> access(server).path("chapUsers").size() == 2);
-    }
-  }
-
-  @AfterAll
-  static void stop() throws Exception {
-    if (cluster != null) {
-      cluster.close();
     }
   }
 

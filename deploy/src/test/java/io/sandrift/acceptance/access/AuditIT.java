@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The audit log says who has asked for a change, and which volumes it concerns. */
 @Tag("security")
 @Timeout(240)
+@Tag("long")
 class AuditIT {
 
   private static final Duration PATIENCE = Duration.ofSeconds(90);

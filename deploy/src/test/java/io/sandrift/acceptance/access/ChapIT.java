@@ -65,7 +65,6 @@ class ChapIT {
   }
 
   @Test
-  @Tag("main-path")
   void ourClientAndTheTargetProveThemselvesToEachOther() throws Exception {
     Sandrift.run(
             "client",

@@ -373,7 +373,6 @@ class FencingIT {
   }
 
   @Test
-  @Tag("main-path")
   void aReadOnlyAttachmentSeesWritesAndMakesNone() throws Exception {
     create("shared", 1, true);
     RawLogin writer = login(cluster.server(1), "shared", attach("shared", "host1", "--shared"));

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A token that is bound to a prefix and a quota, at a real server. */
 @Tag("security")
+@Tag("long")
 class ScopedTokenIT {
 
   private static final ObjectMapper JSON = new ObjectMapper();

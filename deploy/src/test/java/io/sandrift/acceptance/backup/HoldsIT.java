@@ -34,7 +34,6 @@ class HoldsIT {
   }
 
   @Test
-  @Tag("main-path")
   void aStandbyHoldsItsSnapshotUntilItIsPromoted() throws Exception {
     site.run("backup create db --to nas");
     site.run("backup follow nas db --as spare");

@@ -87,7 +87,6 @@ class ImportIT {
   }
 
   @Test
-  @Tag("main-path")
   void formatRawTakesBytesAsTheyAre() throws Exception {
     byte[] tar = with(GUEST, 257, "ustar");
     Files.write(files.resolve("tar"), tar);

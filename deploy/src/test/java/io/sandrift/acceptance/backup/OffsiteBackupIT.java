@@ -66,6 +66,7 @@ class OffsiteBackupIT {
   }
 
   @Test
+  @Tag("long")
   void aNewClusterRestoresFromTheUrlAndTheKey() throws Exception {
     String first = backUp("db");
     byte[] before = site.content("db");

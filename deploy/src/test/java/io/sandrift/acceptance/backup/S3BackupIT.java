@@ -64,11 +64,7 @@ class S3BackupIT {
 
   @BeforeEach
   void restartKilledServers() throws Exception {
-    for (RunningCluster.Server server : cluster.servers()) {
-      if (!server.isAlive()) {
-        server.restart();
-      }
-    }
+    cluster.restartStopped();
   }
 
   private static String run(int exitCode, String command) {

@@ -97,7 +97,6 @@ class SnapshotBackupIT {
   }
 
   @Test
-  @Tag("main-path")
   void aChainRestoresEachDayThinly() throws Exception {
     succeed("volume import chain --from ./sunday");
     assertThat(get("/v1/volumes/chain").path("allocatedBytes").asLong())

@@ -170,8 +170,8 @@ class EnsembleIT {
   }
 
   private static void awaitMore(VerifiedLoad load) {
-    long before = load.operations();
-    await().atMost(SOON).until(() -> load.failure() != null || load.operations() > before + 300);
+    long before = load.steps();
+    await().atMost(SOON).until(() -> load.failure() != null || load.steps() > before + 300);
     assertThat(load.failure()).isNull();
   }
 

@@ -118,6 +118,7 @@ class JoinIT {
   }
 
   @Test
+  @Tag("gate")
   void aTokenAdmitsOneMachine() throws Exception {
     a.init();
     String token = a.token();

@@ -54,11 +54,7 @@ class RollingRestartIT {
           server.restart();
           awaitHealth(cluster);
           cluster.sandrift("server", "undrain", server.id());
-          long before = load.operations();
-          Awaitility.await()
-              .atMost(PATIENCE)
-              .until(() -> load.operations() > before + 50 || load.failure() != null);
-          assertThat(load.failure()).isNull();
+          load.awaitSteps(50);
         }
       }
     }

@@ -1,2 +1,2 @@
-/** System tests of building, maintaining and upgrading a cluster. */
+/** System tests of building and maintaining a cluster. */
 package io.sandrift.acceptance.cluster;

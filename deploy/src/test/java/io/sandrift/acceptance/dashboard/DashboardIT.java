@@ -127,7 +127,6 @@ class DashboardIT {
   @Test
   @Tag("S1")
   @Tag("S10")
-  @Tag("main-path")
   void theDashboardShowsEveryServersLoadLive() throws Exception {
     dashboard.open("/servers");
     dashboard.awaitCount(".card .pressure", 3);

@@ -69,6 +69,7 @@ class BitRotIT {
   }
 
   @Test
+  @Tag("gate")
   void twoCopiesThatRotInNeighbouringBlocksLoseNothingAndAreRepairedByARead() throws Exception {
     byte[] image = fill("twice");
     assertThat(flip(cluster.server(1), image, 0)).isTrue();

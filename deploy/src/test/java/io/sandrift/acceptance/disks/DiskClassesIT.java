@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 @SideBySide
 class DiskClassesIT {
   @Test
+  @Tag("long")
   void dataMoveToTheClassThatTheirVolumeIsGivenLater(@TempDir Path directory) throws Exception {
     try (RestartableNode a = new RestartableNode(directory.resolve("a"), "a", "")) {
       a.start();

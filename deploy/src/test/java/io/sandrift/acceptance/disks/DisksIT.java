@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sandrift.acceptance.CheckedLoad;
 import io.sandrift.acceptance.RestartableNode;
 import io.sandrift.acceptance.SideBySide;
 import io.sandrift.acceptance.TestDisks;
+import io.sandrift.acceptance.VerifiedLoad;
 import io.sandrift.load.json.Json;
 import io.sandrift.server.disks.PlainDisks;
 import io.sandrift.server.settings.ServerSettings;
@@ -45,14 +45,15 @@ class DisksIT {
   }
 
   @Test
+  @Tag("gate")
   void dataAndSnapshotsMoveBetweenDisksUnderLoad() throws Exception {
     a.run("snapshot create db:first");
     a.volume("db").write(2, 1020 * KIB, 8 * KIB);
     a.run("snapshot create db:second");
     String changes = a.run("snapshot changes db:first db:second");
     a.run("volume create busy --size 8MiB --partitions 4");
-    try (CheckedLoad load = TestDisks.load(a, "busy", 8 << 20)) {
-      load.awaitRounds(1);
+    try (VerifiedLoad load = TestDisks.load(a, "busy", 8 << 20)) {
+      load.awaitSteps(1);
       TestDisks.add(a, "a", "d1", "d2");
       assertThat(a.run("snapshot changes db:first db:second")).isEqualTo(changes);
       assertThat(a.run("disk remove a:d1")).doesNotContain(" d1 ").containsPattern("umount .*/d1");

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.sandrift.acceptance.CacheModes;
-import io.sandrift.acceptance.CheckedLoad;
 import io.sandrift.acceptance.RunningCluster;
 import io.sandrift.acceptance.Sandrift;
 import io.sandrift.acceptance.TestDisks;
 import io.sandrift.acceptance.TestVolume;
+import io.sandrift.acceptance.VerifiedLoad;
 import io.sandrift.client.DeviceUrl;
 import io.sandrift.client.Initiator;
 import io.sandrift.client.InitiatorOptions;
@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -32,7 +31,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("S12")
 @Tag("long")
-@EnabledIfSystemProperty(named = "sandrift.proofs", matches = "true")
 class KilledDrainIT {
   private static final List<String> STEPS =
       List.of(
@@ -81,11 +79,11 @@ class KilledDrainIT {
         volume("v" + replicas).write(7, 0, 8 * MIB);
         run("snapshot create v" + replicas + ":before");
       }
-      try (CheckedLoad single = load("v1");
-          CheckedLoad replicated = load("v2")) {
+      try (VerifiedLoad single = load("v1");
+          VerifiedLoad replicated = load("v2")) {
         for (int i = 0; i < STEPS.size(); i++) {
-          single.awaitRounds(1);
-          replicated.awaitRounds(1);
+          single.awaitSteps(1);
+          replicated.awaitSteps(1);
           drainAndDie(fault, STEPS.get(i), "d" + (1 + i % 2), "d" + (2 - i % 2));
         }
         for (String step : List.of("disk-erased", "disk-given-up")) {
@@ -138,12 +136,12 @@ class KilledDrainIT {
     System.out.println("The drain has finished after a death at " + step);
   }
 
-  private CheckedLoad load(String volume) throws IOException {
+  private VerifiedLoad load(String volume) throws IOException {
     Initiator initiator =
         new Initiator(
             InitiatorOptions.DEFAULT.withTimeouts(
                 Duration.ofSeconds(5), Duration.ofSeconds(20), LIMIT, LIMIT));
-    return new CheckedLoad(
+    return VerifiedLoad.mixed(
         initiator, initiator.open(DeviceUrl.parse(cluster.server(1).url(volume))), BYTES);
   }
 

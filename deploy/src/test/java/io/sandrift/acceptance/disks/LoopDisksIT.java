@@ -32,7 +32,6 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -79,7 +78,6 @@ class LoopDisksIT {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "sandrift.proofs", matches = "true")
   void aFailedDiskCostsOnlyItsOwnCopies() throws Exception {
     troubleOneDisk("failed", "mount", "-o", "remount,abort");
   }
@@ -117,7 +115,6 @@ class LoopDisksIT {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "sandrift.proofs", matches = "true")
   void aFailedDiskIsMountedAgainWhileItsServerRuns() throws Exception {
     RestartableNode a = start("a", 64);
     Path mount = a.disks().resolve("d1");
@@ -157,7 +154,6 @@ class LoopDisksIT {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "sandrift.proofs", matches = "true")
   void unequalServersAreFilledAsFarAsTwoCopiesAllow() throws Exception {
     RestartableNode a = start("a", 64, 128, 256);
     start("b", 64, 128);
@@ -188,8 +184,8 @@ class LoopDisksIT {
   }
 
   private static void awaitMore(VerifiedLoad load) {
-    long until = load.operations() + 500;
-    await().atMost(LIMIT).until(() -> load.failure() != null || load.operations() > until);
+    long until = load.steps() + 500;
+    await().atMost(LIMIT).until(() -> load.failure() != null || load.steps() > until);
   }
 
   private RestartableNode start(String id, int... mebibytes) throws Exception {

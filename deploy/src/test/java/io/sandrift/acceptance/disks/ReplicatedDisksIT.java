@@ -4,11 +4,11 @@ import static io.sandrift.acceptance.TestVolume.MIB;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.sandrift.acceptance.CheckedLoad;
 import io.sandrift.acceptance.CuttableProxy;
 import io.sandrift.acceptance.RestartableNode;
 import io.sandrift.acceptance.SideBySide;
 import io.sandrift.acceptance.TestDisks;
+import io.sandrift.acceptance.VerifiedLoad;
 import io.sandrift.load.ensemble.TestZooKeeper;
 import io.sandrift.load.json.Json;
 import io.sandrift.server.disks.DiskLabel;
@@ -24,7 +24,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two servers with two disks each, and a volume with two copies. */
@@ -65,13 +64,13 @@ class ReplicatedDisksIT {
 
   @Test
   void aDiskIsDrainedAndAnotherIsLostUnderLoad() throws Exception {
-    try (CheckedLoad load = TestDisks.load(a, "db", 8 << 20)) {
-      load.awaitRounds(1);
+    try (VerifiedLoad load = TestDisks.load(a, "db", 8 << 20)) {
+      load.awaitSteps(1);
       a.run("disk drain a:d1");
       a.awaitWhole("db");
       TestDisks.unmount(b, "d2");
       a.eventually("disk list", "b +d2 .*missing");
-      load.awaitRounds(20);
+      load.awaitSteps(20);
       a.eventually("disk remove b:d2", "d1");
       a.awaitWhole("db");
       load.verify();
@@ -82,14 +81,13 @@ class ReplicatedDisksIT {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "sandrift.proofs", matches = "true")
   void aDiskThatVanishesUnderLoadReturnsWithoutARestart() throws Exception {
     a.run("volume create unused --size 8MiB --partitions 8 --replicas 2");
-    try (CheckedLoad load = TestDisks.load(a, "db", 8 << 20)) {
-      load.awaitRounds(1);
+    try (VerifiedLoad load = TestDisks.load(a, "db", 8 << 20)) {
+      load.awaitSteps(1);
       TestDisks.unmount(b, "d2");
       a.eventually("disk list", "b +d2 .*missing: is .* mounted");
-      load.awaitRounds(20);
+      load.awaitSteps(20);
       a.volume("unused").write(3, 0, 8 * MIB);
       TestDisks.mount(b, "d2");
       a.eventually("disk list", "b +d2 .* ok");
@@ -318,7 +316,7 @@ class ReplicatedDisksIT {
     b.with(ServerSettings.REPLICATION_REBUILD_AFTER, "1s").start();
     a.awaitWhole("db");
     a.run("server maintenance b --for 1h --no-move-data");
-    try (CheckedLoad load = TestDisks.load(a, "db", 8 << 20)) {
+    try (VerifiedLoad load = TestDisks.load(a, "db", 8 << 20)) {
       TestDisks.unmount(b, "d2");
       a.eventually("volume show db", "degraded");
 

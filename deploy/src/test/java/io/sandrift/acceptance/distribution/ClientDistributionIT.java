@@ -91,11 +91,7 @@ class ClientDistributionIT {
 
   @BeforeEach
   void awaitIdleServers() throws Exception {
-    for (Server server : cluster.servers()) {
-      if (!server.isAlive()) {
-        server.restart();
-      }
-    }
+    cluster.restartStopped();
     undrain("server-1", "server-2", "server-3");
     for (Server server : cluster.servers()) {
       Awaitility.await()
@@ -198,6 +194,7 @@ class ClientDistributionIT {
   @Tag("S2")
   @Tag("S8")
   @Tag("S9")
+  @Tag("gate")
   void anEstablishedSessionMovesWithoutAnErrorOrAStaleBlock(String kind) throws Exception {
     String volume = "moving-" + kind.replaceAll("[^a-z]", "");
     volume(volume, "moving", "round-robin", "redirect");
@@ -210,7 +207,7 @@ class ClientDistributionIT {
         for (int i = 0; i < 3; i++) {
           String at = sessions(volume, 1).get(0).path("server").asText();
           String to = "server-" + (Integer.parseInt(at.substring(7)) % 3 + 1);
-          long before = load.operations();
+          long before = load.steps();
           JsonNode moved =
               send(
                   cluster.server(1 + i % 3),
@@ -221,7 +218,7 @@ class ClientDistributionIT {
           assertThat(moved.path("id").asText()).isEqualTo(id);
           Awaitility.await()
               .atMost(PATIENCE)
-              .until(() -> load.operations() > before + 50 || load.failure() != null);
+              .until(() -> load.steps() > before + 50 || load.failure() != null);
         }
       }
       String shown = cluster.sandrift("session", "show", id);
@@ -284,6 +281,7 @@ class ClientDistributionIT {
   @Tag("S2")
   @Tag("S3")
   @Tag("S10")
+  @Tag("gate")
   void busySessionsOfOneServerAreSpreadByTheAdaptivePolicy() throws Exception {
     volume("crowded", "crowded", "round-robin", "redirect");
     try (Clients clients = new Clients("crowded")) {

@@ -147,7 +147,6 @@ class LoadIT {
   }
 
   @Test
-  @Tag("main-path")
   void exactlyTheDeclaredMetricsAreExported() throws Exception {
     Set<String> declared = new TreeSet<>();
     for (Metric metric : ServerMetrics.all()) {
@@ -184,7 +183,6 @@ class LoadIT {
   }
 
   @Test
-  @Tag("main-path")
   void aServerThatServesIsLiveAndReady() throws Exception {
     assertThat(get("/health/live").statusCode()).isEqualTo(200);
     await()

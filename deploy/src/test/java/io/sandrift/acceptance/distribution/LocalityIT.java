@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sandrift.acceptance.CheckedLoad;
 import io.sandrift.acceptance.RunningCluster;
+import io.sandrift.acceptance.VerifiedLoad;
 import io.sandrift.client.DeviceUrl;
 import io.sandrift.client.Initiator;
 import io.sandrift.client.InitiatorOptions;
@@ -42,8 +42,8 @@ class LocalityIT {
 
   @Test
   void aLoginGoesToTheHomeServerOfALocalVolume() throws Exception {
-    try (CheckedLoad load = use("near", "local")) {
-      load.awaitRounds(1);
+    try (VerifiedLoad load = use("near", "local")) {
+      load.awaitSteps(1);
       assertThat(locality("near").has("homeServer")).isTrue();
       assertThat(
               cluster.sandrift(
@@ -55,7 +55,7 @@ class LocalityIT {
 
   @Test
   void aStripedVolumeGathersAtItsSessionOnceItIsLocal() throws Exception {
-    try (CheckedLoad load = use("far", "striped")) {
+    try (VerifiedLoad load = use("far", "striped")) {
       awaitForwarding("far", true);
 
       cluster.sandrift("volume", "set", "far", "--locality", "local");
@@ -66,7 +66,7 @@ class LocalityIT {
     }
   }
 
-  private static CheckedLoad use(String name, String locality) throws Exception {
+  private static VerifiedLoad use(String name, String locality) throws Exception {
     cluster.createVolume(
         name,
         Map.of(
@@ -81,7 +81,7 @@ class LocalityIT {
             "cacheMode",
             "write-back"));
     Initiator initiator = new Initiator(InitiatorOptions.DEFAULT);
-    return new CheckedLoad(
+    return VerifiedLoad.mixed(
         initiator, initiator.open(DeviceUrl.parse(cluster.server(1).url(name))), BYTES);
   }
 

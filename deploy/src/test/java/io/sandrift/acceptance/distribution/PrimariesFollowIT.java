@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sandrift.acceptance.CheckedLoad;
 import io.sandrift.acceptance.RunningCluster;
+import io.sandrift.acceptance.VerifiedLoad;
 import io.sandrift.client.DeviceUrl;
 import io.sandrift.client.Initiator;
 import io.sandrift.client.InitiatorOptions;
@@ -58,8 +58,8 @@ class PrimariesFollowIT {
               .orElseThrow();
 
       Initiator initiator = new Initiator(InitiatorOptions.DEFAULT);
-      try (CheckedLoad load =
-          new CheckedLoad(
+      try (VerifiedLoad load =
+          VerifiedLoad.mixed(
                   initiator, initiator.open(DeviceUrl.parse(cluster.server(1).url("db"))), BYTES)
               .paced()) {
         JsonNode first = get(cluster, "/v1/sessions").at("/sessions/0");

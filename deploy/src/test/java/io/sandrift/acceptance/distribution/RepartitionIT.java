@@ -8,7 +8,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.IntNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.acceptance.CacheModes;
-import io.sandrift.acceptance.CheckedLoad;
 import io.sandrift.acceptance.Proofs;
 import io.sandrift.acceptance.RunningCluster;
 import io.sandrift.acceptance.VerifiedLoad;
@@ -92,8 +91,8 @@ class RepartitionIT {
       cluster.sandrift("policy", "set", "default", "round-robin");
       // With two copies on two servers, no hot partition could move.
       cluster.createSingleCopy("v", 24 * MIB, 24);
-      try (CheckedLoad load = load(cluster, 24 * MIB)) {
-        load.awaitRounds(1);
+      try (VerifiedLoad load = load(cluster, 24 * MIB)) {
+        load.awaitSteps(1);
         cluster.join("server-0", "--repartition-auto-rebalance", "true");
         String added = awaitPlan(cluster, "auto-rebalance");
         awaitState(cluster, added, "done");
@@ -102,7 +101,7 @@ class RepartitionIT {
         assertThat(plan.path("bytes").asLong())
             .isPositive()
             .isLessThanOrEqualTo(plan.path("leastBytes").asLong() * 105 / 100);
-        load.awaitRounds(1);
+        load.awaitSteps(1);
 
         String paused = run(cluster, "{\"remove\":[\"server-0\"],\"bytesPerSecond\":200000}");
         post(cluster, plans(paused) + "/pause", "{}");
@@ -118,7 +117,7 @@ class RepartitionIT {
         awaitPartitions(cluster, "server-0", 7, 9);
 
         removeAServerThatAClientUses(cluster);
-        load.awaitRounds(1);
+        load.awaitSteps(1);
         load.verify();
       }
       spreadHotPartitions(cluster);
@@ -157,11 +156,7 @@ class RepartitionIT {
       await()
           .atMost(PATIENCE)
           .until(() -> !cluster.sandrift("server", "list").contains("server-0"));
-      long before = used.operations();
-      await()
-          .atMost(PATIENCE)
-          .until(() -> used.operations() > before + 100 || used.failure() != null);
-      assertThat(used.failure()).isNull();
+      used.awaitSteps(100);
     }
   }
 
@@ -232,16 +227,16 @@ class RepartitionIT {
             List.of("-Dsandrift.fault.file=" + fault), 2, directory, "--peer-patience", "60s")) {
       // Few partitions suffice, because only the partition that is being moved matters.
       cluster.createSingleCopy("v", FEW_BYTES, FEW_PARTITIONS);
-      try (CheckedLoad load = load(cluster, FEW_BYTES)) {
-        load.awaitRounds(1);
+      try (VerifiedLoad load = load(cluster, FEW_BYTES)) {
+        load.awaitSteps(1);
         String source = "server-1";
         for (String step : SOURCE_STEPS) {
           source = moveAll(cluster, fault, step, source, source);
-          load.awaitRounds(1);
+          load.awaitSteps(1);
         }
         for (String step : DESTINATION_STEPS) {
           source = moveAll(cluster, fault, step, source, other(source));
-          load.awaitRounds(1);
+          load.awaitSteps(1);
         }
         load.verify();
         awaitNoLeftovers(cluster);
@@ -314,12 +309,12 @@ class RepartitionIT {
 
   // ---- Load and plans.
 
-  private CheckedLoad load(RunningCluster cluster, long bytes) throws Exception {
+  private VerifiedLoad load(RunningCluster cluster, long bytes) throws Exception {
     Initiator initiator = new Initiator(PATIENT);
     String portals = cluster.server(1).portal() + "," + cluster.server(2).portal();
     BlockDevice device =
         initiator.open(DeviceUrl.parse("iscsi://" + portals + "/iqn.2026-11.io.sandrift:v/0"));
-    return new CheckedLoad(initiator, device, bytes);
+    return VerifiedLoad.mixed(initiator, device, bytes);
   }
 
   private static String plans(String id) {

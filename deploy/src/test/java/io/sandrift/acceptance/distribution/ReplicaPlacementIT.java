@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.sandrift.acceptance.CheckedLoad;
 import io.sandrift.acceptance.RunningCluster;
+import io.sandrift.acceptance.VerifiedLoad;
 import io.sandrift.client.DeviceUrl;
 import io.sandrift.client.Initiator;
 import io.sandrift.client.InitiatorOptions;
@@ -48,7 +48,7 @@ class ReplicaPlacementIT {
 
   @TempDir static Path directory;
   private static RunningCluster cluster;
-  private static CheckedLoad load;
+  private static VerifiedLoad load;
 
   @BeforeAll
   static void start() throws Exception {
@@ -56,20 +56,20 @@ class ReplicaPlacementIT {
     cluster.createSingleCopy("v", BYTES, PARTITIONS);
     Initiator initiator = new Initiator(InitiatorOptions.DEFAULT);
     load =
-        new CheckedLoad(
+        VerifiedLoad.mixed(
             initiator, initiator.open(DeviceUrl.parse(cluster.server(1).url("v"))), BYTES);
-    load.awaitRounds(1);
+    load.awaitSteps(1);
   }
 
   @AfterEach
   void theLoadGoesOn() throws Exception {
-    load.awaitRounds(1);
+    load.awaitSteps(1);
   }
 
   @AfterAll
   static void stop() throws Exception {
     try (RunningCluster servers = cluster;
-        CheckedLoad ended = load) {
+        VerifiedLoad ended = load) {
       ended.verify();
     }
   }

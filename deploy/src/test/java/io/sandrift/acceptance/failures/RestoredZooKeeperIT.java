@@ -4,7 +4,6 @@ import static io.sandrift.acceptance.TestVolume.KIB;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
-import io.sandrift.acceptance.NodeHere;
 import io.sandrift.acceptance.RestartableNode;
 import io.sandrift.acceptance.Tool;
 import io.sandrift.server.settings.ServerSettings;
@@ -24,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class RestoredZooKeeperIT {
   @TempDir private static Path directory;
-  private static NodeHere server;
+  private static RestartableNode server;
 
   @BeforeAll
   static void copyChangeAndRestore() throws Exception {
@@ -117,7 +116,7 @@ class RestoredZooKeeperIT {
 
   private static void start() throws Exception {
     server =
-        new NodeHere(
+        RestartableNode.startAlone(
             directory.resolve("data"),
             new SettingsReader().flag(ServerSettings.ACCESS_OPEN, "true"));
   }

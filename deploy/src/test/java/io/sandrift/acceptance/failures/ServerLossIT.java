@@ -172,6 +172,7 @@ class ServerLossIT {
   @Test
   @Order(2)
   @Timeout(value = 1, unit = TimeUnit.DAYS)
+  @Tag("gate")
   void lossesCostNoErrorAndNoByte() throws Exception {
     if (Boolean.getBoolean("sandrift.write-through")) {
       cluster.copies().setWriteThrough("thrice");

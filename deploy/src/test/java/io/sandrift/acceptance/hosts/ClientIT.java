@@ -39,7 +39,6 @@ class ClientIT {
 
   @Test
   @Tag("S4")
-  @Tag("main-path")
   void lsNamesTheTargetAndItsPortal() throws Exception {
     assertThat(Sandrift.run("client", "ls", server.portal()).expectSuccess().output())
         .contains(server.targetName())
@@ -54,7 +53,6 @@ class ClientIT {
   }
 
   @Test
-  @Tag("main-path")
   void aFileThatIsWrittenAnywhereIsReadBack() throws Exception {
     copyThereAndBack("sandrift", "12345");
   }

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("S11")
 @Tag("long")
+@Tag("gate")
 class ConformanceIT {
 
   private static final Duration DEADLINE = Duration.ofMinutes(3);

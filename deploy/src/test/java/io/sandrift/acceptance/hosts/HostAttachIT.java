@@ -94,7 +94,6 @@ class HostAttachIT {
   }
 
   @Test
-  @Tag("main-path")
   void filesMoveWithTheVolumeToAnotherHost() throws IOException {
     one.mount(0, "--format", "ext4");
     Files.writeString(one.point.resolve("file"), "kept");

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** libiscsi's own tools against a demo server, with no option that the server would need. */
 @Tag("S11")
+@Tag("long")
 class LibiscsiToolsIT {
 
   private static final Duration DEADLINE = Duration.ofSeconds(60);

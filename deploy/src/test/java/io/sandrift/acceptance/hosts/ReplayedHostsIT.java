@@ -8,8 +8,8 @@ import static io.sandrift.iscsi.pdu.TaskManagementResponse.TASK_DOES_NOT_EXIST;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.sandrift.acceptance.NodeHere;
 import io.sandrift.acceptance.RawLogin;
+import io.sandrift.acceptance.RestartableNode;
 import io.sandrift.iscsi.pdu.LoginStatus;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.server.settings.SettingsReader;
@@ -48,13 +48,15 @@ class ReplayedHostsIT {
   private static final int MIB_BLOCKS = 2048;
 
   @TempDir private static Path directory;
-  private static NodeHere server;
+  private static RestartableNode server;
   private static int volumes;
   private final List<RawLogin> sessions = new ArrayList<>();
 
   @BeforeAll
   static void start() throws Exception {
-    server = new NodeHere(directory, new SettingsReader().flag(ServerSettings.ACCESS_OPEN, "true"));
+    server =
+        RestartableNode.startAlone(
+            directory, new SettingsReader().flag(ServerSettings.ACCESS_OPEN, "true"));
   }
 
   @AfterAll
@@ -282,7 +284,7 @@ class ReplayedHostsIT {
 
   private RawLogin login(String volume, String name, long isid, String offers) throws Exception {
     RawLogin host =
-        RawLogin.offering(server.portal(), VolumeName.TARGET_PREFIX + volume, name, isid, offers);
+        RawLogin.offering(server.portal, VolumeName.TARGET_PREFIX + volume, name, isid, offers);
     sessions.add(host);
     assertThat(host.status()).isEqualTo(LoginStatus.SUCCESS);
     awaitReady(host);

@@ -4,7 +4,7 @@ import static io.sandrift.acceptance.TestVolume.KIB;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
-import io.sandrift.acceptance.NodeHere;
+import io.sandrift.acceptance.RestartableNode;
 import io.sandrift.server.monitoring.trend.Trends;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.server.settings.SettingsReader;
@@ -27,12 +27,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class HistoryIT {
   @TempDir private static Path directory;
-  private static NodeHere server;
+  private static RestartableNode server;
 
   @BeforeAll
   static void start() throws Exception {
     server =
-        new NodeHere(
+        RestartableNode.startAlone(
             directory.resolve("data"),
             new SettingsReader().flag(ServerSettings.STORE_CAPACITY, "100MiB"));
   }

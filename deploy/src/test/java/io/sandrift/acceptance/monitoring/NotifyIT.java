@@ -2,7 +2,7 @@ package io.sandrift.acceptance.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sandrift.acceptance.NodeHere;
+import io.sandrift.acceptance.RestartableNode;
 import io.sandrift.acceptance.WebhookReceiver;
 import io.sandrift.load.json.Json;
 import io.sandrift.server.settings.ServerSettings;
@@ -18,15 +18,15 @@ import org.junit.jupiter.api.io.TempDir;
 class NotifyIT {
   @TempDir Path directory;
 
-  private NodeHere start() throws Exception {
-    return new NodeHere(
+  private RestartableNode start() throws Exception {
+    return RestartableNode.startAlone(
         directory, new SettingsReader().flag(ServerSettings.NOTIFY_GROUP_WAIT, "100ms"));
   }
 
   @Test
   void anAlertReachesAWebhookWhenItsSilenceIsEnded() throws Exception {
     try (WebhookReceiver receiver = new WebhookReceiver();
-        NodeHere node = start()) {
+        RestartableNode node = start()) {
       node.run("notify add hook --label lab --webhook " + receiver.url("/hidden-part"));
       node.run("notify add alive --heartbeat " + receiver.url("/hidden-part"));
       receiver.awaitHeartbeat();
@@ -56,7 +56,7 @@ class NotifyIT {
     try (WebhookReceiver receiver = new WebhookReceiver()) {
       closed = receiver.url("/hidden-part");
     }
-    try (NodeHere node = start()) {
+    try (RestartableNode node = start()) {
       assertThat(node.run(3, "notify test")).contains("notify add");
       assertThat(node.run(2, "notify add a")).contains("one of --mail");
       assertThat(node.run(2, "notify add a --mail a@example.com")).contains("--smtp and --from");

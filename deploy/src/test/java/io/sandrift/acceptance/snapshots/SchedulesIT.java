@@ -45,7 +45,6 @@ class SchedulesIT {
 
   @Test
   @Order(1)
-  @Tag("main-path")
   void aNewVolumeCanHaveASnapshotAtOnce() {
     run(0, "volume create lone --size 2MiB --partitions 2 --replicas 1");
     run(0, "snapshot create lone:first");
@@ -53,7 +52,6 @@ class SchedulesIT {
 
   @Test
   @Order(2)
-  @Tag("main-path")
   void eachScheduleTakesItsFirstSnapshotAtOnce() {
     run(0, "volume create db --size 2MiB --partitions 2 --replicas 2");
     run(0, "snapshot schedule db --every 1h --keep 24 --every 1d --keep 30");

@@ -162,7 +162,6 @@ class SnapshotCommandsIT {
   @ParameterizedTest
   @ValueSource(strings = {CacheModes.WRITE_THROUGH, CacheModes.WRITE_BACK})
   @Order(4)
-  @Tag("main-path")
   void aRollbackIsUndoneByTheSnapshotThatItNames(String mode) throws Exception {
     CacheModes.set(cluster.liveAdmin(), "db", mode);
     write("db", MIB, MIB, 3);

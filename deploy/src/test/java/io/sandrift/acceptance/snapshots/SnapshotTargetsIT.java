@@ -88,7 +88,6 @@ class SnapshotTargetsIT {
   }
 
   @Test
-  @Tag("main-path")
   void qemuCopiesTheVolumeAsItWasThroughEveryServer() throws Exception {
     byte[] ones = new byte[BYTES];
     Arrays.fill(ones, (byte) 1);
@@ -159,7 +158,6 @@ class SnapshotTargetsIT {
 
   @ParameterizedTest
   @ValueSource(strings = {CacheModes.WRITE_THROUGH, CacheModes.WRITE_BACK})
-  @Tag("main-path")
   void aCloneIsWrittenAtOnceThroughAnotherServerAndChangesNothingElse(String mode)
       throws Exception {
     String clone = "test-" + mode;

@@ -146,7 +146,6 @@ class QosIT {
   }
 
   @Test
-  @Tag("main-path")
   void aClassLimitsItsVolumesAtEveryServer() throws Exception {
     volume("bronze");
     read("bronze", 2, 16, 0);

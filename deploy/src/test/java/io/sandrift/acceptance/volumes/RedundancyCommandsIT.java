@@ -48,7 +48,6 @@ class RedundancyCommandsIT {
 
   @Test
   @Order(1)
-  @Tag("main-path")
   void aNewVolumeHasTwoCopies() throws Exception {
     assertThat(run(0, "volume create db --size 6MiB --partitions 6"))
         .containsPattern("Copies +2/2");

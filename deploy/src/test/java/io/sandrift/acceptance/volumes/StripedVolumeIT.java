@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a volume that is striped over three servers, through each of them. */
 @Timeout(180)
+@Tag("gate")
 class StripedVolumeIT {
 
   private static final int UNIT = 1 << 20;

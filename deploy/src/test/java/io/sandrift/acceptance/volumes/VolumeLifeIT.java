@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sandrift.acceptance.NodeHere;
+import io.sandrift.acceptance.RestartableNode;
 import io.sandrift.client.BlockDevice;
 import io.sandrift.client.DeviceUrl;
 import io.sandrift.client.Initiator;
@@ -31,7 +31,7 @@ class VolumeLifeIT {
   @TempDir Path data;
 
   private final Initiator initiator = new Initiator(InitiatorOptions.DEFAULT);
-  private NodeHere server;
+  private RestartableNode server;
 
   @AfterEach
   void stop() {
@@ -208,7 +208,7 @@ class VolumeLifeIT {
     server.run("volume create db --size 24MiB");
     fill(urlOf("db"), 24, 1);
     String request = "volume create copy --from db --independent";
-    NodeHere first = server;
+    RestartableNode first = server;
     CompletableFuture<?> waiting = CompletableFuture.runAsync(() -> first.run(5, request));
     server.eventually("operation list", "a server is full");
     assertThatThrownBy(() -> open(urlOf("db").replace(":db/", ":copy/")))
@@ -234,7 +234,7 @@ class VolumeLifeIT {
     server.run("volume create db --size 24MiB");
     fill(urlOf("db"), 24, 1);
     server.run("snapshot create db:monday");
-    NodeHere first = server;
+    RestartableNode first = server;
     CompletableFuture<?> waiting =
         CompletableFuture.runAsync(
             () -> first.run(5, "volume create copy --from db:monday --independent"));
@@ -258,7 +258,7 @@ class VolumeLifeIT {
   }
 
   private void start(SettingsReader settings) throws Exception {
-    server = new NodeHere(data, settings.flag(ServerSettings.ACCESS_OPEN, "true"));
+    server = RestartableNode.startAlone(data, settings.flag(ServerSettings.ACCESS_OPEN, "true"));
   }
 
   private JsonNode json(String command) throws IOException {

@@ -8,6 +8,7 @@ import java.util.List;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.retry.RetryOneTime;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -15,6 +16,7 @@ class RestartTurnTest {
   @RegisterExtension static final FreshZooKeeper zookeeper = new FreshZooKeeper();
 
   @Test
+  @Tag("long")
   void aSecondMachineWaitsUntilTheFirstIsDone() {
     try (CuratorFramework second = client()) {
       try (CuratorFramework first = client()) {

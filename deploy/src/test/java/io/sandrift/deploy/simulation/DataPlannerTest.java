@@ -134,6 +134,7 @@ class DataPlannerTest {
   @ParameterizedTest
   @CsvSource({"2, 90", "8, 240"})
   @Tag("D2")
+  @Tag("long")
   void amongAThousandServersTheSlowestHostsGetNearlyTheMedian(int seed, int seconds) {
     assertThat(amongAThousand(Mode.OFF, 4, seed).slowest()).isLessThan(0.3);
     assertThat(amongAThousand(Mode.FULL, seconds, seed).slowest()).isGreaterThan(0.95);
@@ -168,6 +169,7 @@ class DataPlannerTest {
 
   @Test
   @Tag("D3")
+  @Tag("long")
   void aHotVolumeSpreadsAndItsBusyDisksAreNotTakenForSlow() {
     Volume volume = cluster.addVolume(GREEDY, SMALL, 0, 2);
 

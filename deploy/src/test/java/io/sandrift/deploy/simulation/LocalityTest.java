@@ -103,6 +103,7 @@ class LocalityTest {
   }
 
   @Test
+  @Tag("long")
   void evenSpaceLeavesAHomeServerItsCopies() {
     List<ModelVolume> volumes = List.of(gathered(CAPACITY / 120), gathered(CAPACITY / 120));
     cluster.run(90 * MINUTE);
@@ -110,6 +111,7 @@ class LocalityTest {
   }
 
   @Test
+  @Tag("long")
   void dataFollowASessionThatKeepsMovingOnlyOnce() {
     ModelVolume volume = volume(Locality.AUTO, SMALL);
     for (ServerId server : List.of(A, B, A, B)) {
@@ -216,6 +218,7 @@ class LocalityTest {
   }
 
   @Test
+  @Tag("long")
   void aVolumeThatCannotGatherIsTriedEverMoreRarely() {
     volume(Locality.LOCAL, CAPACITY / 16);
     cluster.run(120 * MINUTE);

@@ -50,6 +50,7 @@ class SimulationTest {
   @ParameterizedTest
   @ValueSource(strings = {"round-robin", "least-loaded", "master", "intake", "adaptive"})
   @Tag("S5")
+  @Tag("gate")
   void everyClientIsServedInTheEndWhateverHappens(String policy) {
     Outcome outcome = run(everything(1), policy);
     assertThat(outcome.unserved()).isZero();
@@ -60,6 +61,7 @@ class SimulationTest {
   @ValueSource(longs = {1, 2, 3})
   @Tag("S2")
   @Tag("S10")
+  @Tag("long")
   void adaptiveIsBalancedAfterTheStormAndDoesNotOscillate(long seed) {
     Outcome outcome = run(everything(seed), "adaptive");
     assertThat(outcome.settledAfterSeconds()).isBetween(0.0, 150.0);
@@ -69,6 +71,7 @@ class SimulationTest {
 
   @Test
   @Tag("S2")
+  @Tag("gate")
   void adaptiveIsMoreBalancedThanThePoliciesThatMoveNothing() {
     double adaptive = run(everything(4), "adaptive").end();
     for (String other : List.of("round-robin", "least-loaded", "master", "intake")) {
@@ -79,6 +82,7 @@ class SimulationTest {
   @ParameterizedTest
   @ValueSource(doubles = {3, 8})
   @Tag("S10")
+  @Tag("long")
   void lateAndLostGossipCausesNoOscillation(double delaySeconds) {
     Outcome outcome = run(scenario(5, true, 0, 0, delaySeconds, 0.2), "adaptive");
     assertThat(outcome.oscillations()).isZero();
@@ -128,6 +132,7 @@ class SimulationTest {
   }
 
   @Test
+  @Tag("long")
   void theSameSeedGivesTheSameOutcomeAndAnotherSeedDoesNot() {
     Outcome one = run(everything(8), "adaptive");
     assertThat(run(everything(8), "adaptive").imbalance()).isEqualTo(one.imbalance());

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Timeout;
 
 @Tag("S12")
 @Timeout(120)
+@Tag("gate")
 class ConnectionGateTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 

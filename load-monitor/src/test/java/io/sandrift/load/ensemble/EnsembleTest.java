@@ -192,6 +192,7 @@ class EnsembleTest {
   }
 
   @Test
+  @Tag("long")
   void aZooKeeperThatIsTooOldForUsersIsNamedAsTheCause(@TempDir File data) throws Exception {
     ZooKeeperServer old =
         new ZooKeeperServer(data, data, 500) {

@@ -21,12 +21,14 @@ import javax.net.ssl.SSLSocket;
 import org.apache.curator.framework.CuratorFramework;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests which certificates the client trusts, as seen by an ensemble member in the handshake. */
 @Timeout(180)
+@Tag("long")
 class TlsTest {
 
   private static final char[] PASSWORD = "changeit".toCharArray();

@@ -73,6 +73,7 @@ class LoadMonitorTest {
   }
 
   @Test
+  @Tag("gate")
   void aMonitorThatLostItsSessionSendsAndReceivesAgain() throws Exception {
     try (Server a = new Server("e", 8);
         Server b = new Server("f", 16)) {

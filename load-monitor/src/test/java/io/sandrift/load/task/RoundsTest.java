@@ -2,6 +2,7 @@ package io.sandrift.load.task;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.load.fault.ExpectedFault;
 import java.time.Duration;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -43,6 +44,7 @@ class RoundsTest {
   }
 
   @Test
+  @ExpectedFault("expected by the test")
   void aRoundThatThrowsIsRepeated() throws Exception {
     assertThat(
             roundsOf(

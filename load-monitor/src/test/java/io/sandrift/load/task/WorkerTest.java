@@ -3,6 +3,7 @@ package io.sandrift.load.task;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sandrift.load.fault.ExpectedFault;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -28,6 +29,7 @@ class WorkerTest {
   }
 
   @Test
+  @ExpectedFault("expected by the test")
   void repeatedTaskGoesOnAfterItThrows() throws Exception {
     CountDownLatch runs = new CountDownLatch(2);
 

@@ -2,6 +2,7 @@ package io.sandrift.server.block;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.volume.catalog.UnavailableException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -33,7 +34,7 @@ class ManyLoginsTest {
         () ->
             isZooKeeperUp
                 ? CompletableFuture.completedFuture(new Logins(Map.copyOf(valid), lastEpoch))
-                : CompletableFuture.failedFuture(new IllegalStateException("down")));
+                : CompletableFuture.failedFuture(new UnavailableException("down")));
   }
 
   @Test

@@ -47,7 +47,11 @@ public final class MemoryPeers implements AutoCloseable {
       return CompletableFuture.failedFuture(
           new PeerException(PeerException.Reason.UNREACHABLE, "no connection to " + to));
     }
-    return handlers.get(to).get(topic).handle(from, request);
+    PeerCalls.Handler handler = handlers.get(to).get(topic);
+    return handler == null
+        ? CompletableFuture.failedFuture(
+            new PeerException(PeerException.Reason.UNKNOWN_TOPIC, topic))
+        : handler.handle(from, request);
   }
 
   @Override

@@ -10,6 +10,7 @@ import io.netty.channel.EventLoop;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.DeadlineClock;
 import io.sandrift.server.block.BlockRequest.Operation;
+import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
@@ -384,7 +385,7 @@ class RouteTest {
 
   @Test
   void openingReachesEveryOtherOwnerAndSurvivesThoseThatAreAway() throws Exception {
-    owner(B).opening = CompletableFuture.failedFuture(new IllegalStateException("away"));
+    owner(B).opening = CompletableFuture.failedFuture(new UnavailableException("away"));
     routed(PATIENT).open().get(20, TimeUnit.SECONDS);
     assertThat(owner(B).opened).isOne();
     assertThat(owner(C).opened).isOne();
@@ -643,7 +644,7 @@ class RouteTest {
       refreshes.incrementAndGet();
       if (failures > 0) {
         failures = failures - 1;
-        return CompletableFuture.failedFuture(new IllegalStateException("no ZooKeeper"));
+        return CompletableFuture.failedFuture(new UnavailableException("no ZooKeeper"));
       }
       current = new PartitionMap(next.volume(), known.version() + 1, next.entries());
       if (next.entries().equals(known.entries())) {

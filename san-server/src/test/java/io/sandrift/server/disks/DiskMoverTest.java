@@ -5,6 +5,7 @@ import static io.sandrift.server.disks.DiskServer.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.ensemble.FreshZooKeeper;
+import io.sandrift.load.fault.ExpectedFault;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.hosting.HostingServer;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Real moves off the data directory, with the rounds and the clock in the test's hands. */
 @Tag("S12")
+@Tag("gate")
 class DiskMoverTest {
   @RegisterExtension static final FreshZooKeeper ENSEMBLE = new FreshZooKeeper();
 
@@ -113,6 +115,7 @@ class DiskMoverTest {
   }
 
   @Test
+  @ExpectedFault("a bug")
   void aBugIsReportedAndErasesNothing() throws Exception {
     start("a");
     beforeErasing =
@@ -132,6 +135,7 @@ class DiskMoverTest {
   }
 
   @Test
+  @ExpectedFault("a bug")
   void aBugInOneLineageDoesNotEndTheSweep() throws Exception {
     Volume other = DiskServer.createVolume(zookeeper, DiskServer.cluster("a"), "other");
     start("a");

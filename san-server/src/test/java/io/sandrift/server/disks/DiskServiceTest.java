@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The commands, with the background work that carries them out. */
 @Tag("S12")
+@Tag("gate")
 class DiskServiceTest {
   @RegisterExtension static final FreshZooKeeper ENSEMBLE = new FreshZooKeeper();
 

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -134,6 +135,7 @@ class DriveWatcherTest {
 
   @ParameterizedTest
   @CsvSource({"7200, 2199, 2", "7200, 2200, 1", "7200, 20000, 1", "0, 20000, 2"})
+  @Tag("long")
   void aHardDiskThatKeepsReplacingSectorsIsDrainedAlsoAfterARestart(
       int rotations, int replaced, int inUse) throws IOException {
     String json =

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDirFactory;
 
 /** Runs a {@link Scenario} for each seed. A failure leaves its story in {@code target/drives}. */
 @Tag("S12")
+@Tag("gate")
 class FailingDrivesIT {
   @RegisterExtension static final FreshZooKeeper ENSEMBLE = new FreshZooKeeper();
 

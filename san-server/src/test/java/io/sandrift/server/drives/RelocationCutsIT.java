@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * on, until a move ends first. The volume has one copy, so that no other hides a loss.
  */
 @Tag("S12")
+@Tag("gate")
 class RelocationCutsIT {
   @RegisterExtension static final FreshZooKeeper ENSEMBLE = new FreshZooKeeper();
 

@@ -12,6 +12,7 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.sandrift.load.ensemble.TestZooKeeper;
+import io.sandrift.load.fault.ExpectedFault;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.IoStatus;
@@ -85,6 +86,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Volumes over a real store and a real ZooKeeper. */
 @Timeout(60)
+@Tag("gate")
 class HostingTest {
 
   private static final ServerId SELF = new ServerId("alpha");
@@ -166,6 +168,7 @@ class HostingTest {
   }
 
   @Test
+  @ExpectedFault("NoClassDefFoundError: Disk")
   void aVolumeThatCouldNotBePresentedIsOnlineOnceItCan() throws Exception {
     presentation.isClassMissing = true;
     try (Hosting volumes = volumes(catalog, Duration.ofMillis(50))) {
@@ -280,6 +283,7 @@ class HostingTest {
   }
 
   @Test
+  @ExpectedFault("NoClassDefFoundError: Disk")
   void aChangeThatCouldNotBeToldIsToldOnceItCan() throws Exception {
     Volume volume = catalog.create(SPEC).volume();
     try (Hosting volumes = volumes(catalog, Duration.ofMillis(50))) {
@@ -559,6 +563,7 @@ class HostingTest {
 
   @Test
   @Tag("S11")
+  @ExpectedFault("NoClassDefFoundError: Disk")
   void aSnapshotThatCouldNotBePresentedIsOnceItCan() throws Exception {
     Volume volume = withSnapshot();
     try (Hosting volumes = volumes(catalog, Duration.ofMillis(50))) {

@@ -63,6 +63,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Replicas over real stores, sockets and a real ZooKeeper. A volume begins with one copy, at A. */
 @Tag("S12")
 @Timeout(90)
+@Tag("gate")
 class LineageReplicasTest {
   private static final ServerId A = new ServerId("a");
   private static final ServerId B = new ServerId("b");

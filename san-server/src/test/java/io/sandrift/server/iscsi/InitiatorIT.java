@@ -158,6 +158,7 @@ class InitiatorIT {
   }
 
   @Test
+  @Tag("long")
   void aSilentSessionStaysAsLongAsItsInitiatorAnswersPings() throws Exception {
     target.close();
     target = TestTarget.startWatchful(directory, Duration.ofMillis(200), Duration.ofSeconds(4));

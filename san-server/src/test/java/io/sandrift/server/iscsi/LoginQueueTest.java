@@ -3,6 +3,7 @@ package io.sandrift.server.iscsi;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.sandrift.load.fault.ExpectedFault;
 import io.sandrift.server.iscsi.LoginQueue.Step;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,6 +48,7 @@ class LoginQueueTest {
   }
 
   @Test
+  @ExpectedFault("expected by the test")
   void aStepThatThrowsPassesItsTurnOn() {
     queue.submit(
         channel,

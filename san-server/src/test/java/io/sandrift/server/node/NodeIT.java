@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Whole servers, with the ZooKeeper inside unless said otherwise. */
 @Timeout(60)
+@Tag("gate")
 class NodeIT {
 
   private static final VolumeSpec SPEC = VolumeSpec.of(new VolumeName("demo"), 1 << 20);

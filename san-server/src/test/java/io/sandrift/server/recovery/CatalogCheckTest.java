@@ -47,6 +47,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Servers' disks against a real ZooKeeper, which is stopped, copied and put back. */
 @Tag("S12")
 @Timeout(120)
+@Tag("gate")
 class CatalogCheckTest {
   private static final ServerId A = new ServerId("a");
   private static final ServerId B = new ServerId("b");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.util.concurrent.DefaultEventExecutor;
 import io.netty.util.concurrent.EventExecutor;
+import io.sandrift.load.fault.ExpectedFault;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -95,6 +96,7 @@ class ReplicaLoopTest {
   }
 
   @Test
+  @ExpectedFault("Index 7 out of bounds")
   void workAfterATurnKeepsItsOrderAndSurvivesAFailure() throws Exception {
     List<String> done = new ArrayList<>();
     Runnable turn =

@@ -43,6 +43,7 @@ class CountedSpaceTest {
 
   @ParameterizedTest
   @EnumSource(CrashingStore.End.class)
+  @Tag("gate")
   void theCountIsRightThroughWritesTrimsSnapshotsAndCrashes(CrashingStore.End end)
       throws Exception {
     Random random = new Random(7);

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Space that volumes free, and behaviour on a full disk. */
 @Tag("S11")
+@Tag("gate")
 class FreedSpaceTest {
 
   private static final int UNIT = 1024 * 1024;

@@ -30,6 +30,7 @@ class IndexDamageTest {
   @TempDir Path temporary;
 
   @Test
+  @Tag("gate")
   void oneFlippedBitInAnyBlockOfTheIndexIsRefused() throws Exception {
     Path directory = temporary.resolve("store");
     int units = 3000;
@@ -67,6 +68,7 @@ class IndexDamageTest {
   }
 
   @Test
+  @Tag("gate")
   void oneFlippedBitInTheLogBeforeTheLastFlushIsRefused() throws Exception {
     Path directory = flushedAndKilled();
     Path log = StoppedStore.largest(directory.resolve("index"), ".log");

@@ -33,6 +33,7 @@ import org.rocksdb.RocksDBException;
  * nothing and says so as a full disk does.
  */
 @Tag("S11")
+@Tag("gate")
 class IndexSpaceTest {
 
   private static final int UNIT = 4096;

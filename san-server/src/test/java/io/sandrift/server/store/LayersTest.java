@@ -196,6 +196,7 @@ class LayersTest {
   }
 
   @Test
+  @Tag("gate")
   void aHundredSnapshotsAndTenClonesLeaveAPlainVolumeInTheSpaceThatItHad() {
     List<Long> views = new ArrayList<>(List.of(snapshot));
     for (int i = 1; i <= 100; i++) {

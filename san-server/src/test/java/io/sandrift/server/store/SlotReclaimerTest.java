@@ -4,6 +4,7 @@ import static io.sandrift.server.store.Disk.filled;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.sandrift.load.fault.ExpectedFault;
 import io.sandrift.server.store.file.FileLayer;
 import io.sandrift.server.store.file.VolatileFiles;
 import io.sandrift.server.store.index.ExtentIndex;
@@ -133,6 +134,7 @@ class SlotReclaimerTest {
   }
 
   @Test
+  @Tag("gate")
   void aFileThatCanNotBeClearedKeepsNoOthersWaiting() throws Exception {
     SlotPool broken =
         new SlotPool(
@@ -163,6 +165,7 @@ class SlotReclaimerTest {
   }
 
   @Test
+  @ExpectedFault("as meant")
   void unexpectedErrorDoesNotStopTheReclaimer() throws Exception {
     SlotPool family = used(SLOT, 1);
     AtomicInteger failures = new AtomicInteger();

@@ -507,6 +507,7 @@ class StoreLogTest {
 
   @ParameterizedTest(name = "after {0} changes")
   @ValueSource(ints = {5, 8, 11, 13, 15, 17})
+  @Tag("gate")
   void anInterruptedReplayForgetsNoLoss(int changes) throws Exception {
     logAroundASnapshot();
     store.files.failWrites(3);

@@ -4,6 +4,7 @@ import static io.sandrift.server.store.Disk.filled;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.sandrift.load.fault.ExpectedFault;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.Requests;
 import io.sandrift.server.block.Stage;
@@ -196,6 +197,7 @@ class SyncerTest {
 
   /** After any error, no flush may wait forever or report that data are safe. */
   @Test
+  @ExpectedFault("as meant")
   void unexpectedErrorFailsTheFlushAndAllLaterOnes() throws Exception {
     try (ExtentStore store = ExtentStore.open(directory, StoreOptions.DEFAULT, files)) {
       Disk disk = new Disk(store.replica(A, UNIT));

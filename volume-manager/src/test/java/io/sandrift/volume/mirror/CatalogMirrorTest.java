@@ -189,6 +189,7 @@ class CatalogMirrorTest extends WithZooKeeper implements VolumeListener {
   }
 
   @Test
+  @Tag("long")
   void aDisconnectionIsNoticedWhileAWatchIsBeingRemoved() throws Exception {
     Volume volume = migrated("db");
     try (CuratorFramework own =

@@ -148,6 +148,7 @@ class EntryChangesTest extends WithZooKeeper {
   }
 
   @Test
+  @Tag("gate")
   void withoutAnswersAllRequestsFailAndUnsentChangesAreDropped() throws Exception {
     try (AutoCloseable held = answersHeld()) {
       for (CompletableFuture<PartitionMap> asked :

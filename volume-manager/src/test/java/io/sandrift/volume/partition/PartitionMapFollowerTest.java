@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sandrift.load.ensemble.TestZooKeeper;
+import io.sandrift.load.fault.ExpectedFault;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.LineageSpec;
@@ -201,6 +202,7 @@ class PartitionMapFollowerTest {
   }
 
   @Test
+  @Tag("long")
   void aDeletedVolumeLeavesNoWatch() throws Exception {
     int before = watches();
     for (int i = 0; i < 100; i++) {
@@ -246,6 +248,7 @@ class PartitionMapFollowerTest {
   }
 
   @Test
+  @ExpectedFault("not now")
   void aMapThatCouldNotBeAppliedIsReadAgain() throws Exception {
     maps.replace(volume.name(), first.moved(0, List.of(B), List.of(B)));
     AtomicBoolean hasFailed = new AtomicBoolean();

@@ -103,6 +103,7 @@ class FirstPlacementTest {
   }
 
   @Test
+  @Tag("long")
   void manyVolumesFillServersByWeight() {
     Map<ServerId, Topology.Site> sites = sites(20, i -> new Topology.Site("", i < 10 ? 1 : 3));
     Map<ServerId, Integer> all = new HashMap<>();

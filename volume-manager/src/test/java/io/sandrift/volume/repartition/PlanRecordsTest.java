@@ -97,6 +97,7 @@ class PlanRecordsTest {
   }
 
   @Test
+  @Tag("long")
   void theHistoryOfFinishedPlansIsLimited() {
     PlanRecord oldest = begun(plan(VolumeId.random(), 1));
     records.update(oldest.id(), record -> record.as(PlanState.DONE, NOW, ""));
@@ -117,6 +118,7 @@ class PlanRecordsTest {
   }
 
   @Test
+  @Tag("long")
   void aPlanThatDoesNotFitIsRefusedWithAdvice() {
     List<Move> moves =
         IntStream.range(0, 60_000).mapToObj(i -> move(VolumeId.random(), i)).toList();

@@ -50,6 +50,7 @@ class TimeOfDayTest {
   }
 
   @Test
+  @Tag("long")
   void periodsHaveNeitherGapsNorOverlapsAtAnyChangeOfAnyZone() {
     Random random = new Random(1);
     for (String zone : ZoneId.getAvailableZoneIds().stream().sorted().toList()) {

@@ -43,6 +43,7 @@ class DamagedExportTest {
   }
 
   @Test
+  @Tag("gate")
   void aFlippedBitCostsAtMostTheDataThatItIsIn() throws IOException {
     List<Chunk> chunks =
         List.of(randomChunk(0, 2048), Chunk.zeros(2048, 4096), randomChunk(6144, 2048));

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The files are made by the programs that users make them with. */
 @Tag("S12")
 @Timeout(120)
+@Tag("long")
 class ImageFormatsTest {
 
   private static final int SIZE = 4 << 20;

@@ -46,6 +46,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Checks the admin API's guarantees in docs/security.md. */
 @Tag("security")
 @Timeout(120)
+@Tag("gate")
 class AdminSecurityTest {
 
   private static final ObjectMapper JSON = new ObjectMapper();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sandrift.load.ensemble.FreshZooKeeper;
+import io.sandrift.load.fault.ExpectedFault;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.cluster.ServerResource;
 import io.sandrift.server.admin.query.PeerQuestions;
@@ -393,6 +394,7 @@ class AdminServerTest {
   }
 
   @Test
+  @ExpectedFault("IllegalStateException: secret")
   void aProgrammingErrorTellsNoInternals() throws Exception {
     volumes.failure = new IllegalStateException("secret");
     HttpResponse<String> response = send("GET", "/v1/volumes", null);
@@ -401,6 +403,7 @@ class AdminServerTest {
   }
 
   @Test
+  @ExpectedFault("NoClassDefFoundError: secret")
   void aMissingClassIsAnsweredLikeAnyFailure() throws Exception {
     volumes.error = new NoClassDefFoundError("secret");
     assertThat(detail(send("GET", "/v1/volumes", null))).endsWith("its log says why");

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Timeout;
 /** Who sends slowly, or much at once, keeps nobody else from the admin API. */
 @Tag("security")
 @Timeout(60)
+@Tag("long")
 class SlowCallersTest {
 
   /** Far more than there are threads. */

@@ -102,6 +102,7 @@ class AdaptivePolicyTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 5, 10, 20, 60, 120, 300, 600})
   @Tag("S10")
+  @Tag("gate")
   void noSessionComesBackWithinItsResidenceUnderASquareWave(int period) {
     VirtualCluster cluster = threeServers(adaptive(period), period);
     cluster.noise = 0.1;

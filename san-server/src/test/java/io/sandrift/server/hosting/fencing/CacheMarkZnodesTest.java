@@ -114,6 +114,7 @@ class CacheMarkZnodesTest {
   }
 
   @Test
+  @Tag("gate")
   void theyOutlastAChangeOfModeUntilAFlushSucceeds() {
     cacheAt(a);
     CompletableFuture<Void> asked = new CompletableFuture<>();

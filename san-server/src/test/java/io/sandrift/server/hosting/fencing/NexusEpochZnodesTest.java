@@ -84,6 +84,7 @@ class NexusEpochZnodesTest {
   }
 
   @Test
+  @Tag("gate")
   void manyReleasesShareFewTransactions() throws Exception {
     List<CompletableFuture<Long>> taken =
         IntStream.range(0, 1200).mapToObj(i -> epochs.take(volume, "host" + i)).toList();
@@ -113,6 +114,7 @@ class NexusEpochZnodesTest {
   }
 
   @Test
+  @Tag("gate")
   void aReleaseDuringAnOutageIsMadeAfterIt() throws Exception {
     long epoch = take(epochs);
     server.stop();

@@ -26,6 +26,7 @@ class EverySplitTest {
   private static final long SETTLED = 22_000;
 
   @Test
+  @Tag("long")
   void everySetOfCutLinksAmongUpToFourServers() {
     Seeds.each(
         1,

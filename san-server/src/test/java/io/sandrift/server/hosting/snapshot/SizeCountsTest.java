@@ -3,6 +3,7 @@ package io.sandrift.server.hosting.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sandrift.load.fault.ExpectedFault;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.hosting.snapshot.IndexSurvey.Share;
 import io.sandrift.server.hosting.snapshot.IndexSurvey.Usage;
@@ -75,6 +76,7 @@ class SizeCountsTest {
   }
 
   @Test
+  @ExpectedFault("a disk is missing")
   void aFailureIsNotKept() {
     duringACount =
         () -> {

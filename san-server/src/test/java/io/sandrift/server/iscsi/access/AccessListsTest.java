@@ -219,6 +219,7 @@ class AccessListsTest {
   }
 
   @Test
+  @Tag("long")
   void withoutZooKeeperLoginsAreJudgedAndChangesRefused() throws Exception {
     one.change(volume, list -> list.with(RULE));
     server.stop();

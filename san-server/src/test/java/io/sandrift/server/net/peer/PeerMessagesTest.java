@@ -112,6 +112,7 @@ class PeerMessagesTest {
   }
 
   @Test
+  @Tag("long")
   void aStalledSessionThreadDoesNotBlameThePeer() {
     awaitOwnConnection();
     CompletableFuture<byte[]> answer = new CompletableFuture<>();

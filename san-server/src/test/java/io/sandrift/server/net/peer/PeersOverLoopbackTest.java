@@ -34,6 +34,7 @@ import io.sandrift.server.block.ValidLogins;
 import io.sandrift.server.block.WriteLease;
 import io.sandrift.server.net.Trace;
 import io.sandrift.volume.catalog.LineageSpec;
+import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
@@ -656,7 +657,7 @@ class PeersOverLoopbackTest {
     public CompletableFuture<Boolean> isCurrent(LineageSpec volume, String nexus, long epoch) {
       asked.incrementAndGet();
       return isAway
-          ? CompletableFuture.failedFuture(new IllegalStateException("no ZooKeeper"))
+          ? CompletableFuture.failedFuture(new UnavailableException("no ZooKeeper"))
           : CompletableFuture.completedFuture(epoch == current);
     }
 

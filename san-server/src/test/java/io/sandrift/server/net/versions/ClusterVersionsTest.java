@@ -42,6 +42,7 @@ class ClusterVersionsTest {
   }
 
   @Test
+  @Tag("gate")
   void aServerDoesNotStartBesideOneFromBeforeThePreviousRelease() throws Exception {
     register("other", "0.4.0", "peer-5");
     ServerId fresh = new ServerId("fresh");

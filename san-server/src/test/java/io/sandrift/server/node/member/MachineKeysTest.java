@@ -35,6 +35,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -98,6 +99,7 @@ class MachineKeysTest {
     "192.0.2.1,false",
     "2001:db8::2,false"
   })
+  @Tag("long")
   void opensslTrustsTheAuthorityOnlyForTheClustersNames(String name, boolean isTrusted)
       throws Exception {
     keys.vouchOnlyFor(List.of("app", "app.example.com", "192.0.2.11", "2001:db8::1"));

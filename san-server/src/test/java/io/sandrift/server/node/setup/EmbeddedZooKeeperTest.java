@@ -15,6 +15,7 @@ import java.time.Duration;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.retry.RetryOneTime;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +38,7 @@ class EmbeddedZooKeeperTest {
   }
 
   @Test
+  @Tag("long")
   void zooKeeperRestartsAfterItsDiskWasFull() throws Exception {
     assumeTrue(Files.exists(Path.of("/dev/full")));
     try (EmbeddedZooKeeper zookeeper = EmbeddedZooKeeper.start(directory, 0);

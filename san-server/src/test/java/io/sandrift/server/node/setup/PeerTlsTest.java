@@ -39,12 +39,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Certificates made by the JDK's keytool: one that the cluster trusts, and a stranger's. */
 @Timeout(180)
+@Tag("long")
 class PeerTlsTest {
 
   private static final ServerId A = new ServerId("a");

@@ -2,6 +2,7 @@ package io.sandrift.server.replication.disks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.load.fault.ExpectedFault;
 import io.sandrift.server.replication.ledger.Ledger;
 import io.sandrift.server.store.DiskWaits.Wait;
 import io.sandrift.server.store.StoreOptions;
@@ -48,6 +49,7 @@ class DiskTest {
   }
 
   @Test
+  @ExpectedFault("can't become WORKING")
   void aDiskWhoseSyncHasFailedStaysOutOfUse() throws StoreException {
     try (Disk disk = open()) {
       disk.setState(Disk.State.SYNC_FAILED);

@@ -43,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three real stores, and records in memory. */
 @Tag("S12")
+@Tag("gate")
 class DisksTest {
   private static final ServerId SELF = new ServerId("a");
   private static final int UNIT = 1 << 20;

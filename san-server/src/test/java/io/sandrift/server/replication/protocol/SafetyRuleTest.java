@@ -81,14 +81,14 @@ class SafetyRuleTest {
       case AN_ADDITION_COUNTS_ONCE_SENT -> seed(rule, 190);
       case ONLY_MEMBERS_LEAD -> seed(rule, 25);
       case UNSURE_COPIES_WAIT -> seed(rule, 412);
-      case OLD_DISKS_LEAVE_THEIR_SETS -> seedWithRestores(rule, 45);
+      case OLD_DISKS_LEAVE_THEIR_SETS -> seedWithRestores(rule, 52);
       case ZOOKEEPER_KNOWS_OLD_DISKS -> seedWithDisks(rule, 57);
       case DATA_DIRECTORIES_KNOW_OLD_DISKS -> seedWithDisks(rule, 53);
       case UNCOUNTED_DISKS_ARE_OLD -> seedWithDisks(rule, 79);
       case DISKS_REFUSE_OLD_LOCATIONS -> seedWithDisks(rule, 207);
       case LOCATIONS_FOLLOW_MOVE_NUMBERS -> seedWithDisks(rule, 366);
       case RECOVERIES_WAIT_FOR_ALL_DISKS -> seedWithDisks(rule, 126);
-      case CLEARINGS_RAISE_THE_COUNTER -> seedWithRestores(rule, 465);
+      case CLEARINGS_RAISE_THE_COUNTER -> seedWithRestores(rule, 1637);
       case OLD_CATALOGS_ARE_REFUSED -> seedWithRestores(rule, 0);
       case MEMBERS_ARE_CHECKED_FIRST -> seedWithRestores(rule, 121);
       case ENTRIES_ARE_SAVED_FIRST -> seedWithRestores(rule, 77);
@@ -126,7 +126,7 @@ class SafetyRuleTest {
       case UNFINISHED_WRITES_ARE_SETTLED ->
           scene(3, SafetyRuleTest::aPrimaryDiesBeforeAWriteIsEverywhere);
       case UNSURE_COPIES_LEAVE_A_GAP ->
-          search(rule, 29, Run.Cache.WRITE_THROUGH, ReplicaSimulation::violationWithPowerCuts);
+          search(rule, 54, Run.Cache.WRITE_THROUGH, ReplicaSimulation::violationWithPowerCuts);
       case LOSSES_ARE_COUNTED -> scene(2, UnsureCopiesTest::allCopiesLoseAWrite);
       case COPIES_ARE_SYNCED_BEFORE_THEY_COUNT_AS_CLEAN ->
           scene(2, UnsureCopiesTest::aCopyIsIdleBeforeAPowerCut);

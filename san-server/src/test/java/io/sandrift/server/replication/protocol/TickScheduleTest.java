@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** What ticks cost with many replicas, and that those which rest miss nothing. */
 @Tag("S12")
+@Tag("long")
 class TickScheduleTest {
   private static final int PARTITIONS = 1000;
 

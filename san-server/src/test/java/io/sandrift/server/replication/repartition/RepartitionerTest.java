@@ -50,6 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("D1")
 @Tag("S12")
 @Timeout(60)
+@Tag("gate")
 class RepartitionerTest {
 
   private static final Duration SOON = Duration.ofSeconds(30);

@@ -10,6 +10,7 @@ import io.sandrift.server.scsi.task.NexusId;
 import io.sandrift.server.scsi.task.NexusListener;
 import io.sandrift.server.scsi.unit.LoneUnit;
 import io.sandrift.volume.catalog.CacheMode;
+import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.partition.PartitionEntry;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -59,7 +60,7 @@ class CopyCommandsTest {
     public CompletableFuture<DiskDirectory.Destination> openDestination(
         NexusId nexus, NexusListener aborts) {
       if (!canLogIn) {
-        return CompletableFuture.failedFuture(new IllegalStateException("the session is revoked"));
+        return CompletableFuture.failedFuture(new UnavailableException("the session is revoked"));
       }
       openLogins++;
       return CompletableFuture.completedFuture(

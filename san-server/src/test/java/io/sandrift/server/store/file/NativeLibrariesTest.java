@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A store that runs from plain jars. Each test needs a new process: a library is loaded once. */
 @EnabledOnOs(OS.LINUX)
+@Tag("long")
 class NativeLibrariesTest {
 
   @TempDir Path directory;

@@ -3,6 +3,7 @@ package io.sandrift.server.store.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.sandrift.load.fault.ExpectedFault;
 import io.sandrift.server.store.file.FileLayer.ExtentFile;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.View;
@@ -146,6 +147,7 @@ class WriteLogTest {
   }
 
   @Test
+  @ExpectedFault("would retire a record that isn't settled")
   void aCheckpointThatWouldRetireAnUnsettledRecordLeavesItAndEndsTheLogging() {
     Entry entry = append();
     log.commit();
@@ -163,6 +165,7 @@ class WriteLogTest {
   }
 
   @Test
+  @ExpectedFault("would retire other records")
   void aCheckpointRetiresNoRecordThatItHasNotSynced() {
     Entry entry = append();
     entry.isSettled = true;

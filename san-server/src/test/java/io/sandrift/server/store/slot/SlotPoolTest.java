@@ -3,6 +3,7 @@ package io.sandrift.server.store.slot;
 import static io.sandrift.server.store.Disk.filled;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.load.fault.ExpectedFault;
 import io.sandrift.server.store.file.SystemFiles;
 import io.sandrift.server.store.file.VolatileFiles;
 import java.io.RandomAccessFile;
@@ -58,6 +59,7 @@ class SlotPoolTest {
   }
 
   @Test
+  @ExpectedFault("has no owner")
   void aCleanSlotThatIsFreedAgainIsNotClearedUnderItsNextOwner() throws Exception {
     SlotPool family = family(0, 1);
     family.free(0);

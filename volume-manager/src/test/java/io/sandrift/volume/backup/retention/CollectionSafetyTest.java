@@ -179,7 +179,7 @@ class CollectionSafetyTest {
                       job.name,
                       bases.isEmpty() ? null : any(bases),
                       this::now);
-            } catch (IllegalStateException deleted) {
+            } catch (BackupEndedException deleted) {
               assertThat(job.hasEnded).as("only a former leader is refused").isTrue();
               return;
             }
@@ -207,7 +207,7 @@ class CollectionSafetyTest {
                       Root.Access.CLOSED,
                       top,
                       null));
-            } catch (IllegalStateException ended) {
+            } catch (BackupEndedException ended) {
               return;
             }
             save.run();

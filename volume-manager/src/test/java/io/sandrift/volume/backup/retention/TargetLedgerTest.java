@@ -50,13 +50,13 @@ class TargetLedgerTest {
   @Test
   void aLeaderThatWakesAfterItsJobHasEndedWritesNoRoot() {
     assertThatThrownBy(() -> ended(running).announce("key", user, "token", NOW))
-        .isInstanceOf(IllegalStateException.class);
+        .isInstanceOf(BackupEndedException.class);
   }
 
   @Test
   void aFormerLeaderDoesNotRegisterADeletedBackupAgain() {
     assertThatThrownBy(() -> ended(announced).register("key", "job", NEW, null, NOW))
-        .isInstanceOf(IllegalStateException.class);
+        .isInstanceOf(BackupEndedException.class);
   }
 
   @Test

@@ -26,6 +26,7 @@ import java.util.Random;
 import java.util.UUID;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -122,6 +123,7 @@ class TransferTest {
 
   @ParameterizedTest
   @MethodSource("faults")
+  @Tag("gate")
   void aBadPieceIsNamedNeverRestoredAndSentAgain(Fault fault, boolean isEncrypted) {
     if (isEncrypted) {
       encrypt();

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Timeout;
 /** Where the address is, with two servers and a real ZooKeeper. */
 @Tag("S7")
 @Timeout(60)
+@Tag("gate")
 class GroupPortalTest {
 
   private final Map<ServerId, Host> hosts = new ConcurrentHashMap<>();

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class NotifierTest {
@@ -196,6 +197,7 @@ class NotifierTest {
   }
 
   @Test
+  @Tag("long")
   void aReceiverThatRefusesEverythingIsNotFlooded() {
     AtomicInteger attempts = new AtomicInteger();
     cluster.isRefused = alert -> attempts.incrementAndGet() > 0;

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -157,6 +158,7 @@ class WebhookTest {
   }
 
   @Test
+  @Tag("long")
   void httpsTrustsTheChannelsAuthorityOnly(@TempDir Path directory) throws Exception {
     TlsFront.Identity identity = TlsFront.Identity.make(directory);
     try (TlsFront first = new TlsFront(identity, false, receiver.getAddress().getPort());

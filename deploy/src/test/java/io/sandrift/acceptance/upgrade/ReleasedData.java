@@ -1,4 +1,4 @@
-package io.sandrift.acceptance.cluster;
+package io.sandrift.acceptance.upgrade;
 
 import io.sandrift.acceptance.Sandrift;
 import io.sandrift.client.BlockDevice;

@@ -1,4 +1,4 @@
-package io.sandrift.acceptance.cluster;
+package io.sandrift.acceptance.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -121,11 +121,7 @@ class RollingUpgradeIT {
 
   private static void awaitMore(VerifiedLoad... loads) {
     for (VerifiedLoad load : loads) {
-      long before = load.operations();
-      Awaitility.await()
-          .atMost(PATIENCE)
-          .until(() -> load.operations() > before + 200 || load.failure() != null);
-      assertThat(load.failure()).isNull();
+      load.awaitSteps(200);
     }
   }
 

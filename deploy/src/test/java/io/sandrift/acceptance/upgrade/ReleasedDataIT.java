@@ -1,4 +1,4 @@
-package io.sandrift.acceptance.cluster;
+package io.sandrift.acceptance.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A data directory and znodes that the first released version left. */
 @Tag("S12")
 @Timeout(180)
+@Tag("gate")
 class ReleasedDataIT {
 
   private static final Duration DEADLINE = Duration.ofSeconds(60);
