@@ -2,6 +2,8 @@
 # What run and explore share. They source it in the project's root.
 
 logs=target/ci
+cache=${XDG_CACHE_HOME:-$HOME/.cache}/sandrift
+previous_release=aace476e692b89c5ec0a056000708fc03fa3b59b # 0.6.0
 failed_seeds=load-monitor/src/test/resources/failed-seeds.txt
 
 refuse() { # MESSAGE
@@ -74,12 +76,9 @@ install_programs() {
     "${as_root[@]}" apt-get update -qq
     DEBIAN_FRONTEND=noninteractive "${as_root[@]}" apt-get install -y -qq --no-install-recommends "${missing[@]}" >/dev/null
   fi
-  # Debian has neither the S3 servers for the tests of backups, nor Helm and Ruff.
+  # Debian doesn't have the S3 servers for the tests of backups.
   from_conda weed seaweedfs
   from_conda minio minio-server
-  # A linter's findings change with its version.
-  from_conda helm kubernetes-helm=4.2.0
-  from_conda ruff ruff=0.16.9
 }
 
 # Without micromamba, it takes any version that is on the PATH.
@@ -89,7 +88,7 @@ from_conda() { # PROGRAM PACKAGE[=VERSION]
     echo "put $1 of $2, or micromamba, on the PATH" >&2
     exit 1
   fi
-  local prefix=${XDG_CACHE_HOME:-$HOME/.cache}/sandrift/${2/=/-}
+  local prefix=$cache/${2/=/-}
   [ -x "$prefix/bin/$1" ] || micromamba create --quiet --yes --prefix "$prefix" --channel conda-forge "$2"
   # The package's other programs, such as its openssl, must not hide the system's.
   mkdir -p "$prefix/only"
@@ -97,16 +96,40 @@ from_conda() { # PROGRAM PACKAGE[=VERSION]
   PATH=$prefix/only:$PATH
 }
 
+# Builds the previous release from git's history, once, unless SANDRIFT_PREVIOUS names a class path.
+provide_previous_release() {
+  [[ ! ${SANDRIFT_PREVIOUS:-} ]] || return 0
+  local tree=$cache/release-$previous_release
+  if [[ ! -e $tree/built ]]; then
+    git cat-file -e "$previous_release" ||
+      refuse "git lacks the previous release; run 'git fetch --unshallow', or set SANDRIFT_PREVIOUS to its class path"
+    echo "building the previous release in $tree"
+    rm -rf "$tree" && mkdir -p "$tree"
+    git archive "$previous_release" | tar -x -C "$tree"
+    (cd "$tree" && mvn --batch-mode --quiet -D{maven.test.skip,assembly.skipAssembly,enforcer.skip} package)
+    touch "$tree/built"
+  fi
+  export SANDRIFT_PREVIOUS="$tree/deploy/target/sandrift/lib/*"
+}
+
 # ---- Tests.
 
 export SANDRIFT_REQUIRE_TOOLS=1
 
-# Each line begins with the milliseconds since Maven's start.
-maven=(mvn --batch-mode --no-transfer-progress -Dtest.quiet=false -Dorg.slf4j.simpleLogger.{defaultLogLevel=info,showDateTime=true})
+# It builds no packages. Each line of its log begins with the milliseconds since its start.
+maven=(
+  mvn --batch-mode --no-transfer-progress -Dassembly.skipAssembly -Dtest.leaks=paranoid -Dtest.quiet=false
+  '-Dorg.slf4j.simpleLogger.'{defaultLogLevel=info,showDateTime=true}
+)
 
 forget_reports() {
-  rm -rf "$logs" ./*/target/{surefire,failsafe,checks/surefire}-reports
+  rm -rf ./*/target/{surefire,failsafe}-reports
   mkdir -p "$logs"
+}
+
+save_reports() { # DIRECTORY
+  rm -rf "$1" && mkdir -p "$1"
+  find ./*/target -maxdepth 2 \( -path '*-reports/*.txt' -o -name 'faults-*.txt' \) -exec cp --backup=numbered -t "$1" {} +
 }
 
 # Names the test classes that take several seeds, and those whose source matches a further pattern.
@@ -116,11 +139,12 @@ seeded_classes() { # [PATTERN]
     sed -E 's,.*/(.*)\.java,\1,' | sort -u
 }
 
-# Sets "selection" to Maven's options for just these classes, each with or without #method.
+# Sets "selection" to Maven's options for just these classes, each with or without its package and #method.
 select_classes() { # CLASS...
-  local class sources source unit=None system=None modules=
+  local class file sources source unit=None system=None modules=
   for class; do
-    sources=$(find ./*/src/test/java -name "${class%%#*}.java")
+    file=${class%%#*}
+    sources=$(find ./*/src/test/java -path "*/${file//.//}.java")
     [[ $sources && ${class%%#*} =~ (Test|IT)$ ]] || refuse "there is no test class '$class'"
     if [[ ${class%%#*} == *IT ]]; then system+=,$class; else unit+=,$class; fi
     for source in $sources; do modules+=,${source%%/src/*}; done
@@ -128,9 +152,14 @@ select_classes() { # CLASS...
   selection=(--projects "${modules#,}" --also-make "-Dtest=$unit" "-Dit.test=$system")
 }
 
-# Runs the whole selection, whatever fails, and builds no packages. Only the log tells what has failed.
+# Runs the whole selection, whatever fails. Only the log tells what has failed.
 try_selection() { # OPTION...
-  "${maven[@]}" -Plong -Dassembly.skipAssembly -Dmaven.test.failure.ignore "${selection[@]}" "$@" verify 2>&1
+  "${maven[@]}" -Plong -Dmaven.test.failure.ignore "${selection[@]}" "$@" verify 2>&1
+}
+
+# Where Maven ignores failures, it may succeed although a test's process has died.
+check_crashes() { # LOG
+  ! grep -A 3 -E 'Crashed tests:|There was an? (error|timeout) in the fork' "$1"
 }
 
 ended_classes() { # LOG...
@@ -140,6 +169,7 @@ ended_classes() { # LOG...
 # Names those of the classes of which no test has run, as when all were skipped.
 idle_classes() { # LOG CLASS...
   local classes=("${@:2}")
+  ((${#classes[@]})) || return 0
   comm -23 <(printf '%s\n' "${classes[@]%%#*}" | sort -u) \
     <(sed -E '/Tests run: ([0-9]+), .*Skipped: \1,/d' "$1" | ended_classes -) | xargs
 }
@@ -190,7 +220,7 @@ seeds_in() { # CLASS SUFFIX
 # Fails if Netty's leak detection has found a buffer lost.
 check_leaks() { # LOG
   local leaks
-  leaks=$(grep -rs -A 20 'LEAK: ' "$1" ./*/target/{,checks/}*-reports --exclude='*.xml') || true
+  leaks=$(grep -rs -A 20 'LEAK: ' "$1" ./*/target/*-reports --exclude='*.xml') || true
   [ "$leaks" ] || return 0
   sed -n 1,200p <<<"$leaks"
   echo "buffers were leaked; the reports above say where each was made"
