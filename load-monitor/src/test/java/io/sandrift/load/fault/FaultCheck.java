@@ -6,10 +6,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +34,7 @@ public final class FaultCheck
     implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback {
 
   private static final int MAX_SHOWN = 3;
+  private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(10);
 
   /** Null outside Maven, where nothing is checked. */
   private static final @Nullable String FILE = System.getenv(FaultHandler.FILE_VARIABLE);
@@ -65,7 +68,17 @@ public final class FaultCheck
 
   @Override
   public void afterAll(ExtensionContext context) throws IOException {
+    // A test may see the effect of an error before its thread has reported it.
+    long deadline = System.nanoTime() + REPORT_TIMEOUT.toNanos();
+    while (isAwaitingFault() && System.nanoTime() - deadline < 0) {
+      LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
+      check(false);
+    }
     check(context.getRequiredTestClass().getEnclosingClass() == null);
+  }
+
+  private static synchronized boolean isAwaitingFault() {
+    return FILE != null && !MISSING.isEmpty();
   }
 
   private static synchronized void createFile() throws IOException {
@@ -88,6 +101,7 @@ public final class FaultCheck
 
   /** Fails if the file has new entries that no test expects, or lacks one at a class's end. */
   static synchronized void check(boolean hasClassEnded) throws IOException {
+    FaultHandler.clear(); // or later servers in this process would open an alert
     List<String> entries = newEntries().toList();
     List<String> unexpected =
         entries.stream().filter(entry -> EXPECTED.stream().noneMatch(entry::contains)).toList();
@@ -117,7 +131,6 @@ public final class FaultCheck
     byte[] all = Files.readAllBytes(Path.of(FILE));
     String added = new String(all, checkedBytes, all.length - checkedBytes, UTF_8);
     checkedBytes = all.length;
-    FaultHandler.clear(); // or later servers in this process would open an alert
     return Stream.of(added.split("(?m)^(?=Process \\d+, Fault )"));
   }
 }
