@@ -67,7 +67,7 @@
 
     <!-- The tags of the tests that are left out. The profiles "gate" and "long" add them: see CONTRIBUTING.md. -->
     <test.excludedTags>(long | gate) &amp; !main-path</test.excludedTags>
-    <!-- Simulations try only a share of their seeds, and properties of their tries; the profile "long" clears this. -->
+    <!-- Simulations try only a share of their seeds; the profile "long" clears this. -->
     <test.fewerSeeds>-Dsandrift.seeds.divisor=20</test.fewerSeeds>
     <!-- Options that shorten system tests; the profile "gate" sets them. -->
     <it.sample/>

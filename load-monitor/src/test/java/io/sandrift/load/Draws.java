@@ -30,16 +30,13 @@ public final class Draws {
     this.attempt = attempt;
   }
 
-  /**
-   * Makes the opening tries and so many more, or this run's share of them, all from one of the
-   * {@link Seeds}.
-   */
+  /** Makes the opening tries and so many more, all from one of the {@link Seeds}. */
   public static void each(int tries, Property property) {
     Seeds.each(
         1,
         seed -> {
           SplittableRandom random = new SplittableRandom(seed);
-          for (int attempt = 0; attempt < OPENING_TRIES + Seeds.share(tries); attempt++) {
+          for (int attempt = 0; attempt < OPENING_TRIES + tries; attempt++) {
             Draws draw = new Draws(random.split(), attempt);
             try {
               property.check(draw);

@@ -51,14 +51,9 @@ public final class Seeds {
       return LongStream.range(FIRST, FIRST + Integer.parseInt(COUNT));
     }
     return LongStream.concat(
-            LongStream.range(FIRST, FIRST + share(count)),
+            LongStream.range(FIRST, FIRST + (count + DIVISOR - 1) / DIVISOR),
             failed().stream().filter(line -> line.test().equals(test)).mapToLong(Failed::seed))
         .distinct();
-  }
-
-  /** How many of so many seeds or tries this run makes; at least one. */
-  static int share(int count) {
-    return (count + DIVISOR - 1) / DIVISOR;
   }
 
   /** Checks each seed of {@link #stream}. A failure names the options that repeat it. */
