@@ -7,9 +7,11 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import org.apache.curator.framework.api.CuratorClosedException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,14 +53,16 @@ public final class FaultHandler {
    *     secret
    */
   public static void report(String work, Throwable exception) {
-    if (isFromClosedCurator(unwrapped(exception))) {
+    if (unwrapped(exception) instanceof CuratorClosedException) {
       LOG.debug("{} has ended, since the server is stopping", work, exception);
       return;
     }
-    Fault fault =
+    Optional<Fault> fault =
         FAULTS.add(Instant.now(), Thread.currentThread().getName(), work, unwrapped(exception));
-    appendToFile(fault);
-    LOG.error("{} failed unexpectedly; please report this internal error", work, exception);
+    if (fault.isPresent()) {
+      appendToFile(fault.get());
+      LOG.error("{} failed unexpectedly; please report this internal error", work, exception);
+    }
   }
 
   /**
@@ -79,8 +83,7 @@ public final class FaultHandler {
     // InternalError is how Java reports that a disk can't read a mapped file.
     return (cause instanceof Error && !(cause instanceof InternalError))
         || (cause instanceof RuntimeException
-            && PACKAGES_OF_BUGS.contains(cause.getClass().getPackageName())
-            && !isFromClosedCurator(cause));
+            && PACKAGES_OF_BUGS.contains(cause.getClass().getPackageName()));
   }
 
   /** Reports the exception that has ended a thread. It is the JVM's default handler. */
@@ -109,7 +112,9 @@ public final class FaultHandler {
    */
   @SuppressWarnings("TypeParameterUnusedInFormals") // always null, which fits any future
   public static <T> @Nullable T endOfChain(Throwable failure) {
-    reportIfBug("An asynchronous step on thread " + Thread.currentThread().getName(), failure);
+    if (isBug(failure)) {
+      report("An asynchronous step on thread " + Thread.currentThread().getName(), failure);
+    }
     return null;
   }
 
@@ -128,19 +133,12 @@ public final class FaultHandler {
     FAULTS.clear();
   }
 
-  static Throwable unwrapped(Throwable exception) {
+  /** The failure itself, without the wrappers that futures add. */
+  public static Throwable unwrapped(Throwable exception) {
     Throwable cause = exception.getCause();
     boolean isWrapper =
         exception instanceof CompletionException || exception instanceof ExecutionException;
     return isWrapper && cause != null ? unwrapped(cause) : exception;
-  }
-
-  /** While a server stops, Curator refuses calls with an {@link IllegalStateException}. */
-  private static boolean isFromClosedCurator(Throwable exception) {
-    StackTraceElement[] trace = exception.getStackTrace();
-    return exception instanceof IllegalStateException
-        && trace.length > 0
-        && trace[0].getClassName().startsWith("org.apache.curator.");
   }
 
   private static void appendToFile(Fault fault) {

@@ -1,8 +1,10 @@
 package io.sandrift.load.fault;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Counts faults, and keeps the first and the latest ones. The first is usually the cause, and a
@@ -12,16 +14,25 @@ final class FaultLog {
   static final int MAX_FIRST = 10;
   static final int MAX_LATEST = 10;
 
+  /** The JVM reuses the object of a frequent exception, so the same object counts again later. */
+  static final Duration SAME_FAULT_WINDOW = Duration.ofSeconds(1);
+
   private final List<Fault> kept = new ArrayList<>();
   private long count;
 
-  synchronized Fault add(Instant time, String thread, String work, Throwable exception) {
+  /** Returns nothing for an exception that another handler has just reported on its way up. */
+  @SuppressWarnings("ReferenceEquality")
+  synchronized Optional<Fault> add(Instant time, String thread, String work, Throwable exception) {
+    Instant since = time.minus(SAME_FAULT_WINDOW);
+    if (kept.stream().anyMatch(its -> its.exception() == exception && its.time().isAfter(since))) {
+      return Optional.empty();
+    }
     Fault fault = new Fault(++count, time, thread, work, exception);
     if (kept.size() == MAX_FIRST + MAX_LATEST) {
       kept.remove(MAX_FIRST);
     }
     kept.add(fault);
-    return fault;
+    return Optional.of(fault);
   }
 
   synchronized void clear() {

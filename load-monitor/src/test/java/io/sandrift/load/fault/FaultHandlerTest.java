@@ -144,11 +144,33 @@ class FaultHandlerTest {
   }
 
   @Test
+  void aBugThatPassesSeveralHandlersCountsOnce() {
+    worker.submit(this::fail).exceptionally(FaultHandler::endOfChain).join();
+
+    assertThat(FaultHandler.count()).isOne();
+  }
+
+  @Test
+  void anExceptionThatTheJvmReusesCountsAgainLater() {
+    FaultLog log = new FaultLog();
+
+    log.add(Instant.EPOCH, "thread", "Work", bug);
+    log.add(Instant.EPOCH.plus(FaultLog.SAME_FAULT_WINDOW), "thread", "Work", bug);
+
+    assertThat(log.count()).isEqualTo(2);
+  }
+
+  @Test
+  void aMisuseOfCuratorIsABug() {
+    assertThat(FaultHandler.isBug(catchThrowable(ENSEMBLE.client()::start))).isTrue();
+  }
+
+  @Test
   void theFirstFaultsOutlastAFloodOfLaterOnes() {
     FaultLog log = new FaultLog();
 
     for (int i = 0; i < 1000; i++) {
-      log.add(Instant.EPOCH, "thread", "Work", bug);
+      log.add(Instant.EPOCH, "thread", "Work", new NullPointerException());
     }
 
     assertThat(log.kept())

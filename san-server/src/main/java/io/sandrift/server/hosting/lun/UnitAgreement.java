@@ -3,7 +3,6 @@ package io.sandrift.server.hosting.lun;
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Worker;
-import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.scsi.unit.SharedUnit;
 import io.sandrift.server.scsi.unit.SimpleReservation;
 import io.sandrift.server.scsi.unit.UnitChange;
@@ -373,7 +372,7 @@ final class UnitAgreement {
   }
 
   private static String reason(Throwable failure) {
-    Throwable cause = PeerRpc.unwrapped(failure);
+    Throwable cause = FaultHandler.unwrapped(failure);
     return cause.getCause() == null ? cause.toString() : cause + " (" + cause.getCause() + ")";
   }
 }

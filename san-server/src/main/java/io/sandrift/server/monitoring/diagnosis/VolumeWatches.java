@@ -118,7 +118,7 @@ public final class VolumeWatches implements AutoCloseable {
                     id,
                     isStarting(e)
                         ? "server " + id + " is starting"
-                        : String.valueOf(PeerRpc.unwrapped(e).getMessage()));
+                        : String.valueOf(FaultHandler.unwrapped(e).getMessage()));
           }
         });
     return result;
@@ -162,7 +162,7 @@ public final class VolumeWatches implements AutoCloseable {
   }
 
   private static boolean isStarting(Throwable failure) {
-    return PeerRpc.unwrapped(failure) instanceof PeerException refusal
+    return FaultHandler.unwrapped(failure) instanceof PeerException refusal
         && refusal.reason() == PeerException.Reason.UNKNOWN_TOPIC;
   }
 }

@@ -8,7 +8,6 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
@@ -142,17 +141,10 @@ public final class PeerRpc {
               if (failure == null) {
                 target.complete(value);
               } else {
-                target.completeExceptionally(unwrapped(failure));
+                target.completeExceptionally(FaultHandler.unwrapped(failure));
               }
             })
         .exceptionally(FaultHandler::endOfChain);
-  }
-
-  /** The failure itself, without the wrappers that dependent futures add. */
-  public static Throwable unwrapped(Throwable failure) {
-    return failure instanceof CompletionException && failure.getCause() != null
-        ? unwrapped(failure.getCause())
-        : failure;
   }
 
   private static PeerException refusal(String why) {

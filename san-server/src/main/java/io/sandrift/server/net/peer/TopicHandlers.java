@@ -79,7 +79,7 @@ final class TopicHandlers {
    * server.
    */
   private static void failed(Throwable failure, PendingCall.Listener listener) {
-    Throwable cause = PeerRpc.unwrapped(failure);
+    Throwable cause = FaultHandler.unwrapped(failure);
     if (cause instanceof PeerException) {
       listener.failed(Reason.REFUSED, String.valueOf(cause.getMessage()));
     } else {
