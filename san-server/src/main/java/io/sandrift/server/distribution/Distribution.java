@@ -75,6 +75,7 @@ public final class Distribution
   private final SessionLists lists;
   private final LoginRouter router;
   private final Arrivals arrivals;
+  private final Reservations reservations;
   private volatile boolean isLeaving;
   private volatile Consumer<String> onLocalHost = target -> {};
 
@@ -138,10 +139,11 @@ public final class Distribution
             clock);
     this.arrivals =
         new Arrivals(environment, targets, served, lists, locator, allocator, rpc, this::arrived);
-    Reservations places =
+    this.reservations =
         new Reservations(environment, targets, election, drains, locator, paths, clock);
     rpc.serve(
-        DistributionMessages.RESERVE, (from, asked) -> now(() -> places.reserve(asked, isLeaving)));
+        DistributionMessages.RESERVE,
+        (from, asked) -> now(() -> reservations.reserve(asked, isLeaving)));
     rpc.serve(DistributionMessages.MOVING, (from, news) -> now(() -> arrivals.moving(news)));
     rpc.serve(DistributionMessages.ARRIVED, (from, news) -> now(() -> arrivals.arrived(news)));
     rpc.serve(DistributionMessages.LEFT, (from, which) -> moves.left(which.session()));
@@ -178,6 +180,12 @@ public final class Distribution
     intakes.start();
     election.start();
     balancer.start();
+    acceptReservations();
+  }
+
+  /** The last step of {@link #start}, and the only one that needs no ZooKeeper. */
+  void acceptReservations() {
+    reservations.open();
   }
 
   /**

@@ -22,6 +22,7 @@ final class Reservations {
   private final SessionLocator locator;
   private final HostPaths paths;
   private final Clock clock;
+  private volatile boolean isOpen;
 
   Reservations(
       DistributionEnvironment environment,
@@ -40,7 +41,18 @@ final class Reservations {
     this.clock = clock;
   }
 
+  /**
+   * Accepts reservations from now on. After a crash they arrive earlier, because the other servers
+   * still see the registration of the previous run.
+   */
+  void open() {
+    isOpen = true;
+  }
+
   DistributionMessages.Done reserve(DistributionMessages.Reservation asked, boolean isLeaving) {
+    if (!isOpen) {
+      return new DistributionMessages.Done(false, environment.self() + " is starting");
+    }
     if (asked.masterEpoch() != 0 && !election.accept(asked.masterEpoch())) {
       return new DistributionMessages.Done(
           false, "the master of epoch " + asked.masterEpoch() + " is the master no longer");

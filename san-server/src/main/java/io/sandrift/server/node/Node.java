@@ -200,7 +200,6 @@ public final class Node implements AutoCloseable {
     NodeLoad load = volumes.data().load();
     Distribution distribution = balancing.distribution();
     distribution.maintenance().checkBy(volumes.upkeep().clock());
-    load.open(storage.zookeeper(), cluster.membership());
     register(cluster.membership(), self);
     Runnable warn = () -> PeerVersions.refusals(cluster.membership().members()).forEach(LOG::warn);
     cluster.onMembersChanged(warn);

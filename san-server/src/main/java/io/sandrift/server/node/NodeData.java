@@ -84,7 +84,15 @@ record NodeData(
             settings.get(ServerSettings.REPLICATION_UNSURE_WAIT));
     NodeLoad load =
         parts.add(
-            new NodeLoad(settings, storage.self(), disks.open(), cluster, access, online, clock));
+            new NodeLoad(
+                settings,
+                storage.self(),
+                storage.zookeeper(),
+                disks.open(),
+                cluster,
+                access,
+                online,
+                clock));
     parts.add(replication).start();
     Departures departures =
         new Departures(load::isDraining, load::isRemoved, online::areAllAwayFrom);

@@ -34,7 +34,6 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.time.Clock;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -66,12 +65,13 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
   private volatile Availability availability = Availability.EVERYTHING;
   private final CommandMeasure commands = new CommandMeasure(measurements);
   private volatile Supplier<List<NodeIntake>> intakes = List::of;
-  private volatile @Nullable LoadMonitor monitor;
-  private volatile @Nullable NodeDirectory nodes;
+  private final LoadMonitor monitor;
+  private final NodeDirectory nodes;
 
   NodeLoad(
       NodeSettings settings,
       ServerId self,
+      CuratorFramework zookeeper,
       Disks disks,
       ClusterStage cluster,
       NodeAccess access,
@@ -102,6 +102,9 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
                 settings.get(ServerSettings.LOAD_UNLOADED_LATENCY).toNanos() * MICROS_PER_NANO,
                 settings.get(ServerSettings.LOAD_NETWORK_SPEED) * BITS_PER_MEGABIT),
             clock);
+    this.monitor = newMonitor(zookeeper, cluster.membership());
+    this.nodes = new NodeDirectory(zookeeper);
+    LoadGauges.tell(measurements, self, sampler, server, monitor);
     if (settings.get(ServerSettings.METRICS_JMX)) {
       measurements.showInJmx();
     }
@@ -133,35 +136,30 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
     }
   }
 
-  /** Makes the monitor; the membership is started after this. */
-  void open(CuratorFramework zookeeper, Membership membership) {
-    LoadMonitor made =
-        new LoadMonitor(
-            zookeeper,
-            membership,
-            self,
-            this::sample,
-            PressureFormula.DEFAULT,
-            new Availability() {
-              @Override
-              public boolean isDraining(ServerId id) {
-                return availability.takesNoSessions(id);
-              }
+  private LoadMonitor newMonitor(CuratorFramework zookeeper, Membership membership) {
+    return new LoadMonitor(
+        zookeeper,
+        membership,
+        self,
+        this::sample,
+        PressureFormula.DEFAULT,
+        new Availability() {
+          @Override
+          public boolean isDraining(ServerId id) {
+            return availability.takesNoSessions(id);
+          }
 
-              @Override
-              public boolean isRemoved(ServerId id) {
-                return availability.isRemoved(id);
-              }
+          @Override
+          public boolean isRemoved(ServerId id) {
+            return availability.isRemoved(id);
+          }
 
-              @Override
-              public Set<String> services(ServerId id) {
-                return availability.services(id);
-              }
-            },
-            clock);
-    nodes = new NodeDirectory(zookeeper);
-    LoadGauges.tell(measurements, self, sampler, server, made);
-    monitor = made;
+          @Override
+          public Set<String> services(ServerId id) {
+            return availability.services(id);
+          }
+        },
+        clock);
   }
 
   private Sample sample() {
@@ -173,8 +171,8 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
   void start(Availability known, Supplier<List<NodeIntake>> announced) {
     availability = known;
     intakes = announced;
-    monitor().start();
-    nodes().start();
+    monitor.start();
+    nodes.start();
     link.start();
     ServiceReporter toNode = reporter;
     if (toNode != null) {
@@ -182,17 +180,14 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
     }
   }
 
-  /**
-   * Returns the directory of which servers share a machine. It exists once {@link #open} has run.
-   */
+  /** Returns the directory of which servers share a machine. */
   NodeDirectory nodes() {
-    return Objects.requireNonNull(nodes, "the directory is made with the membership");
+    return nodes;
   }
 
   /** The nodes that report themselves. */
   List<NodeReport> nodeReports() {
-    NodeDirectory made = nodes;
-    return made == null ? List.of() : made.nodes();
+    return nodes.nodes();
   }
 
   private Optional<ServiceMessage> message() {
@@ -222,9 +217,8 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
             .thenApply(report -> report.flatMap(node -> node.intake(claim.service())));
   }
 
-  /** Returns the monitor, which exists once {@link #open} has run. */
   LoadMonitor monitor() {
-    return Objects.requireNonNull(monitor, "the load monitor is made with the membership");
+    return monitor;
   }
 
   /** Whether a server is being drained. */
@@ -258,8 +252,7 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
 
   /** How the system's load varied lately, oldest first. */
   List<TrendPoint> trend() {
-    LoadMonitor made = monitor;
-    return made == null ? List.of() : made.trend();
+    return monitor.trend();
   }
 
   /** Where everything is counted. */
@@ -267,25 +260,19 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
     return measurements;
   }
 
-  /** The system's load as known here; empty until the monitor exists. */
+  /** The system's load as known here; empty until the server has joined the cluster. */
   @Override
   public SystemLoad get() {
-    LoadMonitor made = monitor;
-    return made == null ? SystemLoad.EMPTY : made.get();
+    return monitor.get();
   }
 
   @Override
   public void close() {
-    LoadMonitor made = monitor;
     if (reporter != null) {
       reporter.close();
     }
-    if (nodes != null) {
-      nodes.close();
-    }
-    if (made != null) {
-      made.close();
-    }
+    nodes.close();
+    monitor.close();
     link.close();
     measurements.close();
   }

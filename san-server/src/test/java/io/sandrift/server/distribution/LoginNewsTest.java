@@ -55,6 +55,7 @@ class LoginNewsTest {
             peers,
             new DistributionLimits(limit, limit, limit, limit, 10),
             Clock.systemUTC());
+    distribution.acceptReservations();
     targets.publish(
         new Target(
             SessionOfTest.TARGET,

@@ -74,6 +74,7 @@ class ReservationTest {
   @Test
   @Tag("M5")
   void aPlaceIsKeptAndCountsAtOnce() throws Exception {
+    distribution.acceptReservations();
     assertThat(reserve(1).ok()).isTrue();
     assertThat(environment.expected)
         .singleElement()
@@ -83,6 +84,7 @@ class ReservationTest {
   @Test
   @Tag("M6")
   void aReservationByAnEarlierMasterIsRefused() throws Exception {
+    distribution.acceptReservations();
     assertThat(reserve(7).ok()).isTrue();
     DistributionMessages.Done late = reserve(6);
     assertThat(late.ok()).isFalse();
@@ -93,6 +95,7 @@ class ReservationTest {
   @Test
   @Tag("M5")
   void noPlaceIsKeptForATargetThatIsNotPresentedYet() throws Exception {
+    distribution.acceptReservations();
     targets.withdraw(TARGET);
     assertThat(reserve(0).detail()).contains("not presented here yet");
   }
@@ -100,8 +103,16 @@ class ReservationTest {
   @Test
   @Tag("S12")
   void noPlaceIsKeptForATargetThatRefusesLogins() throws Exception {
+    distribution.acceptReservations();
     targets.refuseLogins(Set.of(TARGET), "its disk hangs");
     assertThat(reserve(0)).isEqualTo(new DistributionMessages.Done(false, "its disk hangs"));
+  }
+
+  @Test
+  @Tag("M5")
+  void noPlaceIsKeptWhileTheServerStarts() throws Exception {
+    assertThat(reserve(0).detail()).isEqualTo(Alone.SELF + " is starting");
+    assertThat(environment.expected).isEmpty();
   }
 
   private DistributionMessages.Done reserve(long epoch) throws Exception {
