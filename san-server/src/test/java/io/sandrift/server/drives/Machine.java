@@ -24,6 +24,9 @@ final class Machine {
   final List<Drive> drives = new ArrayList<>();
   final MemoryLocations locations;
 
+  /** Whether the server takes a disk that hangs or fails out of use. */
+  volatile boolean watchesDisks = true;
+
   private final Site site;
   private final Random random;
   private final Thread administrator;
@@ -171,7 +174,9 @@ final class Machine {
 
   private void watch(ServerProcess running) {
     while (!running.hasEnded() && !isOff) {
-      running.judgeDisks();
+      if (watchesDisks) {
+        running.judgeDisks();
+      }
       if (running.needsRestart() && random.nextInt(site.isStormy() ? 10 : 1) == 0) {
         site.story.tell("%s is restarted, since a disk has failed", id);
         return;

@@ -7,7 +7,6 @@ import io.netty.util.ResourceLeakDetector;
 import io.sandrift.load.Seeds;
 import io.sandrift.load.ensemble.FreshZooKeeper;
 import io.sandrift.load.task.Worker;
-import io.sandrift.server.disks.TestMoves;
 import io.sandrift.server.drives.Host.Command;
 import io.sandrift.server.drives.Host.Kind;
 import java.nio.file.Files;
@@ -15,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.NoSuchElementException;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -53,6 +53,8 @@ class RelocationCutsIT {
     site = new Site(story, ENSEMBLE.connectString(), directory, new OneCopyOnTwoDrives());
     try {
       machine = site.holders().get(0);
+      // No drive hangs here, but the server takes a second without processor time for a hang.
+      machine.watchesDisks = false;
       assertThat(site.holders()).singleElement().matches(its -> its.drives.size() == 2);
       host = new Host(story, () -> false);
       cutAtEachAccess();
@@ -80,7 +82,9 @@ class RelocationCutsIT {
           List.of(
               new Command(Kind.WRITE, 0, 3 * UNIT, false),
               new Command(Kind.WRITE, 4 * UNIT, PAGE, true)));
-      assertThat(host.flush()).isTrue();
+      assertThat(host.flush())
+          .as(() -> "the flush after these steps:\n" + story.lastLines(30))
+          .isTrue();
       int from = location();
       armBefore(access);
       // These reach the source while it is copied, or the target after that.
@@ -117,14 +121,12 @@ class RelocationCutsIT {
       CompletableFuture<?> move =
           mover.submit(
               () -> {
-                TestMoves.move(
-                    machine.id,
-                    its.disks(),
-                    its.lineage().orElseThrow(),
-                    0,
-                    its.disks().find(from).orElseThrow(),
-                    its.disks().find(1 - from).orElseThrow(),
-                    () -> !its.isUp());
+                try {
+                  its.moveNow(0, from);
+                } catch (NoSuchElementException e) {
+                  // A host's write has met the cut, and the volume closed before the move began.
+                  assertThat(its.hasEnded()).as("%s", e).isTrue();
+                }
                 return true;
               });
       meanwhile.run();

@@ -180,19 +180,24 @@ final class ServerProcess implements AutoCloseable {
         () -> {
           int from = machine.locations.diskOf(site.volume.lineage(), partition);
           try {
-            TestMoves.move(
-                machine.id,
-                disks,
-                lineage().orElseThrow(),
-                partition,
-                disks.find(from).orElseThrow(),
-                disks.find(1 - from).orElseThrow(),
-                () -> !isUp());
+            moveNow(partition, from);
             site.story.tell("%s has moved partition %d off drive %d", machine.id, partition, from);
           } catch (StoreException | RuntimeException e) {
             site.story.tell("%s hasn't moved partition %d: %s", machine.id, partition, e);
           }
         });
+  }
+
+  /** Moves a partition off a drive. Blocks. */
+  void moveNow(int partition, int from) throws StoreException {
+    TestMoves.move(
+        machine.id,
+        disks,
+        lineage().orElseThrow(),
+        partition,
+        disks.find(from).orElseThrow(),
+        disks.find(1 - from).orElseThrow(),
+        () -> !isUp());
   }
 
   void stop() throws Exception {

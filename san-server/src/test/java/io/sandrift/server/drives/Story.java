@@ -79,6 +79,11 @@ final class Story {
     tell("FAILURE %s", trace);
   }
 
+  String lastLines(int count) {
+    List<String> all = List.copyOf(lines);
+    return String.join("\n", all.subList(Math.max(0, all.size() - count), all.size()));
+  }
+
   @Override
   public String toString() {
     return String.join("\n", lines);
