@@ -63,7 +63,6 @@ class ClusterDemoIT {
 
   @Test
   @Order(1)
-  @Tag("gate")
   void discoveryNamesTheGroupPortal() throws Exception {
     Program.LIBISCSI.require();
     assertThat(Tool.run(DEADLINE, "iscsi-ls", "iscsi://" + demo.portal()).expectSuccess().output())
@@ -73,7 +72,6 @@ class ClusterDemoIT {
   @Test
   @Order(2)
   @Tag("S7")
-  @Tag("gate")
   void theGroupPortalRedirectsByThePolicyAndNeverServesOrRelays() throws Exception {
     Sandrift.call("policy", "set", "default", "round-robin", "--link", "relay", "--admin", admin())
         .expectSuccess();

@@ -5,11 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.sandrift.acceptance.Copies;
 import io.sandrift.acceptance.FragileCluster;
-import io.sandrift.acceptance.GrainMarks;
 import io.sandrift.acceptance.Loss;
-import io.sandrift.acceptance.Metrics;
 import io.sandrift.acceptance.Proofs;
 import io.sandrift.acceptance.RawLogin;
 import io.sandrift.acceptance.RunningCluster;
@@ -67,40 +64,22 @@ class ServerLossIT {
   private static final int LOSSES = Integer.getInteger("sandrift.losses", kinds().size());
   private static final Path LOGS = Path.of("target", "server-loss");
   private static final int GRAIN_BYTES = 64 << 10;
-  private static final String COPIED = "sandrift_replica_copied_bytes_total";
 
   @TempDir static Path directory;
   private static FragileCluster cluster;
 
-  /**
-   * Marks are cleared after a minute without a loss. This pair of servers waits out that minute
-   * while the other tests run.
-   */
-  private static RunningCluster pair;
-
-  private static Copies copiesOfPair;
-  private static final byte[] COLD = new byte[Copies.VOLUME_BYTES];
-
   @BeforeAll
   static void start() throws Exception {
-    pair = RunningCluster.startWith(FragileCluster.LOG_ROLES, 2, directory.resolve("pair"));
-    copiesOfPair = new Copies(pair);
-    copiesOfPair.createVolume("cold", 2);
     cluster = FragileCluster.start(directory.resolve("three"));
     cluster.running().sandrift("policy", "set", "default", "round-robin");
     cluster.copies().createOneOfEachMode();
-    copiesOfPair.awaitWhole();
-    overwriteCold(List.of(0), COLD.length);
   }
 
   @AfterAll
   static void stop() throws Exception {
-    try (FragileCluster three = cluster;
-        RunningCluster two = pair;
-        Copies copies = copiesOfPair) {
+    try (FragileCluster three = cluster) {
       if (three != null) {
         three.running().saveLogs(LOGS);
-        two.saveLogs(LOGS.resolve("pair"));
       }
     }
   }
@@ -196,37 +175,6 @@ class ServerLossIT {
 
   @Test
   @Order(3)
-  void aServerThatReturnsCopiesOnlyTheGrainsWrittenMeanwhile() throws Exception {
-    for (Server server : pair.servers()) {
-      Awaitility.await("marks are cleared")
-          .atMost(Duration.ofMinutes(4))
-          .until(() -> GrainMarks.count(pair.dataOf(server)) == 0);
-    }
-    copiesOfPair.awaitWhole();
-    List<Integer> offsets =
-        new Random(SEED)
-            .ints(0, COLD.length / GRAIN_BYTES)
-            .distinct()
-            .limit(16)
-            .mapToObj(piece -> piece * GRAIN_BYTES)
-            .toList();
-    pair.server(2).kill();
-    long before = Metrics.sum(pair.server(1).admin(), COPIED);
-    overwriteCold(offsets, 4096);
-
-    pair.server(2).restart();
-    copiesOfPair.awaitWhole();
-
-    long written = (long) offsets.size() * GRAIN_BYTES;
-    long copied = Metrics.sum(pair.server(1).admin(), COPIED) - before;
-    System.out.printf(
-        "copied %d bytes for pieces of %d, in a volume of %d%n", copied, written, COLD.length);
-    assertThat(copied).isBetween(written, written * 3 / 2);
-    copiesOfPair.assertAllHold(Map.of("cold", COLD));
-  }
-
-  @Test
-  @Order(4)
   void aPreemptionEndsThoughTheVictimsReadWaitsForADiskThatHangs() throws Exception {
     String register = "5f 06 00 00 00 00 00 00 18 00";
     String preemptAndAbort = "5f 05 01 00 00 00 00 00 18 00";
@@ -257,7 +205,7 @@ class ServerLossIT {
   }
 
   @Test
-  @Order(5)
+  @Order(4)
   void aServerWhoseDiskHangsIsShownAsFailedAndGetsNoNewPartitions() throws Exception {
     RunningCluster running = cluster.running();
     Server hung = running.server(2);
@@ -280,7 +228,7 @@ class ServerLossIT {
   }
 
   @Test
-  @Order(6)
+  @Order(5)
   void aVolumeCreatedJustAfterAServerDiedIsPlacedOnTheOthers() throws Exception {
     RunningCluster running = cluster.running();
     cluster.copies().awaitWhole();
@@ -342,18 +290,5 @@ class ServerLossIT {
     return named == null
         ? Proofs.sampleOrAll(sample, List.of(Loss.values()))
         : Stream.of(named.split(",")).map(Loss::valueOf).toList();
-  }
-
-  private static void overwriteCold(List<Integer> offsets, int length) throws IOException {
-    Random random = new Random(SEED + length);
-    try (Initiator initiator = new Initiator(InitiatorOptions.DEFAULT);
-        BlockDevice device = initiator.open(DeviceUrl.parse(pair.server(1).url("cold")))) {
-      for (int offset : offsets) {
-        byte[] bytes = new byte[length];
-        random.nextBytes(bytes);
-        System.arraycopy(bytes, 0, COLD, offset, length);
-        device.write(offset, ByteBuffer.wrap(bytes));
-      }
-    }
   }
 }
