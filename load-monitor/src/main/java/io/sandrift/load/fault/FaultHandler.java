@@ -53,7 +53,7 @@ public final class FaultHandler {
    *     secret
    */
   public static void report(String work, Throwable exception) {
-    if (unwrapped(exception) instanceof CuratorClosedException) {
+    if (isFromClosedCurator(unwrapped(exception))) {
       LOG.debug("{} has ended, since the server is stopping", work, exception);
       return;
     }
@@ -83,7 +83,8 @@ public final class FaultHandler {
     // InternalError is how Java reports that a disk can't read a mapped file.
     return (cause instanceof Error && !(cause instanceof InternalError))
         || (cause instanceof RuntimeException
-            && PACKAGES_OF_BUGS.contains(cause.getClass().getPackageName()));
+            && PACKAGES_OF_BUGS.contains(cause.getClass().getPackageName())
+            && !isFromClosedCurator(cause));
   }
 
   /** Reports the exception that has ended a thread. It is the JVM's default handler. */
@@ -139,6 +140,13 @@ public final class FaultHandler {
     boolean isWrapper =
         exception instanceof CompletionException || exception instanceof ExecutionException;
     return isWrapper && cause != null ? unwrapped(cause) : exception;
+  }
+
+  /** A request that is being retried when the client closes gets no exception of its own type. */
+  private static boolean isFromClosedCurator(Throwable exception) {
+    return exception instanceof CuratorClosedException
+        || (exception instanceof IllegalStateException
+            && "Client is not started".equals(exception.getMessage()));
   }
 
   private static void appendToFile(Fault fault) {

@@ -121,7 +121,8 @@ class FaultHandlerTest {
                 new UncheckedIOException(new IOException("no disk")),
                 new CompletionException(new RejectedExecutionException("stopping")),
                 new MembershipException("no ZooKeeper"),
-                catchThrowable(closed::checkExists)))
+                catchThrowable(closed::checkExists),
+                catchThrowable(closed.getZookeeperClient()::getZooKeeper)))
         .noneMatch(failure -> FaultHandler.reportIfBug("Work", failure));
     assertThat(FaultHandler.count()).isZero();
   }
