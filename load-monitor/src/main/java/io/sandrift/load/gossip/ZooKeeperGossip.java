@@ -89,6 +89,7 @@ public final class ZooKeeperGossip implements AutoCloseable {
   private final Rounds reading;
 
   private volatile boolean isListDue = true;
+  private volatile boolean isStarted;
   private volatile boolean closed;
 
   /**
@@ -111,6 +112,7 @@ public final class ZooKeeperGossip implements AutoCloseable {
 
   /** Starts to watch the samples. ZooKeeper need not be reachable yet. */
   public void start() {
+    isStarted = true;
     zookeeper.getConnectionStateListenable().addListener(onConnectionState);
     watcher.getListenable().addListener(this::notified);
     watcher.getResetListenable().addListener(this::listAgain);
@@ -159,7 +161,8 @@ public final class ZooKeeperGossip implements AutoCloseable {
     zookeeper.getConnectionStateListenable().removeListener(onConnectionState);
     watcher.close();
     thread.close();
-    if (zookeeper.getZookeeperClient().isConnected()) {
+    // After a failed start, the sample may be that of a running server with the same id.
+    if (isStarted && zookeeper.getZookeeperClient().isConnected()) {
       try {
         zookeeper.delete().inBackground().forPath(path(self));
       } catch (Exception e) {

@@ -105,6 +105,7 @@ public final class LoadMonitor implements AutoCloseable, Supplier<SystemLoad> {
 
   /** Starts to measure and to gossip. */
   public void start() {
+    tracker.listenAnew();
     gossip.start();
     thread.atRate(WINDOW, this::window);
   }

@@ -180,11 +180,10 @@ public final class Distribution
     intakes.start();
     election.start();
     balancer.start();
-    acceptReservations();
   }
 
-  /** The last step of {@link #start}, and the only one that needs no ZooKeeper. */
-  void acceptReservations() {
+  /** Lets other servers send clients here. Call it once the portals report logins to this. */
+  public void acceptReservations() {
     reservations.open();
   }
 

@@ -44,9 +44,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Wires this server's measurements to its load monitor.
  *
- * <p>Counting begins at construction, before the portals open. {@link #open} creates the monitor
- * once there is a membership to follow, and {@link #start} runs it. Used by the node's thread;
- * {@link #get} by any.
+ * <p>Counting begins at construction, before the portals open. {@link #start} runs the monitor once
+ * the server is a member. Used by the node's thread; {@link #get} by any.
  */
 final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
 
