@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
-import org.apache.curator.framework.api.CuratorClosedException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -142,11 +141,15 @@ public final class FaultHandler {
     return isWrapper && cause != null ? unwrapped(cause) : exception;
   }
 
-  /** A request that is being retried when the client closes gets no exception of its own type. */
+  /**
+   * While a server stops, Curator refuses calls with an {@link IllegalStateException}. Only new
+   * requests get its subclass {@code CuratorClosedException}; those in flight get various messages.
+   */
   private static boolean isFromClosedCurator(Throwable exception) {
-    return exception instanceof CuratorClosedException
-        || (exception instanceof IllegalStateException
-            && "Client is not started".equals(exception.getMessage()));
+    StackTraceElement[] trace = exception.getStackTrace();
+    return exception instanceof IllegalStateException
+        && trace.length > 0
+        && trace[0].getClassName().startsWith("org.apache.curator.");
   }
 
   private static void appendToFile(Fault fault) {

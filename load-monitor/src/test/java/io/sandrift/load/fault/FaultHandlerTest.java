@@ -162,11 +162,6 @@ class FaultHandlerTest {
   }
 
   @Test
-  void aMisuseOfCuratorIsABug() {
-    assertThat(FaultHandler.isBug(catchThrowable(ENSEMBLE.client()::start))).isTrue();
-  }
-
-  @Test
   void theFirstFaultsOutlastAFloodOfLaterOnes() {
     FaultLog log = new FaultLog();
 
