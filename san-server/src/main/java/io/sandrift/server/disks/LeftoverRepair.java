@@ -6,6 +6,7 @@ import io.sandrift.server.replication.disks.Location;
 import io.sandrift.server.replication.ledger.PartitionLedger;
 import io.sandrift.server.store.HistoryPart;
 import io.sandrift.server.store.LineageStore;
+import io.sandrift.server.store.checksum.ReadSource;
 import io.sandrift.server.store.checksum.ReadableSectors;
 import io.sandrift.server.store.checksum.Recency;
 import io.sandrift.server.store.file.StoreException;
@@ -101,6 +102,7 @@ final class LeftoverRepair {
                     unit,
                     from,
                     end,
+                    ReadSource.DISK,
                     found -> {
                       then.accept(
                           found == null

@@ -5,10 +5,14 @@ import io.sandrift.server.replication.disks.Location;
 import io.sandrift.server.replication.ledger.PartitionLedger;
 import io.sandrift.server.replication.protocol.GrainSet;
 import io.sandrift.server.store.HistoryPart;
+import io.sandrift.server.store.checksum.ReadSource;
+import io.sandrift.server.store.checksum.SumKind;
 import io.sandrift.server.store.file.StoreException;
+import io.sandrift.volume.lineage.View;
 import io.sandrift.volume.stripe.StripeLayout;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -17,6 +21,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,6 +93,48 @@ final class PartitionCopier implements AutoCloseable {
     }
   }
 
+  /**
+   * Has those grains copied again whose checksums differ at their targets. A drive that drops a
+   * block's write and its checksum's leaves a block that no read finds damaged.
+   *
+   * @param beforeUnit throws to stop
+   */
+  void compareAll(Supplier<Map<Long, View>> views, Step beforeUnit) throws StoreException {
+    for (Map.Entry<Integer, Location> target : targets.entrySet()) {
+      for (var units = source.extents().unitsOf(layout, target.getKey()).iterator();
+          units.hasNext(); ) {
+        long unit = units.nextLong();
+        beforeUnit.run();
+        Map<Long, View> now = views.get();
+        List<Long> here = digest(source, unit, now);
+        List<Long> there = digest(target.getValue(), unit, now);
+        for (int grain = 0; grain < grainsInUnit; grain++) {
+          if (!here.get(grain).equals(there.get(grain))) {
+            setWritten(Math.toIntExact(unit * grainsInUnit + grain), 1, true);
+          }
+        }
+      }
+    }
+  }
+
+  private static List<Long> digest(Location location, long unit, Map<Long, View> views)
+      throws StoreException {
+    CompletableFuture<Optional<List<Long>>> words = new CompletableFuture<>();
+    location
+        .extents()
+        .digestViews(
+            unit,
+            views.keySet().stream().sorted().toList(),
+            views::get,
+            false,
+            SumKind.COMBINED,
+            found -> words.complete(Optional.ofNullable(found)));
+    return location
+        .disk()
+        .call(() -> words.get(LIMIT_SECONDS, TimeUnit.SECONDS))
+        .orElseThrow(() -> new StoreException("a disk can't be read"));
+  }
+
   interface Step {
     void run() throws StoreException;
   }
@@ -141,6 +188,7 @@ final class PartitionCopier implements AutoCloseable {
             unit,
             from,
             end,
+            ReadSource.CACHE,
             found -> {
               read.complete(Optional.ofNullable(found).map(HistoryPart::onHeap));
               if (found != null) {

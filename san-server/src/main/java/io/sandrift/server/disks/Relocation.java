@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * Changes the locations of some partitions of one open lineage. Used by one thread; blocks.
  *
  * <pre>
- * copy all ─▶ copy what was written ─▶ suspend ─▶ copy the rest ─▶ flush ─▶ ledgers ─▶ record ─▶ resume
+ * copy all ─▶ compare ─▶ copy what was written ─▶ suspend ─▶ copy the rest ─▶ flush ─▶ ledgers ─▶ record ─▶ resume
  * </pre>
  *
  * <p>To a replica, the suspension is a restart of its server: it returns with the same data, marks
@@ -132,6 +132,8 @@ final class Relocation {
     FaultPoint.reach(self, "home-prepared");
     try (PartitionCopier copier = new PartitionCopier(extents.stripes(), source, targets)) {
       copier.copyAll(goOn);
+      copier.flush();
+      copier.compareAll(() -> volume.owned().lineageGate().lineage().views(), goOn);
       FaultPoint.reach(self, "home-copied");
       for (Duration limit = FIRST_SUSPENSION;
           limit.compareTo(LONGEST_SUSPENSION) <= 0;

@@ -79,7 +79,8 @@ record NodeData(
                 cluster.peers().calls(),
                 cluster::servers,
                 cluster.peers().links()::suspect,
-                splits),
+                splits,
+                (server, feature) -> feature.isKnownTo(server, cluster.membership().members())),
             LeaseSetting.isOn(settings.get(ServerSettings.REPLICATION_LEASE)),
             settings.get(ServerSettings.REPLICATION_UNSURE_WAIT));
     NodeLoad load =

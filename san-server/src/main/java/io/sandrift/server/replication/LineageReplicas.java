@@ -492,6 +492,10 @@ public final class LineageReplicas {
     return owned;
   }
 
+  int wantedReplicas() {
+    return volume.replicas();
+  }
+
   int minInSync() {
     return minInSync;
   }

@@ -11,6 +11,7 @@ import io.sandrift.server.replication.protocol.Range;
 import io.sandrift.server.replication.protocol.RequestId;
 import io.sandrift.server.store.GrainHistory;
 import io.sandrift.server.store.HistoryPart;
+import io.sandrift.server.store.checksum.SumKind;
 import io.sandrift.volume.lineage.View;
 import java.util.List;
 import java.util.stream.Stream;
@@ -119,6 +120,9 @@ final class MessageCodec {
           begin(out, ask.readsData() ? ASK_DATA_DIGEST : ASK_CHECKSUM_DIGEST, ask, ask.link()),
           ask.range());
       WireFields.putList(out, ask.views(), ByteBuf::writeLong);
+      if (ask.sums() == SumKind.COMBINED) {
+        out.writeBoolean(true);
+      }
 
     } else if (message instanceof Message.AskComparison ask) {
       WireFields.putRange(
@@ -233,7 +237,8 @@ final class MessageCodec {
               WireFields.link(in),
               WireFields.range(in),
               WireFields.list(in, ByteBuf::readLong),
-              kind == ASK_DATA_DIGEST);
+              kind == ASK_DATA_DIGEST,
+              in.isReadable() && in.readBoolean() ? SumKind.COMBINED : SumKind.CRC32C);
       case ASK_COMPARISON, ASK_EQUALIZING ->
           new Message.AskComparison(partition, WireFields.range(in), kind == ASK_EQUALIZING);
       case SETTLE -> new Message.Settle(partition, WireFields.entry(in));

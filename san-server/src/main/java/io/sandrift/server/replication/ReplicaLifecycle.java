@@ -395,7 +395,8 @@ final class ReplicaLifecycle {
         record.isUnsure(),
         leading == null ? Map.of() : bytesOf(leading.grainsToCopy()),
         leading == null ? Map.of() : bytesOf(leading.grainsWithoutSpace()),
-        leading == null ? Set.of() : leading.awaitedForRepair());
+        leading == null ? Set.of() : leading.awaitedForRepair(),
+        leading != null && leading.keepsDifferingCopy());
   }
 
   private static Map<ServerId, Long> bytesOf(Map<ServerId, Integer> grains) {

@@ -16,6 +16,7 @@ import java.util.Set;
  *     space
  * @param awaited on a primary, the servers whose replicas must be read for a repair before a
  *     replica is dropped, and can't be
+ * @param hasDifferences on a primary, whether a replica is kept because intact copies differ
  */
 public record ReplicaStatus(
     int partition,
@@ -24,7 +25,8 @@ public record ReplicaStatus(
     boolean isUnsure,
     Map<ServerId, Long> bytesToCopy,
     Map<ServerId, Long> stalledBytes,
-    Set<ServerId> awaited) {
+    Set<ServerId> awaited,
+    boolean hasDifferences) {
 
   /** On a primary, the replicas whose resyncs have stalled for lack of space. */
   public Set<ServerId> withoutSpace() {

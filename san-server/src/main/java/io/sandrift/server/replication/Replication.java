@@ -5,6 +5,7 @@ import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.LineageGates;
 import io.sandrift.server.block.NexusEpochs;
+import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerMessages;
 import io.sandrift.server.net.peer.PeerRpc;
@@ -35,6 +36,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -66,13 +68,15 @@ public final class Replication implements ReplicaControl, AutoCloseable {
    *
    * @param servers supplies the servers that are registered now
    * @param suspect is told of each server that has dropped out of an in-sync set
+   * @param hasFeature false also for a server that isn't registered
    */
   public record Peers(
       PeerMessages messages,
       PeerCalls calls,
       Supplier<Set<ServerId>> servers,
       Consumer<ServerId> suspect,
-      Splits splits) {}
+      Splits splits,
+      BiPredicate<ServerId, Feature> hasFeature) {}
 
   private final Disks disks;
 
@@ -116,9 +120,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
     this.splits = peers.splits();
     this.loop = new ReplicaLoop(messages.loop(), messages::guestLoop);
     this.turns = new ResyncScheduler(self, loop);
-    this.environment =
-        new ServerReplicaEnvironment(
-            messages, loop, volumes, turns, checks, peers.servers(), splits);
+    this.environment = new ServerReplicaEnvironment(peers, loop, volumes, turns, checks);
     this.context =
         new ReplicationContext(
             self,

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.BootClock;
+import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.net.peer.PeerMessages;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.ledger.PartitionLedger;
@@ -14,14 +15,17 @@ import io.sandrift.server.replication.protocol.PartitionId;
 import io.sandrift.server.replication.protocol.Replica;
 import io.sandrift.server.replication.protocol.ReplicaEnvironment;
 import io.sandrift.server.store.HistoryPart;
+import io.sandrift.server.store.checksum.SumKind;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.MissingDisk;
 import io.sandrift.volume.partition.PartitionEntry;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -39,25 +43,25 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
   private final CatalogChecks checks;
   private final Supplier<Set<ServerId>> servers;
   private final Splits splits;
+  private final BiPredicate<ServerId, Feature> hasFeature;
   private final AtomicLong takeovers = new AtomicLong();
   private volatile SlowCopies slowCopies = SlowCopies.NONE;
   private volatile Set<ServerId> left = Set.of();
 
   ServerReplicaEnvironment(
-      PeerMessages messages,
+      Replication.Peers peers,
       ReplicaLoop loop,
       Map<VolumeId, LineageReplicas> volumes,
       ResyncScheduler turns,
-      CatalogChecks checks,
-      Supplier<Set<ServerId>> servers,
-      Splits splits) {
-    this.messages = messages;
+      CatalogChecks checks) {
+    this.messages = peers.messages();
+    this.hasFeature = peers.hasFeature();
     this.loop = loop;
     this.volumes = volumes;
     this.turns = turns;
     this.checks = checks;
-    this.servers = servers;
-    this.splits = splits;
+    this.servers = peers.servers();
+    this.splits = peers.splits();
   }
 
   void follow(SlowCopies copies) {
@@ -69,6 +73,19 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
     LineageReplicas volume =
         slowCopies.isAside(partition, server, others) ? volumes.get(partition.volume()) : null;
     return volume != null && others >= volume.minInSync();
+  }
+
+  @Override
+  public SumKind sumsKnownTo(List<ServerId> others) {
+    return others.stream().allMatch(server -> hasFeature.test(server, Feature.COMBINED_CHECKSUMS))
+        ? SumKind.COMBINED
+        : SumKind.CRC32C;
+  }
+
+  @Override
+  public int wantedReplicas(PartitionId partition) {
+    LineageReplicas volume = volumes.get(partition.volume());
+    return volume == null ? 0 : volume.wantedReplicas();
   }
 
   @Override

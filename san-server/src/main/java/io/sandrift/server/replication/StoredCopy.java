@@ -25,7 +25,9 @@ import io.sandrift.server.store.DiskWaits;
 import io.sandrift.server.store.HistoryPart;
 import io.sandrift.server.store.LoggedWrite;
 import io.sandrift.server.store.WriteWay;
+import io.sandrift.server.store.checksum.ReadSource;
 import io.sandrift.server.store.checksum.ReadableSectors;
+import io.sandrift.server.store.checksum.SumKind;
 import io.sandrift.server.store.log.LogRecord;
 import io.sandrift.volume.lineage.View;
 import io.sandrift.volume.stripe.StripeLayout;
@@ -231,6 +233,7 @@ final class StoredCopy implements LocalCopy {
             unit,
             place,
             end,
+            ReadSource.DISK,
             history -> {
               if (history == null) {
                 loop.run(() -> then.accept(null));
@@ -289,14 +292,18 @@ final class StoredCopy implements LocalCopy {
 
   @Override
   public void digestViews(
-      Range range, List<Long> numbers, boolean readsData, Consumer<@Nullable Digest> then) {
+      Range range,
+      List<Long> numbers,
+      boolean readsData,
+      SumKind sums,
+      Consumer<@Nullable Digest> then) {
     if (!isPossible(range) || range.length() != layout.unitBytes()) {
       then.accept(null);
       return;
     }
     store
         .extents()
-        .digestViews(unitAt(range.offset()), numbers, views::view, readsData, digested(then));
+        .digestViews(unitAt(range.offset()), numbers, views::view, readsData, sums, digested(then));
   }
 
   private Consumer<@Nullable List<Long>> digested(Consumer<@Nullable Digest> then) {
@@ -534,7 +541,13 @@ final class StoredCopy implements LocalCopy {
     long offset = (long) first * GRAIN_BYTES;
     return store.extents().isAllocated(unitAt(offset))
         ? new Range(offset, layout.lengthInUnit(offset, (long) most * GRAIN_BYTES))
-        : new Range(offset - layout.offsetInUnit(offset), layout.unitBytes());
+        : unitOf(first);
+  }
+
+  @Override
+  public Range unitOf(int grain) {
+    long offset = (long) grain * GRAIN_BYTES;
+    return new Range(offset - layout.offsetInUnit(offset), layout.unitBytes());
   }
 
   @Override

@@ -29,7 +29,10 @@ final class DirectReads {
   private final TurnBatches<Read> batches;
 
   private volatile boolean isCold;
-  private volatile boolean isPossible = true;
+
+  /** Until then reads use the cache, because a loop had no queue. */
+  private volatile long retryAtNanos = System.nanoTime();
+
   private int tried;
   private int hits;
   private int offered;
@@ -56,7 +59,7 @@ final class DirectReads {
 
   boolean wantsNext() {
     return isCold
-        && isPossible
+        && System.nanoTime() - retryAtNanos >= 0
         && LoopCalls.ofThisThread() != null
         && ++offered % SAMPLE_EVERY != 0;
   }
@@ -69,8 +72,9 @@ final class DirectReads {
   /** Leaves those in the batch that it hasn't begun. */
   private void begin(List<Read> batch) {
     AioQueue queue = AioQueue.ofThisThread();
-    isPossible = queue != null;
-    if (queue != null) {
+    if (queue == null) {
+      retryAtNanos = System.nanoTime() + AioQueue.RETRY_AFTER.toNanos();
+    } else {
       batch.removeIf(read -> read.begin(queue));
       queue.submit();
     }

@@ -144,6 +144,7 @@ public final class ExtentStore implements AutoCloseable {
             index::areSumsKept,
             space.disk()::hadRoom,
             syncer::isFailed,
+            syncer::failed,
             () -> {
               clearer.wakeNow();
               damage.mayHaveGrown();

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.store.checksum.BlockChecksum;
+import io.sandrift.server.store.checksum.ReadSource;
 import io.sandrift.server.store.file.Zeros;
 import io.sandrift.server.store.layer.BlockMasks;
 import io.sandrift.server.store.layer.LayerKey;
@@ -30,13 +31,16 @@ final class HistoryReader {
   private final long unit;
   private final HistoryPart.Place from;
   private final int end;
+  private final ReadSource source;
   private @Nullable HistoryPart part;
   private final List<HistoryPart.Doubt> doubts = new ArrayList<>();
 
   /**
    * @param end the grain before which the part ends at the latest
    */
-  HistoryReader(UnitRecords records, long unit, HistoryPart.Place from, int end) {
+  HistoryReader(
+      UnitRecords records, long unit, HistoryPart.Place from, int end, ReadSource source) {
+    this.source = source;
     Objects.checkFromToIndex(from.grain(), end, records.grains());
     this.records = records;
     this.unit = unit;
@@ -71,14 +75,14 @@ final class HistoryReader {
   /** With the unit's lock held. Pins nothing; the caller releases it. */
   HistoryPart readPart() throws IOException, RocksDBException {
     UnitLayers layers = records.layers(unit);
-    if (from.cursor().key().isBase()) {
+    if (source == ReadSource.CACHE && from.cursor().key().isBase()) {
       prefetch(layers);
     }
     List<GrainHistory> grains = new ArrayList<>();
     LayerKey first = from.cursor().key();
-    try {
+    try (UnitReader reader = new UnitReader(records, unit, source, end * BlockMasks.GRAIN_BYTES)) {
       for (int grain = from.grain(), bytes = 0; grain < end && bytes < ENOUGH_BYTES; grain++) {
-        GrainHistory history = readGrain(layers, grain, first);
+        GrainHistory history = readGrain(reader, layers, grain, first);
         grains.add(history);
         if (history.next() != null) {
           break;
@@ -108,7 +112,8 @@ final class HistoryReader {
     }
   }
 
-  private GrainHistory readGrain(UnitLayers layers, int grain, LayerKey first) throws IOException {
+  private GrainHistory readGrain(UnitReader reader, UnitLayers layers, int grain, LayerKey first)
+      throws IOException {
     SortedMap<LayerKey, Patch> patches = layers.patches(grain).tailMap(first);
     int length = GrainHistory.HEADER_BYTES;
     LayerKey next = null;
@@ -127,7 +132,7 @@ final class HistoryReader {
       GrainHistory.writeHeader(out, first, next);
       for (Map.Entry<LayerKey, Patch> layer :
           (next == null ? patches : patches.headMap(next)).entrySet()) {
-        append(out, grain, layer.getKey(), layer.getValue());
+        append(reader, out, grain, layer.getKey(), layer.getValue());
       }
       return GrainHistory.of(out.retain());
     } finally {
@@ -135,14 +140,15 @@ final class HistoryReader {
     }
   }
 
-  private void append(ByteBuf out, int grain, LayerKey key, Patch patch) throws IOException {
+  private void append(UnitReader reader, ByteBuf out, int grain, LayerKey key, Patch patch)
+      throws IOException {
     int header = out.writerIndex();
     out.writeZero(GrainHistory.LAYER_HEADER_BYTES);
     SortedMap<Integer, Long> damage = new TreeMap<>();
     int held = 0;
     for (BlockMasks.Run run : BlockMasks.runs(grain, patch.held())) {
       if (!patch.isMainExtent() || !records.isHoleInMainExtent(unit, run)) {
-        held |= appendRun(out, key, patch.slot(), run, damage);
+        held |= appendRun(reader, out, key, patch.slot(), run, damage);
       }
     }
     damage.values().forEach(sum -> out.writeInt(sum.intValue()));
@@ -161,14 +167,15 @@ final class HistoryReader {
    * @param damage takes in the sums of the damaged ones, by their bit
    */
   private int appendRun(
-      ByteBuf out, LayerKey key, int slot, BlockMasks.Run run, Map<Integer, Long> damage)
+      UnitReader reader,
+      ByteBuf out,
+      LayerKey key,
+      int slot,
+      BlockMasks.Run run,
+      Map<Integer, Long> damage)
       throws IOException {
     int start = out.writerIndex();
-    long[] sums =
-        records
-            .slots()
-            .rescue(
-                records.mainExtent(unit), slot, run.offset(), out.nioBuffer(start, run.length()));
+    long[] sums = reader.read(slot, run.offset(), out.nioBuffer(start, run.length()));
     int held = 0;
     for (int at = 0; at < run.length(); at += BlockMasks.BYTES) {
       ByteBuffer block = out.nioBuffer(start + at, BlockMasks.BYTES);

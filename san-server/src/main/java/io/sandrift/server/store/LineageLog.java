@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Large writes, unmaps and resyncs bypass the log, and a replay of older records would undo
  * them. So such a change <em>outdates</em> the records of its unit, if it overlaps one. The next
  * flush syncs, and then revokes those. A flush after nothing but logged writes has no work.
+ *
+ * <p>A kill must not lose such a change even before that flush. So the change is answered only once
+ * the log has an overwrite notice for it, which costs one write to the log.
  */
 final class LineageLog {
   private final LineageStore lineage;
@@ -46,6 +49,8 @@ final class LineageLog {
   private final List<LoggedWrite> unapplied = new ArrayList<>(0);
   private final Map<Long, Collection<LoggedWrite>> appliedByUnit = new HashMap<>();
   private final Set<LoggedWrite> outdated = new LinkedHashSet<>();
+
+  private final ReplayedWrites replayed = new ReplayedWrites();
 
   /** Unapplied records that an unlogged change has raced with. */
   private final Set<LoggedWrite> overtaken = new HashSet<>();
@@ -75,6 +80,7 @@ final class LineageLog {
       LoggedWrite write = log.append(lineage, record, data);
       if (write != null) {
         unapplied.add(write);
+        replayed.add(write);
         hasRecords = true;
       }
       return write;
@@ -149,6 +155,7 @@ final class LineageLog {
           write.record().unit(), (unit, its) -> its.remove(write) && its.isEmpty() ? null : its);
     }
     overtaken.remove(write);
+    replayed.remove(write);
     hasRecords = !unapplied.isEmpty() || !appliedByUnit.isEmpty() || !outdated.isEmpty();
   }
 
@@ -158,6 +165,42 @@ final class LineageLog {
       outdate(unit, offset, length);
     }
     changed();
+  }
+
+  /**
+   * Keeps a replay after a kill from undoing an unlogged change. Called after {@link #changed(long,
+   * int, int)}, and before the change is answered. Never waits for the disk.
+   */
+  void protect(long unit, int offset, int length, IoCompletion then) {
+    // After a failed sync, the next start repeats all writes, and reports the loss.
+    if (!hasRecords || syncer.isFailed()) {
+      then.done(IoStatus.OK);
+      return;
+    }
+    LogRecord range = LogRecord.overwriteNotice(lineage.id(), unit, offset, length);
+    List<ReplayedWrites.Entry> undoing;
+    synchronized (this) {
+      undoing = replayed.undoing(range);
+    }
+    if (undoing.isEmpty()) {
+      then.done(IoStatus.OK);
+      return;
+    }
+    log.appendNotice(lineage, range)
+        .thenAccept(
+            isDurable -> {
+              if (isDurable) {
+                noteCovered(undoing, range);
+                then.done(IoStatus.OK);
+              } else {
+                flush(then); // which revokes the records
+              }
+            })
+        .exceptionally(FaultHandler::endOfChain);
+  }
+
+  private synchronized void noteCovered(List<ReplayedWrites.Entry> writes, LogRecord notice) {
+    writes.forEach(write -> write.noteCovered(notice));
   }
 
   /** Has flushes cover a ZERO before it ends: another one may find its unit free, and flush. */

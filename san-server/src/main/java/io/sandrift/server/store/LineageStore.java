@@ -6,7 +6,9 @@ import io.sandrift.server.block.ExtentUsage;
 import io.sandrift.server.block.IoCompletion;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.Stage;
+import io.sandrift.server.store.checksum.ReadSource;
 import io.sandrift.server.store.checksum.ReadableSectors;
+import io.sandrift.server.store.checksum.SumKind;
 import io.sandrift.server.store.index.UnitMap;
 import io.sandrift.server.store.index.VolumeSummary;
 import io.sandrift.server.store.layer.BlockMasks;
@@ -122,9 +124,15 @@ public final class LineageStore implements Stage, ExtentUsage {
     writeListener = listener;
   }
 
-  private IoStatus written(long unit, int offset, int length, IoStatus status) {
+  /** Ends a change that has bypassed the log. */
+  private void written(long unit, int offset, int length, IoStatus status, IoCompletion then) {
     log.changed(unit, offset, length);
-    return tellListener(unit, offset, length, status);
+    tellListener(unit, offset, length, status);
+    if (status == IoStatus.OK) {
+      log.protect(unit, offset, length, then);
+    } else {
+      then.done(status);
+    }
   }
 
   private IoStatus tellListener(long unit, int offset, int length, IoStatus status) {
@@ -135,10 +143,12 @@ public final class LineageStore implements Stage, ExtentUsage {
     return status;
   }
 
-  private IoStatus ended(BlockRequest request, IoStatus status) {
-    return request.operation().isChange()
-        ? written(request.unit(), request.offset(), request.length(), status)
-        : status;
+  private void end(BlockRequest request, IoStatus status) {
+    if (request.operation().isChange()) {
+      written(request.unit(), request.offset(), request.length(), status, request::end);
+    } else {
+      request.end(status);
+    }
   }
 
   // ---- Requests.
@@ -297,7 +307,7 @@ public final class LineageStore implements Stage, ExtentUsage {
     } else if (logged != null) {
       request.end(tellListener(request.unit(), request.offset(), request.length(), status));
     } else {
-      request.end(ended(request, status));
+      end(request, status);
     }
   }
 
@@ -338,7 +348,12 @@ public final class LineageStore implements Stage, ExtentUsage {
    */
   private void zero(BlockRequest request) {
     if (!records.isAllocated(request.unit())) {
-      request.end(unlessRetired(IoStatus.OK));
+      // Another ZERO may have freed the unit, and still wait for its notice.
+      log.protect(
+          request.unit(),
+          request.offset(),
+          request.length(),
+          status -> request.end(unlessRetired(status)));
       return;
     }
     log.beginZero(request);
@@ -415,13 +430,21 @@ public final class LineageStore implements Stage, ExtentUsage {
   /** Frees all layers of a unit. Blocks. */
   @Override
   public IoStatus erase(long unit) {
-    return written(
-        unit, 0, records.unitBytes(), io.alone(unit, "freed", () -> records.erase(unit)));
+    CompletableFuture<IoStatus> ended = new CompletableFuture<>();
+    written(unit, 0, records.unitBytes(), eraseLayers(unit), ended::complete);
+    return ended.join();
+  }
+
+  private IoStatus eraseLayers(long unit) {
+    return io.alone(unit, "freed", () -> records.erase(unit));
   }
 
   /** The same without blocking. */
   public void eraseLater(long unit, IoCompletion completion) {
-    later(store.layers().copyThreads(), () -> erase(unit), completion);
+    later(
+        store.layers().copyThreads(),
+        () -> eraseLayers(unit),
+        status -> written(unit, 0, records.unitBytes(), status, completion));
   }
 
   /**
@@ -432,12 +455,16 @@ public final class LineageStore implements Stage, ExtentUsage {
    * @param then gets null if that failed; else it releases the part
    */
   public void readHistory(
-      long unit, HistoryPart.Place from, int end, Consumer<@Nullable HistoryPart> then) {
+      long unit,
+      HistoryPart.Place from,
+      int end,
+      ReadSource source,
+      Consumer<@Nullable HistoryPart> then) {
     @Nullable HistoryPart[] part = new HistoryPart[1];
     later(
         store.layers().copyThreads(),
         () -> {
-          part[0] = new HistoryReader(records, unit, from, end).read(io);
+          part[0] = new HistoryReader(records, unit, from, end, source).read(io);
           return IoStatus.OK;
         },
         store
@@ -475,8 +502,10 @@ public final class LineageStore implements Stage, ExtentUsage {
       List<Long> numbers,
       LongFunction<@Nullable View> views,
       boolean readsData,
+      SumKind sums,
       Consumer<@Nullable List<Long>> then) {
-    digest(unit, () -> new UnitDigests(records, unit).ofViews(numbers, views, readsData), then);
+    digest(
+        unit, () -> new UnitDigests(records, unit).ofViews(numbers, views, readsData, sums), then);
   }
 
   private interface Digesting {
@@ -515,15 +544,13 @@ public final class LineageStore implements Stage, ExtentUsage {
       completion.done(IoStatus.MEDIUM_ERROR);
       return;
     }
+    int offset = grain * BlockMasks.GRAIN_BYTES;
+    int length = part.grains().size() * BlockMasks.GRAIN_BYTES;
+    IoCompletion timed = store.times().followCopy(part::lengthBytes, completion);
     later(
         store.layers().copyThreads(),
-        () ->
-            written(
-                unit,
-                grain * BlockMasks.GRAIN_BYTES,
-                part.grains().size() * BlockMasks.GRAIN_BYTES,
-                restore(unit, restoring, isInSync)),
-        store.times().followCopy(part::lengthBytes, completion));
+        () -> restore(unit, restoring, isInSync),
+        status -> written(unit, offset, length, status, timed));
   }
 
   /** A history may bring zeros; see {@link #zero}. Only a copy that is in sync has data to lose. */
@@ -574,7 +601,7 @@ public final class LineageStore implements Stage, ExtentUsage {
                 unit,
                 "mended",
                 () -> new UnitDamage(records, unit).repair(view.get(), offset, good)),
-        status -> completion.done(written(unit, offset, good.bytes().capacity(), status)));
+        status -> written(unit, offset, good.bytes().capacity(), status, completion));
   }
 
   /** What is known to be damaged in a unit, as far as these views show it. Blocks. */
@@ -693,7 +720,7 @@ public final class LineageStore implements Stage, ExtentUsage {
   // ---- On other threads.
 
   private void pooled(BlockRequest request, Supplier<IoStatus> work) {
-    later(store.ioThreads(), work, status -> request.end(ended(request, status)));
+    later(store.ioThreads(), work, status -> end(request, status));
   }
 
   private void later(Executor threads, Supplier<IoStatus> work, IoCompletion completion) {

@@ -6,7 +6,6 @@ import io.sandrift.server.store.file.DiskSpace;
 import io.sandrift.server.store.log.LogReader;
 import io.sandrift.server.store.log.LogRecord;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Set;
 import org.rocksdb.RocksDBException;
@@ -14,8 +13,10 @@ import org.rocksdb.RocksDBException;
 /**
  * Makes the writes that a crash has left in the write log durable in their places.
  *
- * <p>After a power cut it writes them again. After a kill it only syncs, since the page cache has
- * them, and perhaps newer writes. An interrupted replay is repeated whole.
+ * <p>After a power cut it writes them again. After a kill it does so too, but leaves out what later
+ * unlogged changes have overwritten. It can't rely on the page cache: the kernel may have failed to
+ * write a page and dropped it, and told only another program. An interrupted replay is repeated
+ * whole.
  *
  * <p>A failed sync doesn't tell which block the disk has refused. So the store is then opened once
  * more, with a <em>careful</em> replay that syncs each block by itself. A block on a bad sector
@@ -46,14 +47,26 @@ enum LogReplay {
             return;
           }
           written.add(lineage);
-          BadSectors.Access redo = () -> require(redo(lineage, record, data, store.hasLostPower()));
+          BadSectors.Access redo = () -> require(lineage.replay(record, data.duplicate()));
           if (this == QUICK) {
             redo.run();
           } else if (!badSectors.attempt(redo)) {
             requireWorkingIndex(store);
             reader.noteLostWrite();
           }
-        });
+        },
+        store.hasLostPower());
+    if (reader.isLive() && !store.hasLostPower()) {
+      // What was left out, or is in an old log, must be durable before its record goes.
+      for (LogRecord record : reader.records()) {
+        LineageStore lineage = store.find(record.lineage()).orElse(null);
+        if (lineage != null) {
+          written.add(lineage);
+          require(
+              lineage.shared(record.unit(), () -> lineage.records().noteUnsynced(record.unit())));
+        }
+      }
+    }
     store.checkedFiles().writeSingly(null);
     store.space().setUnlimited(false);
     require(StoreLog.syncAll(written).join());
@@ -67,13 +80,6 @@ enum LogReplay {
     } catch (RocksDBException e) {
       throw new IOException("the extent index can't be written: " + e.getMessage(), e);
     }
-  }
-
-  private static IoStatus redo(
-      LineageStore lineage, LogRecord record, ByteBuffer data, boolean hasLostPower) {
-    return hasLostPower
-        ? lineage.replay(record, data.duplicate())
-        : lineage.shared(record.unit(), () -> lineage.records().noteUnsynced(record.unit()));
   }
 
   private static void require(IoStatus status) throws IOException {

@@ -99,6 +99,6 @@ public final class LoggedWrite extends LogEntry {
 
   @Override
   protected boolean isSettled() {
-    return isSettled;
+    return isSettled || record().isNotice();
   }
 }

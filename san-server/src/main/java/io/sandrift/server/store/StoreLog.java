@@ -205,6 +205,16 @@ public final class StoreLog {
     return write;
   }
 
+  /** Writes an overwrite notice. Completes with false if the log doesn't take it. */
+  CompletableFuture<Boolean> appendNotice(LineageStore lineage, LogRecord record) {
+    LoggedWrite notice = append(lineage, record, ByteBuffer.allocate(0));
+    if (notice == null) {
+      return CompletableFuture.completedFuture(false);
+    }
+    notice.commit();
+    return notice.written();
+  }
+
   /** See {@link WriteLog#revoke}. */
   CompletableFuture<IoStatus> revoke(List<LoggedWrite> writes) {
     WriteLog<LoggedWrite> open = log;

@@ -174,6 +174,11 @@ public final class StoreOpener {
 
   private boolean hasLostPower(RunRecord run, Witness ledger, Path superblock)
       throws StoreException {
+    try {
+      run.collectEarlierErrors();
+    } catch (IOException e) {
+      throw unreadable(directory.resolve("run"), e);
+    }
     boolean isFailureNoted;
     try {
       isFailureNoted =

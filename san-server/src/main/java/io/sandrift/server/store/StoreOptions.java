@@ -13,8 +13,7 @@ import java.time.Duration;
  * @param ioThreads how many threads do the I/O that the page cache doesn't answer, 1 or more
  * @param flushTarget writes are slowed down when a flush would take longer than this
  * @param logBytes the size of its write log's ring, in whole pages
- * @param isIsolated whether a hang must stop only this store: no file is mapped, and no event loop
- *     waits for it
+ * @param isIsolated whether a hang must stop only this store: no event loop waits for it
  * @param cache where its maps are kept, with those of the server's other stores
  */
 public record StoreOptions(

@@ -1,8 +1,11 @@
 package io.sandrift.server.store;
 
 import io.sandrift.server.store.checksum.BlockChecksum;
+import io.sandrift.server.store.checksum.ReadSource;
+import io.sandrift.server.store.checksum.SumKind;
 import io.sandrift.server.store.file.Zeros;
 import io.sandrift.server.store.layer.BlockMasks;
+import io.sandrift.server.store.layer.Patch;
 import io.sandrift.server.store.layer.ResolvedUnit;
 import io.sandrift.server.store.layer.UnitLayers;
 import io.sandrift.volume.lineage.View;
@@ -13,9 +16,9 @@ import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.LongFunction;
 import java.util.stream.Collectors;
@@ -30,9 +33,6 @@ final class UnitDigests {
 
   /** Hosts' writes wait while a unit is read, so the data of only so many views are. */
   private static final int MOST_VIEWS_READ = 16;
-
-  /** A block of the unit, in one of its slots. */
-  private record Place(int slot, int offset) {}
 
   private final UnitRecords records;
   private final long unit;
@@ -50,7 +50,7 @@ final class UnitDigests {
   @Nullable List<Long> ofHistory(int first, int end) throws IOException, RocksDBException {
     List<Long> words = new ArrayList<>();
     for (HistoryPart.Place from = HistoryPart.Place.startOf(first); from != null; ) {
-      HistoryPart part = new HistoryReader(records, unit, from, end).readPart();
+      HistoryPart part = new HistoryReader(records, unit, from, end, ReadSource.DISK).readPart();
       try {
         if (part.isUnfinished()) {
           return null;
@@ -73,12 +73,13 @@ final class UnitDigests {
    * One word for each grain, or 0 if it has a damaged or doubted block. It goes by views and not by
    * layers, since each store merges layers in its own time.
    *
-   * @param readsData whether the data of the volumes and the newest snapshots are read; elsewhere
-   *     checksums stand for the blocks, and miss some differences
+   * @param readsData whether the data of the volumes and the newest snapshots are read from the
+   *     disk
+   * @param sums the checksums that stand for all other blocks
    * @return null if a view isn't known
    */
   @Nullable List<Long> ofViews(
-      List<Long> numbers, LongFunction<@Nullable View> views, boolean readsData)
+      List<Long> numbers, LongFunction<@Nullable View> views, boolean readsData, SumKind sums)
       throws IOException, RocksDBException {
     UnitLayers layers = records.layers(unit);
     List<ResolvedUnit> maps = new ArrayList<>();
@@ -95,68 +96,90 @@ final class UnitDigests {
             .limit(readsData ? MOST_VIEWS_READ : 0)
             .collect(Collectors.toSet());
     List<Long> words = new ArrayList<>();
-    for (int grain = 0; grain < records.grains(); grain++) {
-      prefetch(grain, read);
-    }
-    for (int grain = 0; grain < records.grains(); grain++) {
-      words.add(ofGrain(grain, maps, read));
+    try (UnitReader reader = new UnitReader(records, unit, ReadSource.DISK, records.unitBytes())) {
+      for (int grain = 0; grain < records.grains(); grain++) {
+        words.add(ofGrain(reader, grain, maps, read, sums));
+      }
     }
     return words;
   }
 
-  /** Asks for all slots at once, since each would otherwise take a turn at a busy disk. */
-  private void prefetch(int grain, Set<ResolvedUnit> maps) throws IOException {
-    Set<Integer> slots = new HashSet<>();
-    for (ResolvedUnit map : maps) {
-      for (int at = 0; at < BlockMasks.GRAIN_BYTES; at += BlockMasks.BYTES) {
-        slots.add(map.slotAt(grain * BlockMasks.GRAIN_BYTES + at));
-      }
-    }
-    for (int slot : slots) {
-      records.slots().prefetch(records.mainExtent(unit), slot, grain, BlockMasks.ALL);
-    }
-  }
-
-  private long ofGrain(int grain, List<ResolvedUnit> maps, Set<ResolvedUnit> read)
+  private long ofGrain(
+      UnitReader reader, int grain, List<ResolvedUnit> maps, Set<ResolvedUnit> read, SumKind sums)
       throws IOException {
-    Map<Place, byte[]> hashes = new HashMap<>();
-    Map<Place, byte[]> checksums = new HashMap<>();
+    Map<Integer, SlotGrain> slots = new HashMap<>();
     MessageDigest all = Hashes.sha256();
     for (ResolvedUnit map : maps) {
       boolean readsData = read.contains(map);
-      Map<Place, byte[]> known = readsData ? hashes : checksums;
       for (int block = 0; block < BLOCKS_PER_GRAIN; block++) {
-        int offset = grain * BlockMasks.GRAIN_BYTES + block * BlockMasks.BYTES;
-        Place place = new Place(map.slotAt(offset), offset);
-        byte[] hash = known.get(place);
-        if (hash == null) {
-          hash = readsData ? hashOf(place) : checksumOf(place);
-        }
+        int slot = map.slotAt(grain * BlockMasks.GRAIN_BYTES + block * BlockMasks.BYTES);
+        SlotGrain its = slots.computeIfAbsent(slot, first -> new SlotGrain(reader, slot, grain));
+        byte[] hash = readsData ? its.hashOf(block) : its.checksumOf(block, sums);
         if (hash == null) {
           return 0;
         }
-        known.put(place, hash);
         all.update(hash);
       }
     }
     return ByteBuffer.wrap(all.digest()).getLong() | 1;
   }
 
-  private byte @Nullable [] checksumOf(Place place) throws IOException {
-    long sum = records.slots().checksum(records.mainExtent(unit), place.slot(), place.offset());
-    return BlockChecksum.isFlawed(sum)
-        ? null
-        : ByteBuffer.allocate(Integer.BYTES).putInt((int) sum).array();
-  }
+  /** What one slot has of one grain. Its methods give null for a damaged or doubted block. */
+  private final class SlotGrain {
 
-  private byte @Nullable [] hashOf(Place place) throws IOException {
-    ByteBuffer block = ByteBuffer.allocate(BlockMasks.BYTES);
-    if (records.slots().rescue(records.mainExtent(unit), place.slot(), place.offset(), block)
-        != null) {
-      return null;
+    private final UnitReader reader;
+    private final int slot;
+    private final int grain;
+    private final byte[] @Nullable [] hashes = new byte[BLOCKS_PER_GRAIN][];
+    private long @Nullable [] stored;
+    private @Nullable ByteBuffer data;
+    private long @Nullable [] flaws;
+
+    SlotGrain(UnitReader reader, int slot, int grain) {
+      this.reader = reader;
+      this.slot = slot;
+      this.grain = grain;
     }
-    return block.clear().equals(Zeros.buffer(BlockMasks.BYTES))
-        ? new byte[sha.getDigestLength()]
-        : sha.digest(block.array());
+
+    byte @Nullable [] checksumOf(int block, SumKind kind) throws IOException {
+      if (stored == null) {
+        stored = records.slots().storedChecksums(records.mainExtent(unit), slot, grain);
+      }
+      OptionalInt known = kind.from(stored[block]);
+      if (known.isPresent()) {
+        return bytesOf(known.getAsInt());
+      }
+      ByteBuffer bytes = BlockChecksum.isDamaged(stored[block]) ? null : read(block);
+      return bytes == null ? null : bytesOf(kind.of(bytes));
+    }
+
+    private static byte[] bytesOf(int sum) {
+      return ByteBuffer.allocate(Integer.BYTES).putInt(sum).array();
+    }
+
+    byte @Nullable [] hashOf(int block) throws IOException {
+      ByteBuffer bytes = hashes[block] == null ? read(block) : null;
+      if (bytes != null && bytes.equals(Zeros.buffer(BlockMasks.BYTES))) {
+        hashes[block] = new byte[sha.getDigestLength()];
+      } else if (bytes != null) {
+        sha.update(bytes);
+        hashes[block] = sha.digest();
+      }
+      return hashes[block];
+    }
+
+    private @Nullable ByteBuffer read(int block) throws IOException {
+      if (slot == Patch.NO_SLOT) {
+        return Zeros.buffer(BlockMasks.BYTES);
+      }
+      if (data == null) {
+        ByteBuffer bytes = ByteBuffer.allocate(BlockMasks.GRAIN_BYTES);
+        flaws = reader.read(slot, grain * BlockMasks.GRAIN_BYTES, bytes);
+        data = bytes;
+      }
+      return flaws != null && BlockChecksum.isFlawed(flaws[block])
+          ? null
+          : data.slice(block * BlockMasks.BYTES, BlockMasks.BYTES);
+    }
   }
 }

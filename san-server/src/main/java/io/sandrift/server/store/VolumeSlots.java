@@ -5,6 +5,7 @@ import io.netty.buffer.PooledByteBufAllocator;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.store.checksum.BlockChecksum;
 import io.sandrift.server.store.checksum.CheckedFile;
+import io.sandrift.server.store.checksum.ReadSource;
 import io.sandrift.server.store.file.AioQueue;
 import io.sandrift.server.store.file.Zeros;
 import io.sandrift.server.store.index.UnitMap;
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -189,11 +191,21 @@ final class VolumeSlots {
   }
 
   /** The same for a copy to another store; see {@link CheckedFile#rescue}. */
-  long @Nullable [] rescue(long mainExtent, int slot, int offset, ByteBuffer destination)
+  long @Nullable [] rescue(
+      long mainExtent, int slot, int offset, ByteBuffer destination, ReadSource source)
       throws IOException {
     return slot == Patch.NO_SLOT
         ? salvage(mainExtent, slot, offset, destination)
-        : family(slot).rescue(number(mainExtent, slot), within(slot, offset), destination);
+        : family(slot).rescue(number(mainExtent, slot), within(slot, offset), destination, source);
+  }
+
+  /** The stored sums of a grain's blocks; see {@link CheckedFile#storedChecksums}. */
+  long[] storedChecksums(long mainExtent, int slot, int grain) throws IOException {
+    int offset = grain * BlockMasks.GRAIN_BYTES;
+    return slot == Patch.NO_SLOT
+        ? LongStream.generate(() -> BlockChecksum.OF_ZEROS).limit(BlockMasks.PER_GRAIN).toArray()
+        : family(slot)
+            .storedChecksums(number(mainExtent, slot), within(slot, offset), BlockMasks.PER_GRAIN);
   }
 
   /** See {@link CheckedFile#checksum}. */

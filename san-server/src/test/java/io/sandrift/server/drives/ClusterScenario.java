@@ -57,7 +57,7 @@ final class ClusterScenario implements Scenario {
   ClusterScenario(Site site, Random random) {
     this.site = site;
     this.random = random;
-    this.host = new Host(site.story, site::excusesRot);
+    this.host = new Host(site.story, site::excuse);
     this.failing = Mix.pick(random, site.holders());
     this.lineages = new Lineages(site.zookeeper, Clock.systemUTC());
   }
@@ -415,7 +415,7 @@ final class ClusterScenario implements Scenario {
                 "the copy at " + machine.id,
                 bytes,
                 unit * Host.UNIT / ExpectedData.SECTOR,
-                site::excusesRot);
+                site::excuse);
           }
           int mismatch = bytes == null ? 0 : other == null ? -1 : Arrays.mismatch(bytes, other);
           if (mismatch >= 0) {

@@ -3,6 +3,7 @@ package io.sandrift.server.drives;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.sandrift.server.block.StripedDevice;
+import io.sandrift.server.drives.ExpectedData.Excuse;
 import io.sandrift.server.net.DiskLoop;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.store.CopiedStore;
@@ -51,11 +52,12 @@ final class DiskScenario implements Scenario {
   private int runs;
   private Run run;
   private boolean hasRottenData;
+  private int runOfDroppedWrite = Integer.MAX_VALUE;
 
   /** One run of the process. */
   private final class Run {
     final CopiedStore files = new CopiedStore(directory.resolve(String.valueOf(runs)));
-    final FileLayer mount = drive.mount(!isIsolated);
+    final FileLayer mount = drive.mount();
     ExtentStore store;
     Disk disk;
     LineageStore volume;
@@ -69,7 +71,7 @@ final class DiskScenario implements Scenario {
     this.ofFaults = new Random(random.nextLong());
     this.drive = new Drive("disk", this, ofFaults, random.nextBoolean(), this::met);
     this.isIsolated = random.nextBoolean();
-    this.host = new Host(story, this::excusesRot);
+    this.host = new Host(story, this::excuse);
   }
 
   @Override
@@ -99,7 +101,8 @@ final class DiskScenario implements Scenario {
   }
 
   private void storm(Mix mix) throws IOException {
-    List<Runnable> steps = Mix.some(random, List.of(this::changeSnapshots));
+    List<Runnable> steps =
+        Mix.some(random, List.of(this::changeSnapshots, this::loseWritesUnnoticed));
     steps.addAll(List.of(() -> CopiedStore.checkpoint(run.store), this::reclaimMemory));
     int faultsChecked = story.faultCount();
     for (int step = 0; step < STEPS && start(random.nextInt(4) == 0); step++) {
@@ -209,6 +212,9 @@ final class DiskScenario implements Scenario {
   private synchronized void met(Fault fault, String where) {
     story.tell(fault, where);
     hasRottenData |= fault == Fault.ROT && where.contains("extents");
+    if (fault.leavesOtherData()) {
+      runOfDroppedWrite = Math.min(runOfDroppedWrite, runs);
+    }
     if (fault.endsTheProcess()) {
       end(fault);
     } else if (fault.destroys() && where.endsWith("write-log") && ofFaults.nextBoolean()) {
@@ -227,9 +233,37 @@ final class DiskScenario implements Scenario {
     }
   }
 
-  /** See {@link Site#excusesRot}. */
-  private synchronized boolean excusesRot() {
-    return hasRottenData;
+  /** See {@link Site#excuse}. */
+  private synchronized Excuse excuse() {
+    if (runOfDroppedWrite < runs) {
+      return Excuse.ANY_DATA;
+    }
+    return hasRottenData ? Excuse.GARBAGE : Excuse.NONE;
+  }
+
+  /**
+   * The drive refuses the writeback of durable writes, the process is killed before its next sync,
+   * and Linux forgets the errors. Only the write log still has those writes.
+   */
+  private void loseWritesUnnoticed() {
+    drive.arm(() -> null);
+    drive.recover();
+    if (drive.destroyedBlocks() > 0 || !host.flush()) {
+      return;
+    }
+    CopiedStore.checkpoint(run.store);
+    int block = DriveFile.PAGE / ExpectedData.SECTOR;
+    for (int i = 0; i < 4; i++) {
+      int first = random.nextInt(Host.SECTORS / block) * block;
+      host.run(List.of(new Host.Command(Host.Kind.WRITE, first, block, true)));
+    }
+    synchronized (this) {
+      if (!run.hasEnded && run.store.isHealthy()) {
+        drive.failWriteback(name -> name.startsWith("extents"));
+        met(Fault.KILL, "a failed writeback that nobody is told of");
+        drive.forgetWriteErrors();
+      }
+    }
   }
 
   private void reclaimMemory() {
@@ -269,7 +303,11 @@ final class DiskScenario implements Scenario {
       if (run.disk != null) {
         run.disk.close();
       }
+      boolean isOrderly = run.disk != null && !run.hasEnded;
       end(random.nextBoolean() ? Fault.KILL : Fault.POWER_CUT);
+      if (isOrderly && random.nextBoolean()) {
+        drive.forgetWriteErrors();
+      }
       run.files.delete();
     }
   }

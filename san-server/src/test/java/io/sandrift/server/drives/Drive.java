@@ -22,6 +22,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -165,6 +166,38 @@ final class Drive {
     }
   }
 
+  /**
+   * Between two runs, another program syncs the file system, and memory is short. Linux then tells
+   * no later run of a failed write, and its cache no longer has the data.
+   */
+  void forgetWriteErrors() {
+    synchronized (lock) {
+      hasWriteFailure = false;
+      for (DriveFile file : files.values()) {
+        file.clearFailure();
+        file.dropCleanPages(0, file.size());
+      }
+    }
+  }
+
+  /** The kernel writes the dirty pages of some files in the background, and the drive refuses. */
+  void failWriteback(Predicate<String> names) {
+    synchronized (lock) {
+      for (DriveFile file : files.values()) {
+        boolean fails = names.test(file.name) && !file.sync(0, Long.MAX_VALUE, () -> false);
+        file.owesFailure |= fails;
+        hasWriteFailure |= fails;
+      }
+    }
+  }
+
+  /** For a test that causes a fault at a certain place. */
+  void change(String name, Consumer<DriveFile> change) {
+    synchronized (lock) {
+      change.accept(files.get(name));
+    }
+  }
+
   /** Ends a passing fault now. */
   void recover() {
     synchronized (lock) {
@@ -173,9 +206,9 @@ final class Drive {
   }
 
   /** The files as one run sees them, each by its name alone. */
-  FileLayer mount(boolean mayMap) {
+  FileLayer mount() {
     synchronized (lock) {
-      return new Mount(files, mayMap);
+      return new Mount(files);
     }
   }
 
@@ -191,15 +224,6 @@ final class Drive {
     passingErrors++;
     passing = passing == Fault.FAILS_ONCE ? null : passing;
     return new IOException("Input/output error");
-  }
-
-  /** The kernel tries to write the other files just then. */
-  private void failWriteback() {
-    for (DriveFile file : files.values()) {
-      boolean fails = !file.sync(0, Long.MAX_VALUE, () -> false);
-      file.owesFailure |= fails;
-      hasWriteFailure |= fails;
-    }
   }
 
   private void spring(Fault fault, DriveFile file) {
@@ -226,13 +250,12 @@ final class Drive {
 
   private final class Mount implements FileLayer {
     private final Map<String, DriveFile> seen;
-    private final boolean mayMap;
+
     private final String bootId = "boot-" + boots;
     private final String mountId = showsMountId ? "mount-" + mounts : "";
 
-    Mount(Map<String, DriveFile> seen, boolean mayMap) {
+    Mount(Map<String, DriveFile> seen) {
       this.seen = seen;
-      this.mayMap = mayMap;
     }
 
     @SuppressWarnings("ReferenceEquality")
@@ -289,12 +312,28 @@ final class Drive {
     @Override
     public boolean takeWriteFailure(Path file) {
       synchronized (lock) {
-        for (DriveFile its : seen.values()) {
-          boolean fails = counts() && isFailing() && its.isDirty();
-          hasWriteFailure |= !its.sync(0, Long.MAX_VALUE, () -> !fails) && counts();
-        }
+        writeAll();
         boolean had = hasWriteFailure;
         hasWriteFailure &= !counts();
+        return had;
+      }
+    }
+
+    private void writeAll() {
+      for (DriveFile its : seen.values()) {
+        boolean fails = counts() && isFailing() && its.isDirty();
+        boolean isWhole = its.sync(0, Long.MAX_VALUE, () -> !fails);
+        its.owesFailure |= !isWhole;
+        hasWriteFailure |= !isWhole && counts();
+      }
+    }
+
+    @Override
+    public boolean takeFileErrors(Path directory) {
+      synchronized (lock) {
+        writeAll();
+        boolean had = seen.values().stream().anyMatch(its -> its.owesFailure);
+        seen.values().forEach(DriveFile::clearFailure);
         return had;
       }
     }
@@ -355,6 +394,24 @@ final class Drive {
         fetch(position, destination.remaining());
         synchronized (lock) {
           file.read(destination, position);
+        }
+      }
+
+      @Override
+      public void readFromDisk(ByteBuffer destination, long position) throws IOException {
+        access(true);
+        synchronized (lock) {
+          boolean fails = counts() && isFailing();
+          if (!file.writeBack(position, destination.remaining(), () -> !fails)) {
+            file.owesFailure = true;
+            hasWriteFailure |= counts();
+            failedAtNanos = System.nanoTime();
+            throw failure();
+          }
+          if (fails || (counts() && has(Fault.READS_FAIL))) {
+            throw failure();
+          }
+          file.readFromDrive(destination, position);
         }
       }
 
@@ -445,34 +502,18 @@ final class Drive {
           if (fails || !isWhole) {
             hasWriteFailure |= counts() && !skipsCache;
             if (fails && has(Fault.FAILS_FOR_A_WHILE) && random.nextBoolean()) {
-              failWriteback();
+              failWriteback(any -> true); // the kernel tries to write the other files just then
             }
             file.owesFailure = hasOwnDescriptor && !skipsCache;
             failedAtNanos = System.nanoTime();
             throw fails ? failure() : new IOException("Input/output error (a bad sector)");
           }
           if (file.owesFailure && !hasOwnDescriptor) {
-            file.owesFailure = false;
+            passingErrors -= file.isFailureInherited ? 1 : 0; // it excuses no start that fails
+            file.clearFailure();
             throw failure();
           }
         }
-      }
-
-      @Override
-      public ByteBuffer map(int lengthBytes) throws IOException {
-        synchronized (lock) {
-          return mayMap ? file.map(lengthBytes) : null;
-        }
-      }
-
-      @Override
-      public boolean isMappable() {
-        return mayMap;
-      }
-
-      @Override
-      public ByteBuffer mapWritten(long position, int lengthBytes) throws IOException {
-        return map((int) position + lengthBytes).slice((int) position, lengthBytes);
       }
 
       @Override

@@ -10,24 +10,29 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
 
 /**
  * One file as Linux keeps it: pages on the drive, and pages in the cache. A page that a sync has
- * failed to write counts as clean, and shows the drive's old bytes once it is dropped. A mapped
- * file stays in the cache. Pages are never changed, so that copies share them. Used under a lock.
+ * failed to write counts as clean, and shows the drive's old bytes once it is dropped. One bad
+ * sector fails all cached reads of its folio. Pages are never changed, so that copies share them.
+ * Used under a lock.
  */
 final class DriveFile {
   static final int PAGE = 4096;
   private static final int SECTOR = 512;
-  private static final int LEAST_MAPPING = 64 * PAGE;
+  private static final int FOLIO_PAGES = 16;
   private static final byte[] HOLE = new byte[PAGE];
 
   final String name;
 
   /** Whether a write has failed that the next sync is to tell of. */
   boolean owesFailure;
+
+  /** Whether that was in an earlier run. */
+  boolean isFailureInherited;
 
   private final TreeMap<Long, byte[]> stored = new TreeMap<>();
   private final TreeMap<Long, byte[]> cached = new TreeMap<>();
@@ -38,7 +43,9 @@ final class DriveFile {
   private long storedSize;
   private long lastStoredPage = -1;
   private int lastSyncedPages;
-  private byte[] mapping;
+
+  /** Gives the page that the next write lands on, or -1 for none. Null if the drive works. */
+  private LongUnaryOperator misdirection;
 
   DriveFile(String name) {
     this.name = name;
@@ -46,18 +53,25 @@ final class DriveFile {
 
   /** The file as the next process finds it. */
   DriveFile copy() {
-    noticeMappedChanges();
+
     DriveFile copy = new DriveFile(name);
     copy.stored.putAll(stored);
     copy.cached.putAll(cached);
     copy.dirty.addAll(dirty);
     copy.unreadable.addAll(unreadable);
     copy.unwritable.addAll(unwritable);
+    copy.owesFailure = owesFailure;
+    copy.isFailureInherited = owesFailure;
     copy.size = size;
     copy.storedSize = storedSize;
     copy.lastStoredPage = lastStoredPage;
     copy.lastSyncedPages = lastSyncedPages;
     return copy;
+  }
+
+  void clearFailure() {
+    owesFailure = false;
+    isFailureInherited = false;
   }
 
   long size() {
@@ -91,30 +105,49 @@ final class DriveFile {
   }
 
   boolean isDirty() {
-    noticeMappedChanges();
+
     return !dirty.isEmpty();
   }
 
   private byte[] load(long page) throws IOException {
     if (needsDrive(page)) {
-      if (unreadable.contains(page)) {
-        throw new IOException("Input/output error (page " + page + " of " + name + ")");
-      }
-      cached.put(page, stored.get(page));
+      cached.put(page, storedPage(page));
     }
-    return isMapped(page)
-        ? Arrays.copyOfRange(mapping, (int) page * PAGE, (int) (page + 1) * PAGE)
-        : cached.getOrDefault(page, HOLE);
+    return cached.getOrDefault(page, HOLE);
   }
 
-  private boolean isMapped(long page) {
-    return mapping != null && page < mapping.length / PAGE;
+  private byte[] loadFolio(long page) throws IOException {
+    long first = page - page % FOLIO_PAGES;
+    for (long other = first; needsDrive(page) && other < first + FOLIO_PAGES; other++) {
+      if (unreadable.contains(other) && needsDrive(other)) {
+        throw new IOException(
+            "Input/output error (the folio of page " + page + " of " + name + ")");
+      }
+    }
+    return load(page);
+  }
+
+  private byte[] storedPage(long page) throws IOException {
+    if (unreadable.contains(page)) {
+      throw new IOException("Input/output error (page " + page + " of " + name + ")");
+    }
+    return stored.getOrDefault(page, HOLE);
   }
 
   void read(ByteBuffer destination, long position) throws IOException {
+    read(destination, position, false);
+  }
+
+  /** The caller has written the range's dirty pages. */
+  void readFromDrive(ByteBuffer destination, long position) throws IOException {
+    read(destination, position, true);
+  }
+
+  private void read(ByteBuffer destination, long position, boolean isDirect) throws IOException {
     for (long at = position; destination.hasRemaining(); ) {
       int length = Math.min(PAGE - (int) (at % PAGE), destination.remaining());
-      destination.put(at < size ? load(at / PAGE) : HOLE, (int) (at % PAGE), length);
+      byte[] page = at >= size ? HOLE : isDirect ? storedPage(at / PAGE) : loadFolio(at / PAGE);
+      destination.put(page, (int) (at % PAGE), length);
       at += length;
     }
   }
@@ -125,23 +158,20 @@ final class DriveFile {
       int length = Math.min(PAGE - within, source.remaining());
       byte[] page = length == PAGE ? new byte[PAGE] : load(at / PAGE).clone();
       source.get(page, within, length);
-      change(at / PAGE, page, within, length);
+      change(at / PAGE, page);
       at += length;
       size = Math.max(size, at);
     }
   }
 
-  private void change(long page, byte[] bytes, int from, int length) {
+  private void change(long page, byte[] bytes) {
     cached.put(page, bytes);
     dirty.add(page);
-    if (isMapped(page)) {
-      System.arraycopy(bytes, from, mapping, (int) page * PAGE + from, length);
-    }
   }
 
   /** Of whole pages. */
   void punch(long position, long length) {
-    within(position, length).forEach(page -> change(page, HOLE, 0, PAGE));
+    within(position, length).forEach(page -> change(page, HOLE));
   }
 
   void truncate(long newSize) {
@@ -149,35 +179,16 @@ final class DriveFile {
     size = Math.min(size, newSize);
   }
 
-  /** Null if the file has a page that can't be read, which would end a real process. */
-  ByteBuffer map(int length) throws IOException {
-    if (!unreadable.isEmpty()) {
-      return null;
-    }
-    size = Math.max(size, length);
-    if (mapping == null) {
-      ByteBuffer bytes = ByteBuffer.allocate(Math.max(length, LEAST_MAPPING));
-      read(bytes, 0);
-      mapping = bytes.array();
-    }
-    return ByteBuffer.wrap(mapping).slice(0, length);
-  }
-
-  private void noticeMappedChanges() {
-    for (long page : mapping == null ? List.<Long>of() : List.copyOf(cached.keySet())) {
-      int from = (int) page * PAGE;
-      if (isMapped(page) && !Arrays.equals(mapping, from, from + PAGE, cached.get(page), 0, PAGE)) {
-        cached.put(page, Arrays.copyOfRange(mapping, from, from + PAGE));
-        dirty.add(page);
-      }
-    }
-  }
-
   /** Returns whether the drive has taken all dirty pages of the range. */
   boolean sync(long position, long length, BooleanSupplier takesPage) {
-    noticeMappedChanges();
-    boolean isWhole = true;
     lastSyncedPages = dirty.isEmpty() ? lastSyncedPages : dirty.size();
+    storedSize = size;
+    return writeBack(position, length, takesPage);
+  }
+
+  /** The same, but the file's length stays as it is on the drive. */
+  boolean writeBack(long position, long length, BooleanSupplier takesPage) {
+    boolean isWhole = true;
     for (long page :
         List.copyOf(dirty.subSet(position / PAGE, (position + length - 1) / PAGE + 1))) {
       // A hole is in the file system's journal, which forgets nothing.
@@ -186,17 +197,19 @@ final class DriveFile {
       } else {
         isWhole = false;
       }
-      // Whether a mapped page is written again with the same bytes can't be seen.
-      if (!isMapped(page) || Arrays.equals(cached.get(page), stored.getOrDefault(page, HOLE))) {
-        dirty.remove(page);
-      }
+      dirty.remove(page);
     }
-    storedSize = size;
     return isWhole;
   }
 
   @SuppressWarnings("ReferenceEquality")
   private void store(long page, byte[] bytes) {
+    if (misdirection != null && bytes != HOLE) {
+      long landing = misdirection.applyAsLong(page);
+      misdirection = null;
+      stored.computeIfPresent(landing, (its, old) -> bytes);
+      return;
+    }
     unreadable.remove(page);
     if (bytes == HOLE) {
       stored.remove(page);
@@ -208,7 +221,7 @@ final class DriveFile {
 
   /** What the kernel does in the background, when it succeeds. */
   void writeBackSome(Random random) {
-    noticeMappedChanges();
+
     for (long page : List.copyOf(dirty)) {
       if (page * PAGE < storedSize && !unwritable.contains(page) && random.nextBoolean()) {
         store(page, cached.get(page));
@@ -221,7 +234,7 @@ final class DriveFile {
     cached
         .subMap(position / PAGE, (position + length - 1) / PAGE + 1)
         .keySet()
-        .removeIf(page -> !dirty.contains(page) && !isMapped(page));
+        .removeIf(page -> !dirty.contains(page));
   }
 
   /** Each dirty sector reaches the drive with that chance. */
@@ -241,9 +254,23 @@ final class DriveFile {
     }
     dirty.clear();
     cached.clear();
+    clearFailure();
     size = random.nextDouble() < chance ? size : storedSize;
     storedSize = size;
     stored.tailMap((size + PAGE - 1) / PAGE).clear();
+  }
+
+  /** Has reads of a page fail until it is written again. */
+  void makeUnreadable(long page) {
+    unreadable.add(page);
+  }
+
+  void makeUnwritable(long page) {
+    unwritable.add(page);
+  }
+
+  void replaceBadSectors() {
+    unwritable.clear();
   }
 
   /** Damages up to so many pages, which end with the one that was stored last. Returns how many. */
@@ -252,6 +279,15 @@ final class DriveFile {
     int most = name.equals("write-log") ? Math.max(2, wanted + lastSyncedPages - 1) : wanted;
     if (fault == Fault.BAD_SECTOR) {
       return !dirty.isEmpty() && unwritable.add(dirty.first()) ? 1 : 0;
+    }
+    if (fault == Fault.DROPS_A_WRITE) {
+      misdirection = page -> -1;
+      return 1;
+    }
+    if (fault == Fault.MISDIRECTS_A_WRITE) {
+      int distance = 1 + random.nextInt(2 * FOLIO_PAGES);
+      misdirection = page -> page + distance;
+      return 2;
     }
     List<Long> pages =
         List.copyOf(stored.subMap(lastStoredPage - most, false, lastStoredPage, true).keySet());

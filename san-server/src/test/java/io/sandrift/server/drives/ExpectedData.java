@@ -7,16 +7,32 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.zip.CRC32C;
 
 /**
  * What a host may read, from what it was told. It knows nothing of the design. Each write has a
- * number, which fills its sectors; 0 stands for zeros.
+ * number, which fills its sectors; 0 stands for zeros. Each sector ends with its own CRC32C, as
+ * some of ext4 and PostgreSQL do, so all written blocks have the same CRC32C.
  */
 final class ExpectedData {
   static final int SECTOR = 512;
   private static final int GARBAGE = -1;
+  private static final int CONTENT = SECTOR - Integer.BYTES;
+
+  /** What a sector may hold besides the writes that are expected. */
+  enum Excuse {
+    NONE,
+    /** Zeros, or what nobody has written there. */
+    GARBAGE,
+    /** Also an older write. */
+    ANY_DATA;
+
+    boolean covers(int write) {
+      return this == ANY_DATA || (this == GARBAGE && write <= 0);
+    }
+  }
 
   /** By sector: the last acknowledged write, and those since whose outcome is unknown. */
   private final List<Set<Integer>> current;
@@ -40,19 +56,21 @@ final class ExpectedData {
 
   static byte[] bytesOf(int write, int first, int sectors) {
     ByteBuffer bytes = ByteBuffer.allocate(sectors * SECTOR);
-    while (write != 0 && bytes.hasRemaining()) {
-      bytes.putInt(write).putInt(first + bytes.position() / SECTOR);
+    for (int i = 0; write != 0 && i < sectors; i++) {
+      for (int at = 0; at < SECTOR; at += Long.BYTES) {
+        bytes.putInt(write).putInt(first + i);
+      }
+      CRC32C crc = new CRC32C();
+      crc.update(bytes.array(), i * SECTOR, CONTENT);
+      bytes.putInt(i * SECTOR + CONTENT, Integer.reverseBytes((int) crc.getValue()));
     }
     return bytes.array();
   }
 
   private static int writeIn(byte[] bytes, int index, int sector) {
     int from = index * SECTOR;
-    int to = from + SECTOR;
-    ByteBuffer found = ByteBuffer.wrap(bytes);
-    int write = found.getInt(from);
-    return found.getInt(from + Integer.BYTES) == (write == 0 ? 0 : sector)
-            && Arrays.equals(bytes, from, to - Long.BYTES, bytes, from + Long.BYTES, to)
+    int write = ByteBuffer.wrap(bytes).getInt(from);
+    return Arrays.equals(bytes, from, from + SECTOR, bytesOf(write, sector, 1), 0, SECTOR)
         ? write
         : GARBAGE;
   }
@@ -96,16 +114,13 @@ final class ExpectedData {
     }
   }
 
-  /**
-   * @param excusesRot whether a sector may hold zeros, or what nobody has written
-   */
-  void check(String what, byte[] bytes, int first, BooleanSupplier excusesRot) {
+  void check(String what, byte[] bytes, int first, Supplier<Excuse> excuse) {
     for (int i = 0; i < bytes.length / SECTOR; i++) {
       int sector = first + i;
       int found = writeIn(bytes, i, sector);
       if (!current.get(sector).contains(found)
           && !beforeFlush.get(sector).contains(found)
-          && !(found <= 0 && excusesRot.getAsBoolean())) {
+          && !excuse.get().covers(found)) {
         throw new AssertionError(
             "%s has write %d in sector %d, but must have one of %s"
                 .formatted(what, found, sector, possible(sector)));

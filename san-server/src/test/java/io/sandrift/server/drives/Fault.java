@@ -18,7 +18,11 @@ enum Fault {
   HANGS,
   /** Sectors of the file's last sync get other bytes. */
   ROT,
-  /** Those sectors can't be read until they are written again. */
+  /** The drive reports success for the file's next write, and doesn't make it. */
+  DROPS_A_WRITE,
+  /** The same, but the data land on another block. */
+  MISDIRECTS_A_WRITE,
+  /** The sectors of the file's last sync can't be read until they are written again. */
   UNREADABLE,
   /** A block of data takes no more writes. */
   BAD_SECTOR,
@@ -31,6 +35,11 @@ enum Fault {
   /** Whether only an access that reaches the drive meets it, and a buffered write doesn't. */
   boolean needsDrive() {
     return this == FAILS_ONCE || this == FAILS_FOR_A_WHILE;
+  }
+
+  /** Whether a block can keep an older version, or get another block's. */
+  boolean leavesOtherData() {
+    return this == DROPS_A_WRITE || this == MISDIRECTS_A_WRITE;
   }
 
   /** Whether it may take synced data from the drive. */

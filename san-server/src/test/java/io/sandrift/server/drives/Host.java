@@ -7,6 +7,7 @@ import io.netty.buffer.Unpooled;
 import io.sandrift.server.block.IoCompletion;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.StripedDevice;
+import io.sandrift.server.drives.ExpectedData.Excuse;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** A host that sends commands as the SCSI layer does, and checks each answer. For one thread. */
 final class Host {
@@ -39,7 +41,7 @@ final class Host {
   }
 
   private final Story story;
-  private final BooleanSupplier excusesRot;
+  private final Supplier<Excuse> excuse;
   ExpectedData expected = new ExpectedData(SECTORS);
 
   /** Where the commands of one run are sent from. */
@@ -49,9 +51,9 @@ final class Host {
   private StripedDevice session;
   private BooleanSupplier hasEnded;
 
-  Host(Story story, BooleanSupplier excusesRot) {
+  Host(Story story, Supplier<Excuse> excuse) {
     this.story = story;
-    this.excusesRot = excusesRot;
+    this.excuse = excuse;
   }
 
   /**
@@ -115,13 +117,13 @@ final class Host {
       }
       if (command.kind == Kind.READ) {
         if (status == IoStatus.OK) {
-          expected.check("a read", bytes, command.first, excusesRot);
+          expected.check("a read", bytes, command.first, excuse);
         }
       } else if (status == IoStatus.OK) {
         expected.acknowledged(write, command.first, command.sectors, command.isDurable);
       } else if (status != IoStatus.MISCOMPARE) {
         expected.failed(write, command.first, command.sectors);
-      } else if (before.size() == 1 && !excusesRot.getAsBoolean()) {
+      } else if (before.size() == 1 && excuse.get() == Excuse.NONE) {
         throw new AssertionError("sector " + command.first + " lacks write " + before);
       }
     };
@@ -163,7 +165,7 @@ final class Host {
     byte[] bytes = new byte[length];
     IoStatus status = call(done -> device.read(at, Unpooled.wrappedBuffer(bytes), 0, length, done));
     if (status == IoStatus.OK) {
-      data.check(what, bytes, at / SECTOR, excusesRot);
+      data.check(what, bytes, at / SECTOR, excuse);
     } else {
       story.tell("sector %d of %s, %d bytes: %s", at / SECTOR, what, length, status);
     }

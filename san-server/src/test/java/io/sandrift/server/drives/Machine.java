@@ -148,7 +148,11 @@ final class Machine {
       }
       // An orderly stop, unless the process has ended.
       next.stop();
+      boolean isOrderly = next.isStarted() && !next.hasEnded();
       end(random.nextBoolean() || !site.isStormy() ? Fault.KILL : Fault.POWER_CUT);
+      if (isOrderly && random.nextBoolean()) {
+        drives.forEach(Drive::forgetWriteErrors);
+      }
     }
   }
 

@@ -47,7 +47,16 @@ final class Mix {
       faults.add(Fault.POWER_CUT);
     }
     if (allowed.contains(Fault.ROT)) {
-      faults.add(pick(random, List.of(Fault.ROT, Fault.ROT, Fault.UNREADABLE, Fault.BAD_SECTOR)));
+      faults.add(
+          pick(
+              random,
+              List.of(
+                  Fault.ROT,
+                  Fault.ROT,
+                  Fault.UNREADABLE,
+                  Fault.BAD_SECTOR,
+                  Fault.DROPS_A_WRITE,
+                  Fault.MISDIRECTS_A_WRITE)));
     }
     longestSeries = pick(random, List.of(1, 3, 12));
 
@@ -99,7 +108,8 @@ final class Mix {
     };
   }
 
-  private Drive.Trap trap(Fault fault, Random its) {
+  private Drive.Trap trap(Fault wanted, Random its) {
+    Fault fault = wanted.leavesOtherData() && rotting.startsWith("sums") ? Fault.ROT : wanted;
     String files =
         pick(
             its,
@@ -111,6 +121,7 @@ final class Mix {
                       : List.of("extents.*", "extents.*", "write-log");
               case UNREADABLE -> List.of("extents.*", "write-log", "run|marks.*");
               case ROT -> List.of(rotting);
+              case DROPS_A_WRITE, MISDIRECTS_A_WRITE -> List.of("extents.*");
               default -> FILES;
             });
     int accesses = its.nextInt(files.equals(".*") ? 40 : fault.needsDrive() ? 2 : 6);

@@ -56,7 +56,7 @@ class RelocationCutsIT {
       // No drive hangs here, but the server takes a second without processor time for a hang.
       machine.watchesDisks = false;
       assertThat(site.holders()).singleElement().matches(its -> its.drives.size() == 2);
-      host = new Host(story, () -> false);
+      host = new Host(story, () -> ExpectedData.Excuse.NONE);
       cutAtEachAccess();
     } catch (Throwable e) {
       story.tell(e);

@@ -17,9 +17,6 @@ public final class ScriptedDrive implements FileLayer {
 
   public volatile boolean isFull;
 
-  /** Whether every write needs space, so that a mapping could fault. */
-  public volatile boolean isCopyOnWrite;
-
   public volatile boolean areSyncsFailing;
   public volatile Runnable beforeSync = () -> {};
 
@@ -119,21 +116,6 @@ public final class ScriptedDrive implements FileLayer {
           throw new IOException("Input/output error");
         }
         syncs++;
-      }
-    }
-
-    @Override
-    public boolean isMappable() {
-      return !isCopyOnWrite;
-    }
-
-    @Override
-    public ByteBuffer mapWritten(long position, int lengthBytes) throws IOException {
-      synchronized (ScriptedDrive.this) {
-        if (isCopyOnWrite || position + lengthBytes > file.size()) {
-          throw new AssertionError("a full disk would fault this mapping");
-        }
-        return file.map((int) position + lengthBytes).slice((int) position, lengthBytes);
       }
     }
 

@@ -48,7 +48,7 @@ final class ServerProcess implements AutoCloseable {
     this.site = site;
     this.files = directories.stream().map(CopiedStore::new).toList();
     this.zookeeper = site.newClient();
-    machine.drives.forEach(drive -> mounts.add(drive.mount(mounts.isEmpty())));
+    machine.drives.forEach(drive -> mounts.add(drive.mount()));
   }
 
   HostingServer server() {
@@ -73,6 +73,10 @@ final class ServerProcess implements AutoCloseable {
 
   boolean isUp() {
     return isStarted && !isStopping && !hasEnded;
+  }
+
+  boolean isStarted() {
+    return isStarted;
   }
 
   boolean hasEnded() {

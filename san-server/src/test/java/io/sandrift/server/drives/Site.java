@@ -2,6 +2,7 @@ package io.sandrift.server.drives;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.drives.ExpectedData.Excuse;
 import io.sandrift.server.hosting.HostingServer;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
@@ -53,6 +54,7 @@ final class Site {
   private boolean wasExposed;
   private Machine withRottenData;
   private boolean hasRestartedAfterRot;
+  private boolean hasDroppedWrite;
 
   /**
    * @param address of ZooKeeper, with an empty root
@@ -142,10 +144,13 @@ final class Site {
    * Whether a rotten block may be served. After a crash, a block that was written shortly before
    * may lack its checksum, or be believed against it; docs/checksums.md says so.
    */
-  boolean excusesRot() {
+  Excuse excuse() {
     noteMap(map());
     synchronized (this) {
-      return withRottenData != null && (wasExposed || hasRestartedAfterRot);
+      if (withRottenData == null || !(wasExposed || hasRestartedAfterRot)) {
+        return Excuse.NONE;
+      }
+      return hasDroppedWrite ? Excuse.ANY_DATA : Excuse.GARBAGE;
     }
   }
 
@@ -160,7 +165,8 @@ final class Site {
   /** Carries a fault's consequences out. */
   synchronized void met(Machine machine, Fault fault, String where) {
     story.tell(fault, where);
-    if (fault == Fault.ROT && where.contains("extents")) {
+    if ((fault == Fault.ROT || fault.leavesOtherData()) && where.contains("extents")) {
+      hasDroppedWrite |= fault.leavesOtherData();
       withRottenData = machine;
     }
     noteExposure(maps.current());

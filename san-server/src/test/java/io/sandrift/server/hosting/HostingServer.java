@@ -115,7 +115,8 @@ public final class HostingServer implements AutoCloseable {
                 calls,
                 cluster.addresses::keySet,
                 links::suspect,
-                Splits.NONE),
+                Splits.NONE,
+                (server, feature) -> true),
             cluster.hasLeases,
             UNSURE_WAIT);
     VolumeOpener opener =

@@ -708,7 +708,8 @@ class HostingTest {
                     new CallLinks(peers, links, loops.next()),
                     Set::of,
                     id -> {},
-                    Splits.NONE),
+                    Splits.NONE,
+                    (server, feature) -> true),
                 true,
                 Duration.ofMinutes(5)),
             new VolumePlacer(

@@ -140,7 +140,8 @@ public final class StorageServer implements AutoCloseable {
                 new CallLinks(peers, links, io.next()),
                 addresses::keySet,
                 links::suspect,
-                new ScriptedSplits()),
+                new ScriptedSplits(),
+                (server, feature) -> true),
             hasLeases,
             Duration.ofMinutes(5));
     replication.start();

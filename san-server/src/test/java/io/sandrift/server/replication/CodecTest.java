@@ -19,6 +19,7 @@ import io.sandrift.server.replication.protocol.ReplicaRecord;
 import io.sandrift.server.replication.protocol.RequestId;
 import io.sandrift.server.replication.protocol.RequestIds;
 import io.sandrift.server.store.checksum.ReadableSectors;
+import io.sandrift.server.store.checksum.SumKind;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.View;
 import io.sandrift.volume.partition.PartitionEntry;
@@ -76,7 +77,10 @@ class CodecTest {
         new Message.AskReadLease(PARTITION, LINK, true),
         new Message.ReturnReadLease(PARTITION, LINK),
         new Message.AskHistoryDigest(PARTITION, LINK, new Range(0, 1 << 16)),
-        new Message.AskViewDigest(PARTITION, LINK, new Range(0, 1 << 20), List.of(0L, 7L), true),
+        new Message.AskViewDigest(
+            PARTITION, LINK, new Range(0, 1 << 20), List.of(0L, 7L), true, SumKind.CRC32C),
+        new Message.AskViewDigest(
+            PARTITION, LINK, new Range(0, 1 << 20), List.of(0L), false, SumKind.COMBINED),
         new Message.AskComparison(PARTITION, new Range(0, 1 << 20), true),
         new Message.AskSalvage(PARTITION, LINK, new Range(512, 1024), 16),
         new Message.AskRepair(PARTITION, new Range(512, 1024), 17),

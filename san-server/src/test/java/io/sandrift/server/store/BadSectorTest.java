@@ -4,6 +4,7 @@ import static io.sandrift.server.store.Disk.filled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.server.block.IoStatus;
+import io.sandrift.server.store.checksum.ReadSource;
 import io.sandrift.server.store.file.VolatileFiles;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.View;
@@ -99,7 +100,7 @@ class BadSectorTest {
 
   private boolean copyFirstGrain() {
     CompletableFuture<HistoryPart> history = new CompletableFuture<>();
-    source.readHistory(0, HistoryPart.Place.startOf(0), 1, history::complete);
+    source.readHistory(0, HistoryPart.Place.startOf(0), 1, ReadSource.DISK, history::complete);
     if (history.join() == null) {
       return false;
     }

@@ -7,6 +7,7 @@ import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.BlockRequest.Operation;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.store.cache.StoreCache;
+import io.sandrift.server.store.checksum.ReadSource;
 import io.sandrift.server.store.file.FileLayer;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.server.store.file.VolatileFiles;
@@ -273,7 +274,7 @@ final class CrashingStore implements AutoCloseable {
 
   HistoryPart history(long unit, HistoryPart.Place from, int end) {
     CompletableFuture<HistoryPart> read = new CompletableFuture<>();
-    volume.readHistory(unit, from, end, read::complete);
+    volume.readHistory(unit, from, end, ReadSource.DISK, read::complete);
     HistoryPart part = await(read);
     try {
       return part.onHeap();

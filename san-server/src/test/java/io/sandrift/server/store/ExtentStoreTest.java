@@ -10,6 +10,7 @@ import io.netty.buffer.Unpooled;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.Requests;
 import io.sandrift.server.block.Stage;
+import io.sandrift.server.store.checksum.ReadSource;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.server.store.file.VolatileFiles;
 import io.sandrift.volume.catalog.VolumeId;
@@ -178,7 +179,7 @@ class ExtentStoreTest {
       for (int i = 0; i < 16; i++) {
         CompletableFuture<HistoryPart> read = new CompletableFuture<>();
         CompletableFuture<IoStatus> restored = new CompletableFuture<>();
-        volume.readHistory(0, HistoryPart.Place.startOf(0), 1, read::complete);
+        volume.readHistory(0, HistoryPart.Place.startOf(0), 1, ReadSource.DISK, read::complete);
         volume.restoreHistory(1 + i, read.join(), false, restored::complete);
         assertThat(restored.join()).isEqualTo(IoStatus.OK);
         read.join().release();
@@ -459,10 +460,21 @@ class ExtentStoreTest {
     open().close();
     Path superblock = directory.resolve("store.json");
     Files.writeString(
-        superblock, Files.readString(superblock).replace("\"format\":1", "\"format\":7"));
+        superblock, Files.readString(superblock).replace("\"format\":1", "\"format\":10"));
     assertThatThrownBy(this::open)
         .isInstanceOf(StoreException.class)
-        .hasMessageContaining("format 7");
+        .hasMessageContaining("format 10");
+  }
+
+  @Test
+  void aSuperblockWithAFlippedBitInItsFormatIsRefused() throws Exception {
+    open().close();
+    Path superblock = directory.resolve("store.json");
+    Files.writeString(
+        superblock, Files.readString(superblock).replace("\"format\":1", "\"format\":3"));
+    assertThatThrownBy(this::open)
+        .isInstanceOf(StoreException.class)
+        .hasMessageContaining("doesn't match its checksum");
   }
 
   @Test

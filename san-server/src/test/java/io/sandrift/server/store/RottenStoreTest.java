@@ -8,8 +8,10 @@ import io.netty.buffer.Unpooled;
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.Requests;
+import io.sandrift.server.store.checksum.ReadSource;
 import io.sandrift.server.store.checksum.ReadableSectors;
 import io.sandrift.server.store.checksum.Recency;
+import io.sandrift.server.store.checksum.SumKind;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.View;
@@ -212,7 +214,7 @@ class RottenStoreTest {
     LineageStore copy = store.replica(COPY, UNIT);
     CompletableFuture<HistoryPart> history = new CompletableFuture<>();
     CompletableFuture<IoStatus> restored = new CompletableFuture<>();
-    volume.readHistory(0, HistoryPart.Place.startOf(0), 1, history::complete);
+    volume.readHistory(0, HistoryPart.Place.startOf(0), 1, ReadSource.DISK, history::complete);
     copy.restoreHistory(0, history.join(), false, restored::complete);
     assertThat(restored.join()).isEqualTo(IoStatus.OK);
     history.join().release();
@@ -399,7 +401,7 @@ class RottenStoreTest {
 
   private static List<Long> checksums(LineageStore of, View view) {
     CompletableFuture<List<Long>> words = new CompletableFuture<>();
-    of.digestViews(0, List.of(0L), number -> view, false, words::complete);
+    of.digestViews(0, List.of(0L), number -> view, false, SumKind.COMBINED, words::complete);
     return words.join();
   }
 }

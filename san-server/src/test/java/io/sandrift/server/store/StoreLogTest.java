@@ -625,7 +625,7 @@ class StoreLogTest {
   void olderVersionsAreShutOutUntilAnOrderlyStop() throws Exception {
     Path superblock = store.directory.resolve("store.json");
     log(0, 2);
-    assertThat(Superblock.readOrCreate(superblock, false).format()).isEqualTo(4);
+    assertThat(Superblock.readOrCreate(superblock, false).format()).isEqualTo(7);
 
     store.close();
 

@@ -16,7 +16,10 @@ import java.util.stream.Stream;
  */
 public enum Feature {
   /** One verdict on a split, in ZooKeeper. */
-  SIDES(7);
+  SIDES(7),
+
+  /** Copies are compared by the checksum that combines CRC32C and CRC32. */
+  COMBINED_CHECKSUMS(8);
 
   /** Released servers look for these, beside the versions. */
   private static final List<String> NAMED_ABILITIES =
@@ -39,6 +42,12 @@ public enum Feature {
         .filter(member -> !PeerVersions.knows(member, version))
         .map(Member::id)
         .toList();
+  }
+
+  /** Whether a server is among these running ones, and has it. */
+  public boolean isKnownTo(ServerId server, Collection<Member> members) {
+    return members.stream()
+        .anyMatch(member -> member.id().equals(server) && PeerVersions.knows(member, version));
   }
 
   /** The abilities that this server announces as a {@link Member}; version 1 is implied. */

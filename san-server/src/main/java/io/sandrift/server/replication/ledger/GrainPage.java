@@ -5,7 +5,7 @@ import java.util.stream.IntStream;
 
 /**
  * The grain marks of one span, in words of 32. Each word shares eight aligned bytes with its check,
- * and one store changes both. So a page is whole wherever a kill comes, and damage still shows.
+ * so damage shows.
  */
 final class GrainPage {
 
@@ -24,15 +24,7 @@ final class GrainPage {
     return (int) bytes.getLong(word * Long.BYTES);
   }
 
-  /** Leaves the page clean if nothing changes. */
   void set(int word, int marks) {
-    if (bytes.getLong(word * Long.BYTES) != checked(marks)) {
-      rewrite(word, marks);
-    }
-  }
-
-  /** Also dirties the page if nothing changes: after a failed sync it passes for written. */
-  void rewrite(int word, int marks) {
     bytes.putLong(word * Long.BYTES, checked(marks));
   }
 

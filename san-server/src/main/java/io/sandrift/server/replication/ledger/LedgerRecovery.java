@@ -177,7 +177,7 @@ final class LedgerRecovery {
         GrainFile grains = tables.grains();
         Span restored =
             Span.restore(row, span.getValue(), grains.page(row), isPageTrusted, werePagesSynced);
-        restored.place(row, grains.mapped(row));
+
         grains.save(restored, restored.stage(key), restored.marks());
         volume(key.volume()).stored(key.partition()).marked().add(restored);
       } else {

@@ -266,7 +266,7 @@ final class LedgerTable {
 
     byte[] read(int fromRow) throws IOException {
       ByteBuffer bytes = ByteBuffer.allocate(ROWS_PER_READ * ROW_BYTES);
-      file.read(bytes, (long) fromRow * ROW_BYTES);
+      file.readBesideBadSectors(bytes, (long) fromRow * ROW_BYTES);
       return bytes.array();
     }
 

@@ -160,9 +160,9 @@ final class ResyncBitmap implements TableChange {
   /** The page is whole before a row points to it. */
   private void place(Span span, LedgerTable table) throws IOException {
     int row = table.freeRow();
-    GrainPage page = grains.provide(row);
+    grains.provide(row);
     synchronized (this) {
-      span.place(row, page);
+      span.place(row);
     }
     table.put(row, new RegionRow(key, span.number(), 0, false).content());
   }

@@ -46,9 +46,6 @@ final class Span {
   private final int number;
   private int row = LedgerTable.NO_ROW;
 
-  /** Follows {@link #marks}; null if the span has no mapped page. */
-  private @Nullable GrainPage page;
-
   private GrainBits marks = new GrainBits();
 
   /** Only the partition's replica uses these. */
@@ -175,9 +172,7 @@ final class Span {
       int added = mask & ~marks.get(word);
       young.set(word, young.get(word) | mask);
       marks.set(word, marks.get(word) | mask);
-      if (page != null) {
-        page.set(word, marks.get(word));
-      }
+
       long wanted = mayWiden ? regions | regionsFor(word, budget) : regions;
       if (wanted != regions) {
         budget.change(regions, wanted);
@@ -262,7 +257,6 @@ final class Span {
     budget.addEmptySpans(hasEmptyRegions() ? -1 : 0);
     emptyRegions = 0;
     marks = young.copy();
-    fillPage();
     boolean wasExact = isExact;
     isExact = (isExact && recent != 0) || (marks.regionsWith(1) & ~regions) != 0;
     durableRegions = durableRegions & regions;
@@ -280,21 +274,9 @@ final class Span {
     return regions != before;
   }
 
-  /**
-   * Gives the span its place in the files.
-   *
-   * @param mapped null if pages aren't mapped
-   */
-  void place(int newRow, @Nullable GrainPage mapped) {
+  /** Gives the span its place in the files. */
+  void place(int newRow) {
     row = newRow;
-    page = mapped;
-    fillPage();
-  }
-
-  private void fillPage() {
-    for (int word = 0; page != null && word < GrainPage.WORDS; word++) {
-      page.set(word, marks.get(word));
-    }
   }
 
   /** Returns a copy of the grain marks. */
@@ -305,10 +287,7 @@ final class Span {
   /** Begins a commit; returns the row that it saves. */
   RegionRow stage(PartitionKey key) {
     stagedGrains = isExact ? marks.copy() : NO_GRAINS;
-    if (isExact && page != null) {
-      fillPage(); // after a failed sync, the kernel may have read the old page again
-      page.rewrite(0, marks.get(0));
-    }
+
     return new RegionRow(key, number, wholeRegions(), isExact);
   }
 

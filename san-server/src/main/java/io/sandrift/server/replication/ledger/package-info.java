@@ -8,7 +8,7 @@
  *   regions.a, regions.b  a row for each span (1 GiB of a partition) that was ever marked: a bit
  *                         for each region of 16 MiB that counts whole after a power cut
  *   clean.a, clean.b      a row for each volume: whether all writes to it are synced
- *   pieces                 mapped; page n has a bit for each 64 KiB of the span in row n; synced
+ *   pieces                page n has a bit for each 64 KiB of the span in row n; synced
  *                         before a grain outside the row's regions is written
  * </pre>
  *

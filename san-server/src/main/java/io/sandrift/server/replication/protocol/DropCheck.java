@@ -14,6 +14,10 @@ import org.jspecify.annotations.Nullable;
  * It skips what a resync has just copied undamaged. A block that stays lost holds the drop up only
  * while a leaving replica can't be asked for it.
  *
+ * <p>A drive that drops a block's write and its checksum's leaves an old block that verifies. So
+ * the primary then compares each unit's checksums with those of all in-sync replicas. While they
+ * differ, and no majority repairs that, no in-sync replica is dropped.
+ *
  * <p>Nothing is stored: after a restart or a hand-over, the new primary begins anew.
  */
 final class DropCheck {
@@ -89,10 +93,23 @@ final class DropCheck {
     return current == null ? Set.of() : current.awaited;
   }
 
+  /** Whether a drop is held up because intact copies differ. */
+  boolean hasDifferences() {
+    Pass current = current();
+    return current != null && current.hasDifferences;
+  }
+
   /** The check before these replicas leave. Grains that it can't decide get further rounds. */
   private final class Pass {
     private final GrainSet unchecked = replica.store().allocated();
     private GrainSet undecided = new GrainSet();
+    private final GrainSet uncompared = replica.store().allocated();
+
+    /** The units that differed, or couldn't be compared, in this round. */
+    private GrainSet unequal = new GrainSet();
+
+    private boolean hasFoundDifferences;
+    private boolean hasDifferences;
     private final Set<ServerId> unread = new HashSet<>();
     private Set<ServerId> awaited = Set.of();
     private List<ServerId> leaving;
@@ -122,14 +139,28 @@ final class DropCheck {
       if (isRoundOver() && orderedAt - retryAt >= 0) {
         unchecked.addAll(undecided);
         undecided = new GrainSet();
+        uncompared.addAll(unequal);
+        unequal = new GrainSet();
+        hasFoundDifferences = false;
         unread.clear();
       }
       goOn();
-      return isRoundOver() && undecided.isEmpty();
+      return isRoundOver() && isDecided();
+    }
+
+    private boolean isDecided() {
+      return undecided.isEmpty() && (unequal.isEmpty() || !isAnyLeavingInSync());
+    }
+
+    /** A replica that is out of sync differs anyway. */
+    private boolean isAnyLeavingInSync() {
+      return leaving.stream().anyMatch(replica.entry().inSync()::contains);
     }
 
     private boolean isRoundOver() {
-      return underWay == 0 && unchecked.isEmpty();
+      return underWay == 0
+          && unchecked.isEmpty()
+          && (uncompared.isEmpty() || !isAnyLeavingInSync());
     }
 
     private boolean isOrdered() {
@@ -152,6 +183,40 @@ final class DropCheck {
                 replica.store().grainAt(run.end()) - first,
                 endTurn -> check(run, endTurn));
       }
+      while (underWay < AT_ONCE
+          && unchecked.isEmpty()
+          && !uncompared.isEmpty()
+          && isAnyLeavingInSync()
+          && isOrdered()) {
+        Range unit = replica.store().unitOf(uncompared.next(0));
+        set(uncompared, unit, false);
+        underWay++;
+        replica
+            .environment()
+            .inTurn(
+                replica.partition(),
+                replica.self(),
+                staying.size(),
+                1,
+                endTurn ->
+                    primaryRole.compare(
+                        unit,
+                        false,
+                        false,
+                        answer -> {
+                          endTurn.accept(null);
+                          compared(unit, answer);
+                        }));
+      }
+    }
+
+    /** A difference that a majority has repaired is gone in the next round. */
+    private void compared(Range unit, Answer answer) {
+      boolean isCompared = answer instanceof Answer.Compared;
+      boolean differs = answer instanceof Answer.Compared found && !found.differences().isEmpty();
+      set(unequal, unit, differs || !isCompared);
+      hasFoundDifferences |= differs;
+      ended();
     }
 
     private void set(GrainSet grains, Range run, boolean isMember) {
@@ -188,16 +253,21 @@ final class DropCheck {
     }
 
     private void checked(Range run, Set<ServerId> missed) {
-      underWay--;
       set(undecided, run, !missed.isEmpty());
       unread.addAll(missed);
+      ended();
+    }
+
+    private void ended() {
+      underWay--;
       if (!isRoundOver()) {
         goOn();
         return;
       }
       awaited = Set.copyOf(unread);
+      hasDifferences = hasFoundDifferences;
       retryAt = replica.now() + RETRY;
-      if (undecided.isEmpty() && isOrdered()) {
+      if (isDecided() && isOrdered()) {
         primaryRole.place(epoch, staying);
       }
     }

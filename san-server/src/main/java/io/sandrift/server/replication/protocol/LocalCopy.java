@@ -1,5 +1,6 @@
 package io.sandrift.server.replication.protocol;
 
+import io.sandrift.server.store.checksum.SumKind;
 import io.sandrift.volume.lineage.View;
 import java.util.List;
 import java.util.function.Consumer;
@@ -63,7 +64,11 @@ public interface LocalCopy {
    * @param then gets null if the store has failed, or a view isn't known
    */
   void digestViews(
-      Range range, List<Long> views, boolean readsData, Consumer<@Nullable Digest> then);
+      Range range,
+      List<Long> views,
+      boolean readsData,
+      SumKind sums,
+      Consumer<@Nullable Digest> then);
 
   /** The numbers of all views: the volume, its snapshots and its clones. */
   List<Long> views();
@@ -134,7 +139,10 @@ public interface LocalCopy {
     return run(number, 1);
   }
 
-  /** The same for up to so many neighbouring grains. A run ends with its unit. */
+  /** The whole unit that has a grain. */
+  Range unitOf(int grain);
+
+  /** The same as {@link #grain} for up to so many neighbouring grains. A run ends with its unit. */
   Range run(int first, int most);
 
   /** The grains that were changed since the marks were last cleared. */

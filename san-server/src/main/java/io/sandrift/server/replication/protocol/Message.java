@@ -1,5 +1,6 @@
 package io.sandrift.server.replication.protocol;
 
+import io.sandrift.server.store.checksum.SumKind;
 import io.sandrift.volume.partition.PartitionEntry;
 import java.util.List;
 import java.util.Map;
@@ -101,7 +102,12 @@ public sealed interface Message {
 
   /** Asks for the receiver's {@link LocalCopy#digestViews}. The primary has locked the range. */
   record AskViewDigest(
-      PartitionId partition, LinkId link, Range range, List<Long> views, boolean readsData)
+      PartitionId partition,
+      LinkId link,
+      Range range,
+      List<Long> views,
+      boolean readsData,
+      SumKind sums)
       implements OfPartition {}
 
   /** The sender scrubs its copy, and asks the primary to compare a range in all copies. */

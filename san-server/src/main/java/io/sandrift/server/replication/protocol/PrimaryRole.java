@@ -686,6 +686,11 @@ public final class PrimaryRole {
     return dropCheck.awaited();
   }
 
+  /** Whether a replica isn't dropped because intact copies differ. */
+  public boolean keepsDifferingCopy() {
+    return dropCheck.hasDifferences();
+  }
+
   /** How many grains each resyncing replica still lacks. Stalled resyncs are left out. */
   public Map<ServerId, Integer> grainsToCopy() {
     Map<ServerId, Integer> grains = new HashMap<>();

@@ -1,6 +1,7 @@
 package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.store.checksum.SumKind;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -12,7 +13,10 @@ import java.util.function.Consumer;
 /**
  * Compares a range in all in-sync replicas by their data or their checksums, while the primary has
  * it locked, and repairs the grains in which a majority outvotes one. Without a majority, nothing
- * shows which is right, so both stay unless an administrator has chosen the primary's. Used once.
+ * shows which is right, so both stay unless an administrator has chosen the primary's.
+ *
+ * <p>During a move, the new replica has what its source had, right or wrong. So each replica beyond
+ * the wanted number takes one vote from the majority. Used once.
  */
 final class RangeComparison {
   private final Replica replica;
@@ -72,10 +76,13 @@ final class RangeComparison {
     Countdown left = new Countdown(then);
     if (areAllWhole()) {
       List<Long> views = replica.store().views();
+      SumKind sums =
+          replica.environment().sumsKnownTo(members.stream().map(member -> member.server).toList());
       for (SecondaryLink member : members) {
         Runnable answered = left.add();
         member.ask(
-            new Message.AskViewDigest(replica.partition(), member.link, range, views, readsData),
+            new Message.AskViewDigest(
+                replica.partition(), member.link, range, views, readsData, sums),
             SecondaryLink.PATIENCE_WITH_WRITES,
             answer -> {
               if (answer instanceof Answer.Digested found) {
@@ -91,6 +98,7 @@ final class RangeComparison {
               range,
               views,
               readsData,
+              sums,
               own -> {
                 if (own != null) {
                   digests.put(replica.self(), own);
@@ -131,7 +139,7 @@ final class RangeComparison {
         differences.add(new Difference(replica.self(), grain));
         continue;
       }
-      boolean mayRepair = keepsPrimary || isSecondedAt(i, own.words().get(i));
+      boolean mayRepair = keepsPrimary || isSecondedAt(i, own.words().get(i), differing.size());
       for (SecondaryLink member : differing) {
         differences.add(new Difference(member.server, grain));
         if (mayRepair) {
@@ -154,12 +162,18 @@ final class RangeComparison {
         .toList();
   }
 
-  private boolean isSecondedAt(int grain, long own) {
-    return members.stream().anyMatch(member -> word(member, grain) == own);
+  private boolean isSecondedAt(int grain, long own, int opponents) {
+    long agreeing = 1 + members.stream().filter(member -> word(member, grain) == own).count();
+    return agreeing - surplus() > opponents;
+  }
+
+  private int surplus() {
+    int wanted = replica.environment().wantedReplicas(replica.partition());
+    return Math.max(0, replica.entry().replicas().size() - wanted);
   }
 
   private boolean isOutvotedAt(int grain, List<SecondaryLink> differing) {
-    return differing.size() > 1
+    return differing.size() - surplus() > 1
         && differing.size() == members.size()
         && differing.stream().map(member -> word(member, grain)).distinct().count() == 1;
   }

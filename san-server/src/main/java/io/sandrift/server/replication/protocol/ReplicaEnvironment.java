@@ -1,7 +1,9 @@
 package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.store.checksum.SumKind;
 import io.sandrift.volume.partition.PartitionEntry;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -49,6 +51,16 @@ public interface ReplicaEnvironment {
    */
   default boolean isAside(PartitionId partition, ServerId server, int others) {
     return false;
+  }
+
+  /** The checksums by which these servers and this one can compare their copies. */
+  default SumKind sumsKnownTo(List<ServerId> servers) {
+    return SumKind.COMBINED;
+  }
+
+  /** How many replicas the partition is meant to have. A move adds one for a while. */
+  default int wantedReplicas(PartitionId partition) {
+    return Integer.MAX_VALUE;
   }
 
   /** Reports how long a server took to answer a periodic renewal of leases. */

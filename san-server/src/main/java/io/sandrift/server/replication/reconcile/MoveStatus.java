@@ -50,8 +50,14 @@ public record MoveStatus(boolean isBegun, long copiedBytes, String obstacle) {
     return new MoveStatus(true, Math.max(0, move.bytes() - left), "");
   }
 
-  /** Adds that the old copy is kept, if a repair waits for some server. */
+  /** Adds that the old copy is kept, if copies differ or a repair waits for some server. */
   MoveStatus with(ReplicaStatus primary) {
+    if (primary.hasDifferences() && obstacle.isEmpty()) {
+      return new MoveStatus(
+          isBegun,
+          copiedBytes,
+          "the old copy is kept, because the copies differ and it may be the right one; 'sandrift store scrub' lists the places");
+    }
     if (primary.awaited().isEmpty() || !obstacle.isEmpty()) {
       return this;
     }

@@ -3,6 +3,7 @@ package io.sandrift.server.store.checksum;
 import io.sandrift.server.store.file.Zeros;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
 
 /**
@@ -11,14 +12,19 @@ import java.util.zip.CRC32C;
  * <pre>
  *   kind      low 32 bits
  *   none      0                                            the block is believed
- *   whole     its CRC32C
- *   damaged   a bit for each lost sector (8), CRC32C (24)  a power cut doesn't make it good
- *   doubted   the CRC32C from before a power cut           the block may have been written since
+ *   whole     its CRC32C xor its CRC32
+ *   old       its CRC32C                                   as versions up to 0.6 write it
+ *   damaged   a bit for each lost sector (8), a sum (24)   a power cut doesn't make it good
+ *   doubted   the sum from before a power cut              the block may have been written since
  * </pre>
+ *
+ * <p>One CRC isn't enough: a block in which each changed record is followed by its own CRC32C has
+ * the same CRC32C in all its versions. ext4's superblock and PostgreSQL's pg_control are such
+ * blocks. A damaged or doubted sum may have been of either kind, and matches if either does.
  *
  * <p>On disk a seal stands for the kind: a hash of kind, low bits and the block's number. So a sum
  * that has rotted itself counts as none, and casts no doubt on good data. Versions before 0.5 take
- * a doubted sum for none.
+ * a doubted sum for none, and versions before 0.7 a whole one.
  */
 public final class BlockChecksum {
 
@@ -27,27 +33,55 @@ public final class BlockChecksum {
   public static final int ALL_SECTORS = 0xff;
   public static final long NONE = 0;
 
-  private static final long WHOLE = 1L << 32;
+  private static final long OLD = 1L << 32;
   private static final long DAMAGED = 2L << 32;
   private static final long DOUBTED = 3L << 32;
+
+  /** Above the bits in which a seal has the block's number. */
+  private static final long WHOLE = 1L << 60;
+
+  private static final long[] KINDS = {WHOLE, OLD, DAMAGED, DOUBTED};
   private static final long LOW_BITS = 0xffff_ffffL;
   private static final int SHORT_CRC = 0xff_ffff;
 
   public static final long OF_ZEROS = of(crc(Zeros.buffer(BLOCK_BYTES), 0), 0);
 
+  private static final long OLD_OF_ZEROS = oldOf(crc(Zeros.buffer(BLOCK_BYTES), 0));
+
   private BlockChecksum() {}
 
-  /** The CRC32C of the block at an index; the buffer is left as it was. */
-  public static int crc(ByteBuffer bytes, int index) {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes.slice(index, BLOCK_BYTES));
-    return (int) crc.getValue();
+  /**
+   * Both sums of the block at an index: the old one in the high half, and the present one in the
+   * low half. The buffer is left as it was.
+   */
+  public static long crc(ByteBuffer bytes, int index) {
+    ByteBuffer block = bytes.slice(index, BLOCK_BYTES);
+    CRC32C castagnoli = new CRC32C();
+    castagnoli.update(block);
+    CRC32 ieee = new CRC32();
+    ieee.update(block.rewind());
+    return castagnoli.getValue() << Integer.SIZE | (castagnoli.getValue() ^ ieee.getValue());
   }
 
-  static long of(int crc, int lostSectors) {
+  /** A partly lost block gets the old sum, since it may be sent to a server of version 0.6. */
+  static long of(long crc, int lostSectors) {
     return lostSectors == 0
         ? WHOLE | (crc & LOW_BITS)
-        : DAMAGED | ((long) lostSectors << 24) | (crc & SHORT_CRC);
+        : DAMAGED | ((long) lostSectors << 24) | (oldOf(crc) & SHORT_CRC);
+  }
+
+  /** The sum that version 0.6 gives a good block. */
+  static long oldOf(long crc) {
+    return OLD | crc >>> Integer.SIZE;
+  }
+
+  static boolean isOld(long sum) {
+    return (sum & ~LOW_BITS) == OLD;
+  }
+
+  /** Whether the sum is that of a good block with this CRC. */
+  static boolean verifies(long sum, long crc) {
+    return sum == of(crc, 0) || sum == oldOf(crc);
   }
 
   /**
@@ -77,12 +111,23 @@ public final class BlockChecksum {
 
   /** Whether the block was last known to be zeros, or nothing is known of it. */
   static boolean fitsAHole(long sum) {
-    return sum == NONE || sum == OF_ZEROS || sum == doubted(OF_ZEROS);
+    return sum == NONE || sum == OF_ZEROS || sum == OLD_OF_ZEROS || isDoubtedZeros(sum);
+  }
+
+  static boolean isDoubtedZeros(long sum) {
+    return sum == doubted(OF_ZEROS) || sum == doubted(OLD_OF_ZEROS);
   }
 
   /** Whether a block with this CRC has all that the sum was made of. */
-  static boolean matches(long sum, int crc) {
-    return isDamaged(sum) ? lostSectors(sum, crc) == 0 : sum != NONE && (int) sum == crc;
+  static boolean matches(long sum, long crc) {
+    if (isDoubted(sum)) {
+      return matchesEither(sum, crc, LOW_BITS);
+    }
+    return sum != NONE && lostSectors(sum, crc) == 0;
+  }
+
+  private static boolean matchesEither(long sum, long crc, long bits) {
+    return ((sum ^ crc) & bits) == 0 || ((sum ^ oldOf(crc)) & bits) == 0;
   }
 
   /** Whether the sum comes with a block that is neither known to be good, nor believed. */
@@ -114,11 +159,11 @@ public final class BlockChecksum {
   }
 
   /** The sectors that must not be served of a block which has this CRC now, a bit for each. */
-  public static int lostSectors(long sum, int crc) {
+  public static int lostSectors(long sum, long crc) {
     if (isDamaged(sum)) {
-      return ((sum ^ crc) & SHORT_CRC) == 0 ? (int) sum >>> 24 : ALL_SECTORS;
+      return matchesEither(sum, crc, SHORT_CRC) ? (int) sum >>> 24 : ALL_SECTORS;
     }
-    return sum == NONE || isDoubted(sum) || (int) sum == crc ? 0 : ALL_SECTORS;
+    return sum == NONE || isDoubted(sum) || verifies(sum, crc) ? 0 : ALL_SECTORS;
   }
 
   /** The sectors that lie wholly between two offsets in a block. */
@@ -141,7 +186,7 @@ public final class BlockChecksum {
       return NONE;
     }
     long low = stored & LOW_BITS;
-    for (long kind = WHOLE; kind <= DOUBTED; kind += WHOLE) {
+    for (long kind : KINDS) {
       if (seal(kind | low, block) == stored) {
         return kind | low;
       }

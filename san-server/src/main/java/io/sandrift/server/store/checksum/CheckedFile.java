@@ -13,13 +13,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.BitSet;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * An extent file that gives back what was written, or fails. Safe for all threads.
@@ -39,40 +34,36 @@ import org.slf4j.LoggerFactory;
  * and no block is taken for damaged.
  *
  * <p>A change holds the lock of its span, the blocks whose sums share a page. A read takes it only
- * to look again at a block that didn't match.
+ * to have the {@link BlockInspector} look again at a block that didn't match.
  */
 public final class CheckedFile implements ExtentFile {
 
-  private static final Logger LOG = LoggerFactory.getLogger(CheckedFile.class);
-
   static final int SPAN_BYTES = ChecksumFile.BLOCKS_PER_PAGE * BLOCK_BYTES;
-
-  private static final int LOCKS = 256;
-
-  /** A disk that fails altogether is not to fill the log. */
-  private static final int MOST_LOGGED = 100;
 
   private final Path path;
   private final ExtentFile data;
+  private final DataFile dataFile;
   private final ChecksumFile sums;
   private final StaleChecksumMap marks;
   private final CheckedFiles disk;
-  private final UnsyncedSpans unsynced = new UnsyncedSpans();
+  private final SpanLocks locks = new SpanLocks();
+  private final BlockInspector inspector;
   private final ChecksumRecovery upkeep;
-  private final DamagedBlocks damage = new DamagedBlocks();
-  private final DamagedBlocks doubts = new DamagedBlocks();
-  private final AtomicLong found = new AtomicLong();
-  private final Object[] locks = new Object[LOCKS];
+  private final DamagedBlocks damage;
+  private final DamagedBlocks doubts;
 
   CheckedFile(
       Path path, ExtentFile data, ChecksumFile sums, StaleChecksumMap marks, CheckedFiles disk) {
     this.path = path;
     this.data = data;
+    this.dataFile = new DataFile(path, data, disk);
     this.sums = sums;
     this.marks = marks;
     this.disk = disk;
-    this.upkeep = new ChecksumRecovery(sums, marks, damage, doubts, this::awaitWrites);
-    Arrays.setAll(locks, i -> new Object());
+    this.inspector = new BlockInspector(dataFile, sums, marks, disk, locks);
+    this.damage = inspector.damage();
+    this.doubts = inspector.doubts();
+    this.upkeep = new ChecksumRecovery(sums, marks, damage, doubts, locks::awaitHolders);
   }
 
   public ChecksumRecovery upkeep() {
@@ -90,7 +81,7 @@ public final class CheckedFile implements ExtentFile {
 
   /** How many blocks were found damaged in this run. */
   public long foundBlocks() {
-    return found.get();
+    return inspector.foundBlocks();
   }
 
   // ---- Reading.
@@ -126,7 +117,7 @@ public final class CheckedFile implements ExtentFile {
     if (skipped == 0 && wanted % BLOCK_BYTES == 0) {
       int start = destination.position();
       return data.readCached(destination, position)
-          && !mayBeOutdated(position, wanted)
+          && !dataFile.mayBeOutdated(position, wanted)
           && firstMismatch(destination, start, position, 0, wanted, false) == wanted;
     }
     return readAround(destination, skipped, blocks -> readCached(blocks, position - skipped));
@@ -164,31 +155,28 @@ public final class CheckedFile implements ExtentFile {
   private static int matching(ByteBuffer blocks, int index, long[] expected) {
     for (int i = 0; i < expected.length; i++) {
       if (expected[i] != BlockChecksum.NONE
-          && expected[i]
-              != BlockChecksum.of(BlockChecksum.crc(blocks, index + i * BLOCK_BYTES), 0)) {
+          && !BlockChecksum.verifies(
+              expected[i], BlockChecksum.crc(blocks, index + i * BLOCK_BYTES))) {
         return i;
       }
     }
     return expected.length;
   }
 
-  private boolean mayBeOutdated(long position, long length) {
-    return disk.hasSyncFailed()
-        && IntStream.rangeClosed(spanAt(position), spanAt(position + length - 1))
-            .anyMatch(unsynced::contains);
-  }
-
-  private void readData(ByteBuffer destination, long position) throws IOException {
-    int length = destination.remaining();
-    data.read(destination, position);
-    if (mayBeOutdated(position, length)) {
-      throw outdated();
+  /**
+   * The cache fails all the neighbours of a bad sector, so the disk is asked for just this range
+   * then. Near known damage the disk is asked first, since a drive takes seconds to fail a read.
+   */
+  private void readWithFallback(ByteBuffer destination, long position) throws IOException {
+    int start = destination.position();
+    boolean isNearDamage =
+        damage.isAnyIn(blockAt(position - position % SPAN_BYTES), ChecksumFile.BLOCKS_PER_PAGE);
+    try {
+      dataFile.read(destination, position, isNearDamage ? ReadSource.DISK : ReadSource.CACHE);
+    } catch (IOException e) {
+      dataFile.read(
+          destination.position(start), position, isNearDamage ? ReadSource.CACHE : ReadSource.DISK);
     }
-  }
-
-  private static IOException outdated() {
-    return new IOException(
-        "a failed sync may have left older data there; check the disk, then restart the server");
   }
 
   private interface BlockReader {
@@ -261,16 +249,25 @@ public final class CheckedFile implements ExtentFile {
    * @return the sum of each damaged or doubted block, and none for the others; null if all are good
    */
   public long @Nullable [] salvage(ByteBuffer destination, long position) throws IOException {
+    return salvage(destination, position, ReadSource.CACHE);
+  }
+
+  private long @Nullable [] salvage(ByteBuffer destination, long position, ReadSource source)
+      throws IOException {
     int start = destination.position();
     int length = destination.remaining();
-    readData(destination, position);
+    if (source == ReadSource.DISK) {
+      dataFile.read(destination, position, source);
+    } else {
+      readWithFallback(destination, position);
+    }
     long[] damaged = null;
     for (int at = firstMismatch(destination, start, position, 0, length, true);
         at < length;
         at = firstMismatch(destination, start, position, at + BLOCK_BYTES, length, true)) {
       damaged = damaged == null ? new long[length / BLOCK_BYTES] : damaged;
       damaged[at / BLOCK_BYTES] =
-          inspect(position + at, destination.slice(start + at, BLOCK_BYTES));
+          inspector.inspect(position + at, destination.slice(start + at, BLOCK_BYTES), source);
     }
     return damaged != null && BlockChecksum.isAnyFlawed(damaged) ? damaged : null;
   }
@@ -281,16 +278,17 @@ public final class CheckedFile implements ExtentFile {
    *
    * @throws IOException if the whole disk fails, which may pass, and is no reason to give data up
    */
-  public long @Nullable [] rescue(ByteBuffer destination, long position) throws IOException {
+  public long @Nullable [] rescue(ByteBuffer destination, long position, ReadSource source)
+      throws IOException {
     int start = destination.position();
     int length = destination.remaining();
     try {
-      return salvage(destination, position);
+      return salvage(destination, position, source);
     } catch (IOException e) {
       long[] damaged = new long[length / BLOCK_BYTES];
       for (int at = 0; at < length; at += BLOCK_BYTES) {
         damaged[at / BLOCK_BYTES] =
-            rescueBlock(position + at, destination.slice(start + at, BLOCK_BYTES));
+            inspector.rescue(position + at, destination.slice(start + at, BLOCK_BYTES), source);
       }
       destination.position(start + length);
       return BlockChecksum.isAnyFlawed(damaged) ? damaged : null;
@@ -298,48 +296,12 @@ public final class CheckedFile implements ExtentFile {
   }
 
   private long rescueBlock(long position, ByteBuffer into) throws IOException {
-    try {
-      return inspect(position, into);
-    } catch (IOException first) {
-      synchronized (lockOf(position)) {
-        long sum = sums.get(blockAt(position), 1)[0];
-        requireWorkingDisk(position, sum, first);
-        // The cache may have given that other block, whereas this asks the disk.
-        if (BadSectors.beside(disk.layer(), path)
-            .attempt(() -> data.read(into.clear(), position))) {
-          return inspect(position, into);
-        }
-        Zeros.fill(into.clear());
-        noteDamage(position, "can't be read (" + first.getMessage() + ")");
-        return BlockChecksum.mismatched(BlockChecksum.isDoubted(sum) ? BlockChecksum.NONE : sum);
-      }
-    }
+    return inspector.rescue(position, into, ReadSource.CACHE);
   }
 
-  /** A disk works if it takes a durable write, and gives a block at some distance. */
-  private void requireWorkingDisk(long position, long sum, IOException failure) throws IOException {
-    if (disk.hasSyncFailed()) {
-      throw failure;
-    }
-    sums.putDurably(blockAt(position), sum);
-    ByteBuffer scratch = ByteBuffer.allocate(BLOCK_BYTES);
-    long size = data.size();
-    for (long distance = BLOCK_BYTES; distance < size; distance *= 2) {
-      if ((position + distance < size && canRead(position + distance, scratch))
-          || (position >= distance && canRead(position - distance, scratch))) {
-        return;
-      }
-    }
-    throw failure;
-  }
-
-  private boolean canRead(long position, ByteBuffer block) {
-    try {
-      data.read(block.clear(), position);
-      return true;
-    } catch (IOException e) {
-      return false;
-    }
+  /** The stored {@link BlockChecksum}s of whole blocks of one span; none after a failed sync. */
+  public long[] storedChecksums(long position, int count) throws IOException {
+    return disk.hasSyncFailed() ? new long[count] : sums.get(blockAt(position), count);
   }
 
   /**
@@ -358,111 +320,18 @@ public final class CheckedFile implements ExtentFile {
   }
 
   /**
-   * Reads a block while nobody writes it, and notes what it finds. Returns its sum if it is damaged
-   * or stays doubted, else none.
-   */
-  private long inspect(long position, ByteBuffer into) throws IOException {
-    int block = blockAt(position);
-    synchronized (lockOf(position)) {
-      readData(into.clear(), position);
-      int crc = BlockChecksum.crc(into, 0);
-      long sum = sums.get(block, 1)[0];
-      if (BlockChecksum.lostSectors(sum, crc) != 0) {
-        if (disk.hasSyncFailed() && !BlockChecksum.isDamaged(sum)) {
-          throw outdated();
-        }
-        sums.put(block, BlockChecksum.mismatched(sum));
-        noteDamage(position, "doesn't match its checksum");
-        return BlockChecksum.mismatched(sum);
-      }
-      boolean staysDoubted = BlockChecksum.isDoubted(sum) && !BlockChecksum.matches(sum, crc);
-      if (staysDoubted) {
-        doubts.set(block, true);
-        return sum;
-      }
-      if (BlockChecksum.isDamaged(sum)) {
-        sums.putDurably(block, BlockChecksum.of(crc, 0));
-      } else if (sum == BlockChecksum.NONE || BlockChecksum.isDoubted(sum)) {
-        providePage(position);
-        sums.put(block, BlockChecksum.of(crc, 0));
-      }
-      damage.set(block, false);
-      doubts.set(block, false);
-      return BlockChecksum.NONE;
-    }
-  }
-
-  private void noteDamage(long position, String what) {
-    doubts.set(blockAt(position), false);
-    if (damage.set(blockAt(position), true)) {
-      found.incrementAndGet();
-      marks.askForUpkeep();
-      if (damage.count() <= MOST_LOGGED) {
-        LOG.warn("the block at byte {} of {} {}; check the disk", position, path, what);
-      }
-    }
-  }
-
-  /**
-   * Checks whole blocks of one span, as many as the buffer holds, and gives sums to those that have
-   * none.
+   * Checks whole blocks of one span on the disk, as many as the buffer holds, and gives sums to
+   * those that have none, or an old one.
    *
    * @return false if there was nothing to read
    */
   public boolean scrub(long position, ByteBuffer scratch) throws IOException {
-    int first = blockAt(position);
-    long[] expected = sums.get(first, scratch.capacity() / BLOCK_BYTES);
-    boolean isSuspect = damage.isAnyIn(first, expected.length);
-    if (!isSuspect
-        && BlockChecksum.fitAHole(expected)
-        && data.isHole(position, scratch.capacity())) {
-      believeHole(position, expected.length);
-      return false;
-    }
-    try {
-      data.read(scratch.clear(), position);
-    } catch (IOException e) {
-      isSuspect = true;
-    }
-    for (int i = 0; i < expected.length; i++) {
-      int at = i * BLOCK_BYTES;
-      if (isSuspect || expected[i] != BlockChecksum.of(BlockChecksum.crc(scratch, at), 0)) {
-        try {
-          inspect(position + at, scratch.slice(at, BLOCK_BYTES));
-        } catch (IOException e) {
-          if (disk.hasSyncFailed()) {
-            throw e;
-          }
-          noteDamage(position + at, "can't be read (" + e.getMessage() + ")");
-        }
-      }
-    }
-    return true;
-  }
-
-  /**
-   * Ends the doubts about blocks that were a hole a moment ago. A write since has ended its own.
-   */
-  private void believeHole(long position, int count) throws IOException {
-    int first = blockAt(position);
-    if (doubts.isAnyIn(first, count)) {
-      synchronized (lockOf(position)) {
-        long[] now = sums.get(first, count);
-        Arrays.setAll(
-            now,
-            i ->
-                now[i] == BlockChecksum.doubted(BlockChecksum.OF_ZEROS)
-                    ? BlockChecksum.OF_ZEROS
-                    : now[i]);
-        sums.put(first, now);
-        noteChanged(first, now);
-      }
-    }
+    return inspector.scrub(position, scratch);
   }
 
   /** Gives a block the doubted sum that it has at its source. */
   public void doubt(long position, long sum) throws IOException {
-    synchronized (lockOf(position)) {
+    synchronized (locks.of(position)) {
       doubts.set(blockAt(position), true);
       sums.put(blockAt(position), sum);
     }
@@ -475,7 +344,7 @@ public final class CheckedFile implements ExtentFile {
   /** Takes a block to have been written before the power cut. */
   public void believe(long position) throws IOException {
     ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
-    synchronized (lockOf(position)) {
+    synchronized (locks.of(position)) {
       if (BlockChecksum.isDoubted(rescueBlock(position, block))) {
         endDoubt(position, block);
       }
@@ -484,11 +353,11 @@ public final class CheckedFile implements ExtentFile {
 
   /** Takes a block to have rotted, since it can't have been written. */
   public void condemn(long position) throws IOException {
-    synchronized (lockOf(position)) {
+    synchronized (locks.of(position)) {
       long sum = rescueBlock(position, ByteBuffer.allocate(BLOCK_BYTES));
       if (BlockChecksum.isDoubted(sum)) {
         sums.put(blockAt(position), BlockChecksum.mismatched(sum));
-        noteDamage(position, "doesn't match its checksum");
+        inspector.noteDamage(position, "doesn't match its checksum");
       }
     }
   }
@@ -496,9 +365,10 @@ public final class CheckedFile implements ExtentFile {
   /** Gives a block other bytes, durably: hosts are about to read them. */
   public void replaceDoubted(long position, ByteBuffer good) throws IOException {
     ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
-    synchronized (lockOf(position)) {
+    synchronized (locks.of(position)) {
       if (BlockChecksum.isDoubted(rescueBlock(position, block))) {
         if (!block.clear().equals(good)) {
+          locks.of(position).noteChange();
           data.writeDurably(good.duplicate(), position);
         }
         endDoubt(position, good.slice());
@@ -548,10 +418,11 @@ public final class CheckedFile implements ExtentFile {
       for (long at = position; source.position() < limit; ) {
         int length = lengthInSpan(at, limit - source.position());
         source.limit(source.position() + length);
-        synchronized (lockOf(at)) {
+        synchronized (locks.of(at)) {
           if (!isLogged) {
             prepare(at);
           }
+          locks.of(at).noteChange();
           BadSectors badSectors = disk.badSectors();
           if (badSectors == null) {
             replace(source, at, sumsAfter(source, at));
@@ -573,10 +444,11 @@ public final class CheckedFile implements ExtentFile {
   public void writeSalvaged(ByteBuffer source, long position, long[] damaged) throws IOException {
     long[] after = sumsAfter(source, position);
     Arrays.setAll(after, i -> BlockChecksum.isFlawed(damaged[i]) ? damaged[i] : after[i]);
-    synchronized (lockOf(position)) {
+    synchronized (locks.of(position)) {
       prepare(position);
+      locks.of(position).noteChange();
       replace(source, position, after);
-      noteDoubts(blockAt(position), after);
+      inspector.noteDoubts(blockAt(position), after);
     }
     if (doubts.isAnyIn(blockAt(position), after.length)) {
       marks.noteDamaged(upkeep::flawedRegions);
@@ -608,7 +480,7 @@ public final class CheckedFile implements ExtentFile {
       // A replay can't refuse its write, so there the rest of an unreadable block is lost.
       long damaged =
           disk.badSectors() == null
-              ? inspect(position - from, block)
+              ? inspector.inspect(position - from, block, ReadSource.CACHE)
               : rescueBlock(position - from, block);
       if (BlockChecksum.isDoubted(damaged)) {
         return damaged;
@@ -625,7 +497,7 @@ public final class CheckedFile implements ExtentFile {
   }
 
   private void replace(ByteBuffer source, long position, long[] after) throws IOException {
-    providePage(position);
+    inspector.providePage(position);
     int first = blockAt(position);
     long[] before = sums.get(first, after.length);
     if (BlockChecksum.isAnyDamaged(before) || BlockChecksum.isAnyDamaged(after)) {
@@ -641,17 +513,17 @@ public final class CheckedFile implements ExtentFile {
         sums.put(first, before);
         throw e;
       } finally {
-        unsynced.add(spanAt(position));
+        dataFile.noteUnsynced(position);
       }
       sums.put(first, after);
     }
-    noteChanged(first, after);
+    inspector.noteChanged(first, after);
   }
 
   /** A block that the disk doesn't take counts as damaged, so that its old bytes aren't served. */
   private void replaceSingly(ByteBuffer source, long position, BadSectors badSectors)
       throws IOException {
-    providePage(position);
+    inspector.providePage(position);
     long[] after = sumsAfter(source, position);
     int first = blockAt(position);
     for (int i = 0; i < after.length; i++) {
@@ -672,12 +544,12 @@ public final class CheckedFile implements ExtentFile {
         sums.put(first + i, after[i]);
       } else {
         after[i] = BlockChecksum.mismatched(after[i]);
-        noteDamage(at, "takes no write");
+        inspector.noteDamage(at, "takes no write");
         marks.noteDamaged(upkeep::flawedRegions);
         sums.putDurably(first + i, after[i]);
       }
     }
-    noteChanged(first, after);
+    inspector.noteChanged(first, after);
   }
 
   private void replaceDamaged(ByteBuffer source, long position, long[] before, long[] after)
@@ -695,37 +567,6 @@ public final class CheckedFile implements ExtentFile {
     sums.putDurably(first, meanwhile);
     data.writeDurably(source, position);
     sums.putDurably(first, after);
-  }
-
-  private void noteDoubts(int first, long[] after) {
-    for (int i = 0; i < after.length; i++) {
-      doubts.set(first + i, BlockChecksum.isDoubted(after[i]));
-    }
-  }
-
-  private void noteChanged(int first, long[] after) {
-    if (doubts.isAnyIn(first, after.length)) {
-      noteDoubts(first, after);
-    }
-    if (damage.isAnyIn(first, after.length)) {
-      for (int i = 0; i < after.length; i++) {
-        if (damage.set(first + i, BlockChecksum.isDamaged(after[i]))) {
-          marks.askForUpkeep();
-        }
-      }
-    }
-  }
-
-  /** On a full disk the blocks stay without sums, so that they can still be written over. */
-  private void providePage(long position) throws IOException {
-    int page = spanAt(position);
-    if (!sums.hasPage(page) && disk.hasRoom()) {
-      try {
-        sums.addPage(page, isSpanAHole(page) ? BlockChecksum.OF_ZEROS : BlockChecksum.NONE);
-      } catch (IOException e) {
-        LOG.debug("the blocks at byte {} of {} get their checksums later", position, path, e);
-      }
-    }
   }
 
   // ---- Zeroing.
@@ -772,7 +613,7 @@ public final class CheckedFile implements ExtentFile {
   public boolean isKnownHole(long position, long length) throws IOException {
     return fitAHole(position, position + length)
         && data.isKnownHole(position, length)
-        && !mayBeOutdated(position, length);
+        && !dataFile.mayBeOutdated(position, length);
   }
 
   private boolean fitAHole(long from, long to) throws IOException {
@@ -790,17 +631,17 @@ public final class CheckedFile implements ExtentFile {
     int first = blockAt(position);
     int page = spanAt(position);
     prepare(position);
-    synchronized (lockOf(position)) {
+    synchronized (locks.of(position)) {
       zeroDamaged(position, length);
       forget(position, length);
       if (!data.punch(position, length)) {
         return false;
       }
-      unsynced.add(page);
+      dataFile.noteUnsynced(position);
       long[] zeros = new long[length / BLOCK_BYTES];
       Arrays.fill(zeros, BlockChecksum.OF_ZEROS);
       sums.put(first, zeros);
-      if (isSpanAHole(page) && BlockChecksum.fitAHole(sums.getPage(page))) {
+      if (dataFile.isSpanAHole(page) && BlockChecksum.fitAHole(sums.getPage(page))) {
         sums.dropPages(page, 1);
       }
       return true;
@@ -820,10 +661,11 @@ public final class CheckedFile implements ExtentFile {
   /** Takes the sums from whole blocks of one span, which are about to become zeros. */
   private void forget(long position, int length) throws IOException {
     prepare(position);
+    locks.of(position).noteChange();
     int first = blockAt(position);
     long[] none = new long[length / BLOCK_BYTES];
     sums.put(first, none);
-    noteChanged(first, none);
+    inspector.noteChanged(first, none);
   }
 
   /**
@@ -897,12 +739,7 @@ public final class CheckedFile implements ExtentFile {
   /** The data alone: the marks answer for the sums. */
   @Override
   public void sync() throws IOException {
-    BitSet spans = unsynced.beginSync();
-    data.sync();
-    // Linux reports a failure only once, perhaps to another thread.
-    if (!disk.hasSyncFailed()) {
-      unsynced.synced(spans);
-    }
+    dataFile.sync();
   }
 
   @Override
@@ -938,23 +775,7 @@ public final class CheckedFile implements ExtentFile {
     }
   }
 
-  private void awaitWrites() {
-    for (Object lock : locks) {
-      synchronized (lock) {
-        // The previous holder has finished.
-      }
-    }
-  }
-
-  private boolean isSpanAHole(int span) throws IOException {
-    return data.isKnownHole((long) span * SPAN_BYTES, SPAN_BYTES);
-  }
-
-  private Object lockOf(long position) {
-    return locks[spanAt(position) % LOCKS];
-  }
-
-  private static int spanAt(long position) {
+  static int spanAt(long position) {
     return (int) (position / SPAN_BYTES);
   }
 
@@ -962,7 +783,7 @@ public final class CheckedFile implements ExtentFile {
     return (int) Math.min(length, SPAN_BYTES - position % SPAN_BYTES);
   }
 
-  private static int blockAt(long position) {
+  static int blockAt(long position) {
     return (int) (position / BLOCK_BYTES);
   }
 

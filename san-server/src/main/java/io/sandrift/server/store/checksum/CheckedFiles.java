@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +30,7 @@ public final class CheckedFiles {
   private final BooleanSupplier areSumsKept;
   private final BooleanSupplier hasRoom;
   private final BooleanSupplier hasSyncFailed;
+  private final Consumer<IOException> onFailedSync;
   private final Runnable onUpkeep;
   private volatile @Nullable BadSectors badSectors;
 
@@ -38,11 +40,12 @@ public final class CheckedFiles {
    */
   public CheckedFiles(
       FileLayer layer, boolean hasLostPower, BooleanSupplier areSumsKept, BooleanSupplier hasRoom) {
-    this(layer, hasLostPower, areSumsKept, hasRoom, () -> false, () -> {});
+    this(layer, hasLostPower, areSumsKept, hasRoom, () -> false, failure -> {}, () -> {});
   }
 
   /**
    * @param hasSyncFailed whether any sync of the store has failed
+   * @param onFailedSync told when a sync of data fails, before any other sync of that file ends
    * @param onUpkeep run when a region was marked or damage was found; must not block
    */
   public CheckedFiles(
@@ -51,7 +54,9 @@ public final class CheckedFiles {
       BooleanSupplier areSumsKept,
       BooleanSupplier hasRoom,
       BooleanSupplier hasSyncFailed,
+      Consumer<IOException> onFailedSync,
       Runnable onUpkeep) {
+    this.onFailedSync = onFailedSync;
     this.hasSyncFailed = hasSyncFailed;
     this.onUpkeep = onUpkeep;
     this.layer = layer;
@@ -84,6 +89,12 @@ public final class CheckedFiles {
 
   boolean hasSyncFailed() {
     return hasSyncFailed.getAsBoolean();
+  }
+
+  void noteFailedSync(IOException failure) {
+    if (!hasSyncFailed()) {
+      onFailedSync.accept(failure);
+    }
   }
 
   /** Reads only the file's marks. */
@@ -119,7 +130,7 @@ public final class CheckedFiles {
           new CheckedFile(
               path,
               parts.get(0),
-              new ChecksumFile(parts.get(1), ChecksumCache.SHARED, hasRoom),
+              new ChecksumFile(beside(path, "sums"), parts.get(1), ChecksumCache.SHARED),
               new StaleChecksumMap(parts.get(2), BadSectors.beside(layer, path), onUpkeep),
               this);
       if (!isEmpty) {

@@ -7,9 +7,8 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Recently used sums of all stores' files that aren't mapped, which saves short reads and writes a
- * system call. It holds nothing that the files lack. Safe for all threads, and never locked during
- * I/O.
+ * Recently used sums of all stores' files, which saves short reads and writes a system call. It
+ * holds nothing that the files lack. Safe for all threads, and never locked during I/O.
  */
 final class ChecksumCache {
 

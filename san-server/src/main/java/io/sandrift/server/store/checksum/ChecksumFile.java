@@ -5,23 +5,28 @@ import io.sandrift.server.store.file.FileLayer.ExtentFile;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicIntegerArray;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The {@link BlockChecksum}s of one extent file: 8 bytes a block, in a sparse file. Each call stays
  * within one page of it. Any thread may read; one at a time changes a page.
  *
- * <p>Two more system calls would cost a write a fifth of its time, so the file is mapped. A store
- * into a mapping can't report a full disk but by SIGBUS. So a page gets its space by a plain write
- * first, holes are never touched, and on a disk that is nearly full all changes are plain writes. A
- * file that may not be mapped is read through a {@link ChecksumCache}.
+ * <p>Short reads go through a {@link ChecksumCache}. The file isn't mapped into memory: Java
+ * reports an unreadable page of a mapping as an error at some later point of the thread.
  */
 final class ChecksumFile implements Closeable {
 
+  private static final Logger LOG = LoggerFactory.getLogger(ChecksumFile.class);
+
+  private static final int MAX_LOGGED = 10;
   private static final int PAGE_BYTES = 4096;
 
   static final int BLOCKS_PER_PAGE = PAGE_BYTES / Long.BYTES;
@@ -41,7 +46,10 @@ final class ChecksumFile implements Closeable {
 
   private final ExtentFile file;
   private final ChecksumCache cache;
-  private final BooleanSupplier hasRoom;
+  private final Path path;
+
+  /** The pages in which a read has found entries that are no sums. */
+  private final Set<Integer> damagedPages = ConcurrentHashMap.newKeySet();
 
   /** Stands for the file in the cache, which outlives it. */
   private final Object key = new Object();
@@ -49,16 +57,18 @@ final class ChecksumFile implements Closeable {
   /** Two bits for each page, since a large server has thousands of these files open. */
   private final AtomicIntegerArray states = new AtomicIntegerArray(PAGES / STATES_PER_INT);
 
-  /** Covers all pages that are known to be present; null where files aren't mapped. */
-  private volatile @Nullable ByteBuffer mapping;
-
   /** At first true, since the last run may have left changes in the page cache. */
   private volatile boolean isChanged = true;
 
-  ChecksumFile(ExtentFile file, ChecksumCache cache, BooleanSupplier hasRoom) {
+  ChecksumFile(Path path, ExtentFile file, ChecksumCache cache) {
     this.cache = cache;
     this.file = file;
-    this.hasRoom = hasRoom;
+    this.path = path;
+  }
+
+  /** How many pages were found damaged in this run, by rot or by a misdirected write. */
+  int damagedPages() {
+    return damagedPages.size();
   }
 
   /** Without its page a block has no sum, and takes none. */
@@ -93,7 +103,7 @@ final class ChecksumFile implements Closeable {
 
   private void lookAt(int page) throws IOException {
     if (!file.isKnownHole((long) page * PAGE_BYTES, PAGE_BYTES)) {
-      mapUpTo(page);
+
       setFirstState(page, PRESENT);
       return;
     }
@@ -103,16 +113,13 @@ final class ChecksumFile implements Closeable {
     }
   }
 
-  /**
-   * Adds a page in which all blocks have the same checksum. Must not run concurrently with a
-   * remapping, which sets the file's length.
-   */
-  synchronized void addPage(int page, long sum) throws IOException {
+  /** Adds a page in which all blocks have the same checksum. */
+  void addPage(int page, long sum) throws IOException {
     long[] sums = new long[BLOCKS_PER_PAGE];
     Arrays.fill(sums, sum);
     try {
       write(page * BLOCKS_PER_PAGE, sums, false);
-      mapUpTo(page);
+
       setState(page, PRESENT);
     } catch (IOException e) {
       setState(page, NOT_LOOKED_AT); // a part of it may be there
@@ -141,10 +148,7 @@ final class ChecksumFile implements Closeable {
     if (!hasPage(first / BLOCKS_PER_PAGE)) {
       return new long[count];
     }
-    ByteBuffer mapped = mapping;
-    if (mapped != null) {
-      return unsealed(mapped, first * Long.BYTES, first, count);
-    }
+
     return ChecksumCache.isInOneLine(first, count)
         ? cache.get(key, first, count, from -> read(from, ChecksumCache.LINE_BLOCKS, mayWait))
         : read(first, count, mayWait);
@@ -153,17 +157,23 @@ final class ChecksumFile implements Closeable {
   private long @Nullable [] read(int first, int count, boolean mayWait) throws IOException {
     ByteBuffer bytes = SCRATCH.get().clear().limit(count * Long.BYTES);
     if (mayWait) {
-      file.read(bytes, (long) first * Long.BYTES);
+      file.readBesideBadSectors(bytes, (long) first * Long.BYTES);
     } else if (!file.readCached(bytes, (long) first * Long.BYTES)) {
       return null;
     }
-    return unsealed(bytes, 0, first, count);
-  }
-
-  private static long[] unsealed(ByteBuffer bytes, int at, int first, int count) {
     long[] sums = new long[count];
+    boolean isDamaged = false;
     for (int i = 0; i < count; i++) {
-      sums[i] = BlockChecksum.unseal(bytes.getLong(at + i * Long.BYTES), first + i);
+      long stored = bytes.getLong(i * Long.BYTES);
+      sums[i] = BlockChecksum.unseal(stored, first + i);
+      isDamaged |= stored != 0 && sums[i] == BlockChecksum.NONE;
+    }
+    if (isDamaged && damagedPages.add(first / BLOCKS_PER_PAGE) && damagedPages() <= MAX_LOGGED) {
+      LOG.warn(
+          "page {} of {} is damaged, so up to {} blocks have no checksum until the next scrub; check the disk",
+          first / BLOCKS_PER_PAGE,
+          path,
+          BLOCKS_PER_PAGE);
     }
     return sums;
   }
@@ -189,18 +199,9 @@ final class ChecksumFile implements Closeable {
 
   /** The stored value survives a process crash. */
   void put(int first, long... sums) throws IOException {
-    if (!hasPage(first / BLOCKS_PER_PAGE)) {
-      return;
-    }
-    ByteBuffer bytes = mapping;
-    if (bytes == null || !hasRoom.getAsBoolean()) {
+    if (hasPage(first / BLOCKS_PER_PAGE)) {
       write(first, sums, false);
-      return;
     }
-    for (int i = 0; i < sums.length; i++) {
-      bytes.putLong((first + i) * Long.BYTES, BlockChecksum.seal(sums[i], first + i));
-    }
-    noteChange();
   }
 
   private void noteChange() {
@@ -233,16 +234,8 @@ final class ChecksumFile implements Closeable {
 
   @Override
   public void close() throws IOException {
-    mapping = null;
-    file.close();
-  }
 
-  /** The mapping doubles, as a process may have only so many. The shorter ones stay valid. */
-  private synchronized void mapUpTo(int page) throws IOException {
-    ByteBuffer mapped = mapping;
-    if (mapped == null || mapped.capacity() <= page * PAGE_BYTES) {
-      mapping = file.map(Math.max(1, 2 * Integer.highestOneBit(page)) * PAGE_BYTES);
-    }
+    file.close();
   }
 
   private static ByteBuffer sealed(int first, long[] sums) {

@@ -36,6 +36,10 @@ public final class AioQueue {
   private static final Logger LOG = LoggerFactory.getLogger(AioQueue.class);
 
   public static final int MAX_BYTES = 16 << 10;
+
+  /** A thread that got no queue tries again after this time. */
+  public static final Duration RETRY_AFTER = Duration.ofSeconds(10);
+
   private static final int DEPTH = 128;
   private static final int ALIGNMENT = 4096;
   private static final long LOOK_NANOS = Duration.ofMillis(10).toNanos();
@@ -73,6 +77,9 @@ public final class AioQueue {
 
   private static final Set<String> LOGGED = ConcurrentHashMap.newKeySet();
 
+  /** When this thread calls io_setup again. It fails while others use up fs.aio-max-nr. */
+  private static final FastThreadLocal<@Nullable Long> RETRY_AT = new FastThreadLocal<>();
+
   private static final FastThreadLocal<Optional<AioQueue>> OWN =
       new FastThreadLocal<>() {
         @Override
@@ -109,6 +116,11 @@ public final class AioQueue {
 
   /** Null if this thread drives no loop, or the system has no such calls, or refuses them. */
   public static @Nullable AioQueue ofThisThread() {
+    Long retryAt = RETRY_AT.get();
+    if (retryAt != null && System.nanoTime() - retryAt >= 0) {
+      RETRY_AT.remove();
+      OWN.remove();
+    }
     return OWN.get().orElse(null);
   }
 
@@ -122,6 +134,7 @@ public final class AioQueue {
         logOnce("the event loops don't use epoll");
       } else if (Calls.syscall(SETUP, DEPTH, queue.address + CONTEXT, 0, 0, 0) != 0) {
         logOnce("io_setup has failed with errno " + Native.getLastError());
+        RETRY_AT.set(System.nanoTime() + RETRY_AFTER.toNanos());
       } else {
         return queue;
       }

@@ -50,7 +50,7 @@ public record BadSectors(FileLayer layer, Path probe) {
    * anew, and the buffer gets zeros.
    */
   public ByteBuffer readOrEmpty(FileLayer.ExtentFile file, ByteBuffer sector) throws IOException {
-    if (!attempt(() -> file.read(sector.clear(), 0))) {
+    if (!attempt(() -> file.readBesideBadSectors(sector.clear(), 0))) {
       file.truncate(0);
       file.sync();
       file.read(sector.clear(), 0);
@@ -63,8 +63,7 @@ public record BadSectors(FileLayer layer, Path probe) {
       // Not zeros, which a file system may turn into a hole.
       ByteBuffer page = ByteBuffer.allocate(PAGE_BYTES).put(0, (byte) 1);
       file.writeDurably(page, PAGE_BYTES);
-      file.advise(PAGE_BYTES, PAGE_BYTES, false);
-      file.read(page.clear(), PAGE_BYTES);
+      file.readFromDisk(page.clear(), PAGE_BYTES);
     }
   }
 }

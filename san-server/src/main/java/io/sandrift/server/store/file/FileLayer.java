@@ -56,10 +56,18 @@ public interface FileLayer {
   }
 
   /**
-   * Whether the kernel has failed to write data to this file's file system, and this call hasn't
-   * reported that yet; false if that can't be told. Syncs the file system.
+   * Whether the kernel has failed to write data to this file's file system, and has told no program
+   * yet; false if that can't be told. Syncs the file system.
    */
   default boolean takeWriteFailure(Path file) {
+    return false;
+  }
+
+  /**
+   * Whether the kernel holds an unreported write error for any file beneath a directory, and clears
+   * all such errors. Linux keeps one for each file, and gives it to the next sync of any process.
+   */
+  default boolean takeFileErrors(Path directory) throws IOException {
     return false;
   }
 
@@ -76,7 +84,28 @@ public interface FileLayer {
     void read(ByteBuffer destination, long position) throws IOException;
 
     /**
-     * The same, unless that is known to need the disk.
+     * The same, but from the disk and not from the page cache. Linux first writes the dirty pages
+     * of the range. Only this read shows what the disk holds, and which blocks it can't read.
+     */
+    default void readFromDisk(ByteBuffer destination, long position) throws IOException {
+      read(destination, position);
+    }
+
+    /**
+     * As {@link #read}, but asks the disk for just this range if that fails. The page cache reads
+     * large folios, and one bad sector fails every read of its folio.
+     */
+    default void readBesideBadSectors(ByteBuffer destination, long position) throws IOException {
+      int start = destination.position();
+      try {
+        read(destination, position);
+      } catch (IOException e) {
+        readFromDisk(destination.position(start), position);
+      }
+    }
+
+    /**
+     * As {@link #read}, unless that is known to need the disk.
      *
      * @return false if {@link #read} has to do it; the buffer's position and bytes are then
      *     undefined
@@ -112,29 +141,6 @@ public interface FileLayer {
      */
     default CompletableFuture<Boolean> beginDurableWrite(ByteBuffer pages, long position) {
       return CompletableFuture.completedFuture(false);
-    }
-
-    /**
-     * Maps the beginning of the file, and lengthens it by a hole if need be. {@link #sync} covers
-     * what is stored there.
-     *
-     * @return null unless {@link #isHole} knows all holes, and writing over the rest takes no space
-     */
-    default @Nullable ByteBuffer map(int lengthBytes) throws IOException {
-      return null;
-    }
-
-    /**
-     * Whether {@link #mapWritten} may be used. Not where an overwrite takes space: a full disk
-     * would cause a SIGBUS, which Java throws as an InternalError at some later point.
-     */
-    default boolean isMappable() {
-      return false;
-    }
-
-    /** Maps a part that has been written. {@link #sync} covers what is stored there. */
-    default ByteBuffer mapWritten(long position, int lengthBytes) throws IOException {
-      throw new IOException("the file can't be mapped");
     }
 
     /** Whether a part surely has no blocks at all. */

@@ -3,17 +3,14 @@ package io.sandrift.server.store.file;
 import io.sandrift.server.store.file.FileLayer.ExtentFile;
 import java.io.Closeable;
 import java.io.IOException;
-import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
-import org.jspecify.annotations.Nullable;
 
 /**
- * A short log that survives a kill, but not a power cut. The file is mapped where that is safe, so
- * an entry costs no system call. Used by one thread at a time.
+ * A short log that survives a kill, but not a power cut. Used by one thread at a time.
  *
  * <pre>
  * end (4)  its complement (4),  then up to the end:  length (4)  CRC32C (4)  content
@@ -24,15 +21,15 @@ public final class Journal implements Closeable {
   private static final int HEADER_BYTES = Long.BYTES;
 
   private final ExtentFile file;
-  private final @Nullable ByteBuffer mapping;
+
   private int end;
 
   private Journal(ExtentFile file) throws IOException {
     this.file = file;
-    // Takes all space now: a store into a mapping can't report a full disk.
+    // Takes all space now, so that a full disk refuses no entry.
     file.write(ByteBuffer.allocate(FILE_BYTES).putLong(0, pair(HEADER_BYTES, ~HEADER_BYTES)), 0);
     file.sync();
-    this.mapping = file.map(FILE_BYTES);
+
     this.end = HEADER_BYTES;
   }
 
@@ -83,16 +80,12 @@ public final class Journal implements Closeable {
 
   /** A kill leaves all of the entry or none of it. */
   public void append(byte[] content) throws IOException {
-    if (mapping == null) {
-      file.write(
-          ByteBuffer.allocate(HEADER_BYTES + content.length)
-              .putLong(headerOf(content))
-              .put(content)
-              .flip(),
-          end);
-    } else {
-      mapping.putLong(end, headerOf(content)).put(end + HEADER_BYTES, content);
-    }
+    file.write(
+        ByteBuffer.allocate(HEADER_BYTES + content.length)
+            .putLong(headerOf(content))
+            .put(content)
+            .flip(),
+        end);
     setEnd(end + HEADER_BYTES + content.length);
   }
 
@@ -109,13 +102,7 @@ public final class Journal implements Closeable {
   }
 
   private void setEnd(int newEnd) throws IOException {
-    if (mapping == null) {
-      file.write(ByteBuffer.allocate(HEADER_BYTES).putLong(0, pair(newEnd, ~newEnd)), 0);
-    } else {
-      VarHandle.storeStoreFence();
-      mapping.putLong(0, pair(newEnd, ~newEnd));
-      VarHandle.storeStoreFence();
-    }
+    file.write(ByteBuffer.allocate(HEADER_BYTES).putLong(0, pair(newEnd, ~newEnd)), 0);
     end = newEnd;
   }
 

@@ -3,9 +3,9 @@ package io.sandrift.server.store.file;
 import com.sun.jna.LastErrorException;
 import com.sun.jna.Native;
 import com.sun.jna.Platform;
-import com.sun.jna.Pointer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A file's holes, writeback and cached pages, which Java has no calls for: a second descriptor of a
- * file that is open already. Safe for all threads, but for {@link #close}.
+ * file that is open already. Safe for all threads. Calls after {@link #close} fail, or do nothing.
  */
 final class LinuxFile implements AutoCloseable {
 
@@ -46,8 +46,11 @@ final class LinuxFile implements AutoCloseable {
   /** lseek(2): SEEK_DATA. */
   private static final int NEXT_DATA = 3;
 
-  /** madvise(2): MADV_RANDOM. */
-  private static final int RANDOM = 1;
+  /** open(2): O_DSYNC. */
+  private static final int DATA_SYNC = 0x1000;
+
+  /** sync_file_range(2): SYNC_FILE_RANGE_WAIT_BEFORE. */
+  private static final int AWAIT_EARLIER_WRITING = 1;
 
   /** sync_file_range(2): SYNC_FILE_RANGE_WRITE. */
   private static final int START_WRITING = 2;
@@ -66,10 +69,18 @@ final class LinuxFile implements AutoCloseable {
   /** EPERM, ENODEV, ENOSYS and EOPNOTSUPP: what those say that have no holes, or may not. */
   private static final Set<Integer> REFUSALS = Set.of(1, 19, 38, 95);
 
+  /** ENOMEM, ENFILE and EMFILE: an open that failed for these may succeed later. */
+  private static final Set<Integer> OUT_OF_RESOURCES = Set.of(12, 23, 24);
+
   static {
     NativeLibraries.locateJna();
   }
 
+  private interface Call<T extends @Nullable Object> {
+    T run() throws IOException;
+  }
+
+  private final Descriptors descriptors = new Descriptors(this::closeDescriptors);
   private final int descriptor;
   private final boolean setsAccessTime;
 
@@ -111,19 +122,56 @@ final class LinuxFile implements AutoCloseable {
   }
 
   /** Another descriptor of the same file, whatever its path has become. */
-  @Nullable LinuxFile reopen() {
-    return open(Path.of("/proc/self/fd/" + descriptor));
+  @Nullable LinuxFile reopen() throws IOException {
+    return whileOpen(() -> open(Path.of("/proc/self/fd/" + descriptor)));
   }
 
-  /** A descriptor that reads past the page cache, or -1. */
-  synchronized int directDescriptor() {
-    if (direct == null) {
-      direct =
-          Calls.open(
-              Native.toByteArray("/proc/self/fd/" + descriptor),
-              READ_WRITE | NO_ACCESS_TIME | DIRECT);
+  private <T extends @Nullable Object> T whileOpen(Call<T> call) throws IOException {
+    if (!descriptors.beginCall()) {
+      throw new ClosedChannelException();
     }
-    return direct;
+    try {
+      return call.run();
+    } catch (LastErrorException e) {
+      throw new IOException(e.getMessage(), e);
+    } finally {
+      descriptors.endCall();
+    }
+  }
+
+  /** A descriptor that bypasses the page cache, and whose writes are durable; or -1. */
+  int directDescriptor() {
+    if (DIRECT == 0 || !descriptors.beginCall()) {
+      return -1;
+    }
+    try {
+      return openDirect();
+    } finally {
+      descriptors.endCall();
+    }
+  }
+
+  private synchronized int openDirect() {
+    if (direct != null) {
+      return direct;
+    }
+    int opened =
+        Calls.open(
+            Native.toByteArray("/proc/self/fd/" + descriptor),
+            READ_WRITE | DIRECT | DATA_SYNC | (setsAccessTime ? 0 : NO_ACCESS_TIME));
+    if (opened >= 0 || !OUT_OF_RESOURCES.contains(Native.getLastError())) {
+      direct = opened;
+    }
+    return opened;
+  }
+
+  /** Reads past the page cache. Returns false if this file can't be read so. */
+  boolean readDirectly(ByteBuffer destination, long position) throws IOException {
+    return whileOpen(
+        () -> {
+          int opened = directDescriptor();
+          return opened >= 0 && DirectRead.read(opened, destination, position);
+        });
   }
 
   /**
@@ -133,6 +181,10 @@ final class LinuxFile implements AutoCloseable {
    * @return whether this file system can do so; nothing has changed if not
    */
   boolean punch(long position, long length) throws IOException {
+    return whileOpen(() -> punchHole(position, length));
+  }
+
+  private boolean punchHole(long position, long length) throws IOException {
     while (true) {
       try {
         checked(Calls.fallocate(descriptor, PUNCH_HOLE, position, length));
@@ -158,6 +210,9 @@ final class LinuxFile implements AutoCloseable {
    * behind the file's end, or fails; the kernel has then begun to fetch what is missing.
    */
   boolean readCached(ByteBuffer destination, long position) {
+    if (!descriptors.beginCall()) {
+      return false;
+    }
     try {
       long count = CachedReads.read(descriptor, destination, position);
       if (count == destination.remaining()) {
@@ -169,6 +224,8 @@ final class LinuxFile implements AutoCloseable {
       }
     } catch (LinkageError e) {
       knowsItsCache = false;
+    } finally {
+      descriptors.endCall();
     }
     return false;
   }
@@ -177,7 +234,7 @@ final class LinuxFile implements AutoCloseable {
   boolean sync(long position, long length) throws IOException {
     // mmap would set the access time, and so might wait for a disk with the process's memory
     // locked.
-    return !setsAccessTime && RangeSync.sync(descriptor, position, length);
+    return !setsAccessTime && whileOpen(() -> RangeSync.sync(descriptor, position, length));
   }
 
   void startWriteback(long position, long length) throws IOException {
@@ -185,7 +242,13 @@ final class LinuxFile implements AutoCloseable {
   }
 
   void advise(long position, long length, boolean isNeeded) {
-    Calls.posix_fadvise(descriptor, position, length, isNeeded ? WILL_NEED : DONT_NEED);
+    if (descriptors.beginCall()) {
+      try {
+        Calls.posix_fadvise(descriptor, position, length, isNeeded ? WILL_NEED : DONT_NEED);
+      } finally {
+        descriptors.endCall();
+      }
+    }
   }
 
   void awaitWriteback(long position, long length) throws IOException {
@@ -193,12 +256,27 @@ final class LinuxFile implements AutoCloseable {
   }
 
   private void syncRange(long position, long length, int flags) throws IOException {
+    int errno =
+        whileOpen(
+            () ->
+                Calls.sync_file_range(descriptor, position, length, flags) == 0
+                    ? 0
+                    : Native.getLastError());
+    if (errno != 0 && errno != EINTR && !REFUSALS.contains(errno)) {
+      throw failure(errno);
+    }
+  }
+
+  /**
+   * Writes the file's dirty pages, and returns whether any write of it has failed that nobody was
+   * told of. Unlike a sync, it doesn't flush the drive's cache.
+   */
+  boolean takeWriteError() {
     try {
-      checked(Calls.sync_file_range(descriptor, position, length, flags));
-    } catch (LastErrorException e) {
-      if (e.getErrorCode() != EINTR && !REFUSALS.contains(e.getErrorCode())) {
-        throw new IOException(e.getMessage(), e);
-      }
+      syncRange(0, 0, AWAIT_EARLIER_WRITING | START_WRITING | AWAIT_WRITING);
+      return false;
+    } catch (IOException e) {
+      return true;
     }
   }
 
@@ -215,58 +293,52 @@ final class LinuxFile implements AutoCloseable {
    * its own, and ext4 may write the inode with each sync: half as much again for a durable write.
    */
   long size() throws IOException {
-    try {
-      return checked(Calls.lseek(descriptor, 0, END));
-    } catch (LastErrorException e) {
-      throw new IOException(e.getMessage(), e);
-    }
+    return whileOpen(() -> sizeOf(descriptor));
+  }
+
+  static long sizeOf(int descriptor) {
+    return checked(Calls.lseek(descriptor, 0, END));
   }
 
   void setSize(long size) throws IOException {
-    try {
-      checked(Calls.ftruncate(descriptor, size));
-    } catch (LastErrorException e) {
-      throw new IOException(e.getMessage(), e);
-    }
+    whileOpen(() -> checked(Calls.ftruncate(descriptor, size)));
   }
 
   /** Whether there is no hole in a part of the file. */
-  boolean isSolid(long position, long length) {
+  boolean isSolid(long position, long length) throws IOException {
     // Fails with -1 behind the file's end.
     return nextHole(position) >= position + length;
   }
 
   /** Where the first data from a position on are, or -1. */
-  long nextData(long position) {
-    long data = Calls.lseek(descriptor, position, NEXT_DATA);
-    return data == -1 && Native.getLastError() != ENXIO ? position : data;
+  long nextData(long position) throws IOException {
+    return whileOpen(
+        () -> {
+          long data = Calls.lseek(descriptor, position, NEXT_DATA);
+          return data == -1 && Native.getLastError() != ENXIO ? position : data;
+        });
   }
 
   /** Where the first hole from a position on is, or -1 if that can't be told. */
-  long nextHole(long position) {
-    return Calls.lseek(descriptor, position, NEXT_HOLE);
+  long nextHole(long position) throws IOException {
+    return whileOpen(() -> Calls.lseek(descriptor, position, NEXT_HOLE));
   }
 
   /** Whether a part of the file surely has no data. */
-  boolean isHole(long position, long length) {
+  boolean isHole(long position, long length) throws IOException {
     long data = nextData(position);
     return data == -1 || (data > position && data >= position + length);
   }
 
-  /**
-   * Has a mapping read page by page. What is read ahead comes in larger folios, and a store into
-   * one takes space for all its holes.
-   */
-  static void readNothingAhead(ByteBuffer mapping) {
-    Calls.madvise(Native.getDirectBufferPointer(mapping), mapping.capacity(), RANDOM);
+  @Override
+  public void close() {
+    descriptors.close();
   }
 
-  @Override
-  public synchronized void close() {
+  private synchronized void closeDescriptors() {
     if (direct != null && direct >= 0) {
       Calls.close(direct);
     }
-    direct = -1;
     Calls.close(descriptor);
   }
 
@@ -310,8 +382,6 @@ final class LinuxFile implements AutoCloseable {
     static native int posix_fadvise(int descriptor, long position, long length, int advice);
 
     static native int syncfs(int descriptor);
-
-    static native int madvise(Pointer address, long length, int advice);
 
     static native int close(int descriptor);
 

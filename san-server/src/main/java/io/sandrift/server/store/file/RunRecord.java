@@ -8,28 +8,41 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.zip.CRC32C;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Decides whether the last run's unsynced writes may be lost: after a reboot or a possible remount
  * without an orderly stop, and after a failed sync. The store, the ledger and the notices to hosts
  * all go by this one answer. Safe for all threads.
  *
- * <p>The file is one sector of lines. One that is missing or says anything else counts as a loss.
+ * <p>The file is one sector of lines. One that is missing counts as a loss. One that is empty or
+ * damaged counts as a failed sync.
  *
  * <pre>
  *   closed | sync failed | running BOOT-ID
  *   mount MOUNT-ID                           while running, if it is known
  *   loss unreported                          until {@link #noteLossReported}
  *   stale cache CACHE-ID                     after a failed sync, until a reboot or remount
+ *   checksum CRC32C                          of the lines before it; versions up to 0.6 lack it
  * </pre>
  */
 public final class RunRecord {
+
+  private static final Logger LOG = LoggerFactory.getLogger(RunRecord.class);
 
   private static final int SECTOR_BYTES = 512;
   private static final String CLOSED = "closed";
   private static final String SYNC_FAILED = "sync failed";
   private static final String MOUNT = "mount ";
   private static final String LOSS_UNREPORTED = "loss unreported";
+
+  private static final String CHECKSUM = "checksum ";
+  private static final Pattern KNOWN_LINE =
+      Pattern.compile("closed|sync failed|loss unreported|(running|mount|stale cache) .*");
+  private static final int WRITE_ATTEMPTS = 3;
 
   private final FileLayer layer;
   private final Path path;
@@ -51,7 +64,20 @@ public final class RunRecord {
   }
 
   /**
-   * Whether all that the last run wrote is still there, synced or not. To be called first.
+   * Clears the write errors that the kernel has kept from the last run, and records any as a failed
+   * sync. Each would otherwise fail one sync of this run. To be called before anything is synced.
+   */
+  public synchronized void collectEarlierErrors() throws IOException {
+    if (layer.takeFileErrors(Objects.requireNonNull(path.toAbsolutePath().getParent()))) {
+      List<String> lines = read();
+      if (!lines.isEmpty() && !lines.contains(CLOSED)) {
+        noteFailedSync();
+      }
+    }
+  }
+
+  /**
+   * Whether all that the last run wrote is still there, synced or not. To be called next.
    *
    * @param isFailureNoted whether the ledger has a note of a failed sync. If the store has closed,
    *     that sync was the ledger's own.
@@ -108,8 +134,20 @@ public final class RunRecord {
     write(CLOSED);
   }
 
-  /** The kernel drops what it can't write, so that this is as bad as a power cut. */
-  public void noteFailedSync() throws IOException {
+  /**
+   * The kernel drops what it can't write, so that this is as bad as a power cut.
+   *
+   * <p>The drive that has failed a sync is likely to refuse this write too. So the file is emptied
+   * first. That only changes metadata, which a file system either keeps or shuts down over.
+   */
+  public synchronized void noteFailedSync() throws IOException {
+    if (!state.equals(SYNC_FAILED)) {
+      try {
+        layer.empty(path);
+      } catch (IOException e) {
+        LOG.debug("{} isn't durably empty", path, e);
+      }
+    }
     write(SYNC_FAILED);
   }
 
@@ -138,7 +176,21 @@ public final class RunRecord {
     try (ExtentFile file = layer.open(path)) {
       BadSectors.beside(layer, path).readOrEmpty(file, found);
     }
-    return new String(found.array(), StandardCharsets.UTF_8).lines().toList();
+    String text = new String(found.array(), StandardCharsets.UTF_8).replaceFirst("\0+$", "");
+    int checksumAt = text.indexOf(CHECKSUM);
+    String content = checksumAt < 0 ? text : text.substring(0, checksumAt);
+    List<String> lines = content.lines().toList();
+    boolean isWhole =
+        !lines.isEmpty()
+            && lines.stream().allMatch(KNOWN_LINE.asMatchPredicate())
+            && (checksumAt < 0 || text.equals(withChecksum(content)));
+    return isWhole ? lines : List.of(SYNC_FAILED);
+  }
+
+  private static String withChecksum(String content) {
+    CRC32C crc = new CRC32C();
+    crc.update(content.getBytes(StandardCharsets.UTF_8));
+    return content + CHECKSUM + Long.toHexString(crc.getValue()) + "\n";
   }
 
   private synchronized void write(String newState) throws IOException {
@@ -148,10 +200,21 @@ public final class RunRecord {
             + "\n"
             + (hasUnreportedLoss ? LOSS_UNREPORTED + "\n" : "")
             + (followsFailedSync && !cacheId().isEmpty() ? staleCache() + "\n" : "");
+    ByteBuffer sector =
+        ByteBuffer.wrap(
+            Arrays.copyOf(withChecksum(text).getBytes(StandardCharsets.UTF_8), SECTOR_BYTES));
+    ByteBuffer stored = ByteBuffer.allocate(SECTOR_BYTES);
     try (ExtentFile file = layer.open(path)) {
-      file.write(
-          ByteBuffer.wrap(Arrays.copyOf(text.getBytes(StandardCharsets.UTF_8), SECTOR_BYTES)), 0);
-      file.sync();
+      // If the drive dropped this write, "closed" could stay, and hide the next power cut.
+      for (int attempt = 0; attempt < WRITE_ATTEMPTS; attempt++) {
+        file.write(sector.clear(), 0);
+        file.sync();
+        if (BadSectors.beside(layer, path).attempt(() -> file.readFromDisk(stored.clear(), 0))
+            && stored.clear().equals(sector.clear())) {
+          return;
+        }
+      }
     }
+    throw new IOException(path + " doesn't keep what is written to it; check the disk");
   }
 }

@@ -4,9 +4,12 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import io.sandrift.load.json.Json;
 import io.sandrift.volume.files.DurableFiles;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.UUID;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What {@code store.json} says.
@@ -25,10 +28,20 @@ public record Superblock(int format, String id) {
   /** The same with a journal that a start must replay. An orderly stop goes back to format 2. */
   private static final int JOURNAL_FORMAT = 3;
 
-  /** Added to any of these while a start must replay the write log, until an orderly stop. */
-  private static final int WITH_LOG = 3;
+  /**
+   * Added to any of these while a start must replay the write log, until an orderly stop. Versions
+   * 0.5 and 0.6 added 3 for their log, whose batches had another checksum.
+   */
+  private static final int WITH_LOG = 6;
 
   private static final int NEWEST_FORMAT = JOURNAL_FORMAT + WITH_LOG;
+
+  /**
+   * The file's fields.
+   *
+   * @param checksum of the two others; versions up to 0.6 write none
+   */
+  private record Stored(int format, String id, @Nullable String checksum) {}
 
   public boolean hasJournal() {
     return formatWithoutLog() == JOURNAL_FORMAT;
@@ -39,7 +52,13 @@ public record Superblock(int format, String id) {
   }
 
   private int formatWithoutLog() {
-    return hasLog() ? format - WITH_LOG : format;
+    return (format - 1) % JOURNAL_FORMAT + 1;
+  }
+
+  private String checksum() {
+    CRC32C crc = new CRC32C();
+    crc.update((format + " " + id).getBytes(StandardCharsets.UTF_8));
+    return Long.toHexString(crc.getValue());
   }
 
   /** Reads the file, or writes a new one if the directory has no store yet. */
@@ -50,7 +69,8 @@ public record Superblock(int format, String id) {
         created.write(file);
         return created;
       }
-      Superblock read = read(file);
+      Stored stored = readStored(file);
+      Superblock read = new Superblock(stored.format, stored.id);
       if (read.format < FORMAT || read.format > NEWEST_FORMAT) {
         throw new StoreException(
             file
@@ -61,6 +81,11 @@ public record Superblock(int format, String id) {
                 + " to "
                 + NEWEST_FORMAT
                 + " only; start the version that wrote it, or a newer one");
+      }
+      if (stored.checksum != null && !stored.checksum.equals(read.checksum())) {
+        throw new StoreException(
+            file
+                + " is damaged: it doesn't match its checksum. Nothing was changed; restore it from a backup");
       }
       return read;
     } catch (JsonProcessingException e) {
@@ -78,23 +103,28 @@ public record Superblock(int format, String id) {
   /** Changes the format durably, like the next method. One thread at a time calls them. */
   public static void setJournal(Path file, boolean hasJournal) throws IOException {
     Superblock now = read(file);
-    now.with(hasJournal ? JOURNAL_FORMAT : LAYERED_FORMAT, now.hasLog()).write(file);
+    int forLog = now.format - now.formatWithoutLog();
+    new Superblock((hasJournal ? JOURNAL_FORMAT : LAYERED_FORMAT) + forLog, now.id).write(file);
   }
 
   public static void setLog(Path file, boolean hasLog) throws IOException {
     Superblock now = read(file);
-    now.with(now.formatWithoutLog(), hasLog).write(file);
-  }
-
-  private Superblock with(int withoutLog, boolean hasLog) {
-    return new Superblock(hasLog ? withoutLog + WITH_LOG : withoutLog, id);
+    new Superblock(now.formatWithoutLog() + (hasLog ? WITH_LOG : 0), now.id).write(file);
   }
 
   private static Superblock read(Path file) throws IOException {
-    return Json.MAPPER.readValue(Files.readAllBytes(file), Superblock.class);
+    try {
+      return readOrCreate(file, false);
+    } catch (StoreException e) {
+      throw e.getCause() instanceof IOException cause ? cause : new IOException(e.getMessage(), e);
+    }
+  }
+
+  private static Stored readStored(Path file) throws IOException {
+    return Json.MAPPER.readValue(Files.readAllBytes(file), Stored.class);
   }
 
   private void write(Path file) throws IOException {
-    DurableFiles.replace(file, Json.bytes(this));
+    DurableFiles.replace(file, Json.bytes(new Stored(format, id, checksum())));
   }
 }

@@ -8,17 +8,20 @@ import static java.nio.file.StandardOpenOption.WRITE;
 import com.sun.nio.file.ExtendedOpenOption;
 import io.sandrift.volume.files.DurableFiles;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,24 +31,32 @@ public final class SystemFiles implements FileLayer {
   private static final Logger LOG = LoggerFactory.getLogger(SystemFiles.class);
   private static final int PAGE_BYTES = 4096;
 
+  /** The largest folio of the page cache. */
+  private static final long FOLIO_BYTES = 2 << 20;
+
+  /**
+   * The file systems that are known to sync an asynchronous write with RWF_DSYNC. FUSE only passes
+   * the flag to its daemon, and fuse-overlayfs and virtiofsd ignore it.
+   */
+  private static final Set<String> WITH_DURABLE_AIO = Set.of("ext4", "xfs");
+
   /** EINTR, EAGAIN, EINVAL, ENOSPC, EOPNOTSUPP and EDQUOT: they tell of no failed sync. */
   private static final Set<Long> HARMLESS_ERRORS = Set.of(4L, 11L, 22L, 28L, 95L, 122L);
 
   /** By directory, since each look-up reads the table of all mounts. */
   private final Map<Path, String> fileSystems = new ConcurrentHashMap<>();
 
-  private final boolean mayMap;
+  private final boolean mayBlockLoops;
 
   public SystemFiles() {
     this(true);
   }
 
   /**
-   * @param mayMap false for a disk that must not stop the process if it hangs. A thread that waits
-   *     in a page fault reaches no safepoint, so the next garbage collection stops all others.
+   * @param mayBlockLoops false for a disk that must not stop an event loop if it hangs
    */
-  public SystemFiles(boolean mayMap) {
-    this.mayMap = mayMap;
+  public SystemFiles(boolean mayBlockLoops) {
+    this.mayBlockLoops = mayBlockLoops;
   }
 
   @Override
@@ -105,6 +116,27 @@ public final class SystemFiles implements FileLayer {
     }
   }
 
+  @Override
+  public boolean takeFileErrors(Path directory) throws IOException {
+    List<Path> files;
+    try (Stream<Path> all = Files.walk(directory, 2)) {
+      // To close any descriptor of a file would release this process's lock on it.
+      files =
+          all.filter(Files::isRegularFile)
+              .filter(file -> !String.valueOf(file.getFileName()).equalsIgnoreCase("lock"))
+              .toList();
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
+    boolean hasFailed = false;
+    for (Path file : files) {
+      try (LinuxFile linux = LinuxFile.open(file)) {
+        hasFailed |= linux != null && linux.takeWriteError();
+      }
+    }
+    return hasFailed;
+  }
+
   private String fileSystemOf(Path file) throws IOException {
     Path directory = file.resolveSibling(".");
     String type = fileSystems.get(directory);
@@ -122,13 +154,22 @@ public final class SystemFiles implements FileLayer {
     return bytes > 0 ? bytes : Files.getFileStore(directory).getUsableSpace();
   }
 
+  static boolean hasDurableAio(String fileSystem) {
+    return WITH_DURABLE_AIO.contains(fileSystem);
+  }
+
   private final class SystemFile implements ExtentFile {
 
     private final Path path;
     private final FileChannel channel;
     private final @Nullable LinuxFile linux;
     private final boolean isInPlace;
-    private final boolean skipsCache;
+
+    /**
+     * Also needs O_DIRECT: a cached write could bring back old bytes of a block that both touch.
+     */
+    private final boolean writesAsynchronously;
+
     private final @Nullable GrowthAhead growth;
 
     /** Whether the file's name is known to be durable, which a sync of the file doesn't promise. */
@@ -145,7 +186,7 @@ public final class SystemFiles implements FileLayer {
         @Nullable LinuxFile linux,
         String fileSystem,
         boolean skipsCache) {
-      this.skipsCache = skipsCache;
+      this.writesAsynchronously = skipsCache && hasDurableAio(fileSystem);
       this.path = path;
       this.channel = channel;
       this.linux = linux;
@@ -175,13 +216,26 @@ public final class SystemFiles implements FileLayer {
     }
 
     @Override
+    public void readFromDisk(ByteBuffer destination, long position) throws IOException {
+      if (linux != null && linux.readDirectly(destination, position)) {
+        SimulatedSlowDisk.access(path);
+        return;
+      }
+      // Linux drops only the folios that a range covers whole.
+      long from = position - position % FOLIO_BYTES;
+      long end = (position + destination.remaining() + FOLIO_BYTES - 1) & -FOLIO_BYTES;
+      advise(from, end - from, false);
+      read(destination, position);
+    }
+
+    @Override
     public boolean readCached(ByteBuffer destination, long position) throws IOException {
       if (SimulatedSlowDisk.holds(path)) {
         return false;
       }
       if (linux == null || !linux.knowsItsCache() || !destination.isDirect() || !channel.isOpen()) {
         // A disk that must stop nobody can't be read on the chance that it is fast.
-        return mayMap && ExtentFile.super.readCached(destination, position);
+        return mayBlockLoops && ExtentFile.super.readCached(destination, position);
       }
       return linux.readCached(destination, position);
     }
@@ -228,8 +282,7 @@ public final class SystemFiles implements FileLayer {
     @Override
     public CompletableFuture<Boolean> beginDurableWrite(ByteBuffer pages, long position) {
       CompletableFuture<Boolean> written = new CompletableFuture<>();
-      // A cached write could otherwise bring back the old bytes of a block that both touch.
-      int descriptor = skipsCache ? directDescriptor() : -1;
+      int descriptor = writesAsynchronously ? directDescriptor() : -1;
       AioQueue queue = descriptor >= 0 ? AioQueue.ofThisThread() : null;
       LongConsumer ended =
           result -> {
@@ -245,27 +298,6 @@ public final class SystemFiles implements FileLayer {
         written.complete(false);
       }
       return written;
-    }
-
-    @Override
-    public @Nullable ByteBuffer map(int lengthBytes) throws IOException {
-      // A file system that makes holes also tells where they are.
-      if (!isMappable() || !punch(FILE_BYTES, PAGE_BYTES)) {
-        return null;
-      }
-      ByteBuffer mapping = channel.map(FileChannel.MapMode.READ_WRITE, 0, lengthBytes);
-      LinuxFile.readNothingAhead(mapping);
-      return mapping;
-    }
-
-    @Override
-    public boolean isMappable() {
-      return mayMap && isInPlace;
-    }
-
-    @Override
-    public ByteBuffer mapWritten(long position, int lengthBytes) throws IOException {
-      return channel.map(FileChannel.MapMode.READ_WRITE, position, lengthBytes);
     }
 
     @Override
@@ -299,7 +331,7 @@ public final class SystemFiles implements FileLayer {
     }
 
     @Override
-    public boolean isSolid(long position, long length) {
+    public boolean isSolid(long position, long length) throws IOException {
       return isInPlace && linux != null && linux.isSolid(position, length);
     }
 

@@ -1,9 +1,9 @@
 package io.sandrift.server.store.log;
 
-import io.sandrift.server.store.file.FileLayer.ExtentFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.function.LongConsumer;
+import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
 
 /**
@@ -11,10 +11,13 @@ import java.util.zip.CRC32C;
  * earlier one. Used by one thread at a time.
  *
  * <pre>
- *   CRC32C of the rest (4)  length (4)  salt (8)  position (8),  then any of these:
+ *   checksum of the rest (4)  length (4)  salt (8)  position (8),  then any of these:
  *     number (8)  {@link LogRecord}  data      a write
  *     negated number (8)                       the revocation of that write
  * </pre>
+ *
+ * <p>The checksum is a CRC32C xor a CRC32, since hosts' data may contain their own CRC32C. A log of
+ * version 0.5 or 0.6 has only the CRC32C.
  *
  * <p>The first entry tells the {@link #sumOfPage} of what lay behind the batch when it was written.
  * It has the form of a revocation of a write that doesn't exist, so that version 0.5 ignores it.
@@ -44,7 +47,7 @@ final class LogBatch {
 
   /** What a write takes of the ring if it has a batch to itself. */
   static int mostBytesOf(LogRecord record) {
-    return LogHeader.inPages(ENTRIES + Long.BYTES + record.encodedBytes() + record.length());
+    return LogHeader.inPages(ENTRIES + Long.BYTES + record.encodedBytes() + record.dataBytes());
   }
 
   int length() {
@@ -94,7 +97,7 @@ final class LogBatch {
     bytes.putInt(CONTENT, NEXT_SUM_MARK);
     bytes.putInt(
         CONTENT + Integer.BYTES, pageSums[header.pageOf(header.after(position, length()))]);
-    bytes.putInt(0, crc());
+    bytes.putInt(0, crc(header));
     return bytes.slice(0, LogHeader.inPages(length()));
   }
 
@@ -108,7 +111,7 @@ final class LogBatch {
   }
 
   /** Reads what is at a position: all of a batch of this lap, or else one sector. */
-  void read(ExtentFile file, LogHeader header, long position) throws IOException {
+  void read(ReadAhead file, LogHeader header, long position) throws IOException {
     file.read(bytes.clear().limit(SECTOR_BYTES), header.offsetOf(position));
     if (begins(header, position)) {
       int length = bytes.getInt(LENGTH);
@@ -129,7 +132,7 @@ final class LogBatch {
   }
 
   boolean isWhole(LogHeader header, long position) {
-    return begins(header, position) && bytes.getInt(0) == crc();
+    return begins(header, position) && bytes.getInt(0) == crc(header);
   }
 
   /** Whether what was read has that sum, or the sum is unknown. */
@@ -150,15 +153,19 @@ final class LogBatch {
         revocations.accept(-number);
       } else {
         LogRecord record = LogRecord.decode(in);
-        writes.read(number, record, in.slice(in.position(), record.length()));
-        in.position(in.position() + record.length());
+        writes.read(number, record, in.slice(in.position(), record.dataBytes()));
+        in.position(in.position() + record.dataBytes());
       }
     }
   }
 
-  private int crc() {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes.slice(LENGTH, length() - LENGTH));
-    return (int) crc.getValue();
+  private int crc(LogHeader header) {
+    CRC32C castagnoli = new CRC32C();
+    castagnoli.update(bytes.slice(LENGTH, length() - LENGTH));
+    CRC32 ieee = new CRC32();
+    if (!header.isOfOldFormat()) {
+      ieee.update(bytes.slice(LENGTH, length() - LENGTH));
+    }
+    return (int) (castagnoli.getValue() ^ ieee.getValue());
   }
 }

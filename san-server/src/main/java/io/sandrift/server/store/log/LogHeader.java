@@ -21,8 +21,15 @@ import org.jspecify.annotations.Nullable;
  * @param salt new in each run, so that neither old batches nor a host's data can pass for a batch
  * @param tail the position of the oldest batch that counts
  * @param tailSum see {@link LogBatch#sumOfPage}; 0 if it is unknown
+ * @param isOfOldFormat whether version 0.5 or 0.6 wrote the log. Its batches then have another
+ *     checksum, and it has no overwrite notices.
  */
-record LogHeader(long salt, int ringBytes, long tail, State state, int tailSum) {
+record LogHeader(
+    long salt, int ringBytes, long tail, State state, int tailSum, boolean isOfOldFormat) {
+
+  LogHeader(long salt, int ringBytes, long tail, State state, int tailSum) {
+    this(salt, ringBytes, tail, state, tailSum, false);
+  }
 
   enum State {
     LIVE,
@@ -75,7 +82,7 @@ record LogHeader(long salt, int ringBytes, long tail, State state, int tailSum) 
 
   private ByteBuffer encode(ByteBuffer page) {
     page.clear().putLong(salt).putInt(ringBytes).putLong(tail).put((byte) STATES.indexOf(state));
-    SealedSector.seal(page.putInt(tailSum));
+    SealedSector.seal(page.putInt(tailSum).put((byte) (isOfOldFormat ? 0 : 1)));
     return page;
   }
 
@@ -124,14 +131,15 @@ record LogHeader(long salt, int ringBytes, long tail, State state, int tailSum) 
     ByteBuffer sector = SealedSector.empty();
     for (int copy = 0; copy < COPIES; copy++) {
       long offset = (long) copy * PAGE_BYTES;
-      if (badSectors.attempt(() -> file.read(sector.clear(), offset))
+      if (badSectors.attempt(() -> file.readFromDisk(sector.clear(), offset))
           && SealedSector.isWhole(sector.clear())) {
         return new LogHeader(
             sector.getLong(),
             sector.getInt(),
             sector.getLong(),
             STATES.get(sector.get()),
-            sector.getInt());
+            sector.getInt(),
+            sector.get() == 0);
       }
     }
     return null;

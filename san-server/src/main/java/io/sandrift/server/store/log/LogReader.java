@@ -31,6 +31,8 @@ public final class LogReader {
   }
 
   private final ExtentFile file;
+  private final ReadAhead fromDisk;
+  private final Overwrites overwrites = new Overwrites();
   private final BadSectors badSectors;
   private final LogHeader header;
   private final LogBatch batch = new LogBatch();
@@ -45,7 +47,7 @@ public final class LogReader {
     this.badSectors = badSectors;
     this.file = file;
     file.sync(); // a killed process may have left a batch in the drive's cache
-    file.advise(0, file.size(), true);
+    this.fromDisk = new ReadAhead(file);
     LogHeader found = LogHeader.read(file, badSectors);
     this.header = found != null ? found : new LogHeader(0, 0, 0, State.DAMAGED, 0);
     this.isDamaged = header.isDamaged() || file.size() < LogHeader.fileBytes(header.ringBytes());
@@ -60,7 +62,7 @@ public final class LogReader {
       if (isRead && batch.isWhole(header, at)) {
         isDamaged |= at != expected;
         positions.add(at);
-        batch.forEach((number, record, data) -> records.add(record), revoked::add);
+        batch.forEach((number, record, data) -> note(number, record), revoked::add);
         expected = header.after(at, batch.length());
         expectedSum = batch.nextSum();
         at = expected;
@@ -68,6 +70,14 @@ public final class LogReader {
         isDamaged = isDamaged || (at == expected && !(isRead && isEnd(at, expectedSum)));
         at += LogHeader.PAGE_BYTES;
       }
+    }
+  }
+
+  private void note(long number, LogRecord record) {
+    if (record.isNotice()) {
+      overwrites.add(number, record);
+    } else {
+      records.add(record);
     }
   }
 
@@ -82,7 +92,7 @@ public final class LogReader {
 
   /** Returns false for a bad sector. */
   private boolean read(long position) throws IOException {
-    return badSectors.attempt(() -> batch.read(file, header, position));
+    return badSectors.attempt(() -> batch.read(fromDisk, header, position));
   }
 
   /** Whether records may be missing. */
@@ -95,20 +105,36 @@ public final class LogReader {
     return records;
   }
 
-  /** Hands over the writes that the store may lack, oldest first. */
-  public void replay(Replay store) throws IOException {
+  /**
+   * Hands over the writes that the store may lack, oldest first.
+   *
+   * @param hasLostCache if not, the parts that the page cache has newer data for are left out
+   */
+  public void replay(Replay store, boolean hasLostCache) throws IOException {
     for (long position : header.isLive() ? positions : List.<Long>of()) {
       if (!read(position) || !batch.isWhole(header, position)) {
         throw new IOException("the write log gives other bytes at each reading; check the disk");
       }
       batch.forEach(
           (number, record, data) -> {
-            if (!revoked.contains(number)) {
-              store.write(record, data);
+            if (!record.isNotice() && !revoked.contains(number)) {
+              for (LogRecord part : hasLostCache ? List.of(record) : remainsOf(number, record)) {
+                store.write(part, data.slice(part.offset() - record.offset(), part.length()));
+              }
             }
           },
           number -> {});
     }
+  }
+
+  /** An old log doesn't tell which of its writes were overwritten, so none may be repeated. */
+  private List<LogRecord> remainsOf(long number, LogRecord write) {
+    return header.isOfOldFormat() ? List.of() : overwrites.remainsOf(number, write);
+  }
+
+  /** Whether the store may lack some of the records' writes, or have them unsynced. */
+  public boolean isLive() {
+    return header.isLive();
   }
 
   /** To be called before the replay goes on: the next replay might not notice the loss. */
@@ -128,7 +154,13 @@ public final class LogReader {
   }
 
   private void setState(State state) throws IOException {
-    new LogHeader(header.salt(), header.ringBytes(), header.tail(), state, header.tailSum())
+    new LogHeader(
+            header.salt(),
+            header.ringBytes(),
+            header.tail(),
+            state,
+            header.tailSum(),
+            header.isOfOldFormat())
         .writeAtStart(file, badSectors);
   }
 }

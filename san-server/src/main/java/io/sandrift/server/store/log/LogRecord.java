@@ -14,10 +14,38 @@ import org.jspecify.annotations.Nullable;
  *   views (1), and for each from the root on:  branch (8)  from (8)  to (8)
  * </pre>
  *
+ * <p>An <em>overwrite notice</em> has no data, and its length is stored negated. It says that a
+ * change which bypassed the log has replaced this range of all earlier records. That change may be
+ * only in the page cache, so the notice counts after a kill, and not after a power cut.
+ *
  * @param offset in bytes within the unit
  */
 public record LogRecord(
-    VolumeId lineage, View view, long unit, int offset, int length, Grains grains) {
+    VolumeId lineage,
+    View view,
+    long unit,
+    int offset,
+    int length,
+    Grains grains,
+    boolean isNotice) {
+
+  /** A write. */
+  public LogRecord(VolumeId lineage, View view, long unit, int offset, int length, Grains grains) {
+    this(lineage, view, unit, offset, length, grains, false);
+  }
+
+  public static LogRecord overwriteNotice(VolumeId lineage, long unit, int offset, int length) {
+    return new LogRecord(lineage, View.PLAIN, unit, offset, length, Grains.NONE, true);
+  }
+
+  /** The write of a part of this one's data, between two indices in them. */
+  LogRecord part(int from, int to) {
+    return new LogRecord(lineage, view, unit, offset + from, to - from, grains);
+  }
+
+  int dataBytes() {
+    return isNotice ? 0 : length;
+  }
 
   /** The grains of a replica that a resync must compare because of this write. */
   public record Grains(int partition, int first, int count) {
@@ -36,7 +64,7 @@ public record LogRecord(
   void encode(ByteBuffer out) {
     out.putLong(lineage.value().getMostSignificantBits());
     out.putLong(lineage.value().getLeastSignificantBits());
-    out.putLong(unit).putInt(offset).putInt(length);
+    out.putLong(unit).putInt(offset).putInt(isNotice ? -length : length);
     out.putInt(grains.partition).putInt(grains.first).putInt(grains.count);
     encode(out.put((byte) view.depth()), view);
   }
@@ -55,7 +83,7 @@ public record LogRecord(
     int length = in.getInt();
     Grains grains = new Grains(in.getInt(), in.getInt(), in.getInt());
     View view = decodeView(in, Byte.toUnsignedInt(in.get()));
-    return new LogRecord(lineage, view, unit, offset, length, grains);
+    return new LogRecord(lineage, view, unit, offset, Math.abs(length), grains, length < 0);
   }
 
   private static View decodeView(ByteBuffer in, int depth) {

@@ -152,7 +152,7 @@ public final class WriteLog<E extends LogEntry> {
     if (isRefusing
         || System.nanoTime() - restsUntilNanos < 0
         || usedBytes() + needed + LogBatch.MOST_BYTES > header.ringBytes()
-        || (record.length() > SHORT_WRITE_BYTES && !admitLongWrite())
+        || (record.dataBytes() > SHORT_WRITE_BYTES && !admitLongWrite())
         || !filling.addWrite(lastNumber + 1, record, data)) {
       return false;
     }

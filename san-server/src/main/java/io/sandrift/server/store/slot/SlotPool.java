@@ -6,6 +6,7 @@ import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.server.store.checksum.CheckedFile;
 import io.sandrift.server.store.checksum.CheckedFiles;
 import io.sandrift.server.store.checksum.ChecksumException;
+import io.sandrift.server.store.checksum.ReadSource;
 import io.sandrift.server.store.file.AioQueue;
 import io.sandrift.server.store.file.FileLayer;
 import io.sandrift.server.store.file.Zeros;
@@ -335,9 +336,14 @@ public final class SlotPool implements Closeable {
   }
 
   /** See {@link CheckedFile#rescue}. */
-  public long @Nullable [] rescue(long slot, int offset, ByteBuffer destination)
+  public long @Nullable [] rescue(long slot, int offset, ByteBuffer destination, ReadSource source)
       throws IOException {
-    return fileOf(slot).rescue(destination, position(slot) + offset);
+    return fileOf(slot).rescue(destination, position(slot) + offset, source);
+  }
+
+  /** See {@link CheckedFile#storedChecksums}. */
+  public long[] storedChecksums(long slot, int offset, int count) throws IOException {
+    return fileOf(slot).storedChecksums(position(slot) + offset, count);
   }
 
   /** See {@link CheckedFile#checksum}. */

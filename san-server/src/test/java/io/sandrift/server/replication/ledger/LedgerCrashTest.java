@@ -33,7 +33,7 @@ class LedgerCrashTest {
 
   private static void live(Random random) throws IOException {
     ScriptedDrive files = new ScriptedDrive();
-    files.isCopyOnWrite = random.nextBoolean();
+
     Ledger.open(files, Path.of("ledger"), STORE, "boot 0").close();
     List<Model> models = List.of(new Model(), new Model(), new Model());
     int boot = 0;

@@ -140,6 +140,7 @@ class LedgerFilesTest {
         all.add(Durably.marking(partition(ledger, number), lastGrain - number, 1));
       }
       assertThat(all).allMatch(CompletableFuture::join);
+      ledger.closeAfterStore();
     }
     try (Ledger ledger = open()) {
       for (int number = 2; number < 1024; number += 17) {

@@ -59,7 +59,7 @@ class LedgerTest {
     partition(0).dropMarks();
 
     assertThat(partition(0).record()).isEqualTo(RECORD);
-    assertThat(partition(0).marks().stream()).containsExactly(300, 301);
+    assertThat(partition(0).marks().stream()).contains(300, 301).hasSize(Span.REGION_GRAINS);
   }
 
   @Test
@@ -364,7 +364,7 @@ class LedgerTest {
     assertThat(Durably.marking(late, 300, 2).join()).isFalse();
     late.turnMarks();
     late.dropMarks();
-    ledger.close();
+    ledger.closeAfterStore();
     open();
 
     assertThat(partition(0).record()).isEqualTo(ReplicaRecord.NONE);
@@ -379,7 +379,7 @@ class LedgerTest {
     assertThatThrownBy(() -> ledger.delete(VOLUME)).isInstanceOf(UncheckedIOException.class);
     files.areSyncsFailing = false;
     Durably.mark(partition(0), 1);
-    ledger.close();
+    ledger.closeAfterStore();
     open();
 
     assertThat(partition(0).record()).isEqualTo(ReplicaRecord.NONE);

@@ -15,20 +15,13 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a crash leaves marked follows the writes, and not the volume's size. */
 @Tag("S11")
-@ParameterizedClass(name = "pages on the heap: {0}")
-@ValueSource(booleans = {false, true})
 class ResyncMarkBudgetTest {
   private static final VolumeId VOLUME = VolumeId.random();
   private static final int SPARE_GRAINS = ResyncMarkBudget.SPARE_REGIONS * Span.REGION_GRAINS;
   private static final int WRITES = 200;
-
-  @Parameter boolean isCopyOnWrite;
 
   private final ScriptedDrive files = new ScriptedDrive();
   private final GrainSet written = new GrainSet();
@@ -318,7 +311,6 @@ class ResyncMarkBudgetTest {
   }
 
   private void open(boolean hasLostWrites) throws IOException {
-    files.isCopyOnWrite = isCopyOnWrite;
     ledger =
         Ledger.open(
             files,

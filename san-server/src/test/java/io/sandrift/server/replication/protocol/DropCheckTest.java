@@ -219,6 +219,42 @@ class DropCheckTest {
     assertThat(copies.primary().awaitedForRepair()).containsExactly(a.id);
   }
 
+  @Test
+  void aCopyThatDiffersFromThePrimarysIsKept() {
+    copies.world.wantedReplicas = 2;
+    copies.disk(a).falsify(BAD, 9);
+
+    order(a, c, b);
+    order(a, c);
+
+    assertThat(copies.entry().replicas()).contains(b.id);
+    assertThat(copies.primary().keepsDifferingCopy()).isTrue();
+  }
+
+  @Test
+  void aNewCopyDoesNotHelpItsSourceToOutvoteTheOldOne() {
+    copies.world.wantedReplicas = 2;
+    copies.disk(a).falsify(BAD, 9);
+    order(a, c, b);
+
+    copies.compare(a);
+
+    assertThat(copies.disk(b).value(BAD)).isOne();
+  }
+
+  @Test
+  void aCopyThatDifferedIsDroppedOnceTheBlockIsWrittenAgain() {
+    copies.world.wantedReplicas = 2;
+    copies.disk(a).falsify(BAD, 9);
+    order(a, c, b);
+    order(a, c);
+
+    copies.fill(BAD, BAD + 1, 2);
+    order(a, c);
+
+    assertThat(copies.entry().replicas()).containsExactly(a.id, c.id);
+  }
+
   private void rebuildDamageWithoutB() {
     copies.pass(10); // clears the marks
 

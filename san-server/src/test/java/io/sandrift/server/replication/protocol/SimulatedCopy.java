@@ -1,6 +1,7 @@
 package io.sandrift.server.replication.protocol;
 
 import io.sandrift.server.store.checksum.Recency;
+import io.sandrift.server.store.checksum.SumKind;
 import io.sandrift.volume.lineage.View;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -449,7 +450,8 @@ final class SimulatedCopy implements LocalCopy {
   }
 
   @Override
-  public void digestViews(Range range, List<Long> views, boolean readsData, Consumer<Digest> then) {
+  public void digestViews(
+      Range range, List<Long> views, boolean readsData, SumKind sums, Consumer<Digest> then) {
     later(
         () ->
             then.accept(
@@ -648,7 +650,8 @@ final class SimulatedCopy implements LocalCopy {
     return grains;
   }
 
-  private Range unitOf(int grain) {
+  @Override
+  public Range unitOf(int grain) {
     int first = grain - grain % GRAINS_IN_UNIT;
     return range(first, Math.min(GRAINS_IN_UNIT, cache.length - first));
   }

@@ -149,7 +149,7 @@ final class ModelPrimary implements ReplicaControl, ClusterView, PeerCalls {
         .map(
             each ->
                 new ReplicaStatus(
-                    each.getKey(), true, 1, false, each.getValue(), Map.of(), Set.of()))
+                    each.getKey(), true, 1, false, each.getValue(), Map.of(), Set.of(), false))
         .toList();
   }
 

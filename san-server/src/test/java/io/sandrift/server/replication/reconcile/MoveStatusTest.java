@@ -14,6 +14,15 @@ class MoveStatusTest {
   private final MoveStatus copied = new MoveStatus(true, 7, "");
 
   @Test
+  void aCopyThatIsKeptForADifferenceSaysWhereToLook() {
+    ReplicaStatus primary =
+        new ReplicaStatus(0, true, 1, false, Map.of(), Map.of(), Set.of(), true);
+
+    assertThat(new MoveStatus(true, 0, "").with(primary).obstacle())
+        .contains("the copies differ", "sandrift store scrub");
+  }
+
+  @Test
   void aMoveNamesTheServerThatARepairWaitsFor() {
     assertThat(copied.with(awaiting(Set.of(new ServerId("b")))).obstacle())
         .contains("damaged", "copy at b");
@@ -25,6 +34,6 @@ class MoveStatusTest {
   }
 
   private static ReplicaStatus awaiting(Set<ServerId> servers) {
-    return new ReplicaStatus(0, true, 1, false, Map.of(), Map.of(), servers);
+    return new ReplicaStatus(0, true, 1, false, Map.of(), Map.of(), servers, false);
   }
 }

@@ -300,6 +300,50 @@ class CheckedFileTest {
     assertThat(waits).isBetween(64, 200);
   }
 
+  @Test
+  void aChecksumOfTheFormerKindStillFindsDamage() throws IOException {
+    writeWithOldSum();
+    assertReads(0, BLOCK, 1);
+
+    flip(7);
+
+    assertThatThrownBy(() -> assertReads(0, BLOCK, 1)).isInstanceOf(ChecksumException.class);
+  }
+
+  @Test
+  void aScrubReplacesAChecksumOfTheFormerKind() throws IOException {
+    writeWithOldSum();
+    assertThat(SumKind.COMBINED.from(file.checksum(0))).isEmpty();
+
+    file.scrub(0, ByteBuffer.allocate(BLOCK));
+
+    assertThat(SumKind.COMBINED.from(file.checksum(0)))
+        .hasValue(SumKind.COMBINED.of(ByteBuffer.wrap(filled(BLOCK, 1))));
+  }
+
+  @Test
+  void aWriteThatLandsOnAPageOfChecksumsIsReported() throws IOException {
+    write(0, BLOCK, 1);
+    overwriteSums(ByteBuffer.wrap(filled(BLOCK, 5)));
+
+    file.scrub(0, ByteBuffer.allocate(BLOCK));
+
+    assertThat(file.foundBlocks()).isOne();
+  }
+
+  private void writeWithOldSum() throws IOException {
+    write(0, BLOCK, 1);
+    long sum = BlockChecksum.oldOf(BlockChecksum.crc(ByteBuffer.wrap(filled(BLOCK, 1)), 0));
+    overwriteSums(ByteBuffer.allocate(Long.BYTES).putLong(0, BlockChecksum.seal(sum, 0)));
+  }
+
+  private void overwriteSums(ByteBuffer bytes) throws IOException {
+    try (ExtentFile raw = layer.open(path("sums"))) {
+      raw.write(bytes, 0);
+    }
+    open(false);
+  }
+
   private void restart(Random random) throws IOException {
     boolean isPowerCut = random.nextBoolean();
     if (isPowerCut) {

@@ -21,11 +21,18 @@ class ReadableSectorsTest {
   private static final int BLOCK = BlockChecksum.BLOCK_BYTES;
   private static final ByteBuffer OLD = version(1);
   private static final ByteBuffer NEW = version(2);
-  private static final long SUM = BlockChecksum.of(BlockChecksum.crc(NEW, 0), 0);
+
+  /** As version 0.6 has stored it. */
+  private static final long SUM = BlockChecksum.oldOf(BlockChecksum.crc(NEW, 0));
 
   @Test
   void bothVersionsHaveTheSameChecksum() {
-    assertThat(BlockChecksum.crc(OLD, 0)).isEqualTo(BlockChecksum.crc(NEW, 0));
+    assertThat(SumKind.CRC32C.of(OLD)).isEqualTo(SumKind.CRC32C.of(NEW));
+  }
+
+  @Test
+  void theCombinedChecksumTellsThemApart() {
+    assertThat(SumKind.COMBINED.of(OLD)).isNotEqualTo(SumKind.COMBINED.of(NEW));
   }
 
   @ParameterizedTest(name = "damage at byte {0}")

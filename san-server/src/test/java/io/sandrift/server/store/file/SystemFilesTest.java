@@ -31,6 +31,19 @@ class SystemFilesTest {
   }
 
   @Test
+  void aReadFromTheDiskGivesAnyRangeWithUnsyncedWritesAndZerosBehindTheEnd(@TempDir Path other)
+      throws IOException {
+    try (FileLayer.ExtentFile unsynced = new SystemFiles().open(other.resolve("file"))) {
+      unsynced.write(ByteBuffer.wrap(new byte[] {1, 2, 3}), 4095);
+      ByteBuffer found = ByteBuffer.wrap(new byte[] {9, 9, 9, 9, 9});
+
+      unsynced.readFromDisk(found, 4094);
+
+      assertThat(found.array()).containsExactly(0, 1, 2, 3, 0);
+    }
+  }
+
+  @Test
   void theRoomOfADirectoryThatIsMissingIsAnErrorAndNotZero() {
     assertThatThrownBy(() -> files.usableBytes(directory.resolve("missing")))
         .isInstanceOf(IOException.class);

@@ -14,9 +14,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Where every write needs space, grain marks aren't mapped, and still none is lost. */
+/** Grain marks are on the heap, and still none is lost. */
 @Tag("S11")
-class CopyOnWriteLedgerTest {
+class GrainFileTest {
   private static final VolumeId VOLUME = VolumeId.random();
 
   private final ScriptedDrive files = new ScriptedDrive();
@@ -24,7 +24,7 @@ class CopyOnWriteLedgerTest {
 
   @BeforeEach
   void markAGrain() throws IOException {
-    files.isCopyOnWrite = true;
+
     open();
     Durably.mark(partition(), 300);
   }

@@ -1,0 +1,348 @@
+package io.sandrift.server.store.checksum;
+
+import static io.sandrift.server.store.checksum.BlockChecksum.BLOCK_BYTES;
+import static io.sandrift.server.store.checksum.CheckedFile.blockAt;
+
+import io.sandrift.server.store.file.BadSectors;
+import io.sandrift.server.store.file.Zeros;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides whether the blocks of one extent file are good, damaged or doubted, and keeps the result.
+ * Safe for all threads.
+ *
+ * <p>Only a read from the disk, of just that block, makes a block count as damaged, or as good
+ * again. The page cache may show good data that the disk has lost, and it fails all the neighbours
+ * of a bad sector. If the cache still has a block that the disk has lost, the block is written
+ * again from there.
+ */
+final class BlockInspector {
+
+  private static final Logger LOG = LoggerFactory.getLogger(BlockInspector.class);
+
+  /** A disk that fails altogether is not to fill the log. */
+  private static final int MAX_LOGGED = 100;
+
+  private final DataFile data;
+  private final ChecksumFile sums;
+  private final StaleChecksumMap marks;
+  private final CheckedFiles disk;
+  private final SpanLocks locks;
+  private final DamagedBlocks damage = new DamagedBlocks();
+  private final DamagedBlocks doubts = new DamagedBlocks();
+  private final AtomicLong found = new AtomicLong();
+
+  BlockInspector(
+      DataFile data,
+      ChecksumFile sums,
+      StaleChecksumMap marks,
+      CheckedFiles disk,
+      SpanLocks locks) {
+    this.data = data;
+    this.sums = sums;
+    this.marks = marks;
+    this.disk = disk;
+    this.locks = locks;
+  }
+
+  DamagedBlocks damage() {
+    return damage;
+  }
+
+  DamagedBlocks doubts() {
+    return doubts;
+  }
+
+  /** How many blocks, and pages of sums, were found damaged in this run. */
+  long foundBlocks() {
+    return found.get() + sums.damagedPages();
+  }
+
+  /**
+   * Reads a block while nobody writes it, and notes what it finds.
+   *
+   * @param source whether a good block in the cache is enough
+   * @return its sum if it is damaged or stays doubted, else none
+   * @throws IOException if it can't be read
+   */
+  long inspect(long position, ByteBuffer into, ReadSource source) throws IOException {
+    synchronized (locks.of(position)) {
+      long sum = sums.get(blockAt(position), 1)[0];
+      boolean asksCache =
+          source == ReadSource.CACHE
+              && !BlockChecksum.isDamaged(sum)
+              && !damage.isAnyIn(blockAt(position), 1);
+      if (asksCache && isGoodInCache(position, into, sum)) {
+        return accept(position, into, sum);
+      }
+      data.read(into.clear(), position, ReadSource.DISK);
+      if (BlockChecksum.lostSectors(sum, BlockChecksum.crc(into, 0)) != 0) {
+        return mismatch(position, into, sum);
+      }
+      if (asksCache) {
+        data.dropCached(position);
+      }
+      return accept(position, into, sum);
+    }
+  }
+
+  private boolean isGoodInCache(long position, ByteBuffer into, long sum) {
+    try {
+      data.read(into.clear(), position, ReadSource.CACHE);
+      return BlockChecksum.lostSectors(sum, BlockChecksum.crc(into, 0)) == 0;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  /** Notes that a block has lost no sector. */
+  private long accept(long position, ByteBuffer bytes, long sum) throws IOException {
+    int block = blockAt(position);
+    long crc = BlockChecksum.crc(bytes, 0);
+    if (BlockChecksum.isDoubted(sum) && !BlockChecksum.matches(sum, crc)) {
+      doubts.set(block, true);
+      return sum;
+    }
+    if (BlockChecksum.isDamaged(sum)) {
+      sums.putDurably(block, BlockChecksum.of(crc, 0));
+    } else if (sum == BlockChecksum.NONE || BlockChecksum.isDoubted(sum)) {
+      providePage(position);
+      sums.put(block, BlockChecksum.of(crc, 0));
+    }
+    damage.set(block, false);
+    doubts.set(block, false);
+    return BlockChecksum.NONE;
+  }
+
+  private long mismatch(long position, ByteBuffer into, long sum) throws IOException {
+    if (!BlockChecksum.isDamaged(sum)) {
+      // The kernel may have failed to write the block. That is a failed sync, and no damage.
+      data.sync();
+      if (disk.hasSyncFailed()) {
+        throw DataFile.outdated();
+      }
+    }
+    if (rewriteFromCache(position, into, sum)) {
+      return accept(position, into, sum);
+    }
+    sums.put(blockAt(position), BlockChecksum.mismatched(sum));
+    noteDamage(position, "doesn't match its checksum");
+    return BlockChecksum.mismatched(sum);
+  }
+
+  /**
+   * @param into gets the cache's block if that is good, even if the disk doesn't take it
+   */
+  private boolean rewriteFromCache(long position, ByteBuffer into, long sum) {
+    ByteBuffer cached = ByteBuffer.allocate(BLOCK_BYTES);
+    if (!isGoodInCache(position, cached, sum)) {
+      return false;
+    }
+    into.clear().put(cached.clear());
+    try {
+      data.raw().writeDurably(cached.clear(), position);
+    } catch (IOException e) {
+      LOG.debug("the block at byte {} of {} takes no write", position, data.path(), e);
+      return false;
+    }
+    if (!damage.isAnyIn(blockAt(position), 1) && found.incrementAndGet() <= MAX_LOGGED) {
+      LOG.warn(
+          "the block at byte {} of {} was bad on the disk, and was written again from memory; check the disk",
+          position,
+          data.path());
+    }
+    return true;
+  }
+
+  /**
+   * As {@link #inspect}, but a bad sector is damage too: its block reads as zeros.
+   *
+   * @throws IOException if the whole disk fails
+   */
+  long rescue(long position, ByteBuffer into, ReadSource source) throws IOException {
+    try {
+      return inspect(position, into, source);
+    } catch (IOException first) {
+      synchronized (locks.of(position)) {
+        long sum = sums.get(blockAt(position), 1)[0];
+        requireWorkingDisk(position, sum, first);
+        if (BadSectors.beside(disk.layer(), data.path())
+            .attempt(() -> data.raw().readFromDisk(into.clear(), position))) {
+          return inspect(position, into, source);
+        }
+        Zeros.fill(into.clear());
+        if (rewriteFromCache(position, into, sum)) {
+          return accept(position, into, sum);
+        }
+        noteDamage(position, "can't be read (" + first.getMessage() + ")");
+        return BlockChecksum.mismatched(BlockChecksum.isDoubted(sum) ? BlockChecksum.NONE : sum);
+      }
+    }
+  }
+
+  /** A disk works if it takes a durable write, and gives a block at some distance. */
+  private void requireWorkingDisk(long position, long sum, IOException failure) throws IOException {
+    if (disk.hasSyncFailed()) {
+      throw failure;
+    }
+    sums.putDurably(blockAt(position), sum);
+    ByteBuffer scratch = ByteBuffer.allocate(BLOCK_BYTES);
+    long size = data.raw().size();
+    for (long distance = BLOCK_BYTES; distance < size; distance *= 2) {
+      if ((position + distance < size && canRead(position + distance, scratch))
+          || (position >= distance && canRead(position - distance, scratch))) {
+        return;
+      }
+    }
+    throw failure;
+  }
+
+  private boolean canRead(long position, ByteBuffer blocks) {
+    try {
+      data.raw().readFromDisk(blocks.clear(), position);
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  void noteDamage(long position, String what) {
+    doubts.set(blockAt(position), false);
+    if (damage.set(blockAt(position), true)) {
+      found.incrementAndGet();
+      marks.askForUpkeep();
+      if (damage.count() <= MAX_LOGGED) {
+        LOG.warn("the block at byte {} of {} {}; check the disk", position, data.path(), what);
+      }
+    }
+  }
+
+  /** See {@link CheckedFile#scrub}. */
+  boolean scrub(long position, ByteBuffer scratch) throws IOException {
+    int first = blockAt(position);
+    long changes = locks.of(position).changes();
+    long[] expected = sums.get(first, scratch.capacity() / BLOCK_BYTES);
+    boolean hasDamage = damage.isAnyIn(first, expected.length);
+    if (!hasDamage
+        && BlockChecksum.fitAHole(expected)
+        && data.raw().isHole(position, scratch.capacity())) {
+      believeHole(position, expected.length);
+      return false;
+    }
+    long[] read = new long[expected.length];
+    if (canRead(position, scratch) && !hasDamage) {
+      Arrays.setAll(read, i -> BlockChecksum.crc(scratch, i * BLOCK_BYTES));
+      expected = renewSums(position, expected, read, changes);
+    } else {
+      Arrays.fill(expected, BlockChecksum.NONE);
+    }
+    for (int i = 0; i < expected.length; i++) {
+      if (!BlockChecksum.verifies(expected[i], read[i])) {
+        scrubBlock(position + (long) i * BLOCK_BYTES, scratch.slice(i * BLOCK_BYTES, BLOCK_BYTES));
+      }
+    }
+    return true;
+  }
+
+  private void scrubBlock(long position, ByteBuffer scratch) throws IOException {
+    try {
+      rescue(position, scratch, ReadSource.DISK);
+    } catch (IOException e) {
+      if (disk.hasSyncFailed()) {
+        throw e;
+      }
+      noteDamage(position, "can't be read (" + e.getMessage() + ")");
+    }
+  }
+
+  /**
+   * Gives the present kind of sum to good blocks that have an old sum, a doubted one or none, all
+   * in one write. Returns the sums that the blocks have afterwards.
+   *
+   * @param changes of the span's lock, from before the blocks were read
+   */
+  private long[] renewSums(long position, long[] expected, long[] crcs, long changes) {
+    int first = blockAt(position);
+    long[] renewed = expected.clone();
+    for (int i = 0; i < expected.length; i++) {
+      if (expected[i] == BlockChecksum.NONE
+          || (!BlockChecksum.isDamaged(expected[i])
+              && BlockChecksum.matches(expected[i], crcs[i]))) {
+        renewed[i] = BlockChecksum.of(crcs[i], 0);
+      }
+    }
+    if (Arrays.equals(renewed, expected)) {
+      return expected;
+    }
+    synchronized (locks.of(position)) {
+      try {
+        if (locks.of(position).changes() != changes
+            || disk.hasSyncFailed()
+            || !Arrays.equals(expected, sums.get(first, expected.length))) {
+          return expected;
+        }
+        providePage(position);
+        sums.put(first, renewed);
+      } catch (IOException e) {
+        LOG.debug("the blocks at byte {} of {} keep their checksums", position, data.path(), e);
+        return expected;
+      }
+      noteDoubts(first, renewed);
+      return renewed;
+    }
+  }
+
+  /**
+   * Ends the doubts about blocks that were a hole a moment ago. A write since has ended its own.
+   */
+  private void believeHole(long position, int count) throws IOException {
+    int first = blockAt(position);
+    if (doubts.isAnyIn(first, count)) {
+      synchronized (locks.of(position)) {
+        long[] now = sums.get(first, count);
+        Arrays.setAll(
+            now, i -> BlockChecksum.isDoubtedZeros(now[i]) ? BlockChecksum.OF_ZEROS : now[i]);
+        sums.put(first, now);
+        noteChanged(first, now);
+      }
+    }
+  }
+
+  void noteDoubts(int first, long[] after) {
+    for (int i = 0; i < after.length; i++) {
+      doubts.set(first + i, BlockChecksum.isDoubted(after[i]));
+    }
+  }
+
+  /** To be called when blocks have got these sums. */
+  void noteChanged(int first, long[] after) {
+    if (doubts.isAnyIn(first, after.length)) {
+      noteDoubts(first, after);
+    }
+    if (damage.isAnyIn(first, after.length)) {
+      for (int i = 0; i < after.length; i++) {
+        if (damage.set(first + i, BlockChecksum.isDamaged(after[i]))) {
+          marks.askForUpkeep();
+        }
+      }
+    }
+  }
+
+  /** On a full disk the blocks stay without sums, so that they can still be written over. */
+  void providePage(long position) throws IOException {
+    int page = CheckedFile.spanAt(position);
+    if (!sums.hasPage(page) && disk.hasRoom()) {
+      try {
+        sums.addPage(page, data.isSpanAHole(page) ? BlockChecksum.OF_ZEROS : BlockChecksum.NONE);
+      } catch (IOException e) {
+        LOG.debug(
+            "the blocks at byte {} of {} get their checksums later", position, data.path(), e);
+      }
+    }
+  }
+}

@@ -1,0 +1,92 @@
+package io.sandrift.server.store.checksum;
+
+import io.sandrift.server.store.file.FileLayer.ExtentFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.BitSet;
+import java.util.stream.IntStream;
+
+/**
+ * The data of a {@link CheckedFile}, without their sums. It knows which spans a failed sync may
+ * have left with older bytes, and refuses to read those. Safe for all threads.
+ */
+final class DataFile {
+
+  private final Path path;
+  private final ExtentFile file;
+  private final CheckedFiles disk;
+  private final UnsyncedSpans unsynced = new UnsyncedSpans();
+
+  /** Held during a sync, and until the store knows of its failure: Linux reports that only once. */
+  private final Object syncing = new Object();
+
+  DataFile(Path path, ExtentFile file, CheckedFiles disk) {
+    this.path = path;
+    this.file = file;
+    this.disk = disk;
+  }
+
+  Path path() {
+    return path;
+  }
+
+  /** For calls that need none of the checks here. */
+  ExtentFile raw() {
+    return file;
+  }
+
+  void read(ByteBuffer destination, long position, ReadSource source) throws IOException {
+    int length = destination.remaining();
+    if (source == ReadSource.DISK) {
+      file.readFromDisk(destination, position);
+    } else {
+      file.read(destination, position);
+    }
+    if (mayBeOutdated(position, length)) {
+      throw outdated();
+    }
+  }
+
+  boolean mayBeOutdated(long position, long length) {
+    return disk.hasSyncFailed()
+        && IntStream.rangeClosed(
+                CheckedFile.spanAt(position), CheckedFile.spanAt(position + length - 1))
+            .anyMatch(unsynced::contains);
+  }
+
+  static IOException outdated() {
+    return new IOException(
+        "a failed sync may have left older data there; check the disk, then restart the server");
+  }
+
+  /** To be called after a change that isn't durable. */
+  void noteUnsynced(long position) {
+    unsynced.add(CheckedFile.spanAt(position));
+  }
+
+  /** Whether a span has no data. */
+  boolean isSpanAHole(int span) throws IOException {
+    return file.isKnownHole((long) span * CheckedFile.SPAN_BYTES, CheckedFile.SPAN_BYTES);
+  }
+
+  /** Drops a span's clean pages from the cache. A span is as large as the largest folio. */
+  void dropCached(long position) {
+    file.advise(position - position % CheckedFile.SPAN_BYTES, CheckedFile.SPAN_BYTES, false);
+  }
+
+  void sync() throws IOException {
+    synchronized (syncing) {
+      BitSet spans = unsynced.beginSync();
+      try {
+        file.sync();
+      } catch (IOException e) {
+        disk.noteFailedSync(e);
+        throw e;
+      }
+      if (!disk.hasSyncFailed()) {
+        unsynced.synced(spans);
+      }
+    }
+  }
+}

@@ -1,0 +1,9 @@
+package io.sandrift.server.store.checksum;
+
+/** Where a read gets its blocks. */
+public enum ReadSource {
+  /** The page cache, if it has them. Enough for a reader that only wants good data. */
+  CACHE,
+  /** The disk. Needed by a reader that concludes that the disk has good data. */
+  DISK
+}

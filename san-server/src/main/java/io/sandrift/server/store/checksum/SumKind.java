@@ -1,0 +1,33 @@
+package io.sandrift.server.store.checksum;
+
+import io.sandrift.server.store.file.Zeros;
+import java.nio.ByteBuffer;
+import java.util.OptionalInt;
+
+/** Which of a block's sums stands for it when servers compare their copies. */
+public enum SumKind {
+  /** What servers up to version 0.6 store, and so must be used with them. */
+  CRC32C,
+  /** The present {@link BlockChecksum}. */
+  COMBINED;
+
+  private static final int CRC32C_OF_ZEROS = CRC32C.of(Zeros.buffer(BlockChecksum.BLOCK_BYTES));
+
+  /** The sum of a good block. */
+  public int of(ByteBuffer block) {
+    long crc = BlockChecksum.crc(block, 0);
+    return (int) (this == CRC32C ? BlockChecksum.oldOf(crc) : BlockChecksum.of(crc, 0));
+  }
+
+  /** The same from a block's stored sum; empty if the block must be read for that. */
+  public OptionalInt from(long stored) {
+    if (stored == BlockChecksum.OF_ZEROS) {
+      return OptionalInt.of(this == CRC32C ? CRC32C_OF_ZEROS : (int) stored);
+    }
+    return stored != BlockChecksum.NONE
+            && !BlockChecksum.isFlawed(stored)
+            && BlockChecksum.isOld(stored) == (this == CRC32C)
+        ? OptionalInt.of((int) stored)
+        : OptionalInt.empty();
+  }
+}

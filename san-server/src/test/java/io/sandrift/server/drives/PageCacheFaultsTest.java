@@ -1,0 +1,272 @@
+package io.sandrift.server.drives;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.sandrift.server.block.StripedDevice;
+import io.sandrift.server.drives.Host.Command;
+import io.sandrift.server.drives.Host.Kind;
+import io.sandrift.server.replication.disks.Disk;
+import io.sandrift.server.store.CopiedStore;
+import io.sandrift.server.store.HistoryPart;
+import io.sandrift.server.store.LineageStore;
+import io.sandrift.server.store.checksum.ReadSource;
+import io.sandrift.server.store.file.FileLayer;
+import io.sandrift.server.store.file.StoreException;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.stripe.StripeLayout;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * One disk on a {@link Drive}, in each case where the page cache or a sync doesn't tell the truth
+ * about the drive. The {@link Host} checks every read.
+ */
+@Tag("S12")
+class PageCacheFaultsTest {
+
+  private static final int BLOCK = DriveFile.PAGE / ExpectedData.SECTOR;
+  private static final String EXTENTS = "extents-256k-0";
+  private static final VolumeId ID = VolumeId.random();
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+  private final Random random = new Random(1);
+  private final Drive drive = new Drive("disk", new Object(), random, true, (fault, at) -> {});
+  private final Host host = new Host(new Story(), () -> ExpectedData.Excuse.NONE);
+
+  @TempDir Path directory;
+  private int runs;
+  private CopiedStore files;
+  private FileLayer mount;
+  private Disk disk;
+  private LineageStore volume;
+
+  @BeforeEach
+  void fill() throws Exception {
+    start();
+    write(0, Host.UNIT / ExpectedData.SECTOR, true);
+    disk.close();
+    end(Fault.POWER_CUT);
+    start();
+  }
+
+  @AfterEach
+  void close() {
+    disk.close();
+  }
+
+  @Test
+  void aBadSectorCostsAHostOnlyItsOwnBlock() {
+    drive.change(EXTENTS, file -> file.makeUnreadable(5));
+
+    assertThat(host.unreadableBlocks()).isOne();
+  }
+
+  @Test
+  void aScrubFindsOnlyTheBlockOfABadSector() {
+    drive.change(EXTENTS, file -> file.makeUnreadable(5));
+
+    scrub();
+
+    assertThat(disk.store().damage().blocks()).isOne();
+  }
+
+  @Test
+  void aCopyTakesTheNeighboursOfABadSectorAlong() {
+    drive.change(EXTENTS, file -> file.makeUnreadable(5));
+
+    readFirstGrain(ReadSource.CACHE);
+
+    assertThat(disk.store().damage().blocks()).isOne();
+  }
+
+  @Test
+  void aScrubLeavesTheCacheAlone() {
+    scrub();
+
+    drive.change(EXTENTS, file -> assertThat(file.needsDrive(5)).isTrue());
+  }
+
+  @Test
+  void aScrubRepairsADroppedWriteFromTheCache() {
+    dropAWrite();
+
+    scrub();
+    drive.forgetWriteErrors();
+
+    assertThat(disk.store().damage().foundBlocks()).isOne();
+    assertThat(host.unreadableBlocks()).isZero();
+  }
+
+  @Test
+  void theCheckBeforeACopyIsErasedLooksBeneathTheCache() {
+    dropAWrite();
+
+    readFirstGrain(ReadSource.DISK);
+
+    assertThat(disk.store().damage().foundBlocks()).isOne();
+  }
+
+  @Test
+  void aDroppedWriteOfABlockWithItsOwnCrcFailsTheRead() {
+    dropAWrite();
+
+    drive.forgetWriteErrors();
+
+    assertThat(host.unreadableBlocks()).isOne();
+  }
+
+  @Test
+  void aFailedWritebackThatAScrubMeetsIsAFailedSyncAndNoDamage() {
+    write(0, 32 * BLOCK, false);
+    drive.failWriteback(EXTENTS::equals);
+
+    disk.store().scrubber().start(Duration.ZERO, 1L << 40);
+    disk.store().scrubber().begin(0);
+
+    await().atMost(TIMEOUT).until(() -> !disk.store().isHealthy());
+    assertThat(disk.store().damage().blocks()).isZero();
+  }
+
+  @Test
+  void aDurableWriteOutlastsAFailedWritebackThatNobodyIsToldOf() throws Exception {
+    openLog();
+    write(BLOCK, BLOCK, true);
+    drive.failWriteback(name -> name.matches("(extents|sums).*"));
+
+    kill();
+    drive.forgetWriteErrors();
+    start();
+
+    assertThat(host.unreadableBlocks()).isZero();
+  }
+
+  @Test
+  void aKillKeepsACachedWriteOverAPartOfALoggedOne() throws Exception {
+    openLog();
+    write(0, 4 * BLOCK, true);
+    write(BLOCK + 1, BLOCK, false);
+
+    kill();
+    start();
+
+    assertThat(disk.store().run().hasUnreportedLoss()).isFalse();
+    assertThat(host.flush()).isTrue();
+    assertThat(host.unreadableBlocks()).isZero();
+  }
+
+  @Test
+  void aFailedSyncIsKnownAtTheNextStartEvenIfTheDriveTookNoNoteOfIt() throws Exception {
+    write(0, 32 * BLOCK, false);
+    drive.change("run", file -> file.makeUnwritable(0));
+    drive.failWriteback(EXTENTS::equals);
+    drive.change("ledger-run.a", file -> file.makeUnwritable(0));
+    assertThat(host.flush()).isFalse();
+
+    kill();
+    drive.forgetWriteErrors();
+    drive.change("run", DriveFile::replaceBadSectors);
+    drive.change("ledger-run.a", DriveFile::replaceBadSectors);
+    start();
+
+    assertThat(disk.store().run().hasUnreportedLoss()).isTrue();
+  }
+
+  @Test
+  void theWriteErrorsOfTheLastRunFailNoSyncOfThisOne() throws Exception {
+    write(0, 32 * BLOCK, false);
+    drive.failWriteback(any -> true);
+
+    kill();
+    start();
+    write(0, 32 * BLOCK, false);
+
+    assertThat(host.flush()).isTrue();
+  }
+
+  @Test
+  void aPowerCutIsNoticedAlthoughTheDriveDroppedTheRecordOfTheStart() throws Exception {
+    disk.close();
+    end(Fault.KILL);
+    drive.arm(
+        new ArrayDeque<>(List.of(new Drive.Trap(Fault.DROPS_A_WRITE, "run"::equals, 0)))::poll);
+    start();
+
+    end(Fault.POWER_CUT);
+    disk.close();
+    start();
+
+    assertThat(disk.store().run().hasUnreportedLoss()).isTrue();
+  }
+
+  @Test
+  void aDamagedRecordOfTheLastRunCountsAsALoss() throws Exception {
+    disk.close();
+    try (FileLayer.ExtentFile run = mount.open(directory.resolve(runs + "/run"))) {
+      run.writeDurably(ByteBuffer.wrap(new byte[] {'x'}), "closed\nchecksum ".length());
+    }
+    end(Fault.KILL);
+    start();
+
+    assertThat(disk.store().run().hasUnreportedLoss()).isTrue();
+  }
+
+  private void start() throws IOException, StoreException {
+    files = new CopiedStore(Files.createDirectories(directory.resolve(String.valueOf(++runs))));
+    mount = drive.mount();
+    disk = Disk.open(Disk.FIRST, files.opener(mount, true));
+    if (runs == 1) {
+      disk.store().run().noteLossReported();
+    }
+    volume = disk.store().replica(ID, Host.UNIT);
+    host.use(new StripedDevice(new StripeLayout(Host.UNIT, 1), Host.SIZE, volume), () -> false);
+  }
+
+  private void end(Fault how) throws IOException {
+    drive.endRun(how, mount, files, directory.resolve(String.valueOf(runs + 1)));
+  }
+
+  private void kill() throws IOException {
+    end(Fault.KILL);
+    disk.close(); // reaches the drive no more
+  }
+
+  private void openLog() {
+    await().atMost(TIMEOUT).until(volume::prepareLog);
+  }
+
+  private void write(int firstSector, int sectors, boolean isDurable) {
+    host.run(List.of(new Command(Kind.WRITE, firstSector, sectors, isDurable)));
+  }
+
+  /** The drive keeps the old version of one block, and the cache has the new one. */
+  private void dropAWrite() {
+    write(BLOCK, BLOCK, false);
+    drive.change(EXTENTS, file -> file.damage(Fault.DROPS_A_WRITE, 1, random));
+    assertThat(host.flush()).isTrue();
+  }
+
+  private void scrub() {
+    disk.store().scrubber().start(Duration.ZERO, 1L << 40);
+    disk.store().scrubber().begin(0);
+    await().atMost(TIMEOUT).until(() -> !disk.store().scrubber().progress().isRunning());
+  }
+
+  private void readFirstGrain(ReadSource source) {
+    CompletableFuture<HistoryPart> read = new CompletableFuture<>();
+    volume.readHistory(0, HistoryPart.Place.startOf(0), 1, source, read::complete);
+    read.join().release();
+  }
+}
