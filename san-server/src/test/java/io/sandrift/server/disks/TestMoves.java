@@ -22,13 +22,14 @@ public final class TestMoves {
       int partition,
       Disk from,
       Disk to,
-      BooleanSupplier isStopping)
+      BooleanSupplier isStopping,
+      Runnable beforeEachStep)
       throws StoreException {
     Relocation move =
         new Relocation(
             self, disks, volume, disks.opened(volume.spec().id()).orElseThrow(), isStopping);
     try (Relocation.Arrival arrival = new Relocation.Arrival()) {
-      move.move(Map.of(partition, to), arrival, () -> {});
+      move.move(Map.of(partition, to), arrival, beforeEachStep::run);
       PartitionEntry entry = volume.refresh().join().entry(partition);
       if (disks.judge(volume.spec(), partition, entry, from) == Verdict.ERASE) {
         move.repairFrom(from, partition, arrival, () -> {});

@@ -265,6 +265,11 @@ final class DriveFile {
     unreadable.add(page);
   }
 
+  /** Has the next write land on another page, or on none for -1. */
+  void misdirectTo(long page) {
+    misdirection = wanted -> page;
+  }
+
   void makeUnwritable(long page) {
     unwritable.add(page);
   }

@@ -9,6 +9,9 @@ import io.sandrift.load.ensemble.FreshZooKeeper;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.drives.Host.Command;
 import io.sandrift.server.drives.Host.Kind;
+import io.sandrift.server.replication.disks.Disk;
+import io.sandrift.server.store.LineageStore;
+import io.sandrift.server.store.file.StoreException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,6 +25,7 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -47,6 +51,38 @@ class RelocationCutsIT {
 
   @Test
   void aMoveThatLosesPowerAtAnyAccessKeepsAllAcknowledgedData() throws Throwable {
+    play(this::cutAtEachAccess);
+  }
+
+  @Test
+  void aMoveCopiesAgainWhatItsTargetHasDroppedWithItsChecksums() throws Throwable {
+    play(this::dropWritesOfTarget);
+  }
+
+  private void dropWritesOfTarget() throws StoreException {
+    logIn();
+    host.run(List.of(new Command(Kind.WRITE, 0, UNIT, true)));
+    int from = location();
+    Disk target = server.disks().find(1 - from).orElseThrow();
+    AtomicInteger steps = new AtomicInteger();
+
+    // The first step comes before the unit is copied, and the second before it is compared.
+    server.moveNow(
+        0,
+        from,
+        () -> {
+          if (steps.incrementAndGet() == 2) {
+            LineageStore copy = target.store().find(site.volume.lineage()).orElseThrow();
+            assertThat(copy.isAllocated(0)).isTrue();
+            copy.erase(0); // a new slot without its writes reads as zeros too
+          }
+        });
+
+    assertThat(location()).isNotEqualTo(from);
+    assertThat(host.unreadableBlocks()).isZero();
+  }
+
+  private void play(Executable steps) throws Throwable {
     ResourceLeakDetector.Level leaks = ResourceLeakDetector.getLevel();
     ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.DISABLED); // a crash releases nothing
     Runnable giveLogsBack = Story.takeLogs();
@@ -57,7 +93,7 @@ class RelocationCutsIT {
       machine.watchesDisks = false;
       assertThat(site.holders()).singleElement().matches(its -> its.drives.size() == 2);
       host = new Host(story, () -> ExpectedData.Excuse.NONE);
-      cutAtEachAccess();
+      steps.execute();
     } catch (Throwable e) {
       story.tell(e);
       Files.writeString(

@@ -194,6 +194,10 @@ final class ServerProcess implements AutoCloseable {
 
   /** Moves a partition off a drive. Blocks. */
   void moveNow(int partition, int from) throws StoreException {
+    moveNow(partition, from, () -> {});
+  }
+
+  void moveNow(int partition, int from, Runnable beforeEachStep) throws StoreException {
     TestMoves.move(
         machine.id,
         disks,
@@ -201,7 +205,8 @@ final class ServerProcess implements AutoCloseable {
         partition,
         disks.find(from).orElseThrow(),
         disks.find(1 - from).orElseThrow(),
-        () -> !isUp());
+        () -> !isUp(),
+        beforeEachStep);
   }
 
   void stop() throws Exception {

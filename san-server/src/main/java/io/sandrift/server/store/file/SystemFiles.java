@@ -154,10 +154,6 @@ public final class SystemFiles implements FileLayer {
     return bytes > 0 ? bytes : Files.getFileStore(directory).getUsableSpace();
   }
 
-  static boolean hasDurableAio(String fileSystem) {
-    return WITH_DURABLE_AIO.contains(fileSystem);
-  }
-
   private final class SystemFile implements ExtentFile {
 
     private final Path path;
@@ -186,7 +182,7 @@ public final class SystemFiles implements FileLayer {
         @Nullable LinuxFile linux,
         String fileSystem,
         boolean skipsCache) {
-      this.writesAsynchronously = skipsCache && hasDurableAio(fileSystem);
+      this.writesAsynchronously = skipsCache && WITH_DURABLE_AIO.contains(fileSystem);
       this.path = path;
       this.channel = channel;
       this.linux = linux;

@@ -104,6 +104,23 @@ class AioQueueTest {
   }
 
   @Test
+  void aFileSystemThatIsNotKnownToSyncThemTakesNone() throws Exception {
+    Path memory = Path.of("/dev/shm");
+    assumeTrue(Files.isWritable(memory));
+    Path log = Files.write(Files.createTempFile(memory, "log", ""), new byte[2 * PAGE]);
+    try {
+      file.close();
+      file = new SystemFiles().openInPlace(log);
+
+      write(PAGE, () -> {});
+
+      assertThat(written).succeedsWithin(LIMIT).isEqualTo(false);
+    } finally {
+      Files.delete(log);
+    }
+  }
+
+  @Test
   void aWriteEndsWhileItsLoopIsBlocked() {
     CompletableFuture<Void> hang = new CompletableFuture<>();
     try {
