@@ -127,7 +127,7 @@ public final class LargeClusterBench {
     SimulatedLoss loss = new SimulatedLoss(last.id, byId);
     held.forEach(placed -> loss.add(placed, hostsOf(placed).mapToObj(this::serverOf).toList()));
     // Answers come in order: after this one, all watches are set.
-    all(servers.stream().map(server -> LoginZnodes.ask(server.zookeeper.sync(), "/"))).join();
+    all(servers.stream().map(server -> LoginZnodes.ask(server.zookeeper.checkExists(), "/"))).join();
     CompletableFuture.runAsync(System::gc, after(2000)).join();
     row("a server of " + held.size() + " volumes is lost", loss::begin);
     loss.report(new PartitionMaps(zookeeper));

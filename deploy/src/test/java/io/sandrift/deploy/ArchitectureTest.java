@@ -309,6 +309,17 @@ class ArchitectureTest {
           .dependOnClassesThat()
           .belongToAnyOf(CuratorCache.class);
 
+  /** A leader that has been replaced answers ZooKeeper's own sync from its old state. */
+  @ArchTest
+  static final ArchRule currentStateIsReadAfterAQuorumSync =
+      noClasses()
+          .should()
+          .accessTargetWhere(
+              JavaAccess.Predicates.target(name("sync"))
+                  .and(
+                      JavaAccess.Predicates.targetOwner(
+                          resideInAnyPackage("org.apache.zookeeper..", "org.apache.curator.."))));
+
   /** The exceptions limit what clients send, or format what commands print. */
   @ArchTest
   static final ArchRule thereIsOneJsonMapper =

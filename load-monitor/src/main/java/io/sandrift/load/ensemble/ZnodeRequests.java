@@ -25,7 +25,7 @@ public final class ZnodeRequests {
 
   private ZnodeRequests() {}
 
-  /** Sends a request, such as {@code zookeeper::sync}. A closed client fails the future. */
+  /** Sends a request, such as {@code zookeeper::getData}. A closed client fails the future. */
   public static CompletableFuture<CuratorEvent> send(
       Supplier<Backgroundable<? extends Pathable<?>>> request, String path) {
     return answerTo(callback -> request.get().inBackground(callback).forPath(path));

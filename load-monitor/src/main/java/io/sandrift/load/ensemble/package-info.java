@@ -5,7 +5,8 @@
  * <p>Called by the node, the control process and the benchmarks, on the thread that starts them.
  * This package doesn't interpret the stored data. {@link io.sandrift.load.ensemble.ZnodeTable}
  * keeps small tables for all features, and {@link io.sandrift.load.ensemble.ZnodeRequests} sends
- * their requests in the background.
+ * their requests in the background. A read that must not be stale follows a {@link
+ * io.sandrift.load.ensemble.QuorumSync}.
  */
 @NullMarked
 package io.sandrift.load.ensemble;

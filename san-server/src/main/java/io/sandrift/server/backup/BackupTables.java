@@ -1,9 +1,6 @@
 package io.sandrift.server.backup;
 
-import static io.sandrift.load.ensemble.ZnodeRequests.expecting;
-import static io.sandrift.load.ensemble.ZnodeRequests.send;
-
-import io.sandrift.load.ensemble.Ensemble;
+import io.sandrift.load.ensemble.QuorumSync;
 import io.sandrift.load.ensemble.ZnodeRequests;
 import io.sandrift.load.ensemble.ZnodeTable;
 import io.sandrift.load.ensemble.ZnodeTree;
@@ -19,7 +16,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFramework;
-import org.apache.zookeeper.KeeperException.Code;
 
 /** All that ZooKeeper holds about backups. Safe for all threads; changes block. */
 record BackupTables(
@@ -63,7 +59,7 @@ record BackupTables(
   /** Makes later reads include every change that any server has completed. */
   void sync() {
     try {
-      send(zookeeper::sync, Ensemble.ROOT).thenApply(expecting(Code.OK)).get(10, TimeUnit.SECONDS);
+      QuorumSync.send(zookeeper).get(10, TimeUnit.SECONDS);
     } catch (Exception e) {
       ZnodeRequests.keepInterrupt(e);
       throw new UnavailableException("ZooKeeper doesn't answer; check that it runs", e);

@@ -1,8 +1,10 @@
 package io.sandrift.server.recovery;
 
+import io.sandrift.load.ensemble.QuorumSync;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.replication.protocol.Freshness;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
 import org.apache.curator.framework.recipes.cache.ChildData;
@@ -17,11 +19,13 @@ import org.apache.zookeeper.data.Stat;
  */
 record CatalogProbe(ZooKeeper probe) {
 
+  private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(10);
+
   /** Returns how ZooKeeper contradicts what the server knows; empty if it doesn't. */
   Optional<String> contradiction(
       ClusterIdentity identity, ServerId self, ServerCounter counter, CatalogCopy.Newest newest)
       throws KeeperException, InterruptedException {
-    probe.sync("/");
+    QuorumSync.await(probe, SYNC_TIMEOUT);
     Optional<ChildData> told = find(CatalogPaths.OUTDATED);
     if (told.isPresent()) {
       return Optional.of(new String(told.get().getData(), StandardCharsets.UTF_8));

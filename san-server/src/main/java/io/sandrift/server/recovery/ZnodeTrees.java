@@ -1,5 +1,6 @@
 package io.sandrift.server.recovery;
 
+import io.sandrift.load.ensemble.QuorumSync;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.Znodes;
 import java.time.Duration;
@@ -58,21 +59,10 @@ public final class ZnodeTrees {
 
   /** Makes later reads as new as the ensemble is now. */
   public static void sync(CuratorFramework zookeeper) {
-    CompletableFuture<KeeperException.Code> answer = new CompletableFuture<>();
     asking(
         () -> {
-          zookeeper
-              .getZookeeperClient()
-              .getZooKeeper()
-              .sync(
-                  "/",
-                  (code, path, context) -> answer.complete(KeeperException.Code.get(code)),
-                  null);
-          KeeperException.Code code = answer.get(ANSWER_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
-          if (code != KeeperException.Code.OK) {
-            throw KeeperException.create(code);
-          }
-          return code;
+          QuorumSync.await(zookeeper.getZookeeperClient().getZooKeeper(), ANSWER_LIMIT);
+          return true;
         });
   }
 

@@ -153,7 +153,7 @@ public final class Znodes {
   }
 
   /** Creates the exception for a read that ZooKeeper did not answer. */
-  public static CatalogException unavailable(String path, Exception cause) {
+  public static CatalogException unavailable(String path, Throwable cause) {
     return failure("read " + path, cause);
   }
 

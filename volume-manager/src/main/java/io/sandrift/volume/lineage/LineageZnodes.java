@@ -1,5 +1,6 @@
 package io.sandrift.volume.lineage;
 
+import io.sandrift.load.ensemble.QuorumSync;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.LineageMembers;
 import io.sandrift.volume.catalog.VolumeId;
@@ -98,19 +99,8 @@ final class LineageZnodes {
     return Znodes.asking(ACTION, requests);
   }
 
-  private CompletableFuture<Code> sync() {
-    return ask(
-        (client, answer) ->
-            client.sync(
-                LineageMembers.LINEAGES,
-                (code, path, context) -> {
-                  if (Code.get(code) == Code.OK) {
-                    answer.complete(Code.OK);
-                  } else {
-                    answer.completeExceptionally(KeeperException.create(Code.get(code)));
-                  }
-                },
-                null));
+  private CompletableFuture<Void> sync() {
+    return inTime(QuorumSync.sendOnce(zookeeper));
   }
 
   private CompletableFuture<Optional<ChildData>> get(String znode) {
@@ -140,6 +130,10 @@ final class LineageZnodes {
     } catch (Exception e) {
       answer.completeExceptionally(e);
     }
+    return inTime(answer);
+  }
+
+  private static <T> CompletableFuture<T> inTime(CompletableFuture<T> answer) {
     return answer
         .orTimeout(ANSWER_LIMIT_SECONDS, TimeUnit.SECONDS)
         .exceptionallyCompose(failure -> CompletableFuture.failedFuture(unavailable(failure)));

@@ -1,5 +1,6 @@
 package io.sandrift.volume.mirror;
 
+import io.sandrift.load.ensemble.QuorumSync;
 import io.sandrift.load.task.Worker;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.Watches;
@@ -18,8 +19,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.imps.CuratorFrameworkState;
 import org.apache.zookeeper.AddWatchMode;
-import org.apache.zookeeper.KeeperException;
-import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.WatchedEvent;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooKeeper;
@@ -31,9 +30,9 @@ import org.slf4j.LoggerFactory;
  * Watches trees of znodes, and has what changes in them read in batches, on the thread {@code
  * catalog}. Safe for all threads.
  *
- * <p>ZooKeeper sends a client the events of all earlier changes before the answer to its sync. So
- * after a sync only the paths heard of need reading, however large the trees are. Events are lost
- * while the connection is down; then everything is read again.
+ * <p>ZooKeeper sends a client the events of all earlier changes before it answers a {@link
+ * QuorumSync}. So after a sync only the paths heard of need reading, however large the trees are.
+ * Events are lost while the connection is down; then everything is read again.
  */
 public final class ZnodeWatch implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ZnodeWatch.class);
@@ -268,25 +267,15 @@ public final class ZnodeWatch implements AutoCloseable {
   }
 
   /** Sent once; Curator would keep it for minutes while ZooKeeper is away. */
-  private CompletableFuture<Void> sync() throws Exception {
-    CompletableFuture<Void> synced = new CompletableFuture<>();
-    zookeeper
-        .getZookeeperClient()
-        .getZooKeeper()
-        .sync(
-            roots.get(0),
-            (code, path, context) -> {
-              if (Code.get(code) == Code.OK) {
-                synced.complete(null);
-              } else {
-                synced.completeExceptionally(unavailable(KeeperException.create(Code.get(code))));
-              }
-            },
-            null);
-    return synced;
+  private CompletableFuture<Void> sync() {
+    return QuorumSync.sendOnce(zookeeper)
+        .exceptionally(
+            failure -> {
+              throw unavailable(failure);
+            });
   }
 
-  private CatalogException unavailable(Exception cause) {
+  private CatalogException unavailable(Throwable cause) {
     return Znodes.unavailable(roots.get(0), cause);
   }
 }

@@ -1,5 +1,6 @@
 package io.sandrift.volume.partition;
 
+import io.sandrift.load.ensemble.QuorumSync;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.CatalogRefusedException;
 import io.sandrift.volume.catalog.VolumeId;
@@ -43,12 +44,13 @@ final class MapZnodes {
     this.byId = ZooKeeperVolumeCatalog.mapPath(id);
   }
 
-  /** Syncs with the ensemble. If this succeeds, later requests see the ensemble's current state. */
-  CompletableFuture<Code> sync() {
-    return this.<Code>ask(
-            (client, answer) ->
-                client.sync(byId, (code, path, context) -> answer.complete(Code.get(code)), null))
-        .thenApply(this::requireOk);
+  /** If this succeeds, later requests see the ensemble's current state. */
+  CompletableFuture<Void> sync() {
+    return QuorumSync.sendOnce(zookeeper)
+        .exceptionally(
+            failure -> {
+              throw PartitionMaps.unavailable(name, failure);
+            });
   }
 
   /**
@@ -193,13 +195,6 @@ final class MapZnodes {
       answer.completeExceptionally(PartitionMaps.unavailable(name, e));
     }
     return answer;
-  }
-
-  private Code requireOk(Code code) {
-    if (code != Code.OK) {
-      throw unavailable(code);
-    }
-    return code;
   }
 
   private CatalogException unavailable(Code code) {

@@ -1,5 +1,6 @@
 package io.sandrift.volume.partition;
 
+import io.sandrift.load.ensemble.QuorumSync;
 import io.sandrift.load.ensemble.ZnodeRequests;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.CatalogRefusedException;
@@ -19,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -149,17 +149,8 @@ public final class PartitionMaps {
 
   /** Syncs with the ensemble, so that the next read sees its current state. */
   private void catchUp(VolumeName name) {
-    CompletableFuture<KeeperException.Code> caughtUp = new CompletableFuture<>();
     try {
-      zookeeper
-          .sync()
-          .inBackground(
-              (client, event) -> caughtUp.complete(KeeperException.Code.get(event.getResultCode())))
-          .forPath(path(name));
-      KeeperException.Code code = caughtUp.get(CATCH_UP_LIMIT_SECONDS, TimeUnit.SECONDS);
-      if (code != KeeperException.Code.OK) {
-        throw KeeperException.create(code, path(name));
-      }
+      QuorumSync.send(zookeeper).get(CATCH_UP_LIMIT_SECONDS, TimeUnit.SECONDS);
     } catch (Exception e) {
       throw unavailable(name, e);
     }
@@ -342,7 +333,7 @@ public final class PartitionMaps {
     return ZooKeeperVolumeCatalog.path(name) + "/" + ZooKeeperVolumeCatalog.PARTITIONS;
   }
 
-  static CatalogException unavailable(VolumeName name, Exception cause) {
+  static CatalogException unavailable(VolumeName name, Throwable cause) {
     if (cause instanceof CatalogException explained) {
       return explained;
     }

@@ -5,6 +5,7 @@ import static io.sandrift.load.ensemble.ZnodeRequests.send;
 import static io.sandrift.server.hosting.fencing.LoginZnodes.ask;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.sandrift.load.ensemble.QuorumSync;
 import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.hosting.cache.CacheMarks;
@@ -38,7 +39,7 @@ public final class CacheMarkZnodes implements CacheMarks {
 
   @Override
   public CompletableFuture<?> catchUp() {
-    return ask(zookeeper.sync(), ZnodeTree.CACHED.path());
+    return QuorumSync.send(zookeeper);
   }
 
   @Override

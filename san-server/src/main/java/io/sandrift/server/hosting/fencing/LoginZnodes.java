@@ -3,6 +3,7 @@ package io.sandrift.server.hosting.fencing;
 import static io.sandrift.load.ensemble.ZnodeRequests.expecting;
 import static io.sandrift.load.ensemble.ZnodeRequests.send;
 
+import io.sandrift.load.ensemble.QuorumSync;
 import io.sandrift.server.block.ValidLogins;
 import io.sandrift.volume.catalog.UnavailableException;
 import io.sandrift.volume.catalog.Znodes;
@@ -41,12 +42,12 @@ public record LoginZnodes(Map<String, Long> epochs, long lastListChange) impleme
   private static final int READ_ATTEMPTS = 3;
 
   /**
-   * Reads them, avoiding stale data from a lagging ensemble member.
+   * Reads their current state.
    *
    * @param path of their parent
    */
   static CompletableFuture<ValidLogins> read(CuratorFramework zookeeper, String path) {
-    return ask(zookeeper.sync(), path)
+    return QuorumSync.send(zookeeper)
         .thenCompose(synced -> ask(zookeeper.getChildren(), path))
         .thenCompose(list -> epochs(zookeeper, path, list));
   }
@@ -170,7 +171,7 @@ public record LoginZnodes(Map<String, Long> epochs, long lastListChange) impleme
             failure ->
                 attempts > 1
                         && failure.getCause() instanceof KeeperException.ConnectionLossException
-                    ? ask(zookeeper.sync(), paths.get(0))
+                    ? QuorumSync.send(zookeeper)
                         .thenCompose(synced -> readBatch(zookeeper, paths, attempts - 1))
                     : CompletableFuture.failedFuture(failure));
   }

@@ -2,6 +2,7 @@ package io.sandrift.server.hosting.fencing;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.sandrift.load.ensemble.QuorumSync;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.hosting.lun.LoginFence;
@@ -87,7 +88,7 @@ public final class LostLogins {
   /** The server of a nexus's last login, as of a moment after this call; empty after a logout. */
   public CompletableFuture<Optional<ServerId>> serverOf(VolumeId volume, String nexus) {
     String path = NexusEpochZnodes.path(volume, nexus);
-    return LoginZnodes.ask(zookeeper.sync(), path)
+    return QuorumSync.send(zookeeper)
         .thenCompose(synced -> LoginZnodes.ask(zookeeper.getData(), path))
         .thenApply(
             found ->
@@ -119,7 +120,7 @@ public final class LostLogins {
 
       @Override
       public CompletableFuture<Void> revokeExceptAt(Set<ServerId> servers) {
-        return LoginZnodes.ask(zookeeper.sync(), parent)
+        return QuorumSync.send(zookeeper)
             .thenCompose(synced -> LoginZnodes.all(zookeeper, parent, scope::contains))
             .thenCompose(logins -> revokeAll(logins, servers));
       }

@@ -3,6 +3,7 @@ package io.sandrift.server.hosting.fencing;
 import static io.sandrift.load.ensemble.ZnodeRequests.code;
 import static io.sandrift.load.ensemble.ZnodeRequests.send;
 
+import io.sandrift.load.ensemble.QuorumSync;
 import io.sandrift.load.ensemble.ZnodeRequests;
 import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.fault.FaultHandler;
@@ -84,8 +85,7 @@ public final class NexusEpochZnodes implements NexusEpochs {
   public CompletableFuture<Boolean> isCurrent(LineageSpec volume, String nexus, long epoch) {
     String path = path(volume.id(), nexus);
     // A member of the ensemble that is behind must not say that nothing has happened.
-    return send(zookeeper::sync, path)
-        .thenAccept(synced -> requireOk(path, synced))
+    return QuorumSync.send(zookeeper)
         .thenCompose(synced -> send(zookeeper::checkExists, path))
         .thenApply(found -> code(found) != Code.NONODE && epochIn(path, found) == epoch);
   }

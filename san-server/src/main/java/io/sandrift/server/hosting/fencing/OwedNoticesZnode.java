@@ -5,6 +5,7 @@ import static io.sandrift.load.ensemble.ZnodeRequests.send;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.sandrift.load.ensemble.QuorumSync;
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.server.block.OwedNotices;
 import io.sandrift.volume.catalog.VolumeId;
@@ -43,7 +44,7 @@ public final class OwedNoticesZnode implements OwedNotices {
 
   @Override
   public CompletableFuture<?> addAll() {
-    return LoginZnodes.ask(zookeeper.sync(), path())
+    return QuorumSync.send(zookeeper)
         .thenCompose(synced -> LoginZnodes.ask(zookeeper.getChildren(), path()))
         .thenCompose(
             list ->
@@ -55,7 +56,7 @@ public final class OwedNoticesZnode implements OwedNotices {
 
   @Override
   public CompletableFuture<Boolean> isInheritedBy(String nexus, long losses) {
-    return LoginZnodes.ask(zookeeper.sync(), path())
+    return QuorumSync.send(zookeeper)
         .thenCompose(synced -> LoginZnodes.ask(zookeeper.getData(), path()))
         .thenCompose(
             owed ->

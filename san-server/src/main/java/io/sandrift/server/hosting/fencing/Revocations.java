@@ -2,6 +2,7 @@ package io.sandrift.server.hosting.fencing;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.sandrift.load.ensemble.QuorumSync;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerRpc;
@@ -175,7 +176,7 @@ public final class Revocations {
   private List<ChildData> logins(VolumeId lineage, Predicate<String> isWanted) {
     String parent = NexusEpochZnodes.path(lineage);
     return await(
-        LoginZnodes.ask(zookeeper.sync(), parent)
+        QuorumSync.send(zookeeper)
             .thenCompose(synced -> LoginZnodes.all(zookeeper, parent, isWanted)));
   }
 

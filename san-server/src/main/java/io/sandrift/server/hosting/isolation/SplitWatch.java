@@ -2,7 +2,7 @@ package io.sandrift.server.hosting.isolation;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.sandrift.load.ensemble.Ensemble;
+import io.sandrift.load.ensemble.QuorumSync;
 import io.sandrift.load.ensemble.ZnodeTable;
 import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.fault.FaultHandler;
@@ -32,7 +32,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -41,7 +40,6 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.apache.curator.framework.CuratorFramework;
-import org.apache.zookeeper.KeeperException.Code;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -323,26 +321,14 @@ public final class SplitWatch implements Splits, AutoCloseable {
                 .thenCompose(answered -> waiting.submit(() -> store(change))));
   }
 
-  /** A member that is cut from its leader still answers reads, so this goes to the leader. */
+  /** A member that is cut off still answers reads, so this needs a quorum's answer. */
   private void askZooKeeper() {
-    CompletableFuture<Integer> code = new CompletableFuture<>();
-    Callable<Boolean> ask =
-        () -> {
-          zookeeper
-              .getZookeeperClient()
-              .getZooKeeper()
-              .sync(Ensemble.ROOT, (result, path, context) -> code.complete(result), null);
-          return true;
-        };
     request(
         () ->
             waiting
-                .submit(ask)
-                .thenCompose(asked -> code)
-                .thenAccept(
-                    result ->
-                        provedAtNanos =
-                            result == Code.OK.intValue() ? System.nanoTime() : provedAtNanos));
+                .submit(() -> QuorumSync.sendOnce(zookeeper))
+                .thenCompose(synced -> synced)
+                .thenRun(() -> provedAtNanos = System.nanoTime()));
   }
 
   /** One at a time. A request that fails is made again by a later tick. */

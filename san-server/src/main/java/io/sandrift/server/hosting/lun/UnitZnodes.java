@@ -3,6 +3,7 @@ package io.sandrift.server.hosting.lun;
 import static io.sandrift.load.ensemble.ZnodeRequests.code;
 import static io.sandrift.load.ensemble.ZnodeRequests.send;
 
+import io.sandrift.load.ensemble.QuorumSync;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
@@ -46,7 +47,7 @@ final class UnitZnodes implements UnitRegister, ClusterMembers {
   @Override
   public CompletableFuture<Optional<Entry>> read(UnitName name) {
     String path = path(name);
-    return sync(path)
+    return sync()
         .thenCompose(synced -> inTime(send(zookeeper::getData, path)))
         .thenApply(
             event -> {
@@ -82,7 +83,7 @@ final class UnitZnodes implements UnitRegister, ClusterMembers {
 
   @Override
   public CompletableFuture<Map<ServerId, Long>> list() {
-    return sync(Membership.SERVERS)
+    return sync()
         .thenCompose(synced -> inTime(send(zookeeper::getChildren, Membership.SERVERS)))
         .thenCompose(
             event -> {
@@ -106,9 +107,7 @@ final class UnitZnodes implements UnitRegister, ClusterMembers {
 
   @Override
   public CompletableFuture<Optional<Long>> find(ServerId server) {
-    return sync(Membership.SERVERS)
-        .thenCompose(synced -> stat(server))
-        .thenApply(stat -> stat.map(Stat::getCzxid));
+    return sync().thenCompose(synced -> stat(server)).thenApply(stat -> stat.map(Stat::getCzxid));
   }
 
   private CompletableFuture<Optional<Stat>> stat(ServerId server) {
@@ -123,15 +122,16 @@ final class UnitZnodes implements UnitRegister, ClusterMembers {
             });
   }
 
-  /**
-   * The server that this client is connected to catches up with the leader; one that is cut off
-   * from it doesn't answer.
-   */
-  private CompletableFuture<Void> sync(String path) {
-    return inTime(send(zookeeper::sync, path)).thenAccept(UnitZnodes::expectOk);
+  private CompletableFuture<Void> sync() {
+    return inTime(
+        QuorumSync.send(zookeeper)
+            .exceptionally(
+                failure -> {
+                  throw new UnitsException("ZooKeeper", failure);
+                }));
   }
 
-  private CompletableFuture<CuratorEvent> inTime(CompletableFuture<CuratorEvent> answer) {
+  private <T> CompletableFuture<T> inTime(CompletableFuture<T> answer) {
     return answer.orTimeout(answerLimit.toMillis(), TimeUnit.MILLISECONDS);
   }
 

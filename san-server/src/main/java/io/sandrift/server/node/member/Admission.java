@@ -1,5 +1,6 @@
 package io.sandrift.server.node.member;
 
+import io.sandrift.load.ensemble.QuorumSync;
 import io.sandrift.load.ensemble.ZnodeTree;
 import io.sandrift.load.ensemble.roster.EnsembleState;
 import io.sandrift.load.ensemble.roster.JoinRefusedException;
@@ -14,6 +15,7 @@ import io.sandrift.volume.catalog.DeletionMarks;
 import io.sandrift.volume.catalog.Znodes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Comparator;
@@ -27,6 +29,7 @@ import org.slf4j.LoggerFactory;
 /** Answers a machine that asks to join. Safe for all threads; blocks on ZooKeeper. */
 final class Admission {
 
+  private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(10);
   private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
 
   /** Keeps a briefing within {@link JoinMessages#MOST_BYTES}. */
@@ -82,7 +85,7 @@ final class Admission {
 
   private EnsembleState requireInvited(String hash, Machine joiner) throws Exception {
     // The token may have been stored through another member a moment ago.
-    zookeeper.getZookeeperClient().getZooKeeper().sync(RosterZnodes.PARENT);
+    QuorumSync.await(zookeeper.getZookeeperClient().getZooKeeper(), SYNC_TIMEOUT);
     EnsembleState state = znodes.read().orElseThrow();
     state.roster().requireInvited(hash, joiner, clock.instant());
     return state;
