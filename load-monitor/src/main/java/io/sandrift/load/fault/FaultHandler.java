@@ -34,7 +34,7 @@ public final class FaultHandler {
 
   private static final Logger LOG = LoggerFactory.getLogger(FaultHandler.class);
   private static final @Nullable String FILE = System.getenv(FILE_VARIABLE);
-  private static final FaultLog FAULTS = new FaultLog();
+  private static final FaultLog FAULTS = new FaultLog(System::nanoTime);
 
   /**
    * The unchecked exceptions of these packages mean a programming error. Failures of disks, peers

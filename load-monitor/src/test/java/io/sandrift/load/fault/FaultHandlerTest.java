@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.zookeeper.server.NIOServerCnxnFactory;
 import org.junit.jupiter.api.AfterEach;
@@ -152,18 +153,20 @@ class FaultHandlerTest {
   }
 
   @Test
-  void anExceptionThatTheJvmReusesCountsAgainLater() {
-    FaultLog log = new FaultLog();
+  void anExceptionThatTheJvmReusesCountsAgainLaterEvenIfTheClockWasSetBack() {
+    AtomicLong nanos = new AtomicLong();
+    FaultLog log = new FaultLog(nanos::get);
 
     log.add(Instant.EPOCH, "thread", "Work", bug);
-    log.add(Instant.EPOCH.plus(FaultLog.SAME_FAULT_WINDOW), "thread", "Work", bug);
+    nanos.addAndGet(FaultLog.SAME_FAULT_WINDOW.toNanos());
+    log.add(Instant.EPOCH.minusSeconds(3600), "thread", "Work", bug);
 
     assertThat(log.count()).isEqualTo(2);
   }
 
   @Test
   void theFirstFaultsOutlastAFloodOfLaterOnes() {
-    FaultLog log = new FaultLog();
+    FaultLog log = new FaultLog(System::nanoTime);
 
     for (int i = 0; i < 1000; i++) {
       log.add(Instant.EPOCH, "thread", "Work", new NullPointerException());
