@@ -29,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.curator.framework.CuratorFramework;
@@ -76,7 +77,7 @@ public final class Distribution
   private final LoginRouter router;
   private final Arrivals arrivals;
   private final Reservations reservations;
-  private volatile boolean isLeaving;
+  private final AtomicReference<ServerPhase> phase = new AtomicReference<>(ServerPhase.STARTING);
   private volatile Consumer<String> onLocalHost = target -> {};
 
   /**
@@ -143,7 +144,7 @@ public final class Distribution
         new Reservations(environment, targets, election, drains, locator, paths, clock);
     rpc.serve(
         DistributionMessages.RESERVE,
-        (from, asked) -> now(() -> reservations.reserve(asked, isLeaving)));
+        (from, asked) -> now(() -> reservations.reserve(asked, phase.get())));
     rpc.serve(DistributionMessages.MOVING, (from, news) -> now(() -> arrivals.moving(news)));
     rpc.serve(DistributionMessages.ARRIVED, (from, news) -> now(() -> arrivals.arrived(news)));
     rpc.serve(DistributionMessages.LEFT, (from, which) -> moves.left(which.session()));
@@ -183,8 +184,8 @@ public final class Distribution
   }
 
   /** Lets other servers send clients here. Call it once the portals report logins to this. */
-  public void acceptReservations() {
-    reservations.open();
+  public void beginServing() {
+    phase.compareAndSet(ServerPhase.STARTING, ServerPhase.SERVING);
   }
 
   /**
@@ -192,7 +193,7 @@ public final class Distribution
    * for that with a timeout; sessions are served meanwhile.
    */
   public void leave() {
-    isLeaving = true;
+    phase.set(ServerPhase.LEAVING);
     try {
       thread
           .submit(intakes::leave)
@@ -407,7 +408,8 @@ public final class Distribution
 
   @Override
   public boolean isDraining(ServerId server) {
-    return drains.isDraining(server) || (isLeaving && server.equals(environment.self()));
+    return drains.isDraining(server)
+        || (phase.get() == ServerPhase.LEAVING && server.equals(environment.self()));
   }
 
   @Override

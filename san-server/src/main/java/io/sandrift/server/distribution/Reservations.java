@@ -22,7 +22,6 @@ final class Reservations {
   private final SessionLocator locator;
   private final HostPaths paths;
   private final Clock clock;
-  private volatile boolean isOpen;
 
   Reservations(
       DistributionEnvironment environment,
@@ -41,22 +40,15 @@ final class Reservations {
     this.clock = clock;
   }
 
-  /**
-   * Accepts reservations from now on. After a crash they arrive earlier, because the other servers
-   * still see the registration of the previous run.
-   */
-  void open() {
-    isOpen = true;
-  }
-
-  DistributionMessages.Done reserve(DistributionMessages.Reservation asked, boolean isLeaving) {
-    if (!isOpen) {
+  DistributionMessages.Done reserve(DistributionMessages.Reservation asked, ServerPhase phase) {
+    if (phase == ServerPhase.STARTING) {
       return new DistributionMessages.Done(false, environment.self() + " is starting");
     }
     if (asked.masterEpoch() != 0 && !election.accept(asked.masterEpoch())) {
       return new DistributionMessages.Done(
           false, "the master of epoch " + asked.masterEpoch() + " is the master no longer");
     }
+    boolean isLeaving = phase == ServerPhase.LEAVING;
     if (isLeaving || drains.isDraining(environment.self())) {
       return new DistributionMessages.Done(
           false, environment.self() + (isLeaving ? " is being stopped" : " is being drained"));

@@ -220,7 +220,7 @@ public final class Node implements AutoCloseable {
     volumes.forgetDeleted(storage, cluster, earliest.withZone(clock.getZone()), parts);
     parts.add(new MapUpgrade(storage, cluster, volumes)).start();
     cluster.portals().server().distributeBy(distribution);
-    distribution.acceptReservations();
+    distribution.beginServing();
     balancing.startRepartition(settings);
     volumes
         .data()

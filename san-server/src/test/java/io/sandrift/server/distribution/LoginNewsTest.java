@@ -55,7 +55,7 @@ class LoginNewsTest {
             peers,
             new DistributionLimits(limit, limit, limit, limit, 10),
             Clock.systemUTC());
-    distribution.acceptReservations();
+    distribution.beginServing();
     targets.publish(
         new Target(
             SessionOfTest.TARGET,

@@ -74,7 +74,7 @@ class ReservationTest {
   @Test
   @Tag("M5")
   void aPlaceIsKeptAndCountsAtOnce() throws Exception {
-    distribution.acceptReservations();
+    distribution.beginServing();
     assertThat(reserve(1).ok()).isTrue();
     assertThat(environment.expected)
         .singleElement()
@@ -84,7 +84,7 @@ class ReservationTest {
   @Test
   @Tag("M6")
   void aReservationByAnEarlierMasterIsRefused() throws Exception {
-    distribution.acceptReservations();
+    distribution.beginServing();
     assertThat(reserve(7).ok()).isTrue();
     DistributionMessages.Done late = reserve(6);
     assertThat(late.ok()).isFalse();
@@ -95,7 +95,7 @@ class ReservationTest {
   @Test
   @Tag("M5")
   void noPlaceIsKeptForATargetThatIsNotPresentedYet() throws Exception {
-    distribution.acceptReservations();
+    distribution.beginServing();
     targets.withdraw(TARGET);
     assertThat(reserve(0).detail()).contains("not presented here yet");
   }
@@ -103,7 +103,7 @@ class ReservationTest {
   @Test
   @Tag("S12")
   void noPlaceIsKeptForATargetThatRefusesLogins() throws Exception {
-    distribution.acceptReservations();
+    distribution.beginServing();
     targets.refuseLogins(Set.of(TARGET), "its disk hangs");
     assertThat(reserve(0)).isEqualTo(new DistributionMessages.Done(false, "its disk hangs"));
   }
