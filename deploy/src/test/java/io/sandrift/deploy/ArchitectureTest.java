@@ -38,6 +38,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.hosting.OnlineVolumes;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerVersions;
+import java.nio.channels.FileChannel;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Timer;
@@ -319,6 +320,17 @@ class ArchitectureTest {
                   .and(
                       JavaAccess.Predicates.targetOwner(
                           resideInAnyPackage("org.apache.zookeeper..", "org.apache.curator.."))));
+
+  /** Java reports an unreadable page of a mapped file as an error at any later point. */
+  @ArchTest
+  static final ArchRule theServerMapsNoFile =
+      noClasses()
+          .that()
+          .resideInAPackage("io.sandrift.server..")
+          .should()
+          .accessTargetWhere(
+              JavaAccess.Predicates.target(name("map"))
+                  .and(JavaAccess.Predicates.targetOwner(assignableTo(FileChannel.class))));
 
   /** The exceptions limit what clients send, or format what commands print. */
   @ArchTest
