@@ -79,8 +79,7 @@ public final class FaultHandler {
   /** Whether an exception is a programming error, such as a null pointer or a broken assertion. */
   public static boolean isBug(Throwable exception) {
     Throwable cause = unwrapped(exception);
-    // InternalError is how Java reports that a disk can't read a mapped file.
-    return (cause instanceof Error && !(cause instanceof InternalError))
+    return cause instanceof Error
         || (cause instanceof RuntimeException
             && PACKAGES_OF_BUGS.contains(cause.getClass().getPackageName())
             && !isFromClosedCurator(cause));

@@ -118,7 +118,6 @@ class FaultHandlerTest {
     assertThat(
             List.of(
                 new IOException("no disk"),
-                new InternalError("a fault occurred in an unsafe memory access"),
                 new UncheckedIOException(new IOException("no disk")),
                 new CompletionException(new RejectedExecutionException("stopping")),
                 new MembershipException("no ZooKeeper"),

@@ -105,6 +105,7 @@ final class PartitionCopier implements AutoCloseable {
           units.hasNext(); ) {
         long unit = units.nextLong();
         beforeUnit.run();
+        readFromDisk(target.getValue(), unit);
         Map<Long, View> now = views.get();
         List<Long> here = digest(source, unit, now);
         List<Long> there = digest(target.getValue(), unit, now);
@@ -114,6 +115,13 @@ final class PartitionCopier implements AutoCloseable {
           }
         }
       }
+    }
+  }
+
+  /** While the cache has the new checksums, only this shows that the disk has old blocks. */
+  private void readFromDisk(Location location, long unit) throws StoreException {
+    for (HistoryPart.Place from = HistoryPart.Place.startOf(0); from != null; ) {
+      from = read(location, unit, from, grainsInUnit, ReadSource.DISK).nextBefore(grainsInUnit);
     }
   }
 
@@ -179,27 +187,32 @@ final class PartitionCopier implements AutoCloseable {
   }
 
   /** The part is copied to the heap, since a disk that hangs may use it at any later time. */
-  private HistoryPart.@Nullable Place copyPart(
-      long unit, HistoryPart.Place from, int end, Location target) throws StoreException {
+  private static HistoryPart read(
+      Location location, long unit, HistoryPart.Place from, int end, ReadSource source)
+      throws StoreException {
     CompletableFuture<Optional<HistoryPart>> read = new CompletableFuture<>();
-    source
+    location
         .extents()
         .readHistory(
             unit,
             from,
             end,
-            ReadSource.CACHE,
+            source,
             found -> {
               read.complete(Optional.ofNullable(found).map(HistoryPart::onHeap));
               if (found != null) {
                 found.release();
               }
             });
-    HistoryPart part =
-        source
-            .disk()
-            .call(() -> read.get(LIMIT_SECONDS, TimeUnit.SECONDS))
-            .orElseThrow(() -> new StoreException("the disk can't be read"));
+    return location
+        .disk()
+        .call(() -> read.get(LIMIT_SECONDS, TimeUnit.SECONDS))
+        .orElseThrow(() -> new StoreException("the disk can't be read"));
+  }
+
+  private HistoryPart.@Nullable Place copyPart(
+      long unit, HistoryPart.Place from, int end, Location target) throws StoreException {
+    HistoryPart part = read(source, unit, from, end, ReadSource.CACHE);
     require(
         target
             .disk()

@@ -168,6 +168,43 @@ class PageCacheFaultsTest {
   }
 
   @Test
+  void aKillRepeatsNoRetiredWriteIfTheDriveDroppedOneCopyOfTheLogsHeader() throws Exception {
+    openLog();
+    write(0, BLOCK, true);
+    drive.change("write-log", file -> file.misdirectTo(-1));
+    CopiedStore.checkpoint(disk.store());
+    write(0, 32 * BLOCK, true);
+
+    kill();
+    start();
+
+    assertThat(host.unreadableBlocks()).isZero();
+  }
+
+  @Test
+  void aKillWithADamagedLogUndoesNoWrite() throws Exception {
+    openLog();
+    write(0, BLOCK, true);
+    write(0, BLOCK, true);
+    drive.change("write-log", file -> file.damage(Fault.UNREADABLE, 1, random));
+
+    kill();
+    start();
+
+    assertThat(host.unreadableBlocks()).isZero();
+  }
+
+  @Test
+  void aBlockStaysDamagedIfTheDriveDropsItsRepairToo() {
+    dropAWrite();
+    drive.change(EXTENTS, file -> file.misdirectTo(-1));
+
+    readFirstGrain(ReadSource.DISK);
+
+    assertThat(disk.store().damage().blocks()).isOne();
+  }
+
+  @Test
   void aFailedSyncIsKnownAtTheNextStartEvenIfTheDriveTookNoNoteOfIt() throws Exception {
     write(0, 32 * BLOCK, false);
     drive.change("run", file -> file.makeUnwritable(0));

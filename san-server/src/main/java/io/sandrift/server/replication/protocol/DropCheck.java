@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A drive that drops a block's write and its checksum's leaves an old block that verifies. So
  * the primary then compares each unit's checksums with those of all in-sync replicas. While they
- * differ, and no majority repairs that, no in-sync replica is dropped.
+ * differ, and no majority repairs that, no replica is dropped.
  *
  * <p>Nothing is stored: after a restart or a hand-over, the new primary begins anew.
  */
@@ -96,7 +96,7 @@ final class DropCheck {
   /** Whether a drop is held up because intact copies differ. */
   boolean hasDifferences() {
     Pass current = current();
-    return current != null && current.hasDifferences;
+    return current != null && !current.differing.isEmpty();
   }
 
   /** The check before these replicas leave. Grains that it can't decide get further rounds. */
@@ -108,8 +108,9 @@ final class DropCheck {
     /** The units that differed, or couldn't be compared, in this round. */
     private GrainSet unequal = new GrainSet();
 
-    private boolean hasFoundDifferences;
-    private boolean hasDifferences;
+    /** Those that differed when they were last compared. They hold even a copy that is away. */
+    private final GrainSet differing = new GrainSet();
+
     private final Set<ServerId> unread = new HashSet<>();
     private Set<ServerId> awaited = Set.of();
     private List<ServerId> leaving;
@@ -141,7 +142,7 @@ final class DropCheck {
         undecided = new GrainSet();
         uncompared.addAll(unequal);
         unequal = new GrainSet();
-        hasFoundDifferences = false;
+
         unread.clear();
       }
       goOn();
@@ -149,7 +150,9 @@ final class DropCheck {
     }
 
     private boolean isDecided() {
-      return undecided.isEmpty() && (unequal.isEmpty() || !isAnyLeavingInSync());
+      return undecided.isEmpty()
+          && differing.isEmpty()
+          && (unequal.isEmpty() || !isAnyLeavingInSync());
     }
 
     /** A replica that is out of sync differs anyway. */
@@ -212,10 +215,15 @@ final class DropCheck {
 
     /** A difference that a majority has repaired is gone in the next round. */
     private void compared(Range unit, Answer answer) {
-      boolean isCompared = answer instanceof Answer.Compared;
-      boolean differs = answer instanceof Answer.Compared found && !found.differences().isEmpty();
-      set(unequal, unit, differs || !isCompared);
-      hasFoundDifferences |= differs;
+      if (answer instanceof Answer.Compared found && isAnyLeavingInSync()) {
+        set(differing, unit, !found.differences().isEmpty());
+        set(unequal, unit, !found.differences().isEmpty());
+      } else {
+        set(unequal, unit, true);
+        if (undecided.isEmpty()) {
+          leaving.stream().filter(replica.entry().inSync()::contains).forEach(unread::add);
+        }
+      }
       ended();
     }
 
@@ -265,7 +273,7 @@ final class DropCheck {
         return;
       }
       awaited = Set.copyOf(unread);
-      hasDifferences = hasFoundDifferences;
+
       retryAt = replica.now() + RETRY;
       if (isDecided() && isOrdered()) {
         primaryRole.place(epoch, staying);

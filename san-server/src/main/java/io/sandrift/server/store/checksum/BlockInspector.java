@@ -28,6 +28,9 @@ final class BlockInspector {
   /** A disk that fails altogether is not to fill the log. */
   private static final int MAX_LOGGED = 100;
 
+  /** No sum has this value. */
+  private static final long NEEDS_SYNC = -1;
+
   private final DataFile data;
   private final ChecksumFile sums;
   private final StaleChecksumMap marks;
@@ -71,6 +74,18 @@ final class BlockInspector {
    * @throws IOException if it can't be read
    */
   long inspect(long position, ByteBuffer into, ReadSource source) throws IOException {
+    long result = inspect(position, into, source, false);
+    if (result != NEEDS_SYNC) {
+      return result;
+    }
+    // The kernel may have failed to write the block. That is a failed sync, and no damage. It is
+    // found out without the span's lock, which an event loop may want.
+    data.sync();
+    return inspect(position, into, source, true);
+  }
+
+  private long inspect(long position, ByteBuffer into, ReadSource source, boolean isSynced)
+      throws IOException {
     synchronized (locks.of(position)) {
       long sum = sums.get(blockAt(position), 1)[0];
       boolean asksCache =
@@ -82,7 +97,8 @@ final class BlockInspector {
       }
       data.read(into.clear(), position, ReadSource.DISK);
       if (BlockChecksum.lostSectors(sum, BlockChecksum.crc(into, 0)) != 0) {
-        return mismatch(position, into, sum);
+        boolean needsSync = !isSynced && !BlockChecksum.isDamaged(sum) && data.isUnsynced(position);
+        return needsSync ? NEEDS_SYNC : mismatch(position, into, sum);
       }
       if (asksCache) {
         data.dropCached(position);
@@ -120,12 +136,8 @@ final class BlockInspector {
   }
 
   private long mismatch(long position, ByteBuffer into, long sum) throws IOException {
-    if (!BlockChecksum.isDamaged(sum)) {
-      // The kernel may have failed to write the block. That is a failed sync, and no damage.
-      data.sync();
-      if (disk.hasSyncFailed()) {
-        throw DataFile.outdated();
-      }
+    if (disk.hasSyncFailed() && !BlockChecksum.isDamaged(sum)) {
+      throw DataFile.outdated();
     }
     if (rewriteFromCache(position, into, sum)) {
       return accept(position, into, sum);
@@ -146,6 +158,10 @@ final class BlockInspector {
     into.clear().put(cached.clear());
     try {
       data.raw().writeDurably(cached.clear(), position);
+      data.raw().readFromDisk(cached.clear(), position);
+      if (!cached.clear().equals(into.slice(0, BLOCK_BYTES))) {
+        return false;
+      }
     } catch (IOException e) {
       LOG.debug("the block at byte {} of {} takes no write", position, data.path(), e);
       return false;

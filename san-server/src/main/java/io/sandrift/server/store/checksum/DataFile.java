@@ -65,6 +65,10 @@ final class DataFile {
     unsynced.add(CheckedFile.spanAt(position));
   }
 
+  boolean isUnsynced(long position) {
+    return unsynced.contains(CheckedFile.spanAt(position));
+  }
+
   /** Whether a span has no data. */
   boolean isSpanAHole(int span) throws IOException {
     return file.isKnownHole((long) span * CheckedFile.SPAN_BYTES, CheckedFile.SPAN_BYTES);

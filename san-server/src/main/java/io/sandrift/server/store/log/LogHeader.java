@@ -87,7 +87,7 @@ record LogHeader(
   }
 
   /**
-   * Writes one copy after the other, so that the first whole one is never outdated. See {@link
+   * Writes one copy after the other, so that one of them is always whole. See {@link
    * #writeDurably}.
    */
   boolean write(ExtentFile file, ByteBuffer page) throws IOException {
@@ -126,22 +126,39 @@ record LogHeader(
     return true;
   }
 
-  /** Null if both copies are damaged. */
+  /** The newer copy, since a drive may have dropped a write. Null if both are damaged. */
   static @Nullable LogHeader read(ExtentFile file, BadSectors badSectors) throws IOException {
+    LogHeader first = readCopy(file, 0, badSectors);
+    LogHeader second = readCopy(file, PAGE_BYTES, badSectors);
+    return first == null || (second != null && second.isNewerThan(first)) ? second : first;
+  }
+
+  private boolean isNewerThan(LogHeader other) {
+    return salt == other.salt && (tail == other.tail ? stage() > other.stage() : tail > other.tail);
+  }
+
+  /** The states in the order in which a log passes them. */
+  private int stage() {
+    return switch (state) {
+      case LIVE -> 0;
+      case LIVE_AND_DAMAGED -> 1;
+      case REPLAYED, DAMAGED -> 2;
+    };
+  }
+
+  private static @Nullable LogHeader readCopy(ExtentFile file, long offset, BadSectors badSectors)
+      throws IOException {
     ByteBuffer sector = SealedSector.empty();
-    for (int copy = 0; copy < COPIES; copy++) {
-      long offset = (long) copy * PAGE_BYTES;
-      if (badSectors.attempt(() -> file.readFromDisk(sector.clear(), offset))
-          && SealedSector.isWhole(sector.clear())) {
-        return new LogHeader(
-            sector.getLong(),
-            sector.getInt(),
-            sector.getLong(),
-            STATES.get(sector.get()),
-            sector.getInt(),
-            sector.get() == 0);
-      }
+    if (!badSectors.attempt(() -> file.readFromDisk(sector.clear(), offset))
+        || !SealedSector.isWhole(sector.clear())) {
+      return null;
     }
-    return null;
+    return new LogHeader(
+        sector.getLong(),
+        sector.getInt(),
+        sector.getLong(),
+        STATES.get(sector.get()),
+        sector.getInt(),
+        sector.get() == 0);
   }
 }

@@ -127,9 +127,9 @@ public final class LogReader {
     }
   }
 
-  /** An old log doesn't tell which of its writes were overwritten, so none may be repeated. */
+  /** An old or damaged log doesn't tell which writes were overwritten, so none is repeated. */
   private List<LogRecord> remainsOf(long number, LogRecord write) {
-    return header.isOfOldFormat() ? List.of() : overwrites.remainsOf(number, write);
+    return header.isOfOldFormat() || isDamaged ? List.of() : overwrites.remainsOf(number, write);
   }
 
   /** Whether the store may lack some of the records' writes, or have them unsynced. */

@@ -170,7 +170,7 @@ public final class Scrubber {
               Math.min(LONGEST_SLEEP_MILLIS, pass().millisUntilDue(interval, clock.millis()));
           LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(millis));
         }
-      } catch (IOException | RuntimeException | InternalError e) {
+      } catch (IOException | RuntimeException e) {
         if (owesSums) {
           owesSums = false;
           begin(0); // the failed region isn't named again

@@ -232,6 +232,19 @@ class DropCheckTest {
   }
 
   @Test
+  void aCopyThatDiffersIsKeptWhileItsServerIsDown() {
+    copies.world.wantedReplicas = 2;
+    copies.disk(a).falsify(BAD, 9);
+    order(a, c, b);
+    order(a, c);
+
+    copies.killB();
+    order(a, c);
+
+    assertThat(copies.entry().replicas()).contains(b.id);
+  }
+
+  @Test
   void aNewCopyDoesNotHelpItsSourceToOutvoteTheOldOne() {
     copies.world.wantedReplicas = 2;
     copies.disk(a).falsify(BAD, 9);
