@@ -58,6 +58,10 @@ final class MessageCodec {
   /** As {@link #COPY}, with several grains. Their lengths come before their bytes. */
   private static final int COPY_RUN = 41;
 
+  // As ASK_CHECKSUM_DIGEST and ASK_DATA_DIGEST, with the combined checksums.
+  private static final int ASK_COMBINED_DIGEST = 42;
+  private static final int ASK_COMBINED_DATA_DIGEST = 43;
+
   /** By their number on the wire. */
   private static final List<Message.Clear.Step> STEPS =
       List.of(Message.Clear.Step.TURN, Message.Clear.Step.SYNC, Message.Clear.Step.DROP);
@@ -116,13 +120,8 @@ final class MessageCodec {
     } else if (message instanceof Message.AskHistoryDigest ask) {
       WireFields.putRange(begin(out, ASK_HISTORY_DIGEST, ask, ask.link()), ask.grain());
     } else if (message instanceof Message.AskViewDigest ask) {
-      WireFields.putRange(
-          begin(out, ask.readsData() ? ASK_DATA_DIGEST : ASK_CHECKSUM_DIGEST, ask, ask.link()),
-          ask.range());
+      WireFields.putRange(begin(out, kindOf(ask), ask, ask.link()), ask.range());
       WireFields.putList(out, ask.views(), ByteBuf::writeLong);
-      if (ask.sums() == SumKind.COMBINED) {
-        out.writeBoolean(true);
-      }
 
     } else if (message instanceof Message.AskComparison ask) {
       WireFields.putRange(
@@ -131,6 +130,13 @@ final class MessageCodec {
       WireFields.putEntry(begin(out, SETTLE, settle), settle.entry());
     }
     return out;
+  }
+
+  private static int kindOf(Message.AskViewDigest ask) {
+    if (ask.sums() == SumKind.COMBINED) {
+      return ask.readsData() ? ASK_COMBINED_DATA_DIGEST : ASK_COMBINED_DIGEST;
+    }
+    return ask.readsData() ? ASK_DATA_DIGEST : ASK_CHECKSUM_DIGEST;
   }
 
   private static ByteBuf encodeWrite(Message.Write write) {
@@ -231,14 +237,16 @@ final class MessageCodec {
       case ASK_MENDING -> new Message.AskRepair(partition, WireFields.range(in), in.readLong());
       case ASK_HISTORY_DIGEST ->
           new Message.AskHistoryDigest(partition, WireFields.link(in), WireFields.range(in));
-      case ASK_CHECKSUM_DIGEST, ASK_DATA_DIGEST ->
+      case ASK_CHECKSUM_DIGEST, ASK_DATA_DIGEST, ASK_COMBINED_DIGEST, ASK_COMBINED_DATA_DIGEST ->
           new Message.AskViewDigest(
               partition,
               WireFields.link(in),
               WireFields.range(in),
               WireFields.list(in, ByteBuf::readLong),
-              kind == ASK_DATA_DIGEST,
-              in.isReadable() && in.readBoolean() ? SumKind.COMBINED : SumKind.CRC32C);
+              kind == ASK_DATA_DIGEST || kind == ASK_COMBINED_DATA_DIGEST,
+              kind == ASK_COMBINED_DIGEST || kind == ASK_COMBINED_DATA_DIGEST
+                  ? SumKind.COMBINED
+                  : SumKind.CRC32C);
       case ASK_COMPARISON, ASK_EQUALIZING ->
           new Message.AskComparison(partition, WireFields.range(in), kind == ASK_EQUALIZING);
       case SETTLE -> new Message.Settle(partition, WireFields.entry(in));

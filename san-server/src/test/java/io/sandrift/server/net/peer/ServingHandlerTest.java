@@ -128,7 +128,7 @@ class ServingHandlerTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1, 6, 6", "6, 7, 7", "7, 7, 7", "1, 9, 7"})
+  @CsvSource({"1, 6, 6", "6, 7, 7", "7, 7, 7", "1, 9, 8"})
   void theHighestVersionThatBothSpeakIsUsed(int oldest, int newest, int used) {
     EmbeddedChannel channel = channel();
     HelloFrame hello = new Handshake(PEER, SECRET, new PeerVersions(oldest, newest)).hello("");
@@ -137,14 +137,14 @@ class ServingHandlerTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"8, 8, version 8", "8, 9, versions 8 to 9"})
+  @CsvSource({"9, 9, version 9", "9, 10, versions 9 to 10"})
   void aPeerThatSpeaksNoneOfOursIsRefusedInWords(int oldest, int newest, String words) {
     EmbeddedChannel channel = channel();
     Frames.deliver(
         channel, new Handshake(PEER, SECRET, new PeerVersions(oldest, newest)).hello(""));
     assertRefused(
         channel,
-        "server b speaks versions 6 to 7 of the peer protocol, and server a speaks " + words);
+        "server b speaks versions 6 to 8 of the peer protocol, and server a speaks " + words);
   }
 
   @Test

@@ -76,7 +76,8 @@ class ClusterVersionsTest {
 
   @Test
   void thisServerAnnouncesAndNotesAllThatReleasedServersLookFor() throws Exception {
-    List<String> versions = List.of("peer-2", "peer-3", "peer-4", "peer-5", "peer-6", "peer-7");
+    List<String> versions =
+        List.of("peer-2", "peer-3", "peer-4", "peer-5", "peer-6", "peer-7", "peer-8");
     ClusterVersions.note(zookeeper, SELF);
 
     assertThat(Znodes.children(zookeeper, DeletionMarks.SERVERS + "/" + SELF))
