@@ -20,7 +20,9 @@ import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionMapFollower;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -67,6 +69,10 @@ public final class LineageReplicas {
   private final BatchedTask noticeListings;
   private final BatchedTask cacheLookups;
   private final Set<Reply> awaited = new HashSet<>();
+
+  /** The partitions whose hand-over waits for an answer of its target. */
+  private final Map<ServerId, BitSet> handOvers = new HashMap<>();
+
   private volatile LineageSpec volume;
   private volatile int minInSync;
   private volatile @Nullable LineageMaps maps;
@@ -345,14 +351,28 @@ public final class LineageReplicas {
 
   /**
    * Hands over only if the target reaches ZooKeeper, since it couldn't become primary otherwise.
+   * That check fetches the whole map, so all partitions that wait for a server share one.
    */
   void handOver(int partition, ServerId to) {
     LineageMaps through = maps;
-    if (through != null) {
+    if (through == null) {
+      return;
+    }
+    boolean isAsked = handOvers.containsKey(to);
+    handOvers.computeIfAbsent(to, first -> new BitSet()).set(partition);
+    if (!isAsked) {
       through
           .isReadBy(to)
-          .thenRun(() -> context.loop().soon(() -> handOverNow(partition, to)))
+          .whenComplete(
+              (read, failure) -> context.loop().soon(() -> endHandOvers(to, failure == null)))
           .exceptionally(FaultHandler::endOfChain);
+    }
+  }
+
+  private void endHandOvers(ServerId to, boolean reachesZooKeeper) {
+    BitSet partitions = Objects.requireNonNull(handOvers.remove(to));
+    if (reachesZooKeeper) {
+      partitions.stream().forEach(partition -> handOverNow(partition, to));
     }
   }
 
