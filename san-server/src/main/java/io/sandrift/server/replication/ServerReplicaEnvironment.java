@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.BootClock;
+import io.sandrift.load.task.RunningClock;
 import io.sandrift.server.net.peer.Feature;
 import io.sandrift.server.net.peer.PeerMessages;
 import io.sandrift.server.replication.disks.Disk;
@@ -110,6 +111,11 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
   @Override
   public long now() {
     return BootClock.SYSTEM.getAsLong();
+  }
+
+  @Override
+  public long runningTime() {
+    return RunningClock.SYSTEM.getAsLong();
   }
 
   @Override

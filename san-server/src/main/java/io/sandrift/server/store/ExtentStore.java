@@ -1,5 +1,6 @@
 package io.sandrift.server.store;
 
+import io.sandrift.load.task.RunningClock;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.store.cache.StoreCache;
 import io.sandrift.server.store.checksum.CheckedFile;
@@ -103,7 +104,7 @@ public final class ExtentStore implements AutoCloseable {
   private volatile boolean hasFileSystemFailed;
   private final DiskHealth health =
       new DiskHealth(
-          () -> !isHealthy() || failures.isTooLong() || hasFileSystemFailed, System::nanoTime);
+          () -> !isHealthy() || failures.isTooLong() || hasFileSystemFailed, RunningClock.SYSTEM);
 
   private final DiskMeter meter = new DiskMeter();
 

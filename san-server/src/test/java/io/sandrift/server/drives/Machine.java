@@ -24,9 +24,6 @@ final class Machine {
   final List<Drive> drives = new ArrayList<>();
   final MemoryLocations locations;
 
-  /** Whether the server takes a disk that hangs or fails out of use. */
-  volatile boolean watchesDisks = true;
-
   private final Site site;
   private final Random random;
   private final Thread administrator;
@@ -178,9 +175,7 @@ final class Machine {
 
   private void watch(ServerProcess running) {
     while (!running.hasEnded() && !isOff) {
-      if (watchesDisks) {
-        running.judgeDisks();
-      }
+      running.judgeDisks();
       if (running.needsRestart() && random.nextInt(site.isStormy() ? 10 : 1) == 0) {
         site.story.tell("%s is restarted, since a disk has failed", id);
         return;

@@ -89,8 +89,7 @@ class RelocationCutsIT {
     site = new Site(story, ENSEMBLE.connectString(), directory, new OneCopyOnTwoDrives());
     try {
       machine = site.holders().get(0);
-      // No drive hangs here, but the server takes a second without processor time for a hang.
-      machine.watchesDisks = false;
+
       assertThat(site.holders()).singleElement().matches(its -> its.drives.size() == 2);
       host = new Host(story, () -> ExpectedData.Excuse.NONE);
       steps.execute();

@@ -27,6 +27,7 @@ final class LeaseRenewals {
   private final ReplicaEnvironment environment;
   private final Leases leases;
   private final PeerDelays delays;
+  private final LeaseContacts contacts;
   private final Map<PartitionId, Replica> replicas;
   private final TickSchedule ticks;
 
@@ -60,6 +61,7 @@ final class LeaseRenewals {
     this.environment = environment;
     this.leases = leases;
     this.delays = delays;
+    this.contacts = new LeaseContacts(environment);
     this.replicas = replicas;
     this.ticks = ticks;
     this.renewAt = environment.now();
@@ -72,6 +74,10 @@ final class LeaseRenewals {
 
   PeerDelays delays() {
     return delays;
+  }
+
+  LeaseContacts contacts() {
+    return contacts;
   }
 
   boolean isWell() {
@@ -154,6 +160,7 @@ final class LeaseRenewals {
     }
     long number = next++;
     long askedAt = environment.now();
+    long askedAtRunning = environment.runningTime();
     environment.send(
         server,
         leases.ask(server),
@@ -162,6 +169,7 @@ final class LeaseRenewals {
           if (answer instanceof Answer.Granted granted) {
             granted.left().forEach((partition, link) -> heardOfLeft(server, partition, link));
             leases.granted(server, granted, number, askedAt);
+            contacts.granted(new ServerRun(server, granted.process()), askedAtRunning);
             Consumer<Replica> tell = replica -> renewed(replica, server, granted);
             concerned.accept(tell);
             ticks.wakeLeaseHolders(server, process -> process != granted.process(), tell);

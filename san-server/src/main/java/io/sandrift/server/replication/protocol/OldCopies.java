@@ -45,7 +45,7 @@ final class OldCopies {
 
   void tick(long now) {
     for (SecondaryLink link : List.copyOf(links.values())) {
-      if (link.isOverdue(now)) {
+      if (link.isOverdue()) {
         restUntil.put(link.server, now + REST);
         close(link);
       }

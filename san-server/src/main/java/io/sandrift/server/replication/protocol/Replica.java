@@ -156,7 +156,9 @@ public final class Replica {
       leadFirst(blankCopy, now);
     } else if (awaitsLinkUntil - now > 0 && renewals().delays().isHeard(entry.primary())) {
       promise(); // Taking over would drop a primary that is only slow to begin.
-    } else if (!hasPromised(now - headStartOfOthers()) && candidacy.mayLead(now)) {
+    } else if (!hasPromised(now - headStartOfOthers())
+        && !hasJustHeardPrimary()
+        && candidacy.mayLead(now)) {
       if (leftEqual.isEmpty() || !isSureMember()) {
         takeOver(
             "the primary is silent", unfinished -> new Takeover(this, unfinished, null, false));
@@ -265,6 +267,13 @@ public final class Replica {
    */
   private long headStartOfOthers() {
     return Math.max(0, entry.inSync().indexOf(self()) - 1) * Takeover.SETTLING;
+  }
+
+  /** After a pause of this server the promise has expired, but the primary may be well. */
+  private boolean hasJustHeardPrimary() {
+    FollowedPrimary following = secondary.following();
+    return following != null
+        && renewals().contacts().hasJustAsked(following.primary, headStartOfOthers());
   }
 
   boolean hasPromised(long now) {

@@ -19,6 +19,12 @@ public interface ReplicaEnvironment {
   long now();
 
   /**
+   * A clock that stands still while the process is paused. Timeouts that blame another server use
+   * it. They may only delay a removal or a takeover; leases need {@link #now}.
+   */
+  long runningTime();
+
+  /**
    * Sends a message. It may arrive late, out of order, or not at all.
    *
    * @param then gets the answer, or LOST once the connection is known to be broken; it isn't called

@@ -179,7 +179,7 @@ final class ReplicaSet {
 
   void tick(long now) {
     for (SecondaryLink member : new ArrayList<>(members.values())) {
-      if (!member.isLost && (member.isOverdue(now) || hasNoLease(member, now))) {
+      if (!member.isLost && (member.isOverdue() || hasNoLease(member, now))) {
         member.isSilent = true;
         lost(member);
       } else if (!member.isLost && !isChanging && isAside(member.server)) {
@@ -213,13 +213,21 @@ final class ReplicaSet {
         && replica.environment().isAside(replica.partition(), server, others);
   }
 
-  private static boolean hasNoLease(SecondaryLink member, long now) {
+  private boolean hasNoLease(SecondaryLink member, long now) {
     if (member.lease == null || member.lease.holds(now)) {
       member.withoutLeaseSince = 0;
-    } else if (member.withoutLeaseSince == 0) {
-      member.withoutLeaseSince = now;
+      return false;
     }
-    return member.withoutLeaseSince != 0 && now - member.withoutLeaseSince > GRACE;
+    long running = replica.environment().runningTime();
+    if (member.withoutLeaseSince == 0) {
+      member.withoutLeaseSince = running;
+    }
+    // A lease may have expired during a pause of this server, which then hasn't asked for it.
+    return running - member.withoutLeaseSince > GRACE
+        && !replica
+            .renewals()
+            .contacts()
+            .hasJustGranted(new ServerRun(member.server, member.process));
   }
 
   /** Requests that these servers hold the partition. */

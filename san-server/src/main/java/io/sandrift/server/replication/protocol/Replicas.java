@@ -201,13 +201,15 @@ public final class Replicas {
     host.renewals().meet(entry);
   }
 
+  private Answer grant(ServerId primary, Message.AskLease ask) {
+    host.renewals().contacts().asked(new ServerRun(primary, ask.process()));
+    return host.leases().answer(primary, ask, host.environment().now());
+  }
+
   /** Handles a message from another server. */
   public void handle(ServerId from, Message message, Consumer<Answer> reply) {
     if (message instanceof Message.AskLease ask) {
-      reply.accept(
-          host.renewals().isWell()
-              ? host.leases().answer(from, ask, host.environment().now())
-              : Answer.Plain.FAILED);
+      reply.accept(host.renewals().isWell() ? grant(from, ask) : Answer.Plain.FAILED);
     } else if (message instanceof Message.ReturnReadLease returned) {
       host.readPromises().returned(returned.partition(), from, returned.link());
       reply.accept(Answer.Plain.DONE);

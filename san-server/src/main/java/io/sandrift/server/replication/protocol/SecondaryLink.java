@@ -87,7 +87,7 @@ final class SecondaryLink {
   /** Without leases, the lowest renewal number that the latest request to this member will have. */
   long awaitedRenewal;
 
-  /** When the lease was first seen to have ended, or 0. */
+  /** When the lease was first seen to have ended, in running time; or 0. */
   long withoutLeaseSince;
 
   final ResyncBacklog backlog;
@@ -126,7 +126,7 @@ final class SecondaryLink {
    * @param then gets the answer, or REFUSED if the link is closed first
    */
   void ask(Message message, long patience, Consumer<Answer> then) {
-    Question question = new Question(primary.now() + patience, then);
+    Question question = new Question(primary.environment().runningTime() + patience, then);
     questions.add(question);
     primary.wake();
     primary.environment().send(server, message, question);
@@ -144,7 +144,8 @@ final class SecondaryLink {
     return !isCounted && step == Step.COPYING && !isClosed;
   }
 
-  boolean isOverdue(long now) {
+  boolean isOverdue() {
+    long now = primary.environment().runningTime();
     for (Question question : questions) {
       if (now - question.until > 0) {
         return true;

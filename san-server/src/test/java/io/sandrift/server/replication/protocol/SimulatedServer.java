@@ -59,6 +59,8 @@ final class SimulatedServer implements ReplicaEnvironment {
   private int flushes;
   private boolean isUp;
   private boolean isPaused;
+  private long pausedAt;
+  private long pausedNanos;
 
   /** Requests of clients by session: the newest, and whether it is under way. */
   private Map<Integer, Long> newest = new HashMap<>();
@@ -247,6 +249,7 @@ final class SimulatedServer implements ReplicaEnvironment {
     if (isUp && !isPaused) {
       world.say(() -> id + "  is paused");
       isPaused = true;
+      pausedAt = now();
     }
   }
 
@@ -256,6 +259,7 @@ final class SimulatedServer implements ReplicaEnvironment {
     }
     world.say(() -> id + "  goes on");
     isPaused = false;
+    pausedNanos += Math.max(0, now() - pausedAt - World.SECOND / 5);
     List<Runnable> now = new ArrayList<>(missed);
     missed.clear();
     long which = run;
@@ -296,6 +300,11 @@ final class SimulatedServer implements ReplicaEnvironment {
   @Override
   public long now() {
     return (long) (world.now() * speed);
+  }
+
+  @Override
+  public long runningTime() {
+    return now() - pausedNanos;
   }
 
   @Override

@@ -1,0 +1,53 @@
+package io.sandrift.load.task;
+
+import java.time.Duration;
+import java.util.function.LongSupplier;
+
+/**
+ * The clock for failure detectors: it counts only the time in which this process was running. A
+ * server that was paused, as by its hypervisor or by a long garbage collection, must not blame its
+ * disks and peers for that time. Leases and write deadlines must not use it, since safety needs
+ * real time; see {@link BootClock}. Safe for all threads.
+ *
+ * <p>A thread ticks the clock. Of any gap between two ticks, only {@link #MAX_GAP} counts.
+ */
+public final class RunningClock implements LongSupplier {
+
+  private static final Duration TICK = Duration.ofMillis(100);
+
+  static final Duration MAX_GAP = Duration.ofMillis(200);
+
+  /** This process's clock. */
+  public static final RunningClock SYSTEM = start();
+
+  private record State(long tickedAt, long paused) {}
+
+  private final LongSupplier nanoTime;
+  private volatile State state;
+
+  RunningClock(LongSupplier nanoTime) {
+    this.nanoTime = nanoTime;
+    this.state = new State(nanoTime.getAsLong(), 0);
+  }
+
+  private static RunningClock start() {
+    RunningClock clock = new RunningClock(System::nanoTime);
+    new Worker("running-clock").every(TICK, clock::tick);
+    return clock;
+  }
+
+  /** Nanoseconds since an arbitrary moment. Right after a pause too, before the next tick. */
+  @Override
+  public long getAsLong() {
+    State known = state;
+    long gap = nanoTime.getAsLong() - known.tickedAt;
+    return known.tickedAt - known.paused + Math.min(gap, MAX_GAP.toNanos());
+  }
+
+  /** Called by one thread. */
+  void tick() {
+    State known = state;
+    long now = nanoTime.getAsLong();
+    state = new State(now, known.paused + Math.max(0, now - known.tickedAt - MAX_GAP.toNanos()));
+  }
+}

@@ -1,0 +1,55 @@
+package io.sandrift.server.replication.protocol;
+
+import io.sandrift.load.membership.ServerId;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * When each other server last granted a lease, or asked for one, by {@link
+ * ReplicaEnvironment#runningTime}. Leases expire in real time, so they all have after a pause of
+ * this server. That stops it from serving, but is no reason to remove a member or to take over.
+ */
+final class LeaseContacts {
+
+  private record Contact(long process, long at) {}
+
+  private final ReplicaEnvironment environment;
+  private final Map<ServerId, Contact> grants = new HashMap<>();
+  private final Map<ServerId, Contact> requests = new HashMap<>();
+
+  LeaseContacts(ReplicaEnvironment environment) {
+    this.environment = environment;
+  }
+
+  /**
+   * @param askedAt in running time
+   */
+  void granted(ServerRun secondary, long askedAt) {
+    grants.put(secondary.server(), new Contact(secondary.number(), askedAt));
+  }
+
+  void asked(ServerRun primary) {
+    requests.put(primary.server(), new Contact(primary.number(), environment.runningTime()));
+  }
+
+  /** Whether its last lease would still hold if this server hadn't been paused. */
+  boolean hasJustGranted(ServerRun secondary) {
+    return isWithin(grants, secondary, Leases.SERVE);
+  }
+
+  /**
+   * Whether the last promise to it would still hold if this server hadn't been paused.
+   *
+   * @param delay how much longer this replica lets others go first
+   */
+  boolean hasJustAsked(ServerRun primary, long delay) {
+    return isWithin(requests, primary, Leases.PROMISE + delay);
+  }
+
+  private boolean isWithin(Map<ServerId, Contact> contacts, ServerRun peer, long nanos) {
+    Contact last = contacts.get(peer.server());
+    return last != null
+        && last.process == peer.number()
+        && environment.runningTime() - last.at < nanos;
+  }
+}

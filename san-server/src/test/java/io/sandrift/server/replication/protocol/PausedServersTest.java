@@ -1,0 +1,47 @@
+package io.sandrift.server.replication.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sandrift.volume.partition.PartitionEntry;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A server blames others only for time in which it was running itself. */
+@Tag("S12")
+class PausedServersTest {
+
+  @ParameterizedTest(name = "the primary resumes first: {0}")
+  @ValueSource(booleans = {true, false})
+  void aPauseThatAllServersShareDropsNoCopy(boolean isPrimaryFirst) {
+    Copies copies = new Copies(2);
+    copies.pass(5);
+    PartitionEntry before = copies.entry();
+    copies.a.pause();
+    copies.b.pause();
+    copies.pass(3);
+
+    (isPrimaryFirst ? copies.a : copies.b).resume();
+    long second = copies.world.now() + World.SECOND * 4 / 10;
+    copies.await(() -> copies.world.now() >= second);
+    (isPrimaryFirst ? copies.b : copies.a).resume();
+    copies.pass(5);
+
+    assertThat(copies.entry()).isEqualTo(before);
+  }
+
+  @Test
+  void aPrimaryThatDiesDuringAPauseOfItsSecondaryIsStillReplaced() {
+    Copies copies = new Copies(2);
+    copies.pass(5);
+    copies.b.pause();
+    copies.a.kill();
+    copies.pass(3);
+
+    copies.b.resume();
+    copies.pass(3);
+
+    assertThat(copies.entry().inSync()).containsExactly(copies.b.id);
+  }
+}
