@@ -119,6 +119,48 @@ class RollingUpgradeIT {
     }
   }
 
+  /** The previous release has another kind of checksum, and takes this one's for none. */
+  @Test
+  void scrubsFindNothingDuringAnUpgradeAndAfterADowngrade() throws Exception {
+    List<String> previous = List.of("-cp", System.getenv("SANDRIFT_PREVIOUS"));
+    try (RunningCluster cluster = RunningCluster.empty(directory, "--peer-patience", "2m")) {
+      Server first = cluster.joinFrom(previous, "server-1");
+      Server second = cluster.joinFrom(previous, "server-2");
+      cluster.createVolume("v", Map.of("sizeBytes", 16 << 20, "replicas", 2, "partitions", 4));
+      try (Initiator initiator = new Initiator(PATIENT);
+          BlockDevice device = initiator.open(DeviceUrl.parse(first.url("v")));
+          VerifiedLoad load = VerifiedLoad.start(device, 1)) {
+        awaitMore(load);
+        cluster.sandrift("snapshot", "create", "v:before");
+        for (Server server : List.of(second, first)) {
+          restartAndScrub(cluster, server, ClassArchive.options(), load);
+        }
+        restartAndScrub(cluster, second, previous, load);
+      }
+    }
+  }
+
+  private static void restartAndScrub(
+      RunningCluster cluster, Server server, List<String> version, VerifiedLoad load)
+      throws Exception {
+    assertThat(server.terminate()).isZero();
+    server.restartFrom(version);
+    awaitMore(load);
+    Awaitility.await()
+        .atMost(PATIENCE)
+        .untilAsserted(
+            () ->
+                assertThat(Sandrift.run("volume", "show", "v", "--admin", server.admin()).output())
+                    .contains("2 copies in sync"));
+
+    cluster.sandrift("store", "scrub", "--rate", "1GiB");
+
+    for (int number = 1; number <= 2; number++) {
+      assertThat(cluster.get(cluster.server(number), "/v1/alerts"))
+          .doesNotContain("ChecksumErrors", "CopiesDiffered");
+    }
+  }
+
   private static void awaitMore(VerifiedLoad... loads) {
     for (VerifiedLoad load : loads) {
       load.awaitSteps(200);
