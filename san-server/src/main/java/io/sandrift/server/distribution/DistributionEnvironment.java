@@ -88,6 +88,11 @@ public interface DistributionEnvironment extends Nodes {
     return false;
   }
 
+  /** Whether a session at this server holds a SCSI RESERVE, which would end with it. */
+  default boolean holdsReserve(SessionIdentity session) {
+    return false;
+  }
+
   /** Where initiators and relays reach a server; none when it isn't registered. */
   List<TargetAddress> portals(ServerId server);
 

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 final class Drainer {
 
   /** The policy name of drain moves in the assignment log. */
-  private static final String POLICY = "drain";
+  static final String POLICY = "drain";
 
   private static final Logger LOG = LoggerFactory.getLogger(Drainer.class);
 
@@ -53,6 +53,7 @@ final class Drainer {
   private final Executor thread;
   private final Executor waiting;
   private final Clock clock;
+  private final ReserveWaits reserveWaits;
 
   /** The multipath sessions that were looked at lately. */
   private final ExpiringMap<Boolean> judged;
@@ -82,6 +83,7 @@ final class Drainer {
     this.multipaths = means.multipaths();
     this.thread = thread;
     this.judged = new ExpiringMap<>(clock);
+    this.reserveWaits = new ReserveWaits(clock);
     this.links = links;
     this.rpc = rpc;
     this.waiting = waiting;
@@ -111,14 +113,20 @@ final class Drainer {
         break;
       }
       if (each.target().multipath()) {
-        if (isEmptied && !judged.contains(each.id())) {
+        if (isEmptied && !judged.contains(each.id()) && !waitsForRelease(each)) {
           leaveToHost(each);
         }
-      } else if (handover.mayTry(each.id()) && (isEmptied || suffersHere(each))) {
+      } else if (handover.mayTry(each.id())
+          && (isEmptied || suffersHere(each))
+          && !waitsForRelease(each)) {
         moveAway(each, reason);
       }
     }
     return isEmptied;
+  }
+
+  private boolean waitsForRelease(ServedSessions.Served each) {
+    return reserveWaits.mustWait(each.id(), moves.holdsReserve(each));
   }
 
   /** Ends a multipath session, if its host can do without it. */

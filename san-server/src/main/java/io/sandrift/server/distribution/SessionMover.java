@@ -69,6 +69,15 @@ final class SessionMover {
                   + found.target().alias()
                   + " is multipath: its hosts choose their paths; drain the server to empty it"));
     }
+    // A drain has waited for the release already.
+    if (holdsReserve(found) && !order.policy().equals(Drainer.POLICY)) {
+      return CompletableFuture.completedFuture(
+          Handover.conflict(
+              order.session(),
+              "its host holds volume "
+                  + found.target().alias()
+                  + " with a SCSI RESERVE, which a move would end; try again once it is released"));
+    }
     ServerId to = new ServerId(order.to());
     if (!to.equals(environment.self()) && !environment.isAlive(to)) {
       return CompletableFuture.completedFuture(
@@ -88,10 +97,16 @@ final class SessionMover {
         found.session(), found.target().alias(), found.target().service(), order, expected);
   }
 
-  /** Makes one of this server's sessions log in again, unless it is being moved. */
+  boolean holdsReserve(ServedSessions.Served found) {
+    return environment.holdsReserve(found.session().identity());
+  }
+
+  /**
+   * Makes one of this server's sessions log in again, unless it is being moved or holds RESERVE.
+   */
   DistributionMessages.Done logInAgain(String session) {
     ServedSessions.Served found = served.find(session);
-    if (found != null && handover.destination(session) == null) {
+    if (found != null && handover.destination(session) == null && !holdsReserve(found)) {
       handover.askForLogout(found.session());
     }
     return DistributionMessages.Done.OK;

@@ -427,6 +427,14 @@ public final class VolumeTargets implements LunPresenter {
         .isPresent();
   }
 
+  /** Whether a nexus holds a target with RESERVE. */
+  public boolean holdsReserve(String target, NexusId nexus) {
+    return online(target)
+        .flatMap(lun -> unit(lun.disk()))
+        .filter(unit -> unit.disk().holdsReserve(nexus))
+        .isPresent();
+  }
+
   /** The disks of a volume and of its published snapshots. */
   List<LunSpec> disksOf(VolumeId volume) {
     return targetNames.getOrDefault(volume, Set.of()).stream()

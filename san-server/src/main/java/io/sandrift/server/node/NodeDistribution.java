@@ -91,6 +91,11 @@ final class NodeDistribution implements DistributionEnvironment {
   }
 
   @Override
+  public boolean holdsReserve(SessionIdentity session) {
+    return targets.holdsReserve(String.valueOf(session.targetName()), session.nexusId());
+  }
+
+  @Override
   public boolean isRegistered(SessionIdentity session) {
     return targets.isRegistered(String.valueOf(session.targetName()), session.nexusId());
   }

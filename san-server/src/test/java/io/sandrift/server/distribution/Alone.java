@@ -41,6 +41,7 @@ final class Alone implements DistributionEnvironment {
       CompletableFuture.completedFuture(Optional.empty());
 
   boolean isRegistered;
+  boolean holdsReserve;
   Map<String, String> hostZones = Map.of();
   final List<IntakeClaim> claims = new ArrayList<>();
   private final List<ServerId> others;
@@ -64,6 +65,11 @@ final class Alone implements DistributionEnvironment {
   @Override
   public CompletableFuture<Optional<ServerId>> serverOfLogin(SessionIdentity login) {
     return lastLogin;
+  }
+
+  @Override
+  public boolean holdsReserve(SessionIdentity session) {
+    return holdsReserve;
   }
 
   @Override

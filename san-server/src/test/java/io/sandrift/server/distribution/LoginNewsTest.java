@@ -1,5 +1,6 @@
 package io.sandrift.server.distribution;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.iscsi.pdu.Isid;
@@ -145,6 +146,21 @@ class LoginNewsTest {
             DistributionMessages.RESERVE,
             new DistributionMessages.Reservation(who, 60_000, 0, 0, decision))
         .join();
+  }
+
+  @Test
+  @Tag("S11")
+  void noServerHearsOfAMoveWhileItsHostHoldsReserve() {
+    callsAtLogin().clear();
+    environment.holdsReserve = true;
+    DistributionMessages.Order order =
+        new DistributionMessages.Order(
+            session.id(), CONTACTED.value(), "request", "", Map.of(), "");
+
+    byte[] answer = peers.ask(CONTACTED, DistributionMessages.MOVE, order).join();
+
+    assertThat(answer).asString(UTF_8).contains("with a SCSI RESERVE");
+    assertThat(peers.calls).isEmpty();
   }
 
   private List<String> callsAtLogin() {

@@ -8,6 +8,7 @@ import io.sandrift.server.hosting.lun.UnitMessage.Answer;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerException;
 import io.sandrift.server.net.peer.PeerRpc;
+import io.sandrift.server.net.peer.Topic;
 import io.sandrift.server.scsi.unit.SharedUnit;
 import io.sandrift.server.scsi.unit.UnitChange;
 import io.sandrift.server.scsi.unit.UnitChanges;
@@ -43,9 +44,8 @@ import org.slf4j.LoggerFactory;
  * may admit commands to its own partitions that a reservation excludes. A server that is cut off
  * makes no changes (PERSISTENT RESERVE OUT, RESERVE, RELEASE, MODE SELECT, resets).
  *
- * <p>In SCSI's terms, a unit has power while any server runs ({@link ClusterUptime}). The first
- * server to open it after all were down drops registrations without APTPL, RESERVE and mode
- * parameters.
+ * <p>In SCSI's terms, a unit never loses power: registrations and mode parameters outlast a stop of
+ * all servers, with or without APTPL. Otherwise a fenced host could write again after such a stop.
  *
  * <p>{@link #open}, {@link #close(VolumeId)} and {@link #awaitKnown} may be called from any thread.
  * A unit can be opened before {@link #start}, and is BUSY until then.
@@ -63,13 +63,18 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
   /** How long aborted tasks are waited for while the disk hangs. */
   private static final Duration HANG_LIMIT = Duration.ofSeconds(3);
 
+  /**
+   * Servers of 0.6 ask since when the cluster has been running, and drop older registrations
+   * without APTPL. The answer 0 makes them keep all.
+   */
+  private static final Topic<byte[], byte[]> POWERED_SINCE = Topic.binary("unit.power");
+
   private final ServerId self;
   private final PeerRpc peers;
   private final UnitRegister register;
   private final ClusterMembers members;
   private final MembershipLease lease;
   private final UnitBroadcast broadcast;
-  private final ClusterUptime power;
   private final Duration renewal;
   private final Duration changeLimit;
   private final LongSupplier nanoClock;
@@ -124,8 +129,8 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
     this.nanoClock = nanoClock;
     this.lease = new MembershipLease(sessionTimeout, nanoClock);
     this.broadcast = new UnitBroadcast(self, peers, members, thread, nanoClock);
-    this.power = new ClusterUptime(self, peers, members);
-    power.serve();
+    this.peers.serve(
+        POWERED_SINCE, (from, request) -> CompletableFuture.completedFuture(new byte[Long.BYTES]));
     this.renewal = sessionTimeout.dividedBy(8);
     this.changeLimit = sessionTimeout.multipliedBy(SESSION_TIMEOUTS_PER_CHANGE).plus(CHANGE_MARGIN);
   }
@@ -139,6 +144,7 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
   public void start(Function<VolumeId, CompletableFuture<Void>> fence) {
     isStarted = true;
     peers.serve(UnitMessage.FENCE_TOPIC, (from, request) -> handle(from, request, fence));
+    peers.serve(UnitMessage.SETTLED_TOPIC, (from, request) -> handle(from, request, fence));
     peers.serve(UnitMessage.TOPIC, (from, request) -> handle(from, request, fence));
     thread.every(Duration.ZERO, renewal, this::renewIfDue);
     thread.every(TICK, this::tick);
@@ -179,7 +185,7 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
                     new SharedUnit(self.value(), process, this, lease::current),
                     fence,
                     new UnitAgreement.Context(
-                        register, broadcast, power, lease, thread, nanoClock, changeLimit)));
+                        register, broadcast, lease, thread, nanoClock, changeLimit)));
     thread.execute(agreement::refresh);
     return agreement.unit();
   }
@@ -259,14 +265,18 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
       switch (message.kind()) {
         case TAKE_OVER -> {
           UnitState state = UnitStateCodec.decode(message.content());
-          Answer answer = unit.wasSettled() ? Answer.DONE_BY_WITNESS : Answer.DONE;
-          return unlessHung(unit.takeOver(state), answer).thenApply(UnitMessage::answer);
+          return unlessHung(unit.takeOver(state)).thenApply(UnitMessage::answer);
         }
         case FENCE -> {
           return agreement
               .fence()
               .shutOutRevoked()
               .thenApply(quiet -> UnitMessage.answer(Answer.DONE));
+        }
+        case IS_SETTLED -> {
+          return CompletableFuture.completedFuture(
+              UnitMessage.answer(
+                  unit.isSettledOn(message.revision()) ? Answer.DONE : Answer.NOT_SERVED));
         }
         case SETTLE -> {
           unit.settle(message.revision());
@@ -281,8 +291,8 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
     }
   }
 
-  private CompletableFuture<Answer> unlessHung(CompletableFuture<Void> quiet, Answer answer) {
-    CompletableFuture<Answer> given = quiet.thenApply(done -> answer);
+  private CompletableFuture<Answer> unlessHung(CompletableFuture<Void> quiet) {
+    CompletableFuture<Answer> given = quiet.thenApply(done -> Answer.DONE);
     if (!given.isDone()) {
       CompletableFuture.delayedExecutor(HANG_LIMIT.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
           .execute(
@@ -367,7 +377,6 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
     // A server that has left may have written a state without announcing it.
     boolean isAnyGone = !listed.entrySet().containsAll(lastMembers.entrySet());
     lastMembers = listed;
-    power.learn();
     if (isAnyGone) {
       units.values().forEach(UnitAgreement::refresh);
     }

@@ -15,7 +15,6 @@ import io.sandrift.volume.catalog.VolumeId;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
@@ -33,8 +32,8 @@ import org.slf4j.LoggerFactory;
  * <ul>
  *   <li>A change writes the next state with compare-and-set, runs both phases, and then answers. If
  *       another server wrote first, it spreads that server's state and tries again.
- *   <li>A refresh reads the stored state and runs both phases. If all servers were down since the
- *       state was written, it drops the volatile parts.
+ *   <li>A refresh reads the stored state and runs both phases. A unit that is being opened doesn't
+ *       wait for a silent server, if another server has settled that state already.
  * </ul>
  *
  * <p>A refresh is due when this server's membership begins, when another's ends (that server may
@@ -57,13 +56,15 @@ final class UnitAgreement {
 
   private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
+  /** How long a unit that is being opened waits for all servers, before it asks for a shortcut. */
+  private static final Duration OPENING_DELAY = Duration.ofMillis(300);
+
   private static final Logger log = LoggerFactory.getLogger(UnitAgreement.class);
 
   private final VolumeId volume;
   private final UnitName name;
   private final UnitRegister register;
   private final UnitBroadcast broadcast;
-  private final ClusterUptime power;
   private final MembershipLease lease;
   private final Worker thread;
   private final LongSupplier nanoClock;
@@ -89,7 +90,6 @@ final class UnitAgreement {
   record Context(
       UnitRegister register,
       UnitBroadcast broadcast,
-      ClusterUptime power,
       MembershipLease lease,
       Worker thread,
       LongSupplier nanoClock,
@@ -103,7 +103,6 @@ final class UnitAgreement {
     this.fence = fence;
     this.register = context.register();
     this.broadcast = context.broadcast();
-    this.power = context.power();
     this.lease = context.lease();
     this.thread = context.thread();
     this.nanoClock = context.nanoClock();
@@ -146,11 +145,27 @@ final class UnitAgreement {
     } else if (nanoClock.getAsLong() - pendingSinceNanos > PENDING_LIMIT.toNanos()) {
       refresh();
     }
-    Optional<SimpleReservation> reserved = unit.latest().reserved();
-    if (reserved.isPresent()
-        && lease.current() != 0
-        && (unit.isHolderGone(reserved.get()) || !isMember.test(reserved.get().server()))) {
-      submit(UnitRules.end(reserved.get()), outcome -> {});
+    if (lease.current() != 0) {
+      unit.latest().reserved().ifPresent(held -> endIfHolderIsGone(held, isMember));
+    }
+  }
+
+  /** A holder's server that has restarted, and hasn't opened the unit since, can't do this. */
+  private void endIfHolderIsGone(SimpleReservation held, Predicate<String> isMember) {
+    Runnable end = () -> submit(UnitRules.end(held), outcome -> {});
+    UnitState latest = unit.latest();
+    if (unit.isHolderGone(held) || !isMember.test(held.server())) {
+      end.run();
+    } else if (!unit.isHeldHere(held) && unit.isSettledOn(latest.revision())) {
+      broadcast.whenClosedAt(
+          new ServerId(held.server()),
+          volume,
+          latest.revision(),
+          () -> {
+            if (unit.latest().revision() == latest.revision()) {
+              end.run();
+            }
+          });
     }
   }
 
@@ -292,6 +307,9 @@ final class UnitAgreement {
                 return CompletableFuture.<Void>completedFuture(null);
               }
               UnitState found = UnitStateCodec.decode(entry.get().content());
+              if (!known.isDone()) {
+                thread.after(OPENING_DELAY, () -> openEarly(found.revision(), membership));
+              }
               boolean isDone = unit.isSettled() && unit.latest().revision() == found.revision();
               return isDone
                   ? CompletableFuture.<Void>completedFuture(null)
@@ -309,10 +327,24 @@ final class UnitAgreement {
             thread);
   }
 
+  /** A server that has settled the revision proves that all have adopted it. */
+  private void openEarly(long revision, long membership) {
+    if (!known.isDone() && !isClosed) {
+      broadcast.whenSettledElsewhere(
+          volume,
+          revision,
+          () -> {
+            if (!known.isDone() && unit.settle(revision)) {
+              unit.sureUnder(membership);
+              known.complete(null);
+            }
+          });
+    }
+  }
+
   /** All servers adopt a stored state, and then settle on it. */
   private CompletableFuture<Void> settle(
       UnitState state, byte[] content, long changedAt, long until) {
-    boolean isWitness = unit.wasSettled();
     CompletableFuture<Void> quiet =
         unit.takeOver(state).copy().orTimeout(limitNanos, TimeUnit.NANOSECONDS);
     // A primary that has lost only ZooKeeper continues the requests that it has admitted,
@@ -321,20 +353,9 @@ final class UnitAgreement {
     return broadcast
         .takeOver(volume, state.revision(), content, alsoTo, changedAt, until)
         .thenCombine(quiet, (told, done) -> told)
+        .thenComposeAsync(told -> fenceUntold(state, told, changedAt, until), thread)
         .thenComposeAsync(
-            told ->
-                fenceUntold(state, told, changedAt, until).thenApply(done -> told.isWitnessed()),
-            thread)
-        .thenCompose(
-            isWitnessed ->
-                isWitness || isWitnessed || !state.isVolatile()
-                    ? CompletableFuture.completedFuture(true)
-                    : power.hasLastedSince(changedAt))
-        .thenComposeAsync(
-            isKept -> {
-              if (!isKept) {
-                return losePower(state, until);
-              }
+            fenced -> {
               unit.settle(state.revision());
               return broadcast
                   .settle(volume, state.revision(), changedAt, until)
@@ -358,13 +379,6 @@ final class UnitAgreement {
                     broadcast.fence(volume, state.revision(), changedAt, until)),
             thread)
         .orTimeout(limitNanos, TimeUnit.NANOSECONDS);
-  }
-
-  /** All servers were down since the state was written, so its volatile parts are dropped. */
-  private CompletableFuture<Void> losePower(UnitState state, long until) {
-    Optional<UnitState> left = UnitRules.loseEverythingVolatile().from(state).next();
-    log.info("Volume '{}': all servers were down; its non-persistent SCSI state is dropped", name);
-    return write(state, left.orElseThrow(), until).thenApply(isWritten -> null);
   }
 
   private long deadline() {

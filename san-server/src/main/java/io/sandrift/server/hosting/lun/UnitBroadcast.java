@@ -40,9 +40,8 @@ final class UnitBroadcast {
    * The result of a broadcast.
    *
    * @param servers the servers that applied the message, and this one
-   * @param isWitnessed whether another server has already used an earlier state
    */
-  record Told(Set<ServerId> servers, boolean isWitnessed) {}
+  record Told(Set<ServerId> servers) {}
 
   private final ServerId self;
   private final PeerRpc peers;
@@ -99,6 +98,45 @@ final class UnitBroadcast {
         untilNanos);
   }
 
+  /** Asks all others once, and runs the action for each that has settled on the revision. */
+  void whenSettledElsewhere(VolumeId volume, long revision, Runnable action) {
+    members
+        .list()
+        .thenAccept(
+            listed ->
+                listed.keySet().stream()
+                    .filter(other -> !other.equals(self))
+                    .sorted()
+                    .forEach(
+                        other ->
+                            askOnce(other, Kind.IS_SETTLED, volume, revision, Answer.DONE, action)))
+        .exceptionally(FaultHandler::endOfChain);
+  }
+
+  /**
+   * Runs the action if a server answers that it doesn't have the unit open.
+   *
+   * @param settled a revision that is settled, so that repeating it changes nothing
+   */
+  void whenClosedAt(ServerId server, VolumeId volume, long settled, Runnable action) {
+    askOnce(server, Kind.SETTLE, volume, settled, Answer.NOT_SERVED, action);
+  }
+
+  private void askOnce(
+      ServerId server, Kind kind, VolumeId volume, long revision, Answer wanted, Runnable action) {
+    byte[] request = new UnitMessage(kind, volume, revision, new byte[0]).encode();
+    peers
+        .ask(server, kind.topic(), request, NON_MEMBER_LIMIT)
+        .thenAcceptAsync(
+            answer -> {
+              if (UnitMessage.decodeAnswer(answer) == wanted) {
+                action.run();
+              }
+            },
+            thread)
+        .exceptionally(FaultHandler::endOfChain);
+  }
+
   private CompletableFuture<Told> all(
       UnitMessage message, Set<ServerId> alsoTo, long changedAt, long untilNanos) {
     byte[] request = message.encode();
@@ -129,9 +167,7 @@ final class UnitBroadcast {
             servers.add(server);
           }
         });
-    return new Told(
-        servers,
-        answers.values().stream().anyMatch(answer -> answer.join() == Answer.DONE_BY_WITNESS));
+    return new Told(servers);
   }
 
   /** The notification of one server, with retries. */

@@ -20,6 +20,9 @@ record UnitMessage(Kind kind, VolumeId volume, long revision, byte[] content) {
   /** The topic of {@link Kind#FENCE}. */
   static final Topic<byte[], byte[]> FENCE_TOPIC = Topic.binary("unit.fence");
 
+  /** The topic of {@link Kind#IS_SETTLED}, which servers of 0.6 don't answer. */
+  static final Topic<byte[], byte[]> SETTLED_TOPIC = Topic.binary("unit.settled");
+
   private static final int HEADER_BYTES = 25;
 
   /** The requested action. */
@@ -29,7 +32,9 @@ record UnitMessage(Kind kind, VolumeId volume, long revision, byte[] content) {
     /** All servers have taken the revision over. */
     SETTLE(2),
     /** See {@link LoginFence#shutOutRevoked}. */
-    FENCE(3);
+    FENCE(3),
+    /** Asks whether the revision is settled there; {@link Answer#DONE} means that it is. */
+    IS_SETTLED(4);
 
     private final int wireValue;
 
@@ -38,7 +43,11 @@ record UnitMessage(Kind kind, VolumeId volume, long revision, byte[] content) {
     }
 
     Topic<byte[], byte[]> topic() {
-      return this == FENCE ? FENCE_TOPIC : TOPIC;
+      return switch (this) {
+        case TAKE_OVER, SETTLE -> TOPIC;
+        case FENCE -> FENCE_TOPIC;
+        case IS_SETTLED -> SETTLED_TOPIC;
+      };
     }
   }
 
@@ -48,7 +57,7 @@ record UnitMessage(Kind kind, VolumeId volume, long revision, byte[] content) {
     NOT_SERVED(0),
     /** Done. */
     DONE(1),
-    /** Done, by a process that has already used an earlier state of this unit. */
+    /** The same as {@link #DONE}. Only servers of 0.6 send it. */
     DONE_BY_WITNESS(2);
 
     private final int wireValue;

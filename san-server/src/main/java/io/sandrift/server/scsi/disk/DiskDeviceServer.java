@@ -21,6 +21,7 @@ import io.sandrift.server.scsi.unit.SharedUnit;
 import io.sandrift.server.scsi.unit.UnitChanges.Outcome;
 import io.sandrift.server.scsi.unit.UnitEvent;
 import io.sandrift.server.scsi.unit.UnitRules;
+import io.sandrift.server.scsi.unit.UnitState;
 import io.sandrift.volume.catalog.CacheMode;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -171,13 +172,19 @@ public final class DiskDeviceServer implements DeviceServer {
     return done;
   }
 
-  /** Whether a nexus has registered a key for its own target port. */
+  /** Whether a nexus has registered a key that holds only at this server's own target port. */
   public boolean isRegistered(NexusId nexus) {
-    return shared
-        .latest()
-        .reservations()
-        .keys()
-        .containsKey(new Registrant(nexus.initiatorPort(), nexus.relativeTargetPort()));
+    return nexus.relativeTargetPort() != NexusId.COMMON_TARGET_PORT
+        && shared
+            .latest()
+            .reservations()
+            .keys()
+            .containsKey(new Registrant(nexus.initiatorPort(), nexus.relativeTargetPort()));
+  }
+
+  /** Whether a nexus holds RESERVE's reservation, which ends with its session. */
+  public boolean holdsReserve(NexusId nexus) {
+    return shared.latest().reserved().filter(held -> held.nexus().equals(nexus)).isPresent();
   }
 
   /** Gives up a nexus's way to the bytes, unless others share it. */
@@ -191,11 +198,7 @@ public final class DiskDeviceServer implements DeviceServer {
       NexusId id, NexusListener listener, BlockUnit its, DiskDirectory others, Runnable onClose) {
     DiskNexus nexus = new DiskNexus(this, id, listener, its, others, onClose);
     nexuses.add(nexus);
-    Set<AdditionalSense> owed = shared.owedTo(id);
-    if (!owed.isEmpty()) {
-      owed.forEach(nexus::establish);
-      shared.change(UnitRules.pay(id), outcome -> {});
-    }
+    nexus.establishSaved(shared.latest());
     return nexus;
   }
 
@@ -312,15 +315,8 @@ public final class DiskDeviceServer implements DeviceServer {
     }
 
     @Override
-    public boolean pay(NexusId id, Set<AdditionalSense> owed) {
-      boolean isHere = false;
-      for (DiskNexus nexus : nexuses) {
-        if (nexus.id().equals(id)) {
-          owed.forEach(nexus::establish);
-          isHere = true;
-        }
-      }
-      return isHere;
+    public void deliverSaved(UnitState state) {
+      nexuses.forEach(nexus -> nexus.establishSaved(state));
     }
 
     @Override

@@ -15,8 +15,12 @@ import io.sandrift.server.scsi.task.Response;
 import io.sandrift.server.scsi.task.ScsiStatus;
 import io.sandrift.server.scsi.task.SenseData;
 import io.sandrift.server.scsi.task.SenseKey;
+import io.sandrift.server.scsi.unit.UnitRules;
+import io.sandrift.server.scsi.unit.UnitState;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +54,12 @@ final class DiskNexus implements Nexus {
   private final Runnable onClose;
   private final UnitAttentions attentions = new UnitAttentions();
   private final FlushWatch flushes = new FlushWatch(System::nanoTime);
-  private boolean hasReserved;
+  private volatile boolean hasReserved;
+
+  /** The attentions that this nexus has taken from the shared state. Guarded by itself. */
+  private final Set<AdditionalSense> saved = EnumSet.noneOf(AdditionalSense.class);
+
+  private volatile boolean hasSavedToReport;
 
   /**
    * @param unit the disk's block commands by this nexus's own way to the bytes
@@ -79,6 +88,14 @@ final class DiskNexus implements Nexus {
 
   @Override
   public Execution start(Command command) {
+    Execution execution = execute(command);
+    if (hasSavedToReport && !attentions.isPending()) {
+      savedAreReported();
+    }
+    return execution;
+  }
+
+  private Execution execute(Command command) {
     if (command.lun() != 0 && command.lun() != LUN_0_FLAT) {
       return MissingUnit.start(this, command);
     }
@@ -193,6 +210,45 @@ final class DiskNexus implements Nexus {
 
   void establish(AdditionalSense what) {
     attentions.establish(what);
+  }
+
+  /**
+   * Establishes attentions that the shared state keeps for this nexus. They stay there until they
+   * are reported, so a session that ends before that doesn't lose them.
+   */
+  void establishSaved(UnitState state) {
+    Set<AdditionalSense> owed = state.owedTo(id);
+    if (!hasReserved && state.reserved().filter(held -> id.continues(held.nexus())).isPresent()) {
+      // An earlier session made that reservation, so it is about to end.
+      owed.add(UnitRules.RESERVE_LOST);
+    }
+    synchronized (saved) {
+      for (AdditionalSense what : owed) {
+        if (saved.add(what)) {
+          attentions.establish(what);
+          hasSavedToReport = true;
+        }
+      }
+    }
+  }
+
+  private void savedAreReported() {
+    Set<AdditionalSense> reported;
+    synchronized (saved) {
+      if (attentions.isPending()) {
+        return;
+      }
+      hasSavedToReport = false;
+      reported = Set.copyOf(saved);
+    }
+    disk.shared()
+        .change(
+            UnitRules.pay(id, reported),
+            outcome -> {
+              synchronized (saved) {
+                saved.removeAll(reported);
+              }
+            });
   }
 
   CompletableFuture<Void> abortTasks() {

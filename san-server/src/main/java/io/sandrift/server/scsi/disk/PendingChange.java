@@ -7,6 +7,8 @@ import io.sandrift.server.scsi.task.ScsiStatus;
 import io.sandrift.server.scsi.unit.SharedUnit;
 import io.sandrift.server.scsi.unit.UnitChange;
 import io.sandrift.server.scsi.unit.UnitChanges.Outcome;
+import io.sandrift.server.scsi.unit.UnitState;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -15,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A running command that changes the state that all servers share. An abort ends the command at
  * once, because it has no I/O in flight, so two nexuses that preempt each other don't wait for each
- * other. The change itself may still be made.
+ * other. Its change is then dropped, unless it is being written already.
  */
 final class PendingChange<R> implements Execution.Later {
 
@@ -41,7 +43,13 @@ final class PendingChange<R> implements Execution.Later {
   /** Makes the change; the listener is called exactly once. */
   void begin(Consumer<Response> listener) {
     waiting.set(listener);
-    unit.change(change, outcome -> end(response(outcome)));
+    unit.change(this::unlessAborted, outcome -> end(response(outcome)));
+  }
+
+  /** Otherwise a REGISTER that waits in a queue could undo the fence that has aborted it. */
+  private UnitChange.Step<R> unlessAborted(UnitState now) {
+    UnitChange.Step<R> step = change.from(now);
+    return waiting.get() == null ? new UnitChange.Step<>(Optional.empty(), step.answer()) : step;
   }
 
   @Override

@@ -107,7 +107,7 @@ final class ReservationCommands {
         usage,
         Access.OWN_RULES,
         (nexus, command) -> {
-          Optional<UnitState> state = nexus.disk().shared().current();
+          Optional<UnitState> state = nexus.disk().shared().reportedTo(nexus.id());
           if (state.isEmpty()) {
             return DiskNexus.busy();
           }

@@ -23,8 +23,8 @@ public record Registrant(String initiatorPort, int relativeTargetPort) {
 
   /** Whether the registration is for this nexus. */
   public boolean covers(NexusId nexus) {
-    return (relativeTargetPort == ALL_TARGET_PORTS
-            || relativeTargetPort == nexus.relativeTargetPort())
-        && initiatorPort.equals(nexus.initiatorPort());
+    return relativeTargetPort == ALL_TARGET_PORTS
+        ? initiatorPort.equals(nexus.initiatorPort())
+        : nexus.continues(initiatorPort, relativeTargetPort);
   }
 }

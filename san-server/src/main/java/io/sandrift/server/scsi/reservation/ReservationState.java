@@ -11,7 +11,8 @@ import java.util.function.Predicate;
  * The persistent reservation state of a logical unit. Immutable, so any thread can read it.
  *
  * @param generation PRGENERATION: counts the changes of registrations, modulo 2^32
- * @param persistsThroughPowerLoss whether the last registration set APTPL
+ * @param persistsThroughPowerLoss whether the last registration set APTPL; it is only reported,
+ *     because registrations are always kept
  * @param keys each registrant's key, in the order in which they registered
  */
 public record ReservationState(
@@ -33,8 +34,8 @@ public record ReservationState(
   }
 
   /**
-   * Returns the registration that covers a nexus. A registration for its own target port takes
-   * precedence over a registration for all ports.
+   * Returns the registration that covers a nexus: the one for its own target port, else the one for
+   * all ports, else one from before a {@linkplain NexusId#continues switch of multipath}.
    */
   public Optional<Registrant> registrant(NexusId nexus) {
     Registrant exact = Registrant.of(nexus);
@@ -42,7 +43,13 @@ public record ReservationState(
       return Optional.of(exact);
     }
     Registrant everywhere = Registrant.atAllTargetPorts(nexus);
-    return keys.containsKey(everywhere) ? Optional.of(everywhere) : Optional.empty();
+    if (keys.containsKey(everywhere)) {
+      return Optional.of(everywhere);
+    }
+    return reservation
+        .map(Reservation::holder)
+        .filter(holder -> holder.covers(nexus))
+        .or(() -> keys.keySet().stream().filter(each -> each.covers(nexus)).findFirst());
   }
 
   /** The state without the registrations of some initiator ports, and what only they hold. */

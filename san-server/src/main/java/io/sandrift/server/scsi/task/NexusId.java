@@ -10,12 +10,31 @@ package io.sandrift.server.scsi.task;
  */
 public record NexusId(String initiatorPort, int relativeTargetPort) {
 
+  /** The target port that a single-path volume has at all servers. */
+  public static final int COMMON_TARGET_PORT = 1;
+
+  /**
+   * Whether what an initiator port has done at that target port counts for this nexus. The common
+   * port stands for every server's own port, and the other way round, so that a host keeps its
+   * registration when its volume is switched to or from multipath.
+   */
+  public boolean continues(String otherInitiatorPort, int otherTargetPort) {
+    return (otherTargetPort == relativeTargetPort
+            || otherTargetPort == COMMON_TARGET_PORT
+            || relativeTargetPort == COMMON_TARGET_PORT)
+        && otherInitiatorPort.equals(initiatorPort);
+  }
+
+  public boolean continues(NexusId other) {
+    return continues(other.initiatorPort, other.relativeTargetPort);
+  }
+
   /**
    * The name by which fencing distinguishes nexuses: the initiator port if the target has the same
    * port at all servers, and otherwise both ports.
    */
   public String name() {
-    return relativeTargetPort == 1
+    return relativeTargetPort == COMMON_TARGET_PORT
         ? initiatorPort
         : "%s,t,0x%04x".formatted(initiatorPort, relativeTargetPort);
   }

@@ -2,12 +2,10 @@ package io.sandrift.server.scsi.unit;
 
 import io.sandrift.server.scsi.reservation.Access;
 import io.sandrift.server.scsi.spc.ModeParameters;
-import io.sandrift.server.scsi.task.AdditionalSense;
 import io.sandrift.server.scsi.task.NexusId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
@@ -57,8 +55,8 @@ public final class SharedUnit {
      */
     CompletableFuture<Void> deliver(UnitEvent event);
 
-    /** Delivers saved unit attentions to a nexus; false if the nexus isn't logged in here. */
-    boolean pay(NexusId nexus, Set<AdditionalSense> owed);
+    /** Gives the nexuses that are logged in here the unit attentions that a state has saved. */
+    void deliverSaved(UnitState state);
 
     /** Whether a nexus is logged in here. */
     boolean isHere(NexusId nexus);
@@ -86,9 +84,7 @@ public final class SharedUnit {
         }
 
         @Override
-        public boolean pay(NexusId nexus, Set<AdditionalSense> owed) {
-          return false;
-        }
+        public void deliverSaved(UnitState state) {}
 
         @Override
         public boolean isHere(NexusId nexus) {
@@ -107,7 +103,6 @@ public final class SharedUnit {
 
   // The rest is guarded by this.
   private boolean hasAny;
-  private boolean wasSettled;
   private CompletableFuture<Void> quiet = CompletableFuture.completedFuture(null);
 
   /**
@@ -157,12 +152,25 @@ public final class SharedUnit {
     return refusals == now.states().size() ? Verdict.CONFLICT : Verdict.UNSURE;
   }
 
-  /** Returns the state if this server knows that it is current; empty for status BUSY. */
-  public Optional<UnitState> current() {
+  /**
+   * Returns the state that PERSISTENT RESERVE IN reports to a nexus; empty for status BUSY.
+   *
+   * <p>While a change is pending, that is the state before it. The change may wait for a dead
+   * server for many seconds, and is not complete before it is settled here. The new state must not
+   * show early, because hosts take a missing key for a completed fence. Only a nexus that the
+   * change has notified already waits for it.
+   */
+  public Optional<UnitState> reportedTo(NexusId nexus) {
     View now = view;
-    return now.isKnown() && now.states().size() == 1 && isSure()
-        ? Optional.of(now.latest())
-        : Optional.empty();
+    if (!now.isKnown() || !isSure()) {
+      return Optional.empty();
+    }
+    UnitState settled = now.states().get(0);
+    boolean isNotified =
+        !settled.reservations().equals(now.latest().reservations())
+            && now.latest().eventsAfter(settled.revision()).stream()
+                .anyMatch(event -> event.tells(nexus));
+    return isNotified ? Optional.empty() : Optional.of(settled);
   }
 
   /** The mode parameters in force. */
@@ -170,20 +178,19 @@ public final class SharedUnit {
     return view.latest().mode();
   }
 
-  /** Returns the saved unit attentions for a nexus that logs in. */
-  public Set<AdditionalSense> owedTo(NexusId nexus) {
-    return view.latest().owed().getOrDefault(nexus, Set.of());
-  }
-
   /** Returns the reservation that a RESERVE from a nexus on this server would create. */
   public SimpleReservation simpleReservation(NexusId nexus) {
     return new SimpleReservation(nexus, server, process);
   }
 
+  /** Whether a RESERVE reservation was made at this server. */
+  public boolean isHeldHere(SimpleReservation held) {
+    return held.server().equals(server);
+  }
+
   /** Whether a RESERVE reservation is held by a nexus that was logged in here and has left. */
   public boolean isHolderGone(SimpleReservation held) {
-    return held.server().equals(server)
-        && (held.process() != process || !nexuses.isHere(held.nexus()));
+    return isHeldHere(held) && (held.process() != process || !nexuses.isHere(held.nexus()));
   }
 
   /** Makes a change on all servers; see {@link UnitChanges#submit}. */
@@ -204,12 +211,10 @@ public final class SharedUnit {
     return now.isKnown() && now.states().size() == 1;
   }
 
-  /**
-   * Whether this process has ever settled on a state of the unit. While any such process runs, the
-   * unit has not lost power.
-   */
-  public synchronized boolean wasSettled() {
-    return wasSettled;
+  /** Whether this server knows that all servers have adopted that revision. */
+  public boolean isSettledOn(long revision) {
+    View now = view;
+    return now.isKnown() && now.states().get(0).revision() == revision;
   }
 
   /**
@@ -243,13 +248,9 @@ public final class SharedUnit {
       quiet = CompletableFuture.allOf(ending.toArray(CompletableFuture[]::new));
     }
     hasAny = true;
-    next.owed()
-        .forEach(
-            (nexus, owed) -> {
-              if (nexuses.pay(nexus, owed)) {
-                change(UnitRules.pay(nexus), outcome -> {});
-              }
-            });
+    if (!next.owed().isEmpty() || next.reserved().isPresent()) {
+      nexuses.deliverSaved(next);
+    }
     return quiet;
   }
 
@@ -262,7 +263,6 @@ public final class SharedUnit {
     List<UnitState> states = view.states();
     for (int i = 0; hasAny && i < states.size(); i++) {
       if (states.get(i).revision() == revision) {
-        wasSettled = true;
         view = View.of(states.subList(i, states.size()), true);
         return true;
       }

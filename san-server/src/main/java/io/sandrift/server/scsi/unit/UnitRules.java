@@ -38,6 +38,10 @@ public final class UnitRules {
           AdditionalSense.REGISTRATIONS_PREEMPTED,
           AdditionalSense.CAPACITY_DATA_HAS_CHANGED);
 
+  /** Tells a host that its RESERVE has ended without a RELEASE. Hosts expect that after a reset. */
+  public static final AdditionalSense RESERVE_LOST =
+      AdditionalSense.POWER_ON_RESET_OR_BUS_DEVICE_RESET_OCCURRED;
+
   private UnitRules() {}
 
   /** PERSISTENT RESERVE OUT; it conflicts while any nexus has RESERVEd the unit. */
@@ -121,11 +125,14 @@ public final class UnitRules {
     };
   }
 
-  /** Releases the RESERVE reservation of a nexus, after the nexus or its server was lost. */
+  /**
+   * Releases the RESERVE reservation of a nexus, after the nexus or its server was lost. The same
+   * change saves a unit attention, so the holder is told before another host is admitted.
+   */
   public static UnitChange<Boolean> end(SimpleReservation lost) {
     return now ->
         now.reserved().equals(Optional.of(lost))
-            ? Step.to(with(now, Optional.empty()), true)
+            ? Step.to(with(now, Optional.empty()).owing(lost.nexus(), Set.of(RESERVE_LOST)), true)
             : Step.unchanged(false);
   }
 
@@ -135,21 +142,26 @@ public final class UnitRules {
    * by}, which aborts its own. Every nexus gets a unit attention, including {@code by}.
    */
   public static UnitChange<Boolean> reset(NexusId by) {
-    return now ->
-        Step.to(
-            now.with(
-                now.reservations(),
-                Optional.empty(),
-                now.mode().afterReset(),
-                List.of(
-                    new UnitEvent(
-                        now.revision() + 1,
-                        Optional.of(AdditionalSense.POWER_ON_RESET_OR_BUS_DEVICE_RESET_OCCURRED),
-                        Set.of(),
-                        true,
-                        Optional.of(by),
-                        true))),
-            true);
+    return now -> {
+      UnitEvent event =
+          new UnitEvent(
+              now.revision() + 1,
+              Optional.of(AdditionalSense.POWER_ON_RESET_OR_BUS_DEVICE_RESET_OCCURRED),
+              Set.of(),
+              true,
+              Optional.of(by),
+              true);
+      UnitState next =
+          now.with(now.reservations(), Optional.empty(), now.mode().afterReset(), List.of(event));
+      // The holder's session may be moved before it has sent another command.
+      return Step.to(
+          now.reserved()
+              .map(SimpleReservation::nexus)
+              .filter(holder -> !holder.equals(by))
+              .map(holder -> next.owing(holder, Set.of(RESERVE_LOST)))
+              .orElse(next),
+          true);
+    };
   }
 
   /** MODE SELECT: if it changes anything, all other nexuses are told. */
@@ -175,20 +187,6 @@ public final class UnitRules {
     };
   }
 
-  /** Applies a power loss: only WCE and reservations with APTPL survive. */
-  public static UnitChange<Boolean> loseEverythingVolatile() {
-    return now -> {
-      if (!now.isVolatile()) {
-        return Step.unchanged(false);
-      }
-      ReservationState kept =
-          now.reservations().persistsThroughPowerLoss()
-              ? now.reservations()
-              : ReservationState.EMPTY;
-      return Step.to(now.with(kept, Optional.empty(), now.mode().afterReset(), List.of()), true);
-    };
-  }
-
   /**
    * Saves the pending unit attentions of a nexus that has left, for its next login at any server.
    */
@@ -197,17 +195,9 @@ public final class UnitRules {
       Set<AdditionalSense> kept = EnumSet.noneOf(AdditionalSense.class);
       kept.addAll(untold);
       kept.retainAll(OUTLIVE_A_LOGOUT);
-      Set<AdditionalSense> before = now.owed().getOrDefault(nexus, Set.of());
-      if (before.containsAll(kept)) {
-        return Step.unchanged(false);
-      }
-      kept.addAll(before);
-      Map<NexusId, Set<AdditionalSense>> owed = new LinkedHashMap<>(now.owed());
-      owed.put(nexus, kept);
-      if (owed.size() > UnitState.MAX_OWED) {
-        owed.remove(owed.keySet().iterator().next());
-      }
-      return Step.to(now.withOwed(owed), true);
+      return now.owed().getOrDefault(nexus, Set.of()).containsAll(kept)
+          ? Step.unchanged(false)
+          : Step.to(now.withOwed(now.owed()).owing(nexus, kept), true);
     };
   }
 
@@ -216,15 +206,23 @@ public final class UnitRules {
     return untold.stream().anyMatch(OUTLIVE_A_LOGOUT::contains);
   }
 
-  /** Removes a nexus's saved unit attentions, after their delivery. */
-  public static UnitChange<Boolean> pay(NexusId nexus) {
+  /** Removes saved unit attentions that a nexus has reported to its host. */
+  public static UnitChange<Boolean> pay(NexusId nexus, Set<AdditionalSense> reported) {
     return now -> {
-      if (!now.owed().containsKey(nexus)) {
-        return Step.unchanged(false);
-      }
-      Map<NexusId, Set<AdditionalSense>> owed = new LinkedHashMap<>(now.owed());
-      owed.remove(nexus);
-      return Step.to(now.withOwed(owed), true);
+      Map<NexusId, Set<AdditionalSense>> owed = new LinkedHashMap<>();
+      now.owed()
+          .forEach(
+              (earlier, attentions) -> {
+                Set<AdditionalSense> left = EnumSet.noneOf(AdditionalSense.class);
+                left.addAll(attentions);
+                if (nexus.continues(earlier)) {
+                  left.removeAll(reported);
+                }
+                if (!left.isEmpty()) {
+                  owed.put(earlier, left);
+                }
+              });
+      return owed.equals(now.owed()) ? Step.unchanged(false) : Step.to(now.withOwed(owed), true);
     };
   }
 

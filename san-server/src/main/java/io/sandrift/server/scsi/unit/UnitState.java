@@ -7,6 +7,7 @@ import io.sandrift.server.scsi.task.AdditionalSense;
 import io.sandrift.server.scsi.task.NexusId;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -80,11 +81,16 @@ public record UnitState(
     return !reservations.keys().isEmpty() || reserved.isPresent();
   }
 
-  /** Whether a power loss would change the state. */
-  public boolean isVolatile() {
-    return reserved.isPresent()
-        || !mode.equals(mode.afterReset())
-        || (!reservations.keys().isEmpty() && !reservations.persistsThroughPowerLoss());
+  /** Returns a new set with the unit attentions that are saved for a nexus. */
+  public Set<AdditionalSense> owedTo(NexusId nexus) {
+    Set<AdditionalSense> all = EnumSet.noneOf(AdditionalSense.class);
+    owed.forEach(
+        (earlier, attentions) -> {
+          if (nexus.continues(earlier)) {
+            all.addAll(attentions);
+          }
+        });
+    return all;
   }
 
   /** Whether the change that made this state aborts any tasks. */
@@ -126,6 +132,19 @@ public record UnitState(
   UnitState withOwed(Map<NexusId, Set<AdditionalSense>> newOwed) {
     return new UnitState(
         revision + 1, 0, reservations, reserved, mode, events, completeAfter, newOwed);
+  }
+
+  /** The same revision, with more attentions saved for a nexus. */
+  UnitState owing(NexusId nexus, Set<AdditionalSense> attentions) {
+    Set<AdditionalSense> all = EnumSet.copyOf(attentions);
+    all.addAll(owed.getOrDefault(nexus, Set.of()));
+    Map<NexusId, Set<AdditionalSense>> more = new LinkedHashMap<>(owed);
+    more.put(nexus, all);
+    if (more.size() > MAX_OWED) {
+      more.remove(more.keySet().iterator().next());
+    }
+    return new UnitState(
+        revision, stamp, reservations, reserved, mode, events, completeAfter, more);
   }
 
   /** Returns a copy with a writer's stamp. */

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("S11")
@@ -19,6 +20,7 @@ class ClusterUnitsTest {
 
   private static final String READ = "28 00 00 00 00 00 00 00 01 00";
   private static final String WRITE = "2a 00 00 00 00 00 00 00 01 00";
+  private static final String READ_KEYS = "5e 00 00 00 00 00 00 10 00 00";
   private static final String RESERVE_6 = "16 00 00 00 00 00";
   private static final String RELEASE_6 = "17 00 00 00 00 00";
   private static final String CONFLICT = "RESERVATION_CONFLICT";
@@ -79,7 +81,7 @@ class ClusterUnitsTest {
   }
 
   private int keys(Server server) {
-    return server.login("observer").send("5e 00 00 00 00 00 00 10 00 00").fields().getInt(4) / 8;
+    return server.login("observer").send(READ_KEYS).fields().getInt(4) / 8;
   }
 
   @Test
@@ -317,18 +319,129 @@ class ClusterUnitsTest {
   }
 
   @Test
-  void withoutAptplRegistrationsSurviveServersButNotAllOfThem() {
-    register(a.login("one"), 1);
-    a.kill();
-    a.start();
-    cluster.runUntil(a.unit()::isSettled);
-    cluster.runFor(Duration.ofSeconds(1));
-    assertThat(keys(a)).isEqualTo(1);
+  void aFenceWithoutAptplOutlastsAStopOfAllServers() {
+    Initiator one = a.login("one");
+    register(one, 1);
+    register(b.login("two"), 2);
+    reserve(one, 1);
+    out(one, PREEMPT_AND_ABORT, 1, 2, 0);
+
     cluster.servers().forEach(Server::kill);
     cluster.servers().forEach(Server::start);
-    cluster.runUntil(() -> cluster.servers().stream().allMatch(s -> s.unit().isSettled()));
     cluster.runFor(Duration.ofSeconds(5));
-    cluster.servers().forEach(server -> assertThat(keys(server)).isZero());
+
+    assertThat(write(b.login("two"))).isEqualTo(CONFLICT);
+    assertThat(write(c.login("one"))).isEqualTo("GOOD");
+  }
+
+  @Test
+  void keysAreReadWhileAFenceWaitsForADeadServer() {
+    Initiator one = a.login("one");
+    register(one, 1);
+    register(c.login("three"), 3);
+    c.kill();
+
+    CompletableFuture<Reply> fence = begin(one, PREEMPT_AND_ABORT, 1, 3, 0);
+    cluster.runFor(Duration.ofSeconds(2));
+
+    assertThat(fence).isNotDone();
+    assertThat(keys(b)).as("the fence isn't safe yet").isEqualTo(2);
+    cluster.runUntil(fence::isDone);
+    assertThat(keys(b)).isOne();
+  }
+
+  @Test
+  void aHostThatWasToldOfItsFenceDoesNotReadItsOldKey() {
+    Initiator one = a.login("one");
+    Initiator two = b.login("two");
+    register(one, 1);
+    register(two, 2);
+    c.kill();
+    begin(one, PREEMPT_AND_ABORT, 1, 2, 0);
+    cluster.runFor(Duration.ofSeconds(2));
+
+    assertThat(send(two, READ_KEYS)).isEqualTo("UNIT_ATTENTION REGISTRATIONS_PREEMPTED");
+    assertThat(send(two, READ_KEYS)).isEqualTo("BUSY");
+  }
+
+  @Test
+  void aHostOfADeadServerSoonReadsItsKeyAtAServerWhoseUnitWasClosed() {
+    register(c.login("three"), 3);
+    b.closeUnit();
+    c.kill();
+
+    b.openUnit();
+    cluster.runFor(Duration.ofSeconds(1));
+
+    assertThat(keys(b)).isOne();
+  }
+
+  @Test
+  void aUnitThatOpensDuringAFenceDoesNotShowItEarly() {
+    Initiator one = a.login("one");
+    register(one, 1);
+    register(c.login("three"), 3);
+    b.closeUnit();
+    c.kill();
+    begin(one, PREEMPT_AND_ABORT, 1, 3, 0);
+    cluster.runFor(Duration.ofSeconds(1));
+
+    b.openUnit();
+    cluster.runFor(Duration.ofSeconds(2));
+
+    assertThat(send(b.login("two"), READ_KEYS)).isEqualTo("BUSY");
+  }
+
+  @Test
+  void aRegistrationThatWasAbortedInTheQueueIsNotMade() {
+    Initiator one = a.login("one");
+    Initiator two = a.login("two");
+    c.kill();
+    begin(one, REGISTER, 0, 1, 0);
+    begin(two, REGISTER, 0, 2, 0);
+    cluster.runFor(Duration.ofSeconds(1));
+
+    two.abort();
+    cluster.runFor(SESSION_OVER.plusSeconds(3));
+
+    assertThat(keys(a)).isOne();
+  }
+
+  @Test
+  void aHostWhoseReserveHasEndedWithItsSessionIsToldEvenAfterTwoMoves() {
+    Initiator one = a.login("one");
+    send(one, RESERVE_6);
+    one.close();
+    cluster.runFor(Duration.ofSeconds(1));
+    b.login("one").close();
+    cluster.runFor(Duration.ofSeconds(1));
+
+    assertThat(write(c.login("one")))
+        .isEqualTo("UNIT_ATTENTION POWER_ON_RESET_OR_BUS_DEVICE_RESET_OCCURRED");
+  }
+
+  @Test
+  void reserveEndsWhenItsServerHasRestartedWithoutOpeningTheUnit() {
+    send(a.login("one"), RESERVE_6);
+
+    a.kill();
+    a.start();
+    a.closeUnit();
+    cluster.runFor(Duration.ofSeconds(3));
+
+    assertThat(write(b.login("two"))).isEqualTo("GOOD");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 7, GOOD", "7, 1, GOOD", "7, 8, " + CONFLICT})
+  void aRegistrationOutlastsASwitchOfMultipathButNotAChangeOfPath(
+      int portBefore, int portAfter, String answer) {
+    Initiator one = new Initiator(a.disk(), "one", portBefore);
+    register(one, 1);
+    reserve(one, 1);
+    one.close();
+
+    assertThat(write(new Initiator(b.disk(), "one", portAfter))).isEqualTo(answer);
   }
 
   @Test

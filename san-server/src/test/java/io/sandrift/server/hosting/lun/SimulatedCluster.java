@@ -188,6 +188,7 @@ final class SimulatedCluster {
     final Set<ServerId> isCutFrom = new HashSet<>();
     private boolean isAlive;
     private boolean isPaused;
+    private boolean isUnitOpen;
     private int process;
     private long heardAtNanos;
     private final List<Runnable> deferred = new ArrayList<>();
@@ -245,19 +246,29 @@ final class SimulatedCluster {
               () -> false,
               new Worker(new Thread(this)),
               () -> nowNanos);
-      unit = units.open(VOLUME, NAME, new Fence(this));
-      disk =
-          new DiskDeviceServer(
-              DiskIdentity.of(VOLUME.value(), "iqn.2026-11.io.sandrift:demo"),
-              new StripedDevice(new StripeLayout(UNIT_BYTES, 4), 4L << 20, replica),
-              512,
-              unit,
-              Runnable::run);
+      isUnitOpen = false;
+      openUnit();
       units.start(
           volume -> CompletableFuture.runAsync(() -> fencedWithoutUnit.add(volume), Runnable::run));
     }
 
+    /** As the first login at a server does. */
+    void openUnit() {
+      if (!isUnitOpen) {
+        isUnitOpen = true;
+        unit = units.open(VOLUME, NAME, new Fence(this));
+        disk =
+            new DiskDeviceServer(
+                DiskIdentity.of(VOLUME.value(), "iqn.2026-11.io.sandrift:demo"),
+                new StripedDevice(new StripeLayout(UNIT_BYTES, 4), 4L << 20, replica),
+                512,
+                unit,
+                Runnable::run);
+      }
+    }
+
     void closeUnit() {
+      isUnitOpen = false;
       units.close(VOLUME);
     }
 

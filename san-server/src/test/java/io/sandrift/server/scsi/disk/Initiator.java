@@ -33,7 +33,7 @@ public final class Initiator implements AutoCloseable {
     this(server, name, 1);
   }
 
-  Initiator(DeviceServer server, String name, int targetPort) {
+  public Initiator(DeviceServer server, String name, int targetPort) {
     this(server, new NexusId(portName(name), targetPort));
   }
 
@@ -101,9 +101,13 @@ public final class Initiator implements AutoCloseable {
     return latest;
   }
 
-  /** Aborts the latest command, which has data-out. */
-  void abort() {
-    ((Execution.ReceiveData) latest).sink().discard();
+  /** Aborts the latest command, which has data-out or takes a while. */
+  public void abort() {
+    if (latest instanceof Execution.Later later) {
+      later.discard();
+    } else {
+      ((Execution.ReceiveData) latest).sink().discard();
+    }
   }
 
   static CompletableFuture<Reply> perform(Execution execution, byte[] dataOut) {

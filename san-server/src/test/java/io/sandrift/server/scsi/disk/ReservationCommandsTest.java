@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
@@ -473,26 +472,6 @@ class ReservationCommandsTest {
         .isEqualTo("ILLEGAL_REQUEST PARAMETER_LIST_LENGTH_ERROR");
     assertThat(one.send("5f 00 00 00 00 00 00 00 20 00", new byte[32]).summary())
         .isEqualTo("ILLEGAL_REQUEST PARAMETER_LIST_LENGTH_ERROR");
-  }
-
-  @Test
-  void registrationsWithAptplSurvivePowerLoss() {
-    out(one, REGISTER, 0, 0, 17, APTPL);
-    out(one, RESERVE, EA, 17, 0);
-    TestDisk after =
-        new TestDisk(disk.unit.afterPowerLoss(), (type, designator) -> Optional.empty());
-    assertThat(write(after.initiator)).isEqualTo("GOOD");
-    Initiator stranger = new Initiator(after.server, "stranger");
-    assertThat(write(stranger)).isEqualTo(CONFLICT);
-  }
-
-  @Test
-  void registrationsWithoutAptplAreLostWithPower() {
-    out(one, REGISTER, 0, 0, 17, APTPL);
-    out(one, REGISTER, 0, 17, 18, 0);
-    TestDisk after =
-        new TestDisk(disk.unit.afterPowerLoss(), (type, designator) -> Optional.empty());
-    assertThat(after.initiator.send("5e 00 00 00 00 00 00 10 00 00").fields().getInt(4)).isZero();
   }
 
   @Test

@@ -126,7 +126,6 @@ class WriteThroughTest {
     host.send("00");
 
     assertThat(isFlushed(host, WRITE, 512)).isTrue();
-    assertThat(disk.unit.afterPowerLoss().shared().mode().writeCache()).isFalse();
   }
 
   @ParameterizedTest

@@ -10,12 +10,8 @@ public final class LoneUnit implements UnitChanges {
   private boolean isCutOff;
 
   public LoneUnit() {
-    this(UnitState.INITIAL);
-  }
-
-  private LoneUnit(UnitState state) {
-    shared.takeOver(state);
-    shared.settle(state.revision());
+    shared.takeOver(UnitState.INITIAL);
+    shared.settle(UnitState.INITIAL.revision());
     shared.sureUnder(1);
   }
 
@@ -26,12 +22,6 @@ public final class LoneUnit implements UnitChanges {
   /** Sets whether all changes fail. */
   public void isCutOff(boolean newValue) {
     isCutOff = newValue;
-  }
-
-  /** Returns the unit after a power loss. */
-  public LoneUnit afterPowerLoss() {
-    UnitState now = shared.latest();
-    return new LoneUnit(UnitRules.loseEverythingVolatile().from(now).next().orElse(now));
   }
 
   @Override

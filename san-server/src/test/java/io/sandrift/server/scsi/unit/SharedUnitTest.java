@@ -47,9 +47,7 @@ class SharedUnitTest {
           }
 
           @Override
-          public boolean pay(NexusId nexus, Set<AdditionalSense> owed) {
-            return false;
-          }
+          public void deliverSaved(UnitState state) {}
 
           @Override
           public boolean isHere(NexusId nexus) {
@@ -129,7 +127,7 @@ class SharedUnitTest {
     lease = 0;
     assertThat(write(ONE)).isEqualTo(Verdict.UNSURE);
     assertThat(unit.verdict(ONE, Access.ALWAYS)).isEqualTo(Verdict.ALLOWED);
-    assertThat(unit.current()).isEmpty();
+    assertThat(unit.reportedTo(ONE)).isEmpty();
   }
 
   @Test
