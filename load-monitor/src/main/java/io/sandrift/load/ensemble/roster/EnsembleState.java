@@ -73,13 +73,11 @@ public record EnsembleState(
 
   /** Says what safety the removal of a machine costs; empty if it costs none. */
   public Optional<String> costOfRemoving(Machine machine) {
-    List<Machine> staying =
-        roster.machines().stream()
-            .filter(each -> !each.leaving() && !each.equals(machine))
-            .toList();
-    int voters = VoterPlan.votersAmong(staying.size());
+    List<Machine> before = roster.machines().stream().filter(each -> !each.leaving()).toList();
+    List<Machine> staying = before.stream().filter(each -> !each.equals(machine)).toList();
+    int voters = VoterPlan.votersAmong(staying);
     long spare = Math.min(voters, staying.stream().filter(this::runs).count()) - (voters / 2 + 1);
-    boolean losesVoters = voters < VoterPlan.votersAmong(staying.size() + 1);
+    boolean losesVoters = voters < VoterPlan.votersAmong(before);
     if (machine.leaving() || !(losesVoters || spare < spareVoters())) {
       return Optional.empty();
     }

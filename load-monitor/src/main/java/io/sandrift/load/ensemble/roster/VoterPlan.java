@@ -1,16 +1,17 @@
 package io.sandrift.load.ensemble.roster;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Decides who votes: one machine of one or two, three of three or four, and five of more. Voters
- * are spread over zones, and otherwise keep their votes. The other machines are observers.
+ * Decides who votes: one machine of one or two, three of three or four, and five of more. Three
+ * vote instead of five if only that lets any zone fail. Voters are spread over zones, and otherwise
+ * keep their votes. The other machines are observers.
  */
 public final class VoterPlan {
 
@@ -49,6 +50,14 @@ public final class VoterPlan {
     return machines < 3 ? 1 : machines < 5 ? 3 : 5;
   }
 
+  /** How many of these machines vote while all of them run. */
+  static int votersAmong(List<Machine> machines) {
+    Collection<Long> zones = zoneSizes(machines);
+    boolean needsThree =
+        zones.size() >= 3 && zones.stream().mapToLong(size -> Math.min(size, 2)).sum() < 5;
+    return needsThree ? 3 : votersAmong(machines.size());
+  }
+
   /** Empty if no choice has a running majority. */
   private static Set<Integer> wantedVoters(EnsembleState state, Set<Integer> lost) {
     List<Machine> staying =
@@ -66,19 +75,42 @@ public final class VoterPlan {
             .map(Machine::number)
             .collect(Collectors.toSet());
     for (Set<Integer> avoided : List.of(lost, away)) {
-      Set<Integer> chosen = choose(state, candidates, count, avoided);
-      if (chosen.stream().filter(number -> !away.contains(number)).count() * 2 > count) {
-        return chosen;
+      List<Machine> chosen = choose(state, candidates, count, avoided);
+      List<Machine> three = chosen.subList(0, Math.min(count, 3));
+      if (!outlastsAnyZone(chosen) && outlastsAnyZone(three) && hasMajority(state, three)) {
+        return numbers(three);
+      }
+      if (hasMajority(state, chosen)) {
+        return numbers(chosen);
       }
     }
     return Set.of();
   }
 
-  private static Set<Integer> choose(
+  private static boolean hasMajority(EnsembleState state, List<Machine> voters) {
+    return voters.stream().filter(state::runs).count() * 2 > voters.size();
+  }
+
+  private static boolean outlastsAnyZone(List<Machine> voters) {
+    return zoneSizes(voters).stream().allMatch(votes -> votes * 2 < voters.size());
+  }
+
+  private static Collection<Long> zoneSizes(List<Machine> machines) {
+    return machines.stream()
+        .collect(Collectors.groupingBy(Machine::failureDomain, Collectors.counting()))
+        .values();
+  }
+
+  private static Set<Integer> numbers(List<Machine> machines) {
+    return machines.stream().map(Machine::number).collect(Collectors.toSet());
+  }
+
+  /** The best come first. */
+  private static List<Machine> choose(
       EnsembleState state, List<Machine> candidates, int count, Set<Integer> avoided) {
     List<Machine> left = new ArrayList<>(candidates);
     List<String> zones = new ArrayList<>();
-    Set<Integer> chosen = new HashSet<>();
+    List<Machine> chosen = new ArrayList<>();
     Comparator<Machine> best =
         Comparator.<Machine, Boolean>comparing(each -> avoided.contains(each.number()))
             .thenComparingLong(each -> zones.stream().filter(each.failureDomain()::equals).count())
@@ -91,7 +123,7 @@ public final class VoterPlan {
       Machine next = left.stream().min(best).orElseThrow();
       left.remove(next);
       zones.add(next.failureDomain());
-      chosen.add(next.number());
+      chosen.add(next);
     }
     return chosen;
   }

@@ -2,11 +2,14 @@ package io.sandrift.load.ensemble.roster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.load.Seeds;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +34,11 @@ class VoterPlanTest {
     "a lost voter stays if nobody can replace it, V V v!, V V V",
     "two voters wait for a reinstalled third, V V o, V V O",
     "voters are spread over zones, V1 V1 V2 O3, V O V V",
+    "a third machine in one of three zones gets no vote, V1 O1 V2 V3 O1, V O V V O",
+    "five voters become three if that lets any zone fail, V1 V1 V1 V2 V3, V O O V V",
+    "five vote if no zone has three of them, V1 O1 O1 V2 O2 V3, V V O V V V",
+    "five vote in two zones, V1 V1 V2 O1 O2, V V V V V",
+    "a lost voter's zone doesn't lose its weight, V1 V1 O1 V2 v2! V3, V O O V O V",
     "a leaving voter hands its vote over, V- V V O, O V V V",
     "the only voter hands its vote over, V- O, O V",
     "the only voter stays while its successor is down, V- o, V O",
@@ -76,6 +84,55 @@ class VoterPlanTest {
     assertThat(VoterPlan.next(state, lost)).isEmpty();
     assertThat(state.seats().stream().map(seat -> seat.voter() ? "V" : "O"))
         .containsExactly(after.split(" "));
+  }
+
+  /** Machines join and leave in any order; the plan runs after each of these events. */
+  @Test
+  void anyZoneMayFailWheneverThereAreThreeZones() {
+    Seeds.each(
+        200,
+        seed -> {
+          Random random = new Random(seed);
+          List<Machine> machines = new ArrayList<>(List.of(machine(1, random)));
+          List<Seat> seats = List.of(new Seat(1, machines.get(0).address(), true));
+          for (int number = 2; number < 30; number++) {
+            int index = random.nextInt(machines.size());
+            if (machines.size() < 2 || random.nextInt(9) >= machines.size()) {
+              machines.add(machine(number, random));
+            } else {
+              machines.set(index, machines.get(index).withLeaving(true));
+            }
+            EnsembleState state = planned(machines, seats);
+            machines.removeIf(Machine::leaving);
+            seats = state.seats();
+
+            List<String> votes = machines.stream().filter(state::votes).map(Machine::zone).toList();
+            assertThat(votes).hasSize(VoterPlan.votersAmong(machines));
+            if (machines.stream().map(Machine::zone).distinct().count() >= 3) {
+              assertThat(votes)
+                  .allMatch(zone -> Collections.frequency(votes, zone) * 2 < votes.size());
+            }
+          }
+        });
+  }
+
+  private static Machine machine(int number, Random random) {
+    String zone = "zone-" + random.nextInt(1 + random.nextInt(4));
+    return new Machine(number, "m" + number, "192.0.2." + number, zone, false, "", false);
+  }
+
+  private static EnsembleState planned(List<Machine> machines, List<Seat> seats) {
+    Map<Integer, Presence> running = new HashMap<>();
+    machines.forEach(each -> running.put(each.number(), new Presence(false, 0, "")));
+    Roster roster = new Roster(99, List.copyOf(machines), List.of());
+    EnsembleState state = new EnsembleState(roster, seats, 1, running);
+    for (int step = 0; step < 2; step++) {
+      state =
+          new EnsembleState(
+              roster, VoterPlan.next(state, Set.of()).orElse(state.seats()), 1, running);
+    }
+    assertThat(VoterPlan.next(state, Set.of())).isEmpty();
+    return state;
   }
 
   @Test

@@ -64,9 +64,7 @@ public final class ZoneQuery {
       Set<ServerId> others = new HashSet<>(all);
       own.forEach(others::remove);
       List<String> risks = new ArrayList<>();
-      votes
-          .flatMap(state -> ZoneRisk.ofVotes(each -> zoneOf(each).equals(name), state))
-          .ifPresent(risks::add);
+      votes.flatMap(state -> ZoneRisk.ofVotes(name, this::zoneOf, state)).ifPresent(risks::add);
       risks.addAll(ZoneRisk.ofData(volumes, all, others));
       long voters =
           machines.stream()

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** Says what would stop if a zone failed now. Pure. */
@@ -42,7 +43,12 @@ public final class ZoneRisk {
     return reasons;
   }
 
-  public static Optional<String> ofVotes(Predicate<Machine> isInZone, EnsembleState ensemble) {
+  /**
+   * @param zoneOf gives an empty name for a machine that fails alone
+   */
+  public static Optional<String> ofVotes(
+      String zone, Function<Machine, String> zoneOf, EnsembleState ensemble) {
+    Predicate<Machine> isInZone = each -> zoneOf.apply(each).equals(zone);
     List<Machine> voters = ensemble.roster().machines().stream().filter(ensemble::votes).toList();
     List<Machine> outside = voters.stream().filter(isInZone.negate()).toList();
     List<String> down =
@@ -53,9 +59,21 @@ public final class ZoneRisk {
     if (2 * outside.size() > voters.size()) {
       return Optional.of("ZooKeeper would lack a majority; start it on " + Words.listed(down));
     }
+    long zones =
+        ensemble.roster().machines().stream()
+            .filter(each -> !each.leaving())
+            .map(each -> zoneOf.apply(each).isEmpty() ? each.address() : zoneOf.apply(each))
+            .distinct()
+            .count();
     return Optional.of(
-        "it has %d of ZooKeeper's %s; put a witness in a zone of its own"
-            .formatted(voters.size() - outside.size(), Words.counted(voters.size(), "vote")));
+        "it has %d of ZooKeeper's %s; %s"
+            .formatted(
+                voters.size() - outside.size(),
+                Words.counted(voters.size(), "vote"),
+                zones < 3
+                    ? "put a witness in a zone of its own"
+                    : "check in 'sandrift cluster members' that all machines run, and have joined"
+                        + " with the right zone"));
   }
 
   /** The fewest copies in sync that any partition has at these servers. */

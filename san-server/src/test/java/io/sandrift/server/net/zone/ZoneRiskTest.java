@@ -69,8 +69,7 @@ class ZoneRiskTest {
     EnsembleState ensemble =
         new EnsembleState(new Roster(5, machines, List.of()), seats, 1, present);
 
-    assertThat(ZoneRisk.ofVotes(machine -> machine.zone().equals("east"), ensemble).orElse(""))
-        .isEqualTo(risk);
+    assertThat(ZoneRisk.ofVotes("east", Machine::zone, ensemble).orElse("")).isEqualTo(risk);
   }
 
   private static List<ServerId> ids(String letters) {
