@@ -32,11 +32,7 @@ record HostTokenMaker(NodeSettings settings, ServerStatus status)
       throws IOException {
     String certificate = settings.get(ServerSettings.ADMIN_TLS_CERTIFICATE);
     List<String> servers =
-        Stream.concat(Stream.of(status.self()), status.members().stream())
-            .map(member -> adminUrl(settings, member))
-            .distinct()
-            .limit(MOST_SERVERS)
-            .toList();
+        adminUrls(settings, Stream.concat(Stream.of(status.self()), status.members().stream()));
     String authority =
         certificate.isEmpty()
             ? ""
@@ -51,9 +47,21 @@ record HostTokenMaker(NodeSettings settings, ServerStatus status)
     return new HostTokensResource.Made(token.text(), token.bearer());
   }
 
+  /** The shared addresses come first, since they outlast the servers. */
+  static List<String> adminUrls(NodeSettings settings, Stream<Member> members) {
+    return Stream.concat(
+            settings.get(ServerSettings.ADMIN_GROUP).stream().map(shared -> url(settings, shared)),
+            members.map(member -> adminUrl(settings, member)).distinct().limit(MOST_SERVERS))
+        .toList();
+  }
+
   static String adminUrl(NodeSettings settings, Member member) {
+    return url(settings, address(member));
+  }
+
+  private static String url(NodeSettings settings, HostPort address) {
     return (settings.get(ServerSettings.ADMIN_TLS_CERTIFICATE).isEmpty() ? "http://" : "https://")
-        + address(member);
+        + address;
   }
 
   /** A server that listens on all addresses is reached where hosts log in. */

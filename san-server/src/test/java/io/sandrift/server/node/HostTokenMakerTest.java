@@ -2,15 +2,25 @@ package io.sandrift.server.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.load.membership.Member;
+import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.node.setup.PemFiles;
+import io.sandrift.server.settings.NodeSettings;
+import io.sandrift.server.settings.ServerSettings;
+import io.sandrift.server.settings.SettingsReader;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.Date;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Stream;
 import javax.security.auth.x500.X500Principal;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
@@ -46,6 +56,28 @@ class HostTokenMakerTest {
   void withoutItsIssuerTheCertificateItselfIsTrusted() throws Exception {
     assertThat(chosen(file("peers", namesake).toString())).isEqualTo(server.getEncoded());
     assertThat(chosen("")).isEqualTo(server.getEncoded());
+  }
+
+  @Test
+  void theSharedAdminAddressComesBeforeThoseOfTheServers() throws Exception {
+    NodeSettings settings =
+        new SettingsReader().flag(ServerSettings.ADMIN_GROUP, "192.0.2.100:8480").conclude();
+    Member member =
+        new Member(
+            new ServerId("a"),
+            new UUID(1, 1),
+            List.of("192.0.2.1:3260"),
+            "192.0.2.1:3261",
+            "192.0.2.1:8480",
+            1,
+            Set.of(),
+            "",
+            Instant.EPOCH,
+            Set.of(),
+            "");
+
+    assertThat(HostTokenMaker.adminUrls(settings, Stream.of(member)))
+        .containsExactly("http://192.0.2.100:8480", "http://192.0.2.1:8480");
   }
 
   private byte[] chosen(String peers) throws Exception {
