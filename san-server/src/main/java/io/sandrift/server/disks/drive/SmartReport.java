@@ -108,7 +108,10 @@ public record SmartReport(JsonNode json, Instant time) {
       return failing(
           "its replaced sectors have grown from %d to %d".formatted(firstReplaced, replaced));
     }
-    long pending = most(count(PENDING), statistic("Number of Realloc. Candidate Logical Sectors"));
+    long pending =
+        Math.max(
+            most(count(PENDING), statistic("Number of Realloc. Candidate Logical Sectors")),
+            json.at("/scsi_pending_defects/count").asLong());
     long unreadable = Math.max(pending, count(OFFLINE).orElse(0));
     // Some SSDs count their reads in attribute 198, and only the database knows which.
     boolean isUnknownSsd = isSsd && !isInDatabase();

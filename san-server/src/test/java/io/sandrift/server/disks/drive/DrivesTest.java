@@ -58,6 +58,7 @@ class DrivesTest {
           well    | {"nvme_smart_health_information_log":{"percentage_used":89}}
           worn    | {"nvme_smart_health_information_log":{"percentage_used":90}}
           worn    | {"scsi_grown_defect_list":10}
+          failing | {"scsi_pending_defects":{"count":500}}
           worn    | {"ata_smart_attributes":{"table":[{"name":"Current_Pending_Sector","raw":{"value":9}}]}}
           failing | {"ata_smart_attributes":{"table":[{"name":"Current_Pending_Sector","raw":{"value":10}}]}}
           well    | {"ata_smart_attributes":{"table":[{"name":"Raw_Read_Error_Rate","raw":{"value":99999}}]}}
