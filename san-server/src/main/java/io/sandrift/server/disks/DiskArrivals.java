@@ -6,6 +6,8 @@ import io.sandrift.server.hosting.Hosting;
 import io.sandrift.server.hosting.OnlineVolumes;
 import io.sandrift.server.recovery.OldCopies;
 import io.sandrift.server.replication.disks.Disks;
+import io.sandrift.volume.catalog.LineageSpec;
+import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.PartitionMaps;
@@ -13,6 +15,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
@@ -87,6 +90,14 @@ public final class DiskArrivals {
             new PartitionMaps(zookeeper),
             mirror)
         .withdrawLost(isOn(disk));
+  }
+
+  /** See {@link DiskMover.Resignation}. */
+  void resign(VolumeId lineage, Set<Integer> partitions) {
+    List<Volume> members = mirror.volumesOf(lineage);
+    if (!members.isEmpty()) {
+      new PartitionMaps(zookeeper).resign(LineageSpec.of(members), self, partitions);
+    }
   }
 
   /** The disks that were found old since that time, in words. */

@@ -68,7 +68,13 @@ final class DiskMover {
     void run() throws StoreException;
   }
 
+  /** Takes this server off the replicas of some partitions, as far as it isn't in sync. Blocks. */
+  interface Resignation {
+    void resign(VolumeId lineage, Set<Integer> partitions);
+  }
+
   private final MovableCopies copies;
+  private final Resignation resignation;
   private final Disks disks;
   private final DiskRegistry registry;
   private final Duration rebuildAfter;
@@ -88,12 +94,14 @@ final class DiskMover {
    */
   DiskMover(
       MovableCopies copies,
+      Resignation resignation,
       DiskRegistry registry,
       Duration rebuildAfter,
       Runnable saveSpares,
       LongSupplier clock,
       LongConsumer pause) {
     this.copies = copies;
+    this.resignation = resignation;
     this.disks = copies.disks();
     this.registry = registry;
     this.rebuildAfter = rebuildAfter;
@@ -112,6 +120,11 @@ final class DiskMover {
   /** Whether a move of the planner is under way. On any thread. */
   boolean isFollowingPlan() {
     return isFollowingPlan;
+  }
+
+  /** The space that the copies of dead disks are about to take on the others. On any thread. */
+  long rebuildingBytes() {
+    return rebuilds.arrivingBytes();
   }
 
   /** On any thread. */
@@ -263,7 +276,9 @@ final class DiskMover {
       }
     } else if (isHere && work.state == State.DEAD) {
       giveUp(work, id, survey);
-    } else if (isHere && (work.state == State.GIVEN_UP || disks.opened(id).isPresent())) {
+    } else if (isHere && work.state == State.GIVEN_UP) {
+      replaceLost(work, id, survey);
+    } else if (isHere && disks.opened(id).isPresent()) {
       release(work, id);
     }
     work.pass.remove(id);
@@ -293,6 +308,38 @@ final class DiskMover {
               + "; replace this one, or add a disk");
     }
     release(work, id, served.keySet(), served::containsValue);
+  }
+
+  /**
+   * A released copy is rebuilt on this server's other disks. Unless a volume's copies are known to
+   * fit there, their primaries are to choose among all servers instead, as for any missing copy.
+   */
+  private void replaceLost(
+      DiskWork work, VolumeId id, Function<VolumeId, List<PartitionCopies>> survey)
+      throws StoreException {
+    PartitionMap map = copies.map(id);
+    Set<Integer> lost =
+        Set.copyOf(
+            copies.partitionsOn(work.number, id, map, entry -> entry.isBehind(copies.self())));
+    if (!lost.isEmpty()) {
+      long bytes = meanBytesElsewhere(survey.apply(id));
+      if (bytes == 0 || !rebuilds.admits(id, lost, bytes)) {
+        resignation.resign(id, lost);
+      }
+    }
+    Predicate<PartitionEntry> isDispensable = takes(work, Step.RELEASE);
+    release(work, id, copies.partitionsOn(work.number, id, map, isDispensable), isDispensable);
+  }
+
+  /** This server's own figure lacks the lost disk. Returns 0 if no other server tells the size. */
+  private long meanBytesElsewhere(List<PartitionCopies> reported) {
+    return reported.stream()
+        .limit(1)
+        .flatMap(partition -> partition.reports().entrySet().stream())
+        .filter(report -> !report.getKey().equals(copies.self()))
+        .mapToLong(report -> report.getValue().partitionBytes())
+        .max()
+        .orElse(0);
   }
 
   private void release(DiskWork work, VolumeId id) throws StoreException {

@@ -384,6 +384,11 @@ public final class DiskService implements AutoCloseable {
     return watcher.deviceOf(disk).map(BlockDevice::accesses).orElse(List.of());
   }
 
+  /** The space that the copies of dead disks are about to take on this server's other disks. */
+  public long rebuildingBytes() {
+    return upkeep.mover.rebuildingBytes();
+  }
+
   /** Whether a partition is moving to the disk that the planner wants. */
   public boolean isFollowingPlan() {
     return upkeep.mover.isFollowingPlan();

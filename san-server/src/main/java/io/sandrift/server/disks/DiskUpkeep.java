@@ -88,6 +88,7 @@ final class DiskUpkeep {
     this.mover =
         new DiskMover(
             copies,
+            arrivals::resign,
             registry,
             setup.rebuildAfter(),
             spares::save,

@@ -13,7 +13,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Lets the copies of a dead disk be rebuilt on this server's other disks only while those have
- * room. The primaries rebuild the rest at other servers. Used by one thread.
+ * room. The primaries rebuild the rest at other servers. Safe for all threads.
  */
 final class LocalRebuilds {
   private final ServerId self;
@@ -31,7 +31,18 @@ final class LocalRebuilds {
   }
 
   /** Sets room aside for all these copies, or for none. */
-  boolean admits(VolumeId id, Set<Integer> partitions, long bytesEach) {
+  synchronized boolean admits(VolumeId id, Set<Integer> partitions, long bytesEach) {
+    partitions.forEach(partition -> arriving.remove(new PartitionId(id, partition)));
+    if (!partitions.isEmpty()
+        && arrivingBytes() + partitions.size() * bytesEach > roomBytes.getAsLong()) {
+      return false;
+    }
+    partitions.forEach(partition -> arriving.put(new PartitionId(id, partition), bytesEach));
+    return true;
+  }
+
+  /** The space that is set aside. Other new replicas must not count on it. */
+  synchronized long arrivingBytes() {
     arriving
         .keySet()
         .removeIf(
@@ -39,12 +50,6 @@ final class LocalRebuilds {
                 maps.apply(its.volume())
                     .filter(map -> map.entry(its.number()).isBehind(self))
                     .isEmpty());
-    partitions.forEach(partition -> arriving.remove(new PartitionId(id, partition)));
-    long owed = arriving.values().stream().mapToLong(Long::longValue).sum();
-    if (!partitions.isEmpty() && owed + partitions.size() * bytesEach > roomBytes.getAsLong()) {
-      return false;
-    }
-    partitions.forEach(partition -> arriving.put(new PartitionId(id, partition), bytesEach));
-    return true;
+    return arriving.values().stream().mapToLong(Long::longValue).sum();
   }
 }

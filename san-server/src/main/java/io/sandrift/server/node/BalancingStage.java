@@ -79,7 +79,10 @@ record BalancingStage(
                     storage.self(),
                     () ->
                         storage.store().health().isWorking()
-                            ? store.forReplicas(storage.self(), volumes.data().space())
+                            ? store.forReplicas(
+                                storage.self(),
+                                volumes.data().space(),
+                                volumes.data().disks().service().rebuildingBytes())
                             : Room.NONE,
                     volumes.idle()::follow),
                 volumes.data().online(),

@@ -37,12 +37,12 @@ record NodeStoreRoom(Disks disks, LongSupplier trashBytes) implements StoreRoom 
                 Long::sum));
   }
 
-  Room forReplicas(ServerId self, NodeSpace space) {
+  Room forReplicas(ServerId self, NodeSpace space, long rebuildingBytes) {
     List<Fullness> all = disks.takingCopies().stream().map(disks::fullness).toList();
     Fullness sum = all.stream().reduce(Fullness.NONE, Fullness::and);
     Fullness withoutTrash = new Fullness(sum.capacityBytes(), sum.usedBytes());
     ClusterSpace cluster = space.get().with(self, space.server(self, withoutTrash));
     Ranking ranking = new Ranking(cluster, server -> "");
-    return new Room(all, size -> ranking.isRoomy(self, size));
+    return new Room(all, size -> ranking.isRoomy(self, size), rebuildingBytes);
   }
 }

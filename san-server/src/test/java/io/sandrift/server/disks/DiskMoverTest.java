@@ -3,15 +3,21 @@ package io.sandrift.server.disks;
 import static io.sandrift.server.disks.DiskServer.PARTITIONS;
 import static io.sandrift.server.disks.DiskServer.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.sandrift.load.ensemble.FreshZooKeeper;
 import io.sandrift.load.fault.ExpectedFault;
+import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.hosting.HostingServer;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.volume.balance.Mode;
 import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionMaps;
+import io.sandrift.volume.redundancy.PartitionCopies;
+import io.sandrift.volume.redundancy.Report;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,6 +31,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Real moves off the data directory, with the rounds and the clock in the test's hands. */
 @Tag("S12")
@@ -61,6 +69,7 @@ class DiskMoverTest {
                 server.hosting.hosting,
                 server.hosting.online,
                 thread::isClosed),
+            server.arrivals::resign,
             server.registry,
             DiskServer.REBUILD_AFTER,
             () -> beforeErasing.run(),
@@ -195,6 +204,39 @@ class DiskMoverTest {
 
     assertThat(mover.work(1).state).isEqualTo(MovePolicy.State.DEAD);
     assertThat(server.locations(volume)).containsExactly(0, 0, 1, 0);
+  }
+
+  /** The server's other disk has space for 32 stripe units of 256 KiB. */
+  @ParameterizedTest
+  @CsvSource({"1, true", "8, false", "0, false"})
+  @Tag("long")
+  void theCopyOfARemovedDeadDiskStaysAtItsServerOnlyIfItFits(long mebibytes, boolean stays)
+      throws Exception {
+    start("a", "b");
+    server.disks.setPlanned(Map.of(volume.lineage(), Map.of(2, 1)));
+    round();
+    server.disks.setPlanned(Map.of());
+    server.disks.remove(server.disks.find(1).orElseThrow());
+    use(1, DiskList.Use.ABANDONED);
+    server.arrivals.withdraw(1);
+    Map<ServerId, Report> reports =
+        Map.of(servers.get(1).id, new Report(Map.of(), mebibytes << 20, 0));
+    List<PartitionCopies> survey = List.of(new PartitionCopies(2, entry(2), reports));
+
+    await()
+        .atMost(SOON)
+        .until(
+            () -> {
+              thread.submit(() -> mover.round(id -> survey, false, Mode.FULL)).join();
+              return !server.locations(volume).contains(1);
+            });
+
+    assertThat(entry(2).replicas().contains(server.id)).isEqualTo(stays);
+    server.assertHas(volume, PARTITIONS);
+  }
+
+  private PartitionEntry entry(int partition) {
+    return new PartitionMaps(zookeeper).find(volume.name()).orElseThrow().entry(partition);
   }
 
   private void use(int disk, DiskList.Use use) {

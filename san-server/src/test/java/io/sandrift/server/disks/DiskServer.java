@@ -56,6 +56,7 @@ final class DiskServer implements AutoCloseable {
   final DiskRegistry registry;
   final Disks disks;
   final HostingServer hosting;
+  final DiskArrivals arrivals;
   final DiskService service;
 
   private final Path root;
@@ -83,6 +84,8 @@ final class DiskServer implements AutoCloseable {
     mirror.start();
     hosting = new HostingServer(id, disks, zookeeper, mirror, cluster, () -> false);
     DiskCounters counters = new DiskCounters(zookeeper, id, data);
+    arrivals =
+        new DiskArrivals(id, zookeeper, mirror, disks, counters, hosting.hosting, hosting.online);
     service =
         new DiskService(
             new DiskSetup(
@@ -98,8 +101,7 @@ final class DiskServer implements AutoCloseable {
             disks,
             registry,
             counters,
-            new DiskArrivals(
-                id, zookeeper, mirror, disks, counters, hosting.hosting, hosting.online),
+            arrivals,
             hosting.hosting,
             hosting.online,
             () -> {});

@@ -23,6 +23,14 @@ class LocalRebuildsTest {
           SELF, id -> Optional.of(new PartitionMap(id, 0, List.of(entry, entry))), () -> 100);
 
   @Test
+  void theSpaceThatIsSetAsideIsToldUntilTheCopiesAreInSync() {
+    rebuilds.admits(VolumeId.random(), Set.of(0, 1), 40);
+    assertThat(rebuilds.arrivingBytes()).isEqualTo(80);
+    entry = entry.with(SELF);
+    assertThat(rebuilds.arrivingBytes()).isZero();
+  }
+
+  @Test
   void roomIsTakenUntilTheCopiesAreInSync() {
     assertThat(rebuilds.admits(VolumeId.random(), Set.of(0, 1), 40)).isTrue();
     assertThat(rebuilds.admits(VolumeId.random(), Set.of(0), 21)).isFalse();

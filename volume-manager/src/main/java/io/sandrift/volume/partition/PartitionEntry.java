@@ -149,6 +149,16 @@ public record PartitionEntry(
     return next(inSync.stream().filter(server -> !servers.contains(server)).toList());
   }
 
+  /**
+   * The next entry, without a replica whose copy is lost for good. It is this entry if that replica
+   * is in sync, or if the partition is blank and so takes no space.
+   */
+  public PartitionEntry resignedBy(ServerId server) {
+    return isBehind(server) && !isBlank
+        ? placedAt(replicas.stream().filter(other -> !other.equals(server)).toList())
+        : this;
+  }
+
   /** The next entry, with these replicas; whoever isn't among them leaves the set. */
   public PartitionEntry placedAt(List<ServerId> servers) {
     return new PartitionEntry(

@@ -2,6 +2,7 @@ package io.sandrift.volume.partition;
 
 import io.sandrift.load.ensemble.QuorumSync;
 import io.sandrift.load.ensemble.ZnodeRequests;
+import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.CatalogRefusedException;
 import io.sandrift.volume.catalog.DamagedCatalogException;
@@ -14,12 +15,14 @@ import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.Znodes;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -41,6 +44,7 @@ public final class PartitionMaps {
    */
   private static final int ATTEMPTS = 20;
 
+  private static final int RESIGN_ATTEMPTS = 20;
   private static final long CATCH_UP_LIMIT_SECONDS = 10;
 
   private final CuratorFramework zookeeper;
@@ -226,6 +230,28 @@ public final class PartitionMaps {
     // Try twice: the migration may make the first try fail, but it doesn't change the map,
     // and happens only once.
     return replaceOnce(name, map).or(() -> replaceOnce(name, map));
+  }
+
+  /**
+   * Takes a server off the replicas of those of these partitions in which it isn't in sync. Their
+   * primaries then place the missing copies at once.
+   */
+  public void resign(LineageSpec volume, ServerId server, Set<Integer> partitions) {
+    for (int attempt = 0; attempt < RESIGN_ATTEMPTS; attempt++) {
+      PartitionMap map = find(volume.key(), volume.id()).orElse(null);
+      if (map == null) {
+        return;
+      }
+      List<PartitionEntry> entries = new ArrayList<>(map.entries());
+      partitions.forEach(number -> entries.set(number, entries.get(number).resignedBy(server)));
+      if (entries.equals(map.entries())
+          || replace(volume.key(), new PartitionMap(map.volume(), map.version(), entries))
+              .isPresent()) {
+        return;
+      }
+    }
+    throw new UnavailableException(
+        "the partition map of volume '" + volume.name() + "' changes all the time");
   }
 
   private Optional<PartitionMap> replaceOnce(VolumeName name, PartitionMap map) {

@@ -72,6 +72,7 @@ public final class LossForecast {
     List<PartitionEntry> entries = new ArrayList<>(volume.map.entries());
     List<Arrival> arrivals = new ArrayList<>();
     boolean fits = true;
+    boolean staysAtServer = fitsOnOtherDisks(volume, arrivals);
     for (int partition = 0; partition < entries.size(); partition++) {
       ServerId diskless = volume.onLostDisk.get(partition);
       List<ServerId> left =
@@ -85,7 +86,11 @@ public final class LossForecast {
       if (left.size() < volume.spec.minInSync()) {
         waiting.add(volume.spec.id());
       }
-      entries.set(partition, entries.get(partition).next(left));
+      PartitionEntry entry = entries.get(partition).next(left);
+      if (diskless != null) {
+        entry = staysAtServer ? entry.with(diskless) : entry.resignedBy(diskless);
+      }
+      entries.set(partition, entry);
       fits &= rebuild(volume, partition, entries, arrivals);
     }
     for (Arrival arrival : arrivals) {
@@ -100,6 +105,27 @@ public final class LossForecast {
     }
   }
 
+  /**
+   * The lost disk's server takes all of a volume's copies back, or leaves all to their primaries.
+   */
+  private boolean fitsOnOtherDisks(Stored volume, List<Arrival> arrivals) {
+    ServerId server = volume.onLostDisk.values().stream().findAny().orElse(null);
+    if (server == null) {
+      return false;
+    }
+    CopySize lost =
+        volume.onLostDisk.keySet().stream()
+            .filter(partition -> !volume.map.entry(partition).inSync().equals(List.of(server)))
+            .map(partition -> volume.spec.copyOf(volume.bytes.get(partition)))
+            .reduce(CopySize.EMPTY, CopySize::plus);
+    if (space.servers().containsKey(server) && ranking.admits(server, lost, Admission.REBUILD)) {
+      arrive(new Arrival(server, new CopySize(lost.bytes(), 0)), arrivals);
+      return true;
+    }
+    ranking.add(server, new CopySize(0, -lost.fullBytes()));
+    return false;
+  }
+
   private boolean lacksCopies(PartitionEntry entry, Stored volume) {
     long copies = entry.inSync().stream().filter(servers::isPresent).count();
     return copies > 0 && copies < volume.spec.replicas();
@@ -111,27 +137,18 @@ public final class LossForecast {
     int wanted = volume.spec.replicas();
     CopySize copy = volume.spec.copyOf(volume.bytes.get(partition));
     PartitionEntry entry = entries.get(partition);
-    ServerId diskless = volume.onLostDisk.get(partition);
     for (ServerId server : entry.replicas()) {
-      if (server.equals(diskless)
-          && space.servers().containsKey(server)
-          && ranking.admits(server, copy, Admission.REBUILD)) {
-        arrive(new Arrival(server, new CopySize(copy.bytes(), 0)), arrivals);
-        entry = entry.with(server);
-      } else if (servers.isPresent(server)
-          && !server.equals(diskless)
-          && !entry.inSync().contains(server)) {
+      if (servers.isPresent(server) && !entry.inSync().contains(server)) {
         entry = entry.with(server); // it is catching up
       }
     }
-    Set<ServerId> overdue = diskless == null ? Set.of() : Set.of(diskless);
     entries.set(partition, entry);
     while (entry.inSync().size() < wanted) {
       Shares shares =
           new Shares(new PartitionMap(volume.map.volume(), 0, entries), wanted, servers, space);
       Situation situation =
           new Situation(
-              partition, entry, wanted, overdue, false, List.of(), Set.of(), Set.of(), copy);
+              partition, entry, wanted, Set.of(), false, List.of(), Set.of(), Set.of(), copy);
       Optional<PlacementStep.Build> build =
           ReplicaPolicy.repair(situation, servers, shares, ranking);
       if (build.isEmpty()) {

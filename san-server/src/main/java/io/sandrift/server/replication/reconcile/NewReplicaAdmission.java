@@ -11,6 +11,7 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which new replicas this server accepts now: a few for each disk, and only those that it
@@ -24,9 +25,15 @@ final class NewReplicaAdmission {
   /** A server that has just joined is about to get its disks, and to drain its data directory. */
   static final long SETTLING_NANOS = Duration.ofSeconds(5).toNanos();
 
+  /** An added disk's space is measured only now and then, so a copy shows in it this much later. */
+  static final long MEASURING_NANOS = Duration.ofSeconds(2).toNanos();
+
+  private record Ended(long bytes, long at) {}
+
   private record Held(List<Transfer> transfers, long since) {}
 
   private final Map<ServerId, Held> held = new HashMap<>();
+  private final List<Ended> ended = new ArrayList<>();
   private int disks = -1;
   private long disksSince;
 
@@ -42,7 +49,7 @@ final class NewReplicaAdmission {
     boolean isSettled = now - disksSince >= SETTLING_NANOS;
     held.values().removeIf(old -> now - old.since() >= LAPSE_NANOS);
     List<Transfer> own = new ArrayList<>(request.underWay());
-    held.put(primary, new Held(own, now));
+    long unmeasured = unmeasuredBytes(held.put(primary, new Held(own, now)), own, now);
     BitSet admitted = new BitSet();
     for (int i = 0; i < request.wished().size(); i++) {
       Transfer wish = request.wished().get(i);
@@ -50,7 +57,7 @@ final class NewReplicaAdmission {
           held.values().stream().flatMap(each -> each.transfers().stream()).toList();
       CopySize arriving = all.stream().map(Transfer::size).reduce(wish.size(), CopySize::plus);
       Admission limit = wish.terms() == Admission.NEED ? Admission.NEED : Admission.REBUILD;
-      if (fits(arriving.bytes(), room.oneDiskBytes(limit))
+      if (fits(arriving.bytes() + unmeasured, room.oneDiskBytes(limit))
           && (wish.terms() != Admission.BALANCE || (isSettled && room.isRoomy().test(arriving)))
           && wish.mayArriveBeside(all, disks)) {
         own.add(wish);
@@ -59,6 +66,24 @@ final class NewReplicaAdmission {
     }
     return new Answer(
         room(request, room, Admission.NEED), room(request, room, Admission.REBUILD), admitted);
+  }
+
+  /**
+   * Notes which of a primary's transfers have ended, and returns the bytes of all that ended
+   * lately. They only delay an admission: the answer's room doesn't count them, as it may have them
+   * already.
+   */
+  private long unmeasuredBytes(@Nullable Held before, List<Transfer> underWay, long now) {
+    ended.removeIf(old -> now - old.at() >= MEASURING_NANOS);
+    long bytes = before == null ? 0 : bytesOf(before.transfers()) - bytesOf(underWay);
+    if (bytes > 0) {
+      ended.add(new Ended(bytes, now));
+    }
+    return ended.stream().mapToLong(Ended::bytes).sum();
+  }
+
+  private static long bytesOf(List<Transfer> transfers) {
+    return transfers.stream().mapToLong(Transfer::bytes).sum();
   }
 
   private static long room(Request request, Room room, Admission terms) {

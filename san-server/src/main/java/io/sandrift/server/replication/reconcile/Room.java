@@ -11,10 +11,15 @@ import java.util.function.Predicate;
  *
  * @param disks those that take copies
  * @param isRoomy the ranking's verdict on so much more, by this server's own figures
+ * @param rebuildingBytes what the copies of its own dead disks are about to take
  */
-public record Room(List<Fullness> disks, Predicate<CopySize> isRoomy) {
+public record Room(List<Fullness> disks, Predicate<CopySize> isRoomy, long rebuildingBytes) {
 
   public static final Room NONE = new Room(List.of(), size -> false);
+
+  public Room(List<Fullness> disks, Predicate<CopySize> isRoomy) {
+    this(disks, isRoomy, 0);
+  }
 
   long freeBytes() {
     return disks.stream().mapToLong(Fullness::freeBytes).sum();
@@ -26,11 +31,11 @@ public record Room(List<Fullness> disks, Predicate<CopySize> isRoomy) {
   }
 
   long bytes(Admission terms) {
-    return Math.min(unreservedBytes(), terms.room(disks));
+    return Math.min(unreservedBytes(), Math.max(0, terms.room(disks) - rebuildingBytes));
   }
 
   /** The limit for one partition. */
   long oneDiskBytes(Admission terms) {
-    return Math.min(unreservedBytes(), disks.stream().mapToLong(terms::room).max().orElse(0));
+    return Math.min(bytes(terms), disks.stream().mapToLong(terms::room).max().orElse(0));
   }
 }

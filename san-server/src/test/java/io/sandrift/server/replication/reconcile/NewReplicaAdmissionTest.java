@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.space.Admission;
 import io.sandrift.volume.space.CopySize;
+import io.sandrift.volume.space.Fullness;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -46,6 +47,26 @@ class NewReplicaAdmissionTest {
   void roomIsNotPromisedTwice() {
     room = GIB * 3 / 2;
     assertThat(admitted("a", REPAIR) + admitted("b", REPAIR)).isOne();
+  }
+
+  @Test
+  void spaceThatTheCopiesOfADeadDiskWillTakeIsNotPromised() {
+    var request = new AdmissionMessages.Request(List.of(), List.of(REPAIR));
+    Room room = new Room(List.of(new Fullness(10 * GIB, 0)), size -> true, 9 * GIB);
+
+    var answer = admission.admit(new ServerId("a"), request, room, now);
+
+    assertThat(answer.admitted().cardinality()).isZero();
+  }
+
+  @Test
+  void aCopyThatHasJustArrivedCountsUntilTheDiskIsMeasured() {
+    room = GIB * 3 / 2;
+    admitted("a", REPAIR);
+
+    assertThat(admitted("a", REPAIR)).isZero();
+    now += NewReplicaAdmission.MEASURING_NANOS;
+    assertThat(admitted("a", REPAIR)).isOne();
   }
 
   @Test

@@ -35,6 +35,7 @@ import io.sandrift.volume.repartition.VolumeFacts;
 import io.sandrift.volume.space.Admission;
 import io.sandrift.volume.space.ClusterSpace;
 import io.sandrift.volume.space.CopySize;
+import io.sandrift.volume.space.Fullness;
 import io.sandrift.volume.space.Ranking;
 import java.time.Duration;
 import java.time.Instant;
@@ -42,16 +43,19 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Servers with one disk each, whose copies go where the real ranking, policy, plans and planner
- * say. Copying takes no time, but the primaries choose by the figures of a round's beginning.
+ * Servers whose copies go where the real ranking, policy, plans and planner say. A server's disks
+ * are equally large, and it spreads its copies over them. Copying takes no time, but the primaries
+ * choose by the figures of a round's beginning.
  */
 final class Site {
   static final int PARTITIONS = 16;
@@ -59,7 +63,11 @@ final class Site {
   private static final int AT_ONCE = 4;
   private static final int QUIET_ROUNDS = 4;
 
-  record Server(String zone, long capacity) {}
+  record Server(String zone, long capacity, int disks) {
+    Server withoutADisk() {
+      return new Server(zone, capacity - capacity / disks, disks - 1);
+    }
+  }
 
   static final class Lineage {
     final LineageSpec spec;
@@ -205,6 +213,62 @@ final class Site {
     volumes.removeAll(stopped);
     volumes.forEach(volume -> volume.entries.replaceAll(entry -> entry.without(lost)));
     return stopped;
+  }
+
+  /** The partitions of a volume that are on a server's first disk. */
+  Set<Integer> onFirstDisk(ServerId server, Lineage volume) {
+    List<Integer> here =
+        IntStream.range(0, PARTITIONS)
+            .filter(partition -> volume.entries.get(partition).replicas().contains(server))
+            .boxed()
+            .toList();
+    int disks = servers.get(server).disks;
+    return IntStream.range(0, here.size())
+        .filter(index -> (index + volumes.indexOf(volume)) % disks == 0)
+        .mapToObj(here::get)
+        .collect(Collectors.toSet());
+  }
+
+  /**
+   * A server's first disk dies, and is removed. Volumes that lose data are deleted, and returned.
+   * The server takes each other volume's copies back if they fit, and else resigns them.
+   */
+  List<Lineage> loseDisk(ServerId server) {
+    Map<Lineage, Set<Integer>> lost = new LinkedHashMap<>();
+    volumes.forEach(volume -> lost.put(volume, onFirstDisk(server, volume)));
+    long used = used(server);
+    for (Lineage volume : volumes) {
+      used -= lost.get(volume).size() * volume.bytes;
+    }
+    servers.put(server, servers.get(server).withoutADisk());
+    List<Lineage> stopped =
+        volumes.stream()
+            .filter(its -> its.spec.replicas() == 1 && !lost.get(its).isEmpty())
+            .toList();
+    volumes.removeAll(stopped);
+    for (Lineage volume : volumes) {
+      long bytes = lost.get(volume).size() * volume.bytes;
+      if (bytes <= Admission.REBUILD.room(new Fullness(servers.get(server).capacity, used))) {
+        used += bytes;
+        copiedBytes += bytes;
+      } else {
+        for (int partition : lost.get(volume)) {
+          PartitionEntry entry = volume.entries.get(partition);
+          volume.entries.set(partition, entry.without(Set.of(server)).resignedBy(server));
+        }
+      }
+    }
+    return stopped;
+  }
+
+  /** Drains a working disk to the server's others. Returns false if they lack the space. */
+  boolean removeDisk(ServerId server) {
+    Server after = servers.get(server).withoutADisk();
+    boolean fits = Admission.NEED.hasRoom(new Fullness(after.capacity, 0), used(server));
+    if (fits) {
+      servers.put(server, after);
+    }
+    return fits;
   }
 
   /** Returns false if the plan is refused. */

@@ -11,6 +11,7 @@ import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.placement.LossForecast;
 import io.sandrift.volume.placement.uneven.Site.Lineage;
 import io.sandrift.volume.space.ClusterSpace;
+import io.sandrift.volume.space.Fullness;
 import io.sandrift.volume.space.Headroom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,13 +25,14 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Clusters of 2 to 12 servers in 1 to 4 zones, whose sizes differ tenfold. Each month a server
- * joins, is removed or lost, or volumes come, go or grow.
+ * joins, a server or one of its disks is removed or lost, or volumes come, go or grow.
  */
 @Tag("D3")
 class UnevenClusterTest {
@@ -72,7 +74,9 @@ class UnevenClusterTest {
               this::grow,
               this::delete,
               this::remove,
-              this::lose);
+              this::lose,
+              this::removeDisk,
+              this::loseDisk);
       for (int month = 0; month < MONTHS; month++) {
         pick(events).run();
         rest();
@@ -90,7 +94,8 @@ class UnevenClusterTest {
         long capacity = SMALLEST * pick(List.of(1, 2, 4, 4, 10));
         story.add("join");
         site.servers.put(
-            new ServerId("s" + ++names), new Site.Server("z" + random.nextInt(zones), capacity));
+            new ServerId("s" + ++names),
+            new Site.Server("z" + random.nextInt(zones), capacity, 1 + random.nextInt(4)));
       }
     }
 
@@ -161,6 +166,61 @@ class UnevenClusterTest {
       }
     }
 
+    private void removeDisk() {
+      ServerId server = pick(site.servers.keySet());
+      if (site.servers.get(server).disks() > 1) {
+        story.add("remove a disk of " + server + ": " + site.removeDisk(server));
+      }
+    }
+
+    private void loseDisk() {
+      ServerId server = pick(site.servers.keySet());
+      Site.Server its = site.servers.get(server);
+      if (its.disks() == 1 || !site.volumes.stream().allMatch(Lineage::isWhole)) {
+        return;
+      }
+      story.add("lose a disk of " + server);
+      ClusterSpace.Server space = site.space().servers().get(server);
+      long lostBytes =
+          site.volumes.stream()
+              .mapToLong(volume -> site.onFirstDisk(server, volume).size() * volume.bytes)
+              .sum();
+      Fullness left = new Fullness(its.withoutADisk().capacity(), site.used(server) - lostBytes);
+      LossForecast forecast =
+          new LossForecast(
+              stored(
+                  volume ->
+                      site.onFirstDisk(server, volume).stream()
+                          .collect(Collectors.toMap(partition -> partition, partition -> server))),
+              site.topology(),
+              site.space().with(server, new ClusterSpace.Server(left, space.promisedBytes())));
+      Map<ServerId, Long> before = used();
+      before.put(server, left.usedBytes());
+
+      List<VolumeId> stopped =
+          site.loseDisk(server).stream().map(volume -> volume.spec.id()).toList();
+      site.rebuild();
+
+      assertThat(forecast.stopped).as(this::told).containsExactlyInAnyOrderElementsOf(stopped);
+      assertNoServerWasFilled(before);
+      settle();
+      if (stopped.isEmpty() && forecast.unmended.isEmpty()) {
+        assertThat(site.volumes)
+            .as(() -> "a rebuild was promised\n" + told())
+            .allMatch(Lineage::isWhole);
+      }
+    }
+
+    private void assertNoServerWasFilled(Map<ServerId, Long> before) {
+      used()
+          .forEach(
+              (id, bytes) ->
+                  assertThat(bytes)
+                      .as(this::told)
+                      .isLessThanOrEqualTo(
+                          Math.max(before.get(id), site.servers.get(id).capacity() / 10 * 9)));
+    }
+
     private void lose() {
       ServerId one = pick(site.servers.keySet());
       Set<ServerId> lost = new TreeSet<>(Set.of(one));
@@ -202,13 +262,7 @@ class UnevenClusterTest {
                             -0.1 * site.servers.get(id).capacity() - 2 * slack(),
                             0.1 * site.servers.get(id).capacity() + 2 * slack()));
       }
-      used()
-          .forEach(
-              (id, bytes) ->
-                  assertThat(bytes)
-                      .as(this::told)
-                      .isLessThanOrEqualTo(
-                          Math.max(before.get(id), site.servers.get(id).capacity() / 10 * 9)));
+      assertNoServerWasFilled(before);
       settle(); // near the limit, the planner has to make room for the last copies
       if (isForetoldWhole || (lost.size() == 1 && safe > slack())) {
         assertThat(possible)
@@ -225,17 +279,21 @@ class UnevenClusterTest {
       Map<ServerId, ClusterSpace.Server> left = new HashMap<>(site.space().servers());
       left.keySet().removeAll(lost);
       return new LossForecast(
-          site.volumes.stream()
-              .map(
-                  its ->
-                      new LossForecast.Stored(
-                          its.spec,
-                          its.map(),
-                          Collections.nCopies(Site.PARTITIONS, its.bytes),
-                          Map.of()))
-              .toList(),
+          stored(volume -> Map.of()),
           site.topology().without(lost),
           new ClusterSpace(left, site.space().promisedBytes()));
+    }
+
+    private List<LossForecast.Stored> stored(Function<Lineage, Map<Integer, ServerId>> onLostDisk) {
+      return site.volumes.stream()
+          .map(
+              its ->
+                  new LossForecast.Stored(
+                      its.spec,
+                      its.map(),
+                      Collections.nCopies(Site.PARTITIONS, its.bytes),
+                      onLostDisk.apply(its)))
+          .toList();
     }
 
     private void settle() {
