@@ -51,9 +51,15 @@ public final class Mounts {
       return false;
     }
     return mount.root().equals("/" + disk.device())
+        || ReadOnlyDevices.isOn(host, mount.root().replaceFirst("^/", ""), disk)
         || host.read("/sys/class/block/" + disk.device() + "/dev")
             .filter(mount.number()::equals)
             .isPresent();
+  }
+
+  /** Whether the file of a device, such as loop3, is mounted anywhere. */
+  boolean hasDeviceFile(String device) {
+    return all().anyMatch(mount -> mount.root().equals("/" + device));
   }
 
   public boolean isMounted(HostDisks.Disk disk) {

@@ -159,6 +159,22 @@ class CsiNodeIT {
   }
 
   @Test
+  void aWritableRawVolumeThatIsPublishedReadOnlyCannotBeWritten() {
+    Csi.VolumeCapability use = block(WRITER);
+    String id = controller.create(claim("raw-read-only", 16 * MIB, use));
+    node.call(Calls.STAGE, staging(id, use));
+
+    node.twice(Calls.PUBLISH, publishing(id, use).toBuilder().setReadonly(true).build());
+
+    assertThat(HOST.run("blockdev", "--getro", "--getsize64", pod(id).toString()).lines())
+        .containsExactly("1", Long.toString(16 * MIB));
+    String disk = disks.find(HostDisks.keyOf(id)).orElseThrow().path();
+    node.twice(Calls.UNPUBLISH, at(id, pod(id)));
+    assertThat(HOST.run("losetup", "--associated", disk)).isEmpty();
+    remove(id);
+  }
+
+  @Test
   void anExt4WithErrorsIsRepairedBeforeItIsMounted() {
     String id = damagedExt4("repaired", "ssv free_blocks_count 1");
 
@@ -368,7 +384,7 @@ class CsiNodeIT {
     @Override
     public Result run(Duration limit, List<String> command) {
       Result result = HOST.run(limit, command);
-      if (!command.get(0).startsWith(interrupted)) {
+      if (!command.get(0).startsWith(interrupted) || command.contains("-V")) {
         return result;
       }
       interrupted = "none";

@@ -14,6 +14,7 @@ import io.sandrift.deploy.linux.HostDisks;
 import io.sandrift.deploy.linux.HostFailure;
 import io.sandrift.deploy.linux.Login;
 import io.sandrift.deploy.linux.Mounts;
+import io.sandrift.deploy.linux.ReadOnlyDevices;
 import io.sandrift.deploy.linux.TargetQueries;
 import io.sandrift.deploy.linux.TargetQueries.Admission;
 import io.sandrift.deploy.linux.Waiting;
@@ -53,6 +54,7 @@ public final class NodeService {
   private final Host host;
   private final HostDisks disks;
   private final Mounts mounts;
+  private final ReadOnlyDevices readOnlyDevices;
   private final FileSystems fileSystems;
   private final Optional<ChapKey> key;
   private final Map<String, Integer> roundsWithoutTarget = new HashMap<>();
@@ -67,6 +69,7 @@ public final class NodeService {
     this.host = host;
     this.disks = disks;
     this.mounts = new Mounts(host);
+    this.readOnlyDevices = new ReadOnlyDevices(host);
     this.fileSystems = new FileSystems(host, stateDirectory + "/formatting", ADVICE);
     this.key = key;
   }
@@ -193,6 +196,7 @@ public final class NodeService {
       throw Refusal.precondition(
           "volume '" + request.getVolumeId() + "' is still mounted elsewhere on this node");
     }
+    disks.find(diskKey).ifPresent(readOnlyDevices::removeUnused);
     disks.find(diskKey).ifPresent(fileSystems::undoInterruptedFormat);
     disks.disconnect(diskKey);
     fileSystems.forget(diskKey);
@@ -232,7 +236,9 @@ public final class NodeService {
       if (use.isBlock()) {
         host.run("touch", "--", target);
       }
-      mounts.bind(source, target, isReadOnly);
+      boolean isDiskWritable = use.isBlock() && !use.isReadOnly();
+      mounts.bind(
+          isReadOnly && isDiskWritable ? readOnlyDevices.create(disk) : source, target, isReadOnly);
     } else if (present.get().isReadOnly() != isReadOnly) {
       throw Refusal.exists(target + " is published in another mode");
     }
@@ -240,9 +246,10 @@ public final class NodeService {
   }
 
   private Csi.Empty unpublish(Csi.NodePathRequest request) {
-    keyOf(request.getVolumeId());
+    String diskKey = keyOf(request.getVolumeId());
     String target = path(request.getPath(), "target path");
     mounts.unmount(target);
+    disks.find(diskKey).ifPresent(readOnlyDevices::removeUnused);
     host.run("rm", "--force", "--dir", "--", target);
     return Identity.EMPTY;
   }
@@ -252,6 +259,7 @@ public final class NodeService {
     disks.rescan(disk);
     Waiting.until(
         "the disk to grow", () -> sizeOf(disk) >= request.getCapacityRange().getRequiredBytes());
+    readOnlyDevices.resize(disk);
     // The pod's own mount may be read-only.
     mounts
         .at(
