@@ -66,7 +66,11 @@ abstract class HostVolumeCommand implements Runnable {
     } catch (AccessDeniedException e) {
       throw new CommandFailure(
           ExitCode.DENIED,
-          "only root may use " + e.getFile() + "; repeat the command with sudo -E",
+          // sudo-rs ignores -E.
+          "only root may use "
+              + e.getFile()
+              + "; repeat the command with sudo"
+              + " --preserve-env=SANDRIFT_ADMIN,SANDRIFT_ADMIN_CA,SANDRIFT_TOKEN,SANDRIFT_TOKEN_FILE",
           e);
     } catch (IOException | HostFailure e) {
       throw new CommandFailure(ExitCode.FAILURE, String.valueOf(e.getMessage()), e);

@@ -5,6 +5,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Makes, mounts and grows file systems. It formats only what the target calls blank. */
 public final class FileSystems {
@@ -20,6 +22,17 @@ public final class FileSystems {
    */
   private static final String XFS_FEATURES =
       "crc=1,finobt=1,reflink=1,bigtime=1,inobtcount=1,rmapbt=0";
+
+  /** Turn off what Linux 5.10 lacks. An older mkfs.xfs refuses those that it doesn't know. */
+  private static final List<List<String>> NEWER_XFS_FEATURES =
+      List.of(
+          List.of("-i", "nrext64=0"),
+          List.of("-i", "exchange=0"),
+          List.of("-n", "parent=0"),
+          List.of("-m", "metadir=0"));
+
+  /** mkfs.ext4 and resize2fs leave out a last group of blocks that is smaller than this. */
+  private static final long UNUSABLE_END_BYTES = 4 << 20;
 
   private static final String IF_FULL =
       "if 'sandrift cluster capacity' shows no free space, delete volumes or snapshots, or add space";
@@ -115,14 +128,32 @@ public final class FileSystems {
 
   /** Grows a mounted file system to its disk's size. */
   public void grow(HostDisks.Disk disk, Mounts.Mount mount) {
-    if (!mount.isReadOnly()) {
-      host.run(
-              LONG,
-              mount.type().equals("xfs")
-                  ? List.of("xfs_growfs", "-d", mount.point())
-                  : List.of("resize2fs", disk.path()))
-          .require("grow the file system of " + disk.target(), IF_FULL);
+    if (mount.isReadOnly()) {
+      return;
     }
+    boolean isXfs = mount.type().equals("xfs");
+    Host.Result grown =
+        host.run(
+            LONG,
+            isXfs ? List.of("xfs_growfs", "-d", mount.point()) : List.of("resize2fs", disk.path()));
+    // resize2fs refuses features that are newer than it, even if it has nothing to do.
+    if (grown.exitCode() != 0 && (isXfs || !ext4FillsItsDisk(disk))) {
+      grown.require("grow the file system of " + disk.target(), IF_FULL);
+    }
+  }
+
+  private boolean ext4FillsItsDisk(HostDisks.Disk disk) {
+    String superblock = host.run(LONG, List.of("dumpe2fs", "-f", "-h", disk.path())).output();
+    long bytes = field(superblock, "Block count") * field(superblock, "Block size");
+    return host.read("/sys/class/block/" + disk.device() + "/size")
+        .filter(sectors -> Long.parseLong(sectors) * 512 - bytes < UNUSABLE_END_BYTES)
+        .isPresent();
+  }
+
+  /** Returns 0 if it is missing. */
+  private static long field(String superblock, String name) {
+    Matcher line = Pattern.compile("(?m)^" + name + ":\\s+(\\d+)$").matcher(superblock);
+    return line.find() ? Long.parseLong(line.group(1)) : 0;
   }
 
   /**
@@ -136,11 +167,14 @@ public final class FileSystems {
     }
   }
 
-  /** Durably removes the mark of an interrupted mkfs. */
+  /**
+   * Durably removes the mark of an interrupted mkfs. Without {@code --data}, the sync of the Rust
+   * coreutils would wait for all file systems.
+   */
   public void forget(String key) {
     host.run("mkdir", "-p", "--", marks);
     host.run("rm", "-rf", "--", marks + "/" + key);
-    host.run("sync", "--", marks);
+    host.run("sync", "--data", "--", marks);
   }
 
   /**
@@ -185,13 +219,33 @@ public final class FileSystems {
   private void format(HostDisks.Disk disk, String type) {
     String directory = marks + "/" + disk.key();
     host.run("mkdir", "-p", "--", directory + "/" + ShortHash.of(disk.initiator()));
-    host.run("sync", "--", directory, marks);
-    host.run(
-            LONG,
-            type.equals("xfs")
-                ? List.of("mkfs.xfs", "-q", "-f", "-K", "-m", XFS_FEATURES, disk.path())
-                : List.of("mkfs.ext4", "-q", "-F", "-m", "0", "-E", "nodiscard", disk.path()))
-        .require("format " + disk.target(), IF_FULL);
+    host.run("sync", "--data", "--", directory, marks);
+    List<String> command = type.equals("xfs") ? mkfsXfs() : mkfsExt4();
+    command.add(disk.path());
+    host.run(LONG, command).require("format " + disk.target(), IF_FULL);
+  }
+
+  private List<String> mkfsXfs() {
+    List<String> command =
+        new ArrayList<>(List.of("mkfs.xfs", "-q", "-f", "-K", "-m", XFS_FEATURES));
+    for (List<String> option : NEWER_XFS_FEATURES) {
+      // It checks the option before it reaches -V, and touches no disk.
+      if (host.run(LONG, List.of("mkfs.xfs", option.get(0), option.get(1), "-V")).exitCode() == 0) {
+        command.addAll(option);
+      }
+    }
+    return command;
+  }
+
+  /** e2fsprogs 1.47 turns on orphan_file, which the e2fsck and resize2fs of older hosts refuse. */
+  private List<String> mkfsExt4() {
+    List<String> command =
+        new ArrayList<>(List.of("mkfs.ext4", "-q", "-F", "-m", "0", "-E", "nodiscard"));
+    String version = host.run(LONG, List.of("mkfs.ext4", "-V")).errors();
+    if (!version.matches("(?s)mke2fs 1\\.4[0-6]\\b.*")) {
+      command.addAll(List.of("-O", "^orphan_file"));
+    }
+    return command;
   }
 
   private boolean isBeingFormatted(HostDisks.Disk disk) {

@@ -513,7 +513,7 @@ class HostAttachIT {
 
     @Override
     public Result run(Duration limit, List<String> command) {
-      if (failsFormatting && command.get(0).equals("mkfs.ext4")) {
+      if (failsFormatting && command.get(0).equals("mkfs.ext4") && !command.contains("-V")) {
         return REAL.run(
             limit,
             List.of("sh", "-c", "echo half | dd conv=notrunc,fsync of=" + device() + "; exit 1"));
