@@ -20,6 +20,12 @@
       <artifactId>volume-manager</artifactId>
     </dependency>
     <dependency>
+      <!-- Netty prefers it for the TLS between servers. ZooKeeper brings it too, but may stop. -->
+      <groupId>io.netty</groupId>
+      <artifactId>netty-tcnative-boringssl-static</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <!-- ZooKeeper's server counts with it too, and does not bring it along. -->
       <groupId>io.dropwizard.metrics</groupId>
       <artifactId>metrics-core</artifactId>
