@@ -150,6 +150,6 @@ class FormerLeaderIT {
   private static LineageSpec volume() {
     VolumeName name = new VolumeName("demo");
     return new LineageSpec(
-        VolumeId.random(), name, name, false, 1 << 30, 1 << 20, 1, 1, 1, "", Locality.values()[0]);
+        VolumeId.random(), name, name, false, 1 << 30, 1 << 20, 1, 1, 1, "", Locality.STRIPED);
   }
 }

@@ -29,7 +29,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.curator.framework.CuratorFramework;
@@ -77,7 +76,7 @@ public final class Distribution
   private final LoginRouter router;
   private final Arrivals arrivals;
   private final Reservations reservations;
-  private final AtomicReference<ServerPhase> phase = new AtomicReference<>(ServerPhase.STARTING);
+  private volatile ServerPhase phase = ServerPhase.STARTING;
   private volatile Consumer<String> onLocalHost = target -> {};
 
   /**
@@ -144,7 +143,7 @@ public final class Distribution
         new Reservations(environment, targets, election, drains, locator, paths, clock);
     rpc.serve(
         DistributionMessages.RESERVE,
-        (from, asked) -> now(() -> reservations.reserve(asked, phase.get())));
+        (from, asked) -> now(() -> reservations.reserve(asked, phase)));
     rpc.serve(DistributionMessages.MOVING, (from, news) -> now(() -> arrivals.moving(news)));
     rpc.serve(DistributionMessages.ARRIVED, (from, news) -> now(() -> arrivals.arrived(news)));
     rpc.serve(DistributionMessages.LEFT, (from, which) -> moves.left(which.session()));
@@ -185,7 +184,13 @@ public final class Distribution
 
   /** Lets other servers send clients here. Call it once the portals report logins to this. */
   public void beginServing() {
-    phase.compareAndSet(ServerPhase.STARTING, ServerPhase.SERVING);
+    advanceTo(ServerPhase.SERVING);
+  }
+
+  private synchronized void advanceTo(ServerPhase next) {
+    if (next.compareTo(phase) > 0) {
+      phase = next;
+    }
   }
 
   /**
@@ -193,7 +198,7 @@ public final class Distribution
    * for that with a timeout; sessions are served meanwhile.
    */
   public void leave() {
-    phase.set(ServerPhase.LEAVING);
+    advanceTo(ServerPhase.LEAVING);
     try {
       thread
           .submit(intakes::leave)
@@ -409,7 +414,7 @@ public final class Distribution
   @Override
   public boolean isDraining(ServerId server) {
     return drains.isDraining(server)
-        || (phase.get() == ServerPhase.LEAVING && server.equals(environment.self()));
+        || (phase == ServerPhase.LEAVING && server.equals(environment.self()));
   }
 
   @Override
