@@ -10,12 +10,12 @@ import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.mirror.CatalogMirror;
+import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMaps;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
@@ -93,7 +93,7 @@ public final class DiskArrivals {
   }
 
   /** See {@link DiskMover.Resignation}. */
-  void resign(VolumeId lineage, Set<Integer> partitions) {
+  void resign(VolumeId lineage, Map<Integer, PartitionEntry> partitions) {
     List<Volume> members = mirror.volumesOf(lineage);
     if (!members.isEmpty()) {
       new PartitionMaps(zookeeper).resign(LineageSpec.of(members), self, partitions);

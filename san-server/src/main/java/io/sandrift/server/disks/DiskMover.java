@@ -68,9 +68,12 @@ final class DiskMover {
     void run() throws StoreException;
   }
 
-  /** Takes this server off the replicas of some partitions, as far as it isn't in sync. Blocks. */
+  /**
+   * Takes this server off the replicas of some partitions, if they still have these entries.
+   * Blocks.
+   */
   interface Resignation {
-    void resign(VolumeId lineage, Set<Integer> partitions);
+    void resign(VolumeId lineage, Map<Integer, PartitionEntry> partitions);
   }
 
   private final MovableCopies copies;
@@ -322,9 +325,15 @@ final class DiskMover {
         Set.copyOf(
             copies.partitionsOn(work.number, id, map, entry -> entry.isBehind(copies.self())));
     if (!lost.isEmpty()) {
-      long bytes = meanBytesElsewhere(survey.apply(id));
+      List<PartitionCopies> reported = survey.apply(id);
+      long bytes = meanBytesElsewhere(reported);
       if (bytes == 0 || !rebuilds.admits(id, lost, bytes)) {
-        resignation.resign(id, lost);
+        // A replica that is left alone serves whatever it has, so it must be known to work.
+        resignation.resign(
+            id,
+            reported.stream()
+                .filter(each -> lost.contains(each.number()) && each.survivesLossOf(copies.self()))
+                .collect(Collectors.toMap(PartitionCopies::number, PartitionCopies::entry)));
       }
     }
     Predicate<PartitionEntry> isDispensable = takes(work, Step.RELEASE);

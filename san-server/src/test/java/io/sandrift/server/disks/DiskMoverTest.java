@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.curator.framework.CuratorFramework;
@@ -208,10 +209,10 @@ class DiskMoverTest {
 
   /** The server's other disk has space for 32 stripe units of 256 KiB. */
   @ParameterizedTest
-  @CsvSource({"1, true", "8, false", "0, false"})
+  @CsvSource({"1, true, true", "8, true, false", "0, true, false", "0, false, true"})
   @Tag("long")
-  void theCopyOfARemovedDeadDiskStaysAtItsServerOnlyIfItFits(long mebibytes, boolean stays)
-      throws Exception {
+  void theCopyOfARemovedDeadDiskStaysAtItsServerIfItFitsOrTheOtherCopyIsEmpty(
+      long mebibytes, boolean isOtherLeading, boolean stays) throws Exception {
     start("a", "b");
     server.disks.setPlanned(Map.of(volume.lineage(), Map.of(2, 1)));
     round();
@@ -219,8 +220,11 @@ class DiskMoverTest {
     server.disks.remove(server.disks.find(1).orElseThrow());
     use(1, DiskList.Use.ABANDONED);
     server.arrivals.withdraw(1);
+    Report.Replica other =
+        new Report.Replica(
+            isOtherLeading, isOtherLeading ? entry(2).epoch() : 0, false, 0, Set.of());
     Map<ServerId, Report> reports =
-        Map.of(servers.get(1).id, new Report(Map.of(), mebibytes << 20, 0));
+        Map.of(servers.get(1).id, new Report(Map.of(2, other), mebibytes << 20, 0));
     List<PartitionCopies> survey = List.of(new PartitionCopies(2, entry(2), reports));
 
     await()

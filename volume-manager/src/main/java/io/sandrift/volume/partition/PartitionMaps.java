@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -235,15 +234,22 @@ public final class PartitionMaps {
   /**
    * Takes a server off the replicas of those of these partitions in which it isn't in sync. Their
    * primaries then place the missing copies at once.
+   *
+   * @param partitions the entries by which that was found safe; one that has changed is left alone
    */
-  public void resign(LineageSpec volume, ServerId server, Set<Integer> partitions) {
+  public void resign(LineageSpec volume, ServerId server, Map<Integer, PartitionEntry> partitions) {
     for (int attempt = 0; attempt < RESIGN_ATTEMPTS; attempt++) {
       PartitionMap map = find(volume.key(), volume.id()).orElse(null);
       if (map == null) {
         return;
       }
       List<PartitionEntry> entries = new ArrayList<>(map.entries());
-      partitions.forEach(number -> entries.set(number, entries.get(number).resignedBy(server)));
+      partitions.forEach(
+          (number, judged) -> {
+            if (entries.get(number).equals(judged)) {
+              entries.set(number, judged.resignedBy(server));
+            }
+          });
       if (entries.equals(map.entries())
           || replace(volume.key(), new PartitionMap(map.volume(), map.version(), entries))
               .isPresent()) {

@@ -77,7 +77,11 @@ public final class VoterPlan {
     for (Set<Integer> avoided : List.of(lost, away)) {
       List<Machine> chosen = choose(state, candidates, count, avoided);
       List<Machine> three = chosen.subList(0, Math.min(count, 3));
-      if (!outlastsAnyZone(chosen) && outlastsAnyZone(three) && hasMajority(state, three)) {
+      // To take votes away while one of the three is down would leave no voter to spare.
+      boolean areThreeSafe =
+          three.stream().allMatch(state::runs)
+              || (hasMajority(state, three) && staying.stream().filter(state::votes).count() <= 3);
+      if (!outlastsAnyZone(chosen) && outlastsAnyZone(three) && areThreeSafe) {
         return numbers(three);
       }
       if (hasMajority(state, chosen)) {

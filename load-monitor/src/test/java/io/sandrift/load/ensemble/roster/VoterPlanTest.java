@@ -36,6 +36,7 @@ class VoterPlanTest {
     "voters are spread over zones, V1 V1 V2 O3, V O V V",
     "a third machine in one of three zones gets no vote, V1 O1 V2 V3 O1, V O V V O",
     "five voters become three if that lets any zone fail, V1 V1 V1 V2 V3, V O O V V",
+    "five stay while one of the three would be down, V1 V1 V1 V2 v3, V V V V V",
     "five vote if no zone has three of them, V1 O1 O1 V2 O2 V3, V V O V V V",
     "five vote in two zones, V1 V1 V2 O1 O2, V V V V V",
     "a lost voter's zone doesn't lose its weight, V1 V1 O1 V2 v2! V3, V O O V O V",

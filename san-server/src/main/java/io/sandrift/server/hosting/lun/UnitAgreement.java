@@ -240,6 +240,11 @@ final class UnitAgreement {
       return CompletableFuture.completedFuture(new Outcome.Busy<>());
     }
     UnitState now = unit.latest();
+    if (!unit.isSettledOn(now.revision())) {
+      // Another server's change has arrived. If it is a fence, no later change may settle first.
+      return readAndSettle(until)
+          .thenComposeAsync(done -> attempt(change, until, attemptsLeft - 1), thread);
+    }
     UnitChange.Step<R> step = change.from(now);
     if (step.next().isEmpty()) {
       return CompletableFuture.completedFuture(new Outcome.Made<>(step.answer()));

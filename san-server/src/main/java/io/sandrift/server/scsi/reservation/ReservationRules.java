@@ -89,10 +89,12 @@ public final class ReservationRules {
       if (!request.otherInitiatorPorts().isEmpty()) {
         return new Refused(SenseData.invalidFieldInParameterList(20));
       }
-      if (request.actionKey() == 0) {
-        unregister(registrant.get());
-      } else {
-        keys.put(registrant.get(), request.actionKey());
+      for (Registrant own : registrationsOf(registrant.get())) {
+        if (request.actionKey() == 0) {
+          unregister(own);
+        } else {
+          keys.put(own, request.actionKey());
+        }
       }
       return accepted(request.persistThroughPowerLoss(), true);
     }
@@ -120,6 +122,20 @@ public final class ReservationRules {
               SenseKey.ILLEGAL_REQUEST, AdditionalSense.INSUFFICIENT_REGISTRATION_RESOURCES));
     }
     return accepted(request.persistThroughPowerLoss(), true);
+  }
+
+  /**
+   * After a switch of multipath, several registrations may cover the nexus. All of them change
+   * together, or the host would keep a key that nobody knows of when it is fenced.
+   */
+  private List<Registrant> registrationsOf(Registrant used) {
+    return before.keys().keySet().stream()
+        .filter(
+            each ->
+                each.equals(used)
+                    || (each.relativeTargetPort() != Registrant.ALL_TARGET_PORTS
+                        && each.covers(nexus)))
+        .toList();
   }
 
   private void unregister(Registrant leaving) {

@@ -80,6 +80,31 @@ class ReservationRulesTest {
         });
   }
 
+  @Test
+  void aNewKeyReplacesAllThatAHostHadBeforeMultipathWasSwitchedOff() {
+    String port = "iqn.a,i,0x000000000001";
+    ReservationState state = ReservationState.EMPTY;
+    for (int targetPort : List.of(2, 3)) {
+      state = next(state, new Step(new NexusId(port, targetPort), register(0, 1)));
+    }
+
+    state = next(state, new Step(new NexusId(port, NexusId.COMMON_TARGET_PORT), register(1, 2)));
+
+    assertThat(state.keys().values()).containsExactly(2L, 2L);
+  }
+
+  private static ReservationRequest register(long key, long newKey) {
+    return new ReservationRequest(
+        ServiceAction.REGISTER,
+        Optional.empty(),
+        key,
+        newKey,
+        false,
+        false,
+        List.of(),
+        Optional.empty());
+  }
+
   private static ReservationState next(ReservationState state, Step step) {
     ReservationOutcome outcome = ReservationRules.apply(state, step.nexus(), step.request());
     return outcome instanceof Accepted accepted ? accepted.state() : state;
