@@ -23,6 +23,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ToDoubleFunction;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +49,9 @@ public final class ServerSampler implements Sampler {
   /** Number of windows without a command after which all smoothed session figures have decayed. */
   static final int QUIET_WINDOWS = 30;
 
+  /** How many windows with commands the reported latency is the median of. */
+  private static final int LATENCY_WINDOWS = 5;
+
   private static final double NANOS_PER_SECOND = 1e9;
   private static final double NANOS_PER_MICRO = 1e3;
   private static final double NANOS_PER_MILLI = 1e6;
@@ -69,8 +73,7 @@ public final class ServerSampler implements Sampler {
   private Map<String, MeasuredResource> resources = new HashMap<>();
   private Map<String, ResourceLoad> resourceLoads = new HashMap<>();
   private final Deque<Growth> dirtyGrowth = new ArrayDeque<>();
-  private final Deque<Double> medians = new ArrayDeque<>();
-  private final Deque<Double> tails = new ArrayDeque<>();
+  private final Deque<Latency> latencies = new ArrayDeque<>();
   private double inFlight;
   private double heldByHosts;
   private long sessionsVersion;
@@ -93,6 +96,9 @@ public final class ServerSampler implements Sampler {
   /** The sessions' activity in one window. */
   private record Commands(
       int sessions, double p50Micros, double p99Micros, List<SessionLoad> clients) {}
+
+  /** The latency in one window in which commands have ended. */
+  private record Latency(long window, double p50Micros, double p99Micros) {}
 
   /** Bytes that became dirty in a window. */
   private record Growth(long nanos, long bytes) {}
@@ -207,17 +213,24 @@ public final class ServerSampler implements Sampler {
       quietWindows = 0;
     }
     Histogram times = commands.turn();
-    double p50 = 0;
-    double p99 = 0;
     if (operations > 0 && !CalmReadings.ARE_ON) {
-      p50 = times.getValueAtPercentile(50) / NANOS_PER_MICRO;
-      p99 = times.getValueAtPercentile(99) / NANOS_PER_MICRO;
+      double p50 = times.getValueAtPercentile(50) / NANOS_PER_MICRO;
+      double p99 = times.getValueAtPercentile(99) / NANOS_PER_MICRO;
+      latencies.addLast(new Latency(sequence, p50, p99));
       double othersCpu = machine.cpuInUse() - cpu;
       // Commands that wait for a host say nothing about this server's speed.
       learned = held >= 1 ? learned : learned.after(depth, operations, p50, p99, othersCpu);
     }
+    latencies.removeIf(old -> sequence - old.window() > QUIET_WINDOWS);
+    if (latencies.size() > LATENCY_WINDOWS) {
+      latencies.removeFirst();
+    }
+    boolean isIdle = operations == 0 && underWay == 0;
     return new Commands(
-        present.size(), steady(medians, p50), steady(tails, p99), sessions.busiest());
+        present.size(),
+        isIdle ? 0 : steady(Latency::p50Micros),
+        isIdle ? 0 : steady(Latency::p99Micros),
+        sessions.busiest());
   }
 
   /**
@@ -229,14 +242,14 @@ public final class ServerSampler implements Sampler {
     return operations == 0 ? Math.max(mean, underWay) : mean;
   }
 
-  /** A percentile's median over the last windows: one slow moment is not a slow server. */
-  private static double steady(Deque<Double> windows, double latest) {
-    windows.addLast(latest);
-    if (windows.size() > 5) {
-      windows.removeFirst();
-    }
-    List<Double> sorted = windows.stream().sorted().toList();
-    return sorted.get(sorted.size() / 2);
+  /**
+   * A percentile's median over the last windows in which commands have ended: one slow moment is
+   * not a slow server. The other windows have no latency, and would hide rare or very slow
+   * commands.
+   */
+  private double steady(ToDoubleFunction<Latency> percentile) {
+    double[] sorted = latencies.stream().mapToDouble(percentile).sorted().toArray();
+    return sorted.length == 0 ? 0 : sorted[(sorted.length - 1) / 2];
   }
 
   /** Dirty bytes, limited to those written within the operating system's write-back delay. */

@@ -2,6 +2,7 @@ package io.sandrift.server.monitoring.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
+import static org.assertj.core.api.Assertions.withinPercentage;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.sample.Sample;
@@ -142,6 +143,36 @@ class ServerSamplerTest {
     assertThat(sampler.sample().clients().get(0).operationsPerSecond()).isPositive();
   }
 
+  @Test
+  @Tag("M3")
+  void aRareCommandHasItsLatency() {
+    passQuietWindows();
+    commands.ended(CommandKind.WRITE, 2_000_000);
+
+    assertThat(sampler.sample().latencyP99Micros()).isCloseTo(2000, withinPercentage(5));
+  }
+
+  @Test
+  @Tag("M3")
+  void verySlowCommandsKeepTheirLatencyWhileTheNextIsInFlight() {
+    commands.ended(CommandKind.WRITE, 4_000_000_000L);
+    sampler.sample();
+    server.sessions.add(session("s1", 1, 1, Map.of()));
+    sampler.sample();
+    sampler.sample();
+
+    assertThat(sampler.sample().latencyP99Micros()).isCloseTo(4e6, withinPercentage(5));
+  }
+
+  @Test
+  @Tag("M3")
+  void anIdleServerHasNoLatency() {
+    commands.ended(CommandKind.WRITE, 900_000_000);
+    sampler.sample();
+
+    assertThat(sampler.sample().latencyP99Micros()).isZero();
+  }
+
   private void passQuietWindows() {
     for (int i = 0; i <= ServerSampler.QUIET_WINDOWS; i++) {
       sampler.sample();
@@ -157,6 +188,11 @@ class ServerSamplerTest {
   }
 
   private static MeasuredSession session(String id, long operations, Map<ServerId, Long> owners) {
+    return session(id, operations, 0, owners);
+  }
+
+  private static MeasuredSession session(
+      String id, long operations, int inFlight, Map<ServerId, Long> owners) {
     return new MeasuredSession(
         id,
         "iqn.host",
@@ -165,7 +201,7 @@ class ServerSamplerTest {
         operations,
         operations * 4096,
         operations * 1000,
-        0,
+        inFlight,
         owners,
         ConnectionCounts.NONE,
         null,
