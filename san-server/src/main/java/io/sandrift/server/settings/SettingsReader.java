@@ -308,7 +308,7 @@ public final class SettingsReader {
                 }
               } else if (value.isObject() && (!value.isEmpty() || isGroup(key))) {
                 flatten(key + ".", value, source);
-              } else {
+              } else if (!isEmptySection(key, value)) {
                 problems.add(
                     "unknown setting '"
                         + key
@@ -318,6 +318,11 @@ public final class SettingsReader {
                         + " (sandrift server --help-settings lists them all)");
               }
             });
+  }
+
+  /** Whether it is a known section whose settings are all commented out. */
+  private boolean isEmptySection(String key, JsonNode value) {
+    return value.isValueNode() && text(value).isEmpty() && isGroup(key);
   }
 
   private boolean isGroup(String key) {

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -402,6 +403,14 @@ class SettingsReaderTest {
 
   static Stream<Setting<?>> settings() {
     return ServerSettings.all().stream();
+  }
+
+  @Test
+  @Tag("S11")
+  void aSectionWhoseSettingsAreCommentedOutIsIgnored() throws Exception {
+    NodeSettings settings = new SettingsReader().file(file("access:\n  # open: true\n")).conclude();
+
+    assertThat(settings.get(ServerSettings.ACCESS_OPEN)).isFalse();
   }
 
   private static List<String> problems(SettingsReader reader) {
