@@ -278,27 +278,30 @@ final class CreateTask implements JobTask {
                 PieceRanges.NONE);
     control.save(part.at(start));
     int index = control.job().parts().indexOf(part.at(start));
+    int parts = control.job().parts().size();
+    Pieces.Selection changed =
+        changes(control.job(), part, start.incremental() ? since : null, snapshot);
+    if (start.next() == 0) {
+      control.reached((double) index / parts);
+    }
+    control.countPieces(1.0 / parts / Math.max(1, changed.count()));
     try {
       return registration
           .upload(damaged, pieces, control)
           .run(
               new Upload.Position(start.top(), start.next()),
-              changes(control.job(), part, start.incremental() ? since : null, snapshot),
+              changed,
               threads,
-              position -> {
-                control.reached(
-                    (index + (double) position.next() / PieceRanges.piecesIn(snapshot.sizeBytes()))
-                        / control.job().parts().size());
-                control.save(
-                    part.at(
-                        new BackupJob.Checkpoint(
-                            snapshot.number(),
-                            start.losses(),
-                            start.incremental(),
-                            position.top(),
-                            position.next(),
-                            PieceRanges.NONE)));
-              });
+              position ->
+                  control.save(
+                      part.at(
+                          new BackupJob.Checkpoint(
+                              snapshot.number(),
+                              start.losses(),
+                              start.incremental(),
+                              position.top(),
+                              position.next(),
+                              PieceRanges.NONE))));
     } catch (DamageException e) {
       control.save(fromScratch(part, snapshot, start.losses()));
       throw new BeginAgainException("the whole volume is read, because " + e.getMessage(), e);

@@ -44,6 +44,7 @@ final class JobControl implements Supervisor {
   private final AtomicLong writtenBytes;
   private volatile BackupJob job;
   private volatile double share;
+  private volatile double sharePerPiece;
   private volatile long savedAtNanos = System.nanoTime();
 
   private volatile boolean isWaiting;
@@ -117,6 +118,11 @@ final class JobControl implements Supervisor {
     save(note, own -> own);
   }
 
+  /** From now on, each piece adds this much to the share of the job that is done. */
+  void countPieces(double shareOfEach) {
+    sharePerPiece = shareOfEach;
+  }
+
   void reached(double done) {
     share = Math.min(1, done);
   }
@@ -139,6 +145,7 @@ final class JobControl implements Supervisor {
   @Override
   public void awaitTurn() {
     check();
+    reached(share + sharePerPiece);
     if (System.nanoTime() - savedAtNanos >= 2 * CHECKPOINT_NANOS) {
       // Work without checkpoints still shows its progress.
       save("", own -> own);

@@ -1,6 +1,7 @@
 package io.sandrift.server.backup;
 
 import io.sandrift.server.hosting.snapshot.ChangedRanges;
+import io.sandrift.volume.backup.format.Amounts;
 import io.sandrift.volume.backup.format.BackupName;
 import io.sandrift.volume.backup.format.DamageException;
 import io.sandrift.volume.backup.format.Repository;
@@ -142,9 +143,15 @@ final class RestoreTask implements JobTask {
               threads,
               position -> {
                 requireClosed(control.job(), part);
-                control.reached((double) position.next() / PieceRanges.piecesIn(root.sizeBytes()));
+
                 control.save(at.apply(position));
               });
+      if (start.next() == 0) {
+        control.reached(0);
+      }
+      Amounts amounts = root.amounts();
+      long dataBytes = amounts == null ? root.sizeBytes() : amounts.held();
+      control.countPieces(1.0 / Math.max(1, PieceRanges.piecesIn(dataBytes)));
       Download.Position from = new Download.Position(start.next(), start.skipped());
       PieceRanges skipped =
           start.incremental()

@@ -1,5 +1,6 @@
 package io.sandrift.volume.backup.transfer;
 
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /** A volume or a snapshot as a row of pieces. Safe for all threads; methods block. */
@@ -23,5 +24,16 @@ public interface Pieces {
 
     /** Passes on ascending ranges that end after {@code from}. Neighbours may share a piece. */
     void forEach(long from, Consumer<PieceRanges.Range> each);
+
+    /** How many different pieces there are. */
+    default long count() {
+      AtomicLong count = new AtomicLong();
+      AtomicLong next = new AtomicLong();
+      forEach(
+          0,
+          range ->
+              count.addAndGet(range.end() - Math.max(range.first(), next.getAndSet(range.end()))));
+      return count.get();
+    }
   }
 }
