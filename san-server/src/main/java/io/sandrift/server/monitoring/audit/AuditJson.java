@@ -2,6 +2,7 @@ package io.sandrift.server.monitoring.audit;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.json.Json;
 import io.sandrift.volume.text.Visible;
@@ -146,7 +147,7 @@ public final class AuditJson {
         Differences.inWords(
             entry.has("changes")
                 ? entry.path("changes")
-                : Differences.between(Json.MAPPER.missingNode(), body));
+                : Differences.between(Json.MAPPER.missingNode(), withoutUnusedOptions(body)));
     if (what.isEmpty() && entry.has("changes")) {
       what = "nothing changed";
     }
@@ -155,6 +156,21 @@ public final class AuditJson {
         opening
             + (what.isEmpty() ? "" : ": " + what)
             + (detail.isEmpty() ? "" : " (" + detail + ")"));
+  }
+
+  /** Clients send an option that the user didn't choose as false, and no rate limit as 0. */
+  private static JsonNode withoutUnusedOptions(JsonNode body) {
+    if (!(body instanceof ObjectNode fields) || fields.size() < 2) {
+      return body;
+    }
+    ObjectNode chosen = fields.deepCopy();
+    chosen
+        .properties()
+        .removeIf(
+            each ->
+                each.getValue().equals(BooleanNode.FALSE)
+                    || (each.getKey().equals("bytesPerSecond") && each.getValue().asLong() == 0));
+    return chosen;
   }
 
   /**

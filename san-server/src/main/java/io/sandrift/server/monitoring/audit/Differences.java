@@ -36,14 +36,14 @@ public final class Differences {
     return differences.found;
   }
 
-  /** Such as {@code size 1GiB -> 2GiB, chapUsers ann removed}. */
+  /** Such as {@code size 1GiB -> 2GiB, chap users ann removed}. */
   static String inWords(JsonNode differences) {
     StringJoiner words = new StringJoiner(", ");
     for (JsonNode difference : differences) {
       String field = difference.path("field").asText();
       String from = value(field, difference.path("from"));
       String to = value(field, difference.path("to"));
-      String name = field.replaceFirst("Bytes$", "");
+      String name = name(field);
       if (difference.has("from")) {
         words.add(name + " " + from + (difference.has("to") ? " -> " + to : " removed"));
       } else {
@@ -51,6 +51,16 @@ public final class Differences {
       }
     }
     return words.toString();
+  }
+
+  /** The API's field in the words of the commands and the dashboard. */
+  private static String name(String field) {
+    return field
+        .replaceFirst("^replicas$", "copies")
+        .replaceFirst("[bB]ytesPerSecond$", "Throughput")
+        .replaceFirst("Bytes$", "")
+        .replaceAll("(?<=[a-z])(?=[A-Z])", " ")
+        .toLowerCase(Locale.ROOT);
   }
 
   private static String value(String field, JsonNode value) {
@@ -61,6 +71,9 @@ public final class Differences {
         field.toLowerCase(Locale.ROOT).contains("bytes")
             && value.canConvertToLong()
             && value.asLong() >= 0;
+    if (value.isBoolean()) {
+      return value.asBoolean() ? "yes" : "no";
+    }
     if (!isSize) {
       return value.asText();
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.json.Json;
 import io.sandrift.volume.catalog.VolumeName;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,6 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -88,6 +90,34 @@ class AuditTrailTest {
             AuditJson.parse("{\"maxBytesPerSecond\":200000000}"));
 
     assertThat(Differences.inWords(changes)).endsWith("1MiB/s -> 200MB/s");
+  }
+
+  @Test
+  @Tag("S11")
+  void fieldsAreToldInWords() {
+    JsonNode changes =
+        Differences.between(
+            AuditJson.parse("{\"replicas\":2,\"maxBytesPerSecond\":0,\"skipDamaged\":false}"),
+            AuditJson.parse("{\"replicas\":3,\"maxBytesPerSecond\":1024,\"skipDamaged\":true}"));
+
+    assertThat(Differences.inWords(changes))
+        .isEqualTo("copies 2 -> 3, max throughput 0B/s -> 1KiB/s, skip damaged no -> yes");
+  }
+
+  @Test
+  @Tag("S11")
+  void aDescriptionLeavesOutTheOptionsThatWereNotChosen() {
+    JsonNode entry =
+        Json.MAPPER
+            .createObjectNode()
+            .put("request", "POST /x")
+            .put("body", "{\"volume\":\"db\",\"skipDamaged\":false,\"bytesPerSecond\":0}");
+
+    assertThat(
+            AuditJson.described(entry, action -> Optional.of("Restore"))
+                .path("description")
+                .asText())
+        .endsWith(": volume db");
   }
 
   @Test
