@@ -1,5 +1,6 @@
 package io.sandrift.server.admin.volumes;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.Caller;
 import io.sandrift.server.admin.http.Exchange;
@@ -40,6 +41,8 @@ final class VolumeSelection {
     SIZE,
     USED,
     SESSIONS,
+    IOPS,
+    THROUGHPUT,
     CREATED,
     CLASS,
     REPLICAS,
@@ -92,7 +95,8 @@ final class VolumeSelection {
                   search.matches(
                           each.name().value(),
                           each.fixed().serviceClass(),
-                          each.status().target().value())
+                          each.status().target().value(),
+                          each.labels().toString())
                       || (typed.length() == ID_CHARACTERS && typed.equals(each.id().toString())));
     }
     if (!serviceClass.isEmpty()) {
@@ -111,19 +115,23 @@ final class VolumeSelection {
     return volume -> health(volume).filter(wanted).isPresent();
   }
 
-  Slice<Volume> page(List<Volume> matching, Function<Volume, NamedLineage> families) {
-    Order<Volume> order = order(families);
+  Slice<Volume> page(
+      List<Volume> matching, Function<Volume, NamedLineage> families, VolumeViews.MoreFields more) {
+    Order<Volume> order = order(families, field -> use(matching, more, field));
     return Problem.checked(
         400, () -> order.slice(matching, request.after(), request.offset(), request.limit()));
   }
 
-  private Order<Volume> order(Function<Volume, NamedLineage> families) {
+  private Order<Volume> order(
+      Function<Volume, NamedLineage> families, Function<String, ToLongFunction<Volume>> use) {
     Order<Volume> order = Order.byKey(volume -> volume.name().value(), sort.reversed());
     return switch (sort.column()) {
       case NAME -> order;
       case SIZE -> order.byNumber(Volume::sizeBytes);
       case USED -> order.byNumber(dataBytes(families));
       case SESSIONS -> order.byNumber(figure(UsageQuery.Figure.SESSIONS));
+      case IOPS -> order.byNumber(use.apply("iops"));
+      case THROUGHPUT -> order.byNumber(use.apply("bytesPerSecond"));
       case CREATED -> order.byNumber(volume -> volume.created().toEpochMilli());
       case CLASS -> order.byText(volume -> volume.fixed().serviceClass());
       case REPLICAS -> order.byNumber(volume -> volume.live().replicas());
@@ -150,6 +158,18 @@ final class VolumeSelection {
                   .equals(volume.name());
       return counts ? health(volume).map(now -> now.dataBytes(bytes)).orElse(bytes) : 0;
     };
+  }
+
+  /** One field of the volumes' traffic. Only volumes with sessions have any, or are asked about. */
+  private ToLongFunction<Volume> use(
+      List<Volume> volumes, VolumeViews.MoreFields more, String field) {
+    ToLongFunction<Volume> sessions = figure(UsageQuery.Figure.SESSIONS);
+    List<Volume> mounted = volumes.stream().filter(each -> sessions.applyAsLong(each) > 0).toList();
+    Function<Volume, ObjectNode> fields = more.of(mounted);
+    Map<VolumeId, Long> values = new HashMap<>();
+    mounted.forEach(
+        each -> values.put(each.id(), fields.apply(each).path("use").path(field).asLong()));
+    return volume -> values.getOrDefault(volume.id(), 0L);
   }
 
   private ToLongFunction<Volume> figure(UsageQuery.Figure figure) {

@@ -81,7 +81,7 @@ public final class VolumeViews {
     Function<Volume, NamedLineage> familyOf = lineageLookup::ofListed;
     List<Volume> matching =
         selection.matching(volumes.stream().filter(each -> !each.isDeleted()).toList());
-    Slice<Volume> page = selection.page(matching, familyOf);
+    Slice<Volume> page = selection.page(matching, familyOf, more);
     RedundancyQuery.Survey survey = redundancies.survey(page.elements());
     Function<Volume, ObjectNode> moreOf = more.of(page.elements());
     Map<VolumeId, UsageQuery.Share> totals =
