@@ -27,6 +27,8 @@ class RestoreIT {
   private static final String RESTORE = "backup restore nas db --into db";
   private static final String SLOWLY = " --rate 64KiB/s --no-wait";
 
+  private static final String HALF_WAY = "\\b[2-8]\\d %";
+
   @TempDir private Path files;
   private String addTarget;
   private BackupSite site;
@@ -237,6 +239,48 @@ class RestoreIT {
     site.run("volume delete log --yes");
     site.run("backup restore nas --all");
     site.assertHolds("log", log);
+  }
+
+  @Test
+  @Tag("S11")
+  void theProgressOfABackupCountsOnlyWrittenData() throws Exception {
+    createSparseVolume();
+
+    site.run("backup create sparse --rate 512KiB/s --no-wait");
+
+    site.eventually("backup status", HALF_WAY);
+  }
+
+  @Test
+  @Tag("S11")
+  void theProgressOfARestoreCountsOnlyWrittenData() throws Exception {
+    createSparseVolume();
+    site.run("backup create sparse");
+
+    site.run("backup restore nas sparse --as again --rate 512KiB/s --no-wait");
+
+    site.eventually("backup status", HALF_WAY);
+  }
+
+  @Test
+  @Tag("S11")
+  void theOnlyTargetIsListedWithoutItsName() {
+    assertThat(site.run("backup list")).contains("team=web");
+  }
+
+  @Test
+  @Tag("S11")
+  void aMissingDirectoryLeavesNoNewKeyBehind() {
+    Path key = files.resolve("other.key");
+
+    site.run(1, "backup target add other " + files.resolve("none") + " --key-file " + key);
+
+    assertThat(key).doesNotExist();
+  }
+
+  private void createSparseVolume() throws Exception {
+    site.run("volume create sparse --size 10GiB");
+    site.write("sparse", 0, 8 * MIB, 1);
   }
 
   private void loseTheCluster(String next) throws Exception {

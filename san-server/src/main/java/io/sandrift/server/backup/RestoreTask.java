@@ -143,15 +143,14 @@ final class RestoreTask implements JobTask {
               threads,
               position -> {
                 requireClosed(control.job(), part);
-
                 control.save(at.apply(position));
               });
       if (start.next() == 0) {
         control.reached(0);
       }
       Amounts amounts = root.amounts();
-      long dataBytes = amounts == null ? root.sizeBytes() : amounts.held();
-      control.countPieces(1.0 / Math.max(1, PieceRanges.piecesIn(dataBytes)));
+      long dataPieces = amounts == null ? PieceRanges.piecesIn(root.sizeBytes()) : amounts.held();
+      control.countPieces(1.0 / Math.max(1, dataPieces));
       Download.Position from = new Download.Position(start.next(), start.skipped());
       PieceRanges skipped =
           start.incremental()

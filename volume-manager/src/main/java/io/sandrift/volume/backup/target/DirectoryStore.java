@@ -129,7 +129,7 @@ final class DirectoryStore implements ObjectStore {
   private void requireRoot() {
     if (!Files.isDirectory(root)) {
       throw TargetException.refused(
-          "there is no directory " + root + "; create or mount it at every server");
+          TargetException.NO_DIRECTORY + root + "; create or mount it at every server");
     }
   }
 

@@ -3,6 +3,9 @@ package io.sandrift.volume.backup.target;
 /** A target has failed or refused. The message names the cause, and has no secret. */
 public final class TargetException extends RuntimeException {
 
+  /** How the message begins if a target's directory doesn't exist. */
+  public static final String NO_DIRECTORY = "there is no directory ";
+
   private final boolean isTransient;
 
   private TargetException(String message, boolean isTransient) {

@@ -45,7 +45,10 @@ final class BackupMixin extends AdminMixin {
           ExitCode.USAGE,
           all.isEmpty()
               ? "there is no backup target; add one with 'sandrift backup target add'"
-              : "choose a target with --to: " + String.join(", ", all));
+              : "choose a target%s: %s"
+                  .formatted(
+                      command().findOption("--to") == null ? "" : " with --to",
+                      String.join(", ", all)));
     }
     return all.get(0);
   }

@@ -129,7 +129,7 @@ final class BackupReportCommands {
       description = {
         "List the backups at a target, whichever cluster made them.",
         "",
-        "HOLDS is the data that aren't zeros, and ADDED those that differ from the backup before."
+        "DATA is the size without zeros, and ADDED the part that differs from the backup before."
       },
       footer = {
         "  sandrift backup list offsite",
@@ -138,8 +138,12 @@ final class BackupReportCommands {
       })
   static final class Listing implements Runnable {
 
-    @Parameters(index = "0", paramLabel = "TARGET", description = "Name of the target.")
-    private String target = "";
+    @Parameters(
+        index = "0",
+        arity = "0..1",
+        paramLabel = "TARGET",
+        description = "Name of the target; needed if there are several.")
+    private @Nullable String target;
 
     @Parameters(
         index = "1",
@@ -166,10 +170,10 @@ final class BackupReportCommands {
           shared
               .connect()
               .waiting(BackupMixin.READING_LIMIT)
-              .get(BackupMixin.target(target) + "/backups" + query);
+              .get(BackupMixin.target(shared.orOnlyTarget(target)) + "/backups" + query);
       TextTable table =
           TextTable.headed(
-              "VOLUME", "BACKUP", "TAKEN", "SIZE", "HOLDS", "ADDED", "VERIFIED", "NOTES", "LABELS");
+              "VOLUME", "BACKUP", "TAKEN", "SIZE", "DATA", "ADDED", "VERIFIED", "NOTES", "LABELS");
       Map<String, Set<String>> idsByName = new HashMap<>();
       answer
           .path("backups")

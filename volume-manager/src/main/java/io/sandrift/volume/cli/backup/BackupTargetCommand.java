@@ -3,6 +3,7 @@ package io.sandrift.volume.cli.backup;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.volume.backup.format.BackupKey;
+import io.sandrift.volume.backup.target.TargetException;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.CommandFailure;
@@ -210,8 +211,8 @@ final class BackupTargetCommand {
                 BackupMixin.target(String.valueOf(name)),
                 isPlain ? body : body.put("encryptionSecret", SecretFile.token(file)));
       } catch (CommandFailure e) {
-        // After other failures the target may have been made with the key, so it must stay.
-        if (isNewKey && e.exitCode() != ExitCode.FAILURE && e.exitCode() != ExitCode.UNREACHABLE) {
+
+        if (isNewKey && !mayHaveUsedKey(e)) {
           Files.delete(file);
         } else if (isNewKey) {
           shared.warn(
@@ -233,6 +234,13 @@ final class BackupTargetCommand {
         shared.warn(
             "another cluster writes there, so this one only reads; if that one is gone, repeat with --take-over");
       }
+    }
+
+    /** Whether the target may have been made with the key before the failure. */
+    private static boolean mayHaveUsedKey(CommandFailure failure) {
+      return failure.exitCode() == ExitCode.UNREACHABLE
+          || (failure.exitCode() == ExitCode.FAILURE
+              && !String.valueOf(failure.getMessage()).contains(TargetException.NO_DIRECTORY));
     }
 
     private static void writeNewKey(Path file) throws IOException {
