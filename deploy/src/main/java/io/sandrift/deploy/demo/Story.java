@@ -47,7 +47,7 @@ final class Story {
   private static final Duration GLANCE = Duration.ofSeconds(1);
   private static final Duration MEASURING = Duration.ofSeconds(4);
 
-  /** With the measuring before it, longer than the servers take to tell the Overview the gain. */
+  /** With the measuring before it, longer than the servers take to measure the moves' gain. */
   private static final Duration READING = Duration.ofSeconds(5);
 
   private static final Duration SETTLING_LIMIT = Duration.ofSeconds(12);

@@ -317,6 +317,22 @@ class DashboardIT {
   }
 
   @Test
+  @Tag("S11")
+  void aMountedVolumeHasItsOwnCharts() throws Exception {
+    dashboard.open("/volumes/shown");
+
+    dashboard.awaitCount(".plot[aria-label^=Since] canvas", 3);
+  }
+
+  @Test
+  @Tag("S11")
+  void aSessionHasARate() throws Exception {
+    dashboard.open("/sessions");
+
+    dashboard.awaitText("#page tbody", "B/s");
+  }
+
+  @Test
   void aButtonTellsWhyAVolumeIsSlow() throws Exception {
     dashboard.open("/volumes/shown");
     browser.click("#why");

@@ -81,6 +81,92 @@ class DashboardTroubleIT {
   }
 
   @Test
+  @Order(0)
+  @Tag("S11")
+  void theHintForMountingNamesNoSingleServer() throws Exception {
+    dashboard.open("/");
+
+    dashboard.awaitText("#page", "sandrift host attach");
+    assertThat(dashboard.text("#page")).doesNotContain("iscsiadm");
+  }
+
+  @Test
+  @Order(0)
+  @Tag("S11")
+  void theOverviewDoesNotCallAllWellBesideAVolumeThatFailsOver() throws Exception {
+    cluster.awaitOutput("cluster status", "Health: ok", Duration.ofMinutes(1));
+    dashboard.open("/nowhere");
+    // The list of volumes is newer than the status.
+    browser.script(
+        """
+        const real = fetch;
+        globalThis.fetch = async (path, options) => {
+          const answer = await real(path, options);
+          if (!String(path).includes("/v1/volumes?")) return answer;
+          return new Response((await answer.text()).replaceAll('"whole"', '"failing-over"'), answer);
+        };
+        """);
+    try {
+      dashboard.open("/");
+
+      dashboard.awaitText("#page", "4 failing over");
+      assertThat(dashboard.text("#page")).doesNotContain("All is well", "4 whole");
+    } finally {
+      browser.go("about:blank");
+    }
+  }
+
+  @Test
+  @Order(0)
+  @Tag("S11")
+  void anOpenVolumeWithChapSaysThatHostsNeedTheSecret() throws Exception {
+    Map<String, Object> chap = Map.of("user", "ann", "secret", "twelve-or-more-characters");
+    cluster.send(cluster.server(1), "PUT", "/v1/volumes/db-3/access/chap", chap).get();
+
+    dashboard.open("/volumes/db-3/access");
+
+    dashboard.awaitText("#page", "every host with a CHAP secret");
+  }
+
+  @Test
+  @Order(0)
+  @Tag("S11")
+  void aPageOfTheManualListsItsSections() throws Exception {
+    dashboard.open("/manual/operating");
+
+    dashboard.awaitCount(".contents a[href='#/manual/operating/alerts']", 1);
+  }
+
+  @Test
+  @Order(0)
+  @Tag("S11")
+  void theDisksShowTheCommandForABlankDrive() throws Exception {
+    dashboard.open("/servers");
+    browser.script("document.querySelectorAll('details').forEach(each => each.open = true)");
+
+    dashboard.awaitText("#page details", "sandrift disk add /dev/");
+  }
+
+  @Test
+  @Order(0)
+  @Tag("S11")
+  void aServersPageSaysWhatItsLossWouldMean() throws Exception {
+    dashboard.open("/servers/server-2");
+
+    dashboard.awaitText("#page", "These volumes can't be rebuilt: db-0");
+  }
+
+  @Test
+  @Order(0)
+  @Tag("S11")
+  void openingTheDialogToRemoveAServerLeavesNothingInTheHistory() throws Exception {
+    dashboard.open("/servers/server-2");
+
+    assertThat(dashboard.plan("remove-server")).contains("Its data move");
+    assertThat(cluster.sandrift("audit", "-o", "json")).doesNotContain("/v1/repartition/plan");
+  }
+
+  @Test
   @Order(1)
   void aStoppedServerIsOneLineForAllItsVolumes() throws Exception {
     cluster.awaitOutput("cluster status", "4 whole", Duration.ofMinutes(1));

@@ -46,6 +46,10 @@ export const addDisk = {
   }),
 };
 
+/** The commands that format a drive run as root on its machine, so the dashboard can only show them. */
+export const addCommand = "sandrift disk add /dev/NEW_DRIVE";
+export const replaceCommand = (disk) => `sandrift disk replace ${disk} /dev/NEW_DRIVE`;
+
 export const drainDisk = {
   id: "drain-disk",
   label: "Drain",

@@ -160,29 +160,36 @@ export const removeServer = {
       get("/v1/ensemble"),
     ]);
     const cost = machines.find(({ name }) => name === id)?.removalCost;
-    const moves = server.state === "gone" ? null : await previewMoves({ remove: [id] });
+    const isRunning = server.state !== "gone";
     return {
       title: `Remove ${id} from the cluster`,
-      plan: () => ({
-        numbers: [
-          ["Sessions", count(server.sessions), "0"],
-          ["Volumes with data there", count(total), "0"],
-          ...(moves?.numbers ?? []),
-        ],
-        notes: [
-          ...(cost ? [`Warning: ${cost}.`] : []),
-          moves?.summary ??
-            "Its copies are given up, and made anew from the others. That is refused if it has the only copy of a volume in use. Volumes in the trash that have data only there are purged.",
-        ],
-        command: ["server", "remove", id],
-        async run() {
-          await send("POST", `/v1/servers/${id}/remove?names=5`);
-          return {
-            text: `${id} is being emptied.`,
-            live: () => operationProgress(`${total ? "remove" : "drain"}-${id}`),
-          };
-        },
-      }),
+      // A preview is a request that the history records, so merely opening the dialog makes none.
+      fields: [isRunning && checkField("preview", "Show where its data would move")],
+      async plan({ preview }) {
+        const moves = preview && (await previewMoves({ remove: [id] }));
+        return {
+          numbers: [
+            ["Sessions", count(server.sessions), "0"],
+            ["Volumes with data there", count(total), "0"],
+            ...(moves ? moves.numbers : []),
+          ],
+          notes: [
+            cost && `Warning: ${cost}.`,
+            isRunning
+              ? "Its data move to the other servers, while volumes stay in use. That is refused if they lack the space."
+              : "Its copies are declared lost, and rebuilt from the others. That is refused if it has the only copy of a volume in use. Volumes in the trash that have data only there are purged.",
+            moves && moves.summary,
+          ],
+          command: ["server", "remove", id],
+          async run() {
+            await send("POST", `/v1/servers/${id}/remove?names=5`);
+            return {
+              text: `${id} is being emptied.`,
+              live: () => operationProgress(`${total ? "remove" : "drain"}-${id}`),
+            };
+          },
+        };
+      },
     };
   },
 };

@@ -21,7 +21,7 @@ export async function promising(bytes) {
   const { promisedBytes, capacityBytes, warnings } = await get(withQuery("/v1/capacity", { addBytes }));
   const before = promisedBytes - addBytes;
   return {
-    promised: [`Promised, of ${size(capacityBytes)} capacity`, size(before), size(Math.max(0, before + bytes))],
+    promised: [`Provisioned, of ${size(capacityBytes)} capacity`, size(before), size(Math.max(0, before + bytes))],
     warnings: bytes > 0 ? warnings : [],
   };
 }

@@ -3,6 +3,7 @@ import { addSchedule, addTarget, removeTarget } from "../actions/backup-setup.js
 import { acceptLoss, backUp, promote, targetPath, verify } from "../actions/backups.js";
 import { actionButton } from "../actions/dialog.js";
 import { restoreAll } from "../actions/restores.js";
+import { hasRole } from "../data/connection.js";
 import { errorOf, read } from "../data/queries.js";
 import { route } from "../data/route.js";
 import { age, BACKUPS, backupState, failure, JOBS, readBackups, SCHEDULES, section, taken, targetLink, TEXT, WIDE } from "../parts/backups.js";
@@ -32,6 +33,7 @@ function volumes(status, writable) {
       writable.length > 0 && actionButton(backUp, { ...each, writable }, "quiet"),
       each.loss && actionButton(acceptLoss, each.volume, "quiet"),
       each.newest && actionButton(verify, each, "quiet"),
+      each.newest && hasRole("admin") && link(`#/volumes/${each.volume}/backups`, "Restore…"),
     ]),
   ];
   return box(

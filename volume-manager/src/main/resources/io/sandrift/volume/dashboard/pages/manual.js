@@ -93,11 +93,18 @@ function found(search) {
   return hits.length > 0 ? hits.map(line) : soft("No section has all of these words.");
 }
 
+function contents(page) {
+  const headings = blocksOf(page).flatMap((text) => text.match(/^###? (.*)/)?.[1] ?? []);
+  const entry = (heading) => link(`#/manual/${page}/${anchorOf(heading)}`, inline(heading, page));
+  return make("nav", { class: "contents", "aria-label": "On this page" }, link("#/manual", make("b", {}, "All pages")), headings.map(entry));
+}
+
 export function manualPage(page = "README", heading = "") {
   const [blocks, { search }] = [blocksOf(page), route().query];
   if (blocks === undefined) return loading();
   if (blocks === null) return notFound("This page of the manual can't be loaded.", link("#/manual", "See the contents"));
   if (!hasScrolled && !search) queueMicrotask(() => at(`manual-${heading}`)?.scrollIntoView());
   hasScrolled = true;
-  return box("panel manual", searchBox("Search the manual"), search ? found(search) : blocks.map((text) => block(text, page)));
+  const text = search ? found(search) : blocks.map((each) => block(each, page));
+  return box("with-contents", box("panel manual", searchBox("Search the manual"), text), !search && contents(page));
 }

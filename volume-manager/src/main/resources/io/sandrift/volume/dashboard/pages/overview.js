@@ -7,9 +7,9 @@ import { hasRole } from "../data/connection.js";
 import { iopsOf, loadPoints, throughputOf } from "../data/load.js";
 import { read } from "../data/queries.js";
 import { capacityFigures, usedCell } from "../parts/capacity.js";
-import { demoPanel } from "../parts/demo.js";
+import { demoPanel, isGainToldByDemo } from "../parts/demo.js";
 import { serverBadges } from "../parts/disks.js";
-import { findingsOf, healthNotice } from "../parts/health.js";
+import { findingsOf, healthNotice, unreportedTroubles } from "../parts/health.js";
 import { lanesPanel } from "../parts/lanes.js";
 import { ioChart, pressureChart } from "../parts/live-charts.js";
 import { readMoves } from "../parts/moves.js";
@@ -57,14 +57,20 @@ const VOLUME_COLUMNS = [
   numberColumn("Sessions", (volume) => count(volume.sessions), { kind: "wide" }),
 ];
 
-function volumesPanel({ volumeCounts, zookeeper }) {
-  const states = Object.entries(volumeCounts ?? {}).filter(([, number]) => number > 0);
+const readTopVolumes = () => read(`/v1/volumes?sort=-sessions&limit=${TOP_VOLUMES}`, ["volumes", "maps", "sessions"])?.volumes;
+
+function volumesPanel({ volumeCounts, zookeeper }, unreported) {
+  const counts = { ...volumeCounts };
+  for (const { replicas, redundancy } of unreported) {
+    counts[replicas > 1 ? "whole" : "single-copy"]--;
+    counts[redundancy.state]++;
+  }
+  const states = Object.entries(counts).filter(([, number]) => number > 0);
   const top = () =>
-    table(
-      VOLUME_COLUMNS,
-      read(`/v1/volumes?sort=-sessions&limit=${TOP_VOLUMES}`, ["volumes", "maps", "sessions"])?.volumes,
-      { key: (volume) => volume.name, none: empty("There is no volume yet.", actionButton(createVolume)) },
-    );
+    table(VOLUME_COLUMNS, readTopVolumes(), {
+      key: (volume) => volume.name,
+      none: empty("There is no volume yet.", actionButton(createVolume)),
+    });
   return panel(
     "Volumes",
     states.map(([state, number]) =>
@@ -95,7 +101,7 @@ function alertsPanel(cluster) {
 
 function operationsPanel() {
   const operations = read("/v1/operations?state=running", ["plans", "servers"])?.operations ?? [];
-  return operations.length > 0 && panel("Under way", null, operations.map(operationLine));
+  return operations.length > 0 && panel("In progress", null, operations.map(operationLine));
 }
 
 export function overviewPage() {
@@ -109,13 +115,14 @@ export function overviewPage() {
   if (!servers) return [head, loading()];
   const loads = servers.map((server) => server.load).filter(Boolean);
   const isConnected = cluster.zookeeper.connected;
+  const unreported = unreportedTroubles(cluster, (isConnected && readTopVolumes()) || []);
   const slowest = Math.max(0, ...loads.map((load) => load.latencyP99Micros ?? 0));
   return [
     head,
     demoPanel(),
-    healthNotice(cluster, servers),
+    healthNotice(cluster, servers, unreported),
     alertsPanel(cluster),
-    isConnected && lanesPanel(servers),
+    isConnected && lanesPanel(servers, { showsGain: !isGainToldByDemo() }),
     figures(
       [
         "IOPS",
@@ -139,7 +146,7 @@ export function overviewPage() {
       ioChart(points, isConnected ? readMoves(points).filter((move) => move.number) : []),
       pressureChart(points),
       panel("Servers", link("#/servers", "Details"), table(SERVER_COLUMNS, servers, { key: (server) => server.id })),
-      volumesPanel(cluster),
+      volumesPanel(cluster, unreported),
     ),
   ];
 }

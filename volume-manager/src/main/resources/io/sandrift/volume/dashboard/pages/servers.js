@@ -18,7 +18,7 @@ import { membersPanel } from "../parts/members.js";
 import { scrubPanel } from "../parts/scrub.js";
 import { zonesPanel } from "../parts/zones.js";
 import { box, make } from "../ui/dom.js";
-import { ago, count, many, micros, rate, ratio, time } from "../ui/format.js";
+import { ago, count, many, micros, percent, rate, ratio, size, time } from "../ui/format.js";
 import { isSaturated, PRESSURE_PARTS } from "../ui/pressure.js";
 import {
   badge,
@@ -89,7 +89,8 @@ function activity({ id, state, load, missing, removed, maintenanceUntil }) {
       "Latency p50, p99": load.latencyP99Micros
         ? `${micros(load.latencyP50Micros)}, ${micros(load.latencyP99Micros)}`
         : "–",
-      "Under way": `${(load.inFlight ?? 0).toFixed(1)} of ${count(load.knee ?? 0)} commands`,
+      "In flight": `${(load.inFlight ?? 0).toFixed(1)} of ${count(load.knee ?? 0)} commands`,
+      Processors: `${percent(load.cpu ?? 0)} in use`,
       Used: usedCell(load),
     }),
   ];
@@ -127,6 +128,25 @@ function stopPanel(id) {
   );
 }
 
+/** The preview of `sandrift cluster capacity --without`. */
+function lossPanel(id) {
+  const path = `/v1/capacity/without/${id}`;
+  const loss = read(path, [], { seconds: 60 });
+  if (errorOf(path)) return panel("If it is lost for good", null, notice("warn", "Not known at the moment."));
+  if (!loss) return panel("If it is lost for good", null, loading());
+  const named = (tone, words, volumes) => volumes.length > 0 && notice(tone, `${words}: ${volumes.slice(0, 5).join(", ")}${volumes.length > 5 ? ", …" : "."}`);
+  const afterwards = loss.servers.map((each) => [each.id, usedCell({ ...each, usedBytes: each.usedBytesAfter })]);
+  return panel(
+    "If it is lost for good",
+    null,
+    named("bad", "These volumes stop", loss.stopped),
+    named("warn", "Writes wait for the rebuild", loss.writesWait),
+    named("warn", "These volumes can't be rebuilt", loss.notRebuilt),
+    soft(`The rebuild copies ${size(loss.copiedBytes)}. Afterwards, the other servers use:`),
+    facts(Object.fromEntries(afterwards)),
+  );
+}
+
 function detailsPanel({ id, portals, admin, peer, zone, version, started }) {
   return panel(
     "Details",
@@ -158,6 +178,7 @@ export function serverPage(id) {
       panel("Now", null, activity(server)),
       partsChart(loadPoints(CHART_SECONDS), id),
       stopPanel(id),
+      lossPanel(id),
       detailsPanel(server),
     ),
     disksPanel(id),

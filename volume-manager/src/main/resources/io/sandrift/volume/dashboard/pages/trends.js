@@ -17,7 +17,7 @@ const USUAL_RANGE = "24h";
 
 /** Title, axis, and the labels of the series, the main one first. */
 const CHARTS = [
-  ["Space", AXES.size, { usedBytes: "used", capacityBytes: "capacity", promisedBytes: "promised" }],
+  ["Space", AXES.size, { usedBytes: "used", capacityBytes: "capacity", promisedBytes: "provisioned" }],
   ["Latency", AXES.latency, { latencyP50Micros: "p50", latencyP99Micros: "p99" }],
   ["IOPS", AXES.count, { operationsPerSecond: "IOPS" }],
   ["Throughput", AXES.rate, { bytesPerSecond: "throughput" }],
@@ -25,11 +25,11 @@ const CHARTS = [
   ["Sessions", AXES.count, { sessions: "sessions" }],
 ];
 
-const DISK_COLUMNS = [
+const SERVER_COLUMNS = [
   column("Server", (disk) => serverLink(disk.id)),
   column("Used", usedCell),
   numberColumn("Free", (disk) => size(disk.freeBytes), { kind: "wide" }),
-  numberColumn("Promised", (disk) => size(disk.promisedBytes), { kind: "wide" }),
+  numberColumn("Provisioned", (disk) => size(disk.promisedBytes), { kind: "wide" }),
   numberColumn("Growth a day", (disk) => size(disk.growthBytesPerDay), { kind: "wide" }),
   numberColumn("Until full", untilFull),
 ];
@@ -68,7 +68,7 @@ export function trendsPage() {
       : isNotFound("trends")
         ? empty(`${wanted.server} has no trends to show.`)
         : loading(),
-    panel("Disks", null, table(DISK_COLUMNS, capacity?.servers)),
+    panel("Space of each server", null, table(SERVER_COLUMNS, capacity?.servers)),
     copyable(commandLine(["cluster", "trends", wanted])),
   ];
 }

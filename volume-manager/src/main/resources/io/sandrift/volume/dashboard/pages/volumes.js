@@ -46,8 +46,9 @@ const COLUMNS = [
   }),
   numberColumn("Copies", copies, { sort: "-replicas", kind: "wide" }),
   numberColumn("Sessions", (volume) => count(volume.sessions), { sort: "-sessions", kind: "wide" }),
-  numberColumn("IOPS", ({ use, limits }) => besideLimit(use?.iops, limits?.maxIops, count), { kind: "wide" }),
+  numberColumn("IOPS", ({ use, limits }) => besideLimit(use?.iops, limits?.maxIops, count), { sort: "-iops", kind: "wide" }),
   numberColumn("Throughput", ({ use, limits }) => besideLimit(use?.bytesPerSecond, limits?.maxBytesPerSecond, rate, setRate), {
+    sort: "-throughput",
     kind: "wide",
   }),
   column("Class", (volume) => volume.serviceClass, { sort: "class", kind: "wide" }),
@@ -73,7 +74,7 @@ export function volumesPage() {
       "panel",
       box(
         "toolbar",
-        searchBox("Search by name or class"),
+        searchBox("Search by name, class or label"),
         filter("state", "State", { "": "Any state", ...asChoices(states) }),
         filter("class", "Service class", { "": "Any class", ...asChoices(classNames(readPolicies())) }),
         filter("server", "Server", { "": "Any server", ...asChoices(serverIds()) }),

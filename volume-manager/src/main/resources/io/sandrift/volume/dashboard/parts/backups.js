@@ -58,7 +58,7 @@ const condition = (backup) =>
 /** The last columns of a list of backups, each of which has a `target`. */
 export const BACKUPS = [
   column("Size", (each) => size(each.sizeBytes), WIDE),
-  column("Holds", (each) => size(each.heldBytes), WIDE),
+  column("Data", (each) => size(each.heldBytes), WIDE),
   column("Added", (each) => size(each.addedBytes), WIDE),
   column("State", condition, TEXT),
   buttonColumn((each) => [each.taken && actionButton(restore, each, "quiet"), actionButton(deleteBackup, each, "quiet")]),

@@ -1,4 +1,4 @@
-// Space used, promised and left, of the cluster or of one server.
+// Space used, provisioned and left, of the cluster or of one server.
 import { box } from "../ui/dom.js";
 import { duration, percent, size } from "../ui/format.js";
 import { gauge, meter, small } from "../ui/widgets.js";
@@ -27,22 +27,22 @@ function forecastNote({ growthBytesPerDay, fullInSeconds, basisSeconds, fullFirs
 function writableFigures({ writable }) {
   const its = writable?.find(({ copies }) => copies === 2) ?? writable?.at(-1);
   if (!its) return [];
-  const safe = its.safeBytes == null ? "" : `; ${size(its.safeBytes)} leave room for a rebuild`;
+  const safe = its.safeBytes == null ? "" : `; ${size(its.safeBytes)} if a lost server must still be rebuilt`;
   return [["Hosts can write", size(its.bytes), `with ${its.copies === 1 ? "1 copy" : `${its.copies} copies`}${safe}`]];
 }
 
 /** For `figures`. */
 export function capacityFigures(space) {
-  if (!space?.capacityBytes) return ["Used", "Promised", "Time until full"].map((name) => [name, "–"]);
+  if (!space?.capacityBytes) return ["Used", "Provisioned", "Time until full"].map((name) => [name, "–"]);
   const promised = space.promisedBytes / space.capacityBytes;
   return [
     ["Used", size(space.usedBytes), `${size(space.freeBytes)} free`, usedGauge(space)],
     ...writableFigures(space),
     [
-      "Promised",
+      "Provisioned",
       size(space.promisedBytes),
       `${percent(promised)} of ${size(space.capacityBytes)}`,
-      meter(promised, "Space promised", promised > 1 ? "warn" : ""),
+      meter(promised, "Space provisioned", promised > 1 ? "warn" : ""),
     ],
     ["Time until full", untilFull(space), forecastNote(space)],
   ];

@@ -22,8 +22,16 @@ async function play(scene) {
 const offer = ({ scene, button: label, about }, i) =>
   row(button(label, () => play(scene), { class: i ? "" : "primary", "data-scene": scene }), soft(about));
 
+const readDemo = () => read("/v1", [], { seconds: Infinity })?.demo && read("/v1/demo", [], { seconds: 0.5 });
+
+/** The story measures the gain at its hosts. The servers' figure for single sessions would contradict it. */
+export function isGainToldByDemo() {
+  const { outcome, steps = [] } = readDemo() || {};
+  return outcome === "playing" || steps.some(({ lines }) => lines.some((line) => line.includes("times as much")));
+}
+
 export function demoPanel() {
-  const demo = read("/v1", [], { seconds: Infinity })?.demo && read("/v1/demo", [], { seconds: 0.5 });
+  const demo = readDemo();
   if (!demo) return null;
   const { offers, steps, step, outcome } = demo;
   const toneOf = (number) => (number < step ? "good" : number === step ? OUTCOMES[outcome] : "ahead");

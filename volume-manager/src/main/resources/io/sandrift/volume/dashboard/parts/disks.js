@@ -1,11 +1,12 @@
 // The disks of all servers, or of one.
 import { actionButton } from "../actions/dialog.js";
-import { addDisk, drainDisk, isDead, nameOf, removeDisk, undrainDisk } from "../actions/disks.js";
+import { addCommand, addDisk, drainDisk, isDead, nameOf, removeDisk, replaceCommand, undrainDisk } from "../actions/disks.js";
+import { hasRole } from "../data/connection.js";
 import { read } from "../data/queries.js";
 import { box } from "../ui/dom.js";
 import { duration, percent, size } from "../ui/format.js";
 import { buttonColumn, column, table } from "../ui/table.js";
-import { badge, meter, notice, onPhone, panel, row, serverLink, small, stateBadge } from "../ui/widgets.js";
+import { badge, copyable, disclosure, meter, notice, onPhone, panel, row, serverLink, small, soft, stateBadge } from "../ui/widgets.js";
 
 const tone = (disk) => (isDead(disk) ? "bad" : ({ ok: "good", unknown: "warn" }[disk.state] ?? "info"));
 
@@ -50,6 +51,19 @@ export function serverBadges({ id, state }) {
   return disks.length > 0 ? [badge(state, "warn"), disks] : stateBadge(state);
 }
 
+function driveCommands(disks = []) {
+  const troubled = disks.filter((disk) => disk.name !== "data-dir" && (isDead(disk) || disk.failing || disk.worn));
+  return disclosure(
+    "Add a blank drive, or replace a disk",
+    box(
+      "stack",
+      soft("Run these as root on the disk's machine. lsblk shows the new drive's name."),
+      copyable(addCommand),
+      (troubled.length > 0 ? troubled.map(nameOf) : ["SERVER:DISK"]).map((name) => copyable(replaceCommand(name))),
+    ),
+  );
+}
+
 export function disksPanel(server) {
   const all = readDisks();
   const disks = all?.disks.filter((each) => !server || each.server === server);
@@ -76,5 +90,6 @@ export function disksPanel(server) {
     disks
       ?.filter(({ failing, worn }) => failing || worn)
       .map((disk) => notice(disk.failing ? "bad" : "warn", `Replace the drive of ${nameOf(disk)}: ${disk.failing ?? disk.worn}.`)),
+    hasRole("admin") && driveCommands(disks),
   );
 }

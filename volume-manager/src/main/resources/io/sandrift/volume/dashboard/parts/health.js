@@ -12,7 +12,7 @@ export function healthOf({ health, warnings }) {
 }
 
 function serverWarning({ id, state, load }) {
-  if (state === "suspect") return [`${id} has not been heard from lately`];
+  if (state === "suspect") return [`${id} has not answered lately`];
   if (load?.impairment) return [load.impairment.summary];
   return isSaturated(load) ? [`${id} is ${pressureWords(load)}`] : [];
 }
@@ -20,11 +20,17 @@ function serverWarning({ id, state, load }) {
 /** A server that waits for a recovery has only problems. */
 export const findingsOf = ({ findings, problems }) => findings ?? problems.map((summary) => ({ summary }));
 
-export function healthNotice(cluster, servers) {
-  const ofLoad = servers.flatMap(serverWarning);
-  const { tone, title } = healthOf({ ...cluster, warnings: [...(cluster.warnings ?? []), ...ofLoad] });
+const COMPLETE = ["whole", "single-copy"];
+
+/** The listed volumes that are in trouble although the status says that all is well. The two answers differ in age. */
+export const unreportedTroubles = ({ health }, volumes) =>
+  health === "ok" ? volumes.filter(({ redundancy }) => redundancy && !COMPLETE.includes(redundancy.state)) : [];
+
+export function healthNotice(cluster, servers, unreported = []) {
+  const further = [...servers.flatMap(serverWarning), ...unreported.map(({ name, redundancy }) => `${name}: ${redundancy.summary}`)];
+  const { tone, title } = healthOf({ ...cluster, warnings: [...(cluster.warnings ?? []), ...further] });
   // Alerts have a panel of their own.
-  const lines = [...findingsOf(cluster).flatMap(({ alert, summary }) => (alert ? [] : [summary])), ...ofLoad];
+  const lines = [...findingsOf(cluster).flatMap(({ alert, summary }) => (alert ? [] : [summary])), ...further];
   const notes = cluster.notes.map((note) => soft("Note: ", prose(note)));
   return make(
     "div",

@@ -27,7 +27,7 @@ function mark({ id, client, volume, server, movingTo }, move) {
   );
 }
 
-function gainSentence(moves) {
+function gainSentence(moves, showsGain) {
   const measured = moves.filter(({ before, after }) => before > 0 && after != null);
   const [before, after] = ["before", "after"].map((when) => sum(measured, (move) => move[when]));
   const who = measured.length < moves.length ? `${count(measured.length)} of them` : moves.length > 1 ? "They" : "It";
@@ -36,7 +36,7 @@ function gainSentence(moves) {
     { id: "gain" },
     make("b", {}, `${many(moves.length, "session")} moved`),
     ` at ${time(moves[0].at)}.`,
-    before > 0 && [
+    showsGain && before > 0 && [
       ` ${who} then got `,
       make("b", {}, `${(after / before).toFixed(1)} times as much`),
       `: ${rate(after)} instead of ${rate(before)}.`,
@@ -44,7 +44,7 @@ function gainSentence(moves) {
   );
 }
 
-export function lanesPanel(servers) {
+export function lanesPanel(servers, { showsGain = true } = {}) {
   // A session that has just moved is among the newest.
   const list = read(`/v1/sessions?sort=-since&limit=${MOST_MARKS}`, ["sessions"]);
   const moves = readLastMoves();
@@ -64,7 +64,7 @@ export function lanesPanel(servers) {
   return panel(
     "Who is served where",
     list?.total > MOST_MARKS && [small(`The newest ${MOST_MARKS}`), link("#/sessions", `All ${count(list.total)}`)],
-    moves.length > 0 && gainSentence(moves),
+    moves.length > 0 && gainSentence(moves, showsGain),
     !list ? loading() : list.total ? flying("lanes", servers.map(lane)) : noSessions(),
   );
 }

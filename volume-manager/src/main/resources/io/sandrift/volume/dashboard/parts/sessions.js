@@ -4,11 +4,12 @@ import { disconnectSession, moveSession } from "../actions/sessions.js";
 import { withQuery } from "../data/api.js";
 import { readCluster } from "../data/cluster.js";
 import { isNotFound, read } from "../data/queries.js";
+import { rateOf } from "../data/recent.js";
 import { route } from "../data/route.js";
 import { box, make } from "../ui/dom.js";
-import { percent, shortName, size } from "../ui/format.js";
+import { percent, rate, shortName, size } from "../ui/format.js";
 import { buttonColumn, column, numberColumn, pager, pageWindow, table } from "../ui/table.js";
-import { copyable, empty, moment, serverLink, small, volumeLink } from "../ui/widgets.js";
+import { copyable, empty, link, moment, serverLink, small, volumeLink } from "../ui/widgets.js";
 
 export const sessionLink = (id, client) => make("a", { href: `#/sessions/${id}`, title: client }, shortName(client));
 
@@ -17,23 +18,29 @@ export const sessionButtons = (id, kind) => [
   actionButton(disconnectSession, id, kind),
 ];
 
-export function noSessions() {
-  const portal = readCluster()?.servers.find((server) => server.portals?.length)?.portals[0] ?? "HOST:3260";
-  return empty(
-    "No host is logged in. On a Linux host, as root:",
-    copyable(`iscsiadm -m discovery -t sendtargets -p ${portal}\niscsiadm -m node --login`),
+export const noSessions = () =>
+  empty(
+    "No host is logged in. To mount a volume, run the first line on a server, and the second on a Linux host, as root:",
+    copyable("sandrift attachment token VOLUME\nsandrift host attach HOST_TOKEN --format ext4 --mount /mnt/VOLUME"),
+    small("For other hosts, see “Mount it” on the ", link("#/volumes", "volume's page"), "."),
   );
-}
 
 const zoneCell = ({ host, server, crossingShare }) => [
   host && host !== server ? `${host} → ${server || "none"}` : server,
-  crossingShare > 0 && small(` ${percent(crossingShare)} of reads cross`),
+  crossingShare > 0 && box("", small(`${percent(crossingShare)} of reads cross`)),
 ];
+
+function throughputCell(list, { id }) {
+  const bytesOf = ({ sessions }) => sessions.filter((each) => each.id === id).map((each) => each.bytesRead + each.bytesWritten)[0];
+  const bytesPerSecond = rateOf("sessions", list, bytesOf);
+  return bytesPerSecond === undefined ? "–" : rate(bytesPerSecond);
+}
 
 export function sessionTable({ volume, server }) {
   const { search, sort = "client" } = route().query;
   const list = read(withQuery("/v1/sessions", { volume, server, search, sort, ...pageWindow() }), ["sessions"], {
     slot: `sessions of ${volume}`,
+    seconds: 5,
   });
   const columns = [
     column("Client", ({ id, client, address }) => [sessionLink(id, client), box("narrow", small(address))], {
@@ -48,6 +55,7 @@ export function sessionTable({ volume, server }) {
     list?.sessions.some((session) => session.zones) &&
       column("Zone", ({ zones }) => zones && zoneCell(zones), { kind: "wide" }),
     column("Since", (session) => moment(session.since), { sort: "-since", kind: "wide" }),
+    numberColumn("Throughput", (session) => throughputCell(list, session), { kind: "wide" }),
     numberColumn("Read", (session) => size(session.bytesRead), { sort: "-read", kind: "wide" }),
     numberColumn("Written", (session) => size(session.bytesWritten), { sort: "-written", kind: "wide" }),
     { ...buttonColumn((session) => sessionButtons(session.id, "quiet")), kind: "buttons wide" },

@@ -21,7 +21,7 @@ export function zonesPanel() {
       "Zones",
       null,
       table(columns(view.preferred), view.zones, { key: ({ name }) => name }),
-      view.zones.flatMap(({ name, risks }) => risks.map((risk) => notice("warn", `Zone ${name} may not fail: ${risk}.`))),
+      view.zones.flatMap(({ name, risks }) => risks.map((risk) => notice("warn", `Losing zone ${name} would cause an outage: ${risk}.`))),
       view.notes.map((note) => soft(note)),
     )
   );

@@ -18,7 +18,8 @@ function rulesPanel(access) {
   const closed = access.rules.some((rule) => rule.allow)
     ? "Only hosts that a rule allows may log in. A rule that denies is stronger."
     : "No host may log in yet.";
-  const usual = access.open ? "Open: every host may log in, unless a rule denies it." : closed;
+  const who = access.chapUsers.length > 0 ? "every host with a CHAP secret" : "every host";
+  const usual = access.open ? `Open: ${who} may log in, unless a rule denies it.` : closed;
   return panel(
     "Who may use it",
     [allowHost, denyHost, access.open ? closeVolume : openVolume].map((action) => actionButton(action, access)),

@@ -4,8 +4,11 @@ import { labelVolume } from "../../actions/life.js";
 import { describeLimits, limitVolume } from "../../actions/limits.js";
 import { setCacheMode, setClass, setDiskClass, setLocality } from "../../actions/volumes.js";
 import { usedBytesOf } from "../../data/cluster.js";
+import { recentAnswers } from "../../data/recent.js";
 import { age, backupState, readBackups } from "../../parts/backups.js";
 import { labelLinks, limitMeter } from "../../parts/volumes.js";
+import { AXES, chart } from "../../ui/chart.js";
+import { COLOURS } from "../../ui/colours.js";
 import { box } from "../../ui/dom.js";
 import { count, many, micros, percent, rate, setRate, size } from "../../ui/format.js";
 import {
@@ -120,7 +123,7 @@ function propertiesPanel(volume) {
       "Disk class": volume.diskClass,
       ...placeFacts(volume),
       Locality: volume.locality,
-      "Served without a hop": volume.sessions > 0 && volume.localShare != null && percent(volume.localShare),
+      "Served without forwarding": volume.sessions > 0 && volume.localShare != null && percent(volume.localShare),
       Created: moment(volume.created),
     }),
   );
@@ -142,6 +145,22 @@ function mountPanel({ name, urls, target }) {
   );
 }
 
+const CHARTS = [
+  ["IOPS", "iops", AXES.count],
+  ["Throughput", "bytesPerSecond", AXES.rate],
+  ["Latency", "latencyMicros", AXES.latency],
+];
+
+function useCharts(volume) {
+  const answers = recentAnswers("volume", volume).filter(({ answer }) => answer.id === volume.id);
+  const times = answers.map(({ at }) => at);
+  const draw = ([label, field, axis]) => {
+    const values = answers.map(({ answer }) => answer.use?.[field] ?? null);
+    return panel(label, small("Since you opened this page"), chart(times, [{ label, values, colour: COLOURS[0], isMain: true }], axis));
+  };
+  return (volume.sessions > 0 || answers.some(({ answer }) => answer.sessions > 0)) && box("cards charts", CHARTS.map(draw));
+}
+
 export function summaryTab(volume) {
   const { use, limits, redundancy } = volume;
   return [
@@ -155,6 +174,7 @@ export function summaryTab(volume) {
       useFigure("Throughput", use?.bytesPerSecond, limits?.maxBytesPerSecond, rate, setRate),
       ["Latency", use?.latencyMicros ? micros(use.latencyMicros) : "–", `mean; ${many(volume.sessions, "session")}`],
     ),
+    useCharts(volume),
     box("columns", propertiesPanel(volume), limitsPanel(volume)),
     mountPanel(volume),
   ];
