@@ -85,7 +85,7 @@ tests:
           - exp_labels: {severity: warning, volume: careful}
             exp_annotations:
               summary: "volume careful lacks copies: 1 in sync"
-              description: "With one copy left, one more loss takes data away. 'sandrift volume show' tells what is being rebuilt, and until when."
+              description: "With one copy left, one more loss makes data unreachable. 'sandrift volume show' tells what is being rebuilt, and until when."
               runbook: docs/operating.md#a-volume-lacks-copies
       - eval_time: 35m
         alertname: SandriftRebuildStalled

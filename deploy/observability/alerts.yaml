@@ -41,7 +41,7 @@ groups:
           severity: warning
         annotations:
           summary: "volume {{ $labels.volume }} lacks copies: {{ $value }} in sync"
-          description: "With one copy left, one more loss takes data away. 'sandrift volume show' tells what is being rebuilt, and until when."
+          description: "With one copy left, one more loss makes data unreachable. 'sandrift volume show' tells what is being rebuilt, and until when."
           runbook: docs/operating.md#a-volume-lacks-copies
 
       - alert: SandriftRebuildStalled

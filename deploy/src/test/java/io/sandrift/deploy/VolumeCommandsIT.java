@@ -115,8 +115,8 @@ class VolumeCommandsIT {
     assertThat(volume("list").out().lines())
         .satisfiesExactly(
             heading -> assertThat(heading).startsWith("NAME  SIZE"),
-            line -> assertThat(line).matches("a +64TiB +0B +yes +0 +1/1 +single-copy +iscsi://.*"),
-            line -> assertThat(line).matches("b +1MiB +0B +yes +0 +1/1 +single-copy +iscsi://.*"));
+            line -> assertThat(line).matches("a +64TiB +0B +yes +0 +1/1 +single-copy"),
+            line -> assertThat(line).matches("b +1MiB +0B +yes +0 +1/1 +single-copy"));
   }
 
   @Test
@@ -299,7 +299,7 @@ class VolumeCommandsIT {
         "create a --size 1MiB --partitions 0|1 to 1024",
         "create A --size 1MiB|volume name 'A'",
         "create ../x --size 1MiB|volume name '../x'",
-        "list -o xml|expected one of [table, json, yaml]",
+        "list -o xml|expected one of [table, wide, json, yaml]",
         "list --shuffle|Unknown option: '--shuffle'",
         "list --admin nowhere|HOST:PORT",
         "list --admin ftp://127.0.0.1:1|HOST:PORT",

@@ -121,7 +121,13 @@ public final class WrongCommandLine implements CommandLine.IParameterExceptionHa
                 synonyms(word)
                     .filter(AT_A_HOST::contains)
                     .findFirst()
-                    .map(verb -> "'sandrift host " + verb + "'"));
+                    .map(verb -> "'sandrift host " + verb + "'"))
+        .or(
+            () ->
+                synonyms(word)
+                    .filter(verb -> verb.equals("restore") && line.getCommandName().equals("trash"))
+                    .findFirst()
+                    .map(verb -> "'sandrift volume restore'"));
   }
 
   private static Stream<String> synonyms(String word) {

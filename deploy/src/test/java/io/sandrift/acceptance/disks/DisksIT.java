@@ -84,7 +84,7 @@ class DisksIT {
     assertThat(needs().at("/disks/0/name").asText()).isEqualTo("data-dir");
     assertThat(a.run("volume why db --seconds 1")).contains("disk a:d2 is missing");
     a.eventually("cluster alerts", "DiskMissing.*a:d2");
-    a.eventually("cluster status", "bring back or remove the disk a:d2");
+    a.eventually("cluster status", "(?s)bring back or remove the disk a:d2.*\na +degraded");
     a.run("volume create other --size 4MiB --partitions 4");
     write("other", 3);
 

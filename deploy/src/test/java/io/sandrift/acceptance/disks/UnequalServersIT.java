@@ -61,7 +61,7 @@ class UnequalServersIT {
     a.volume("db").write(1, 0, 48 * MIB);
 
     a.eventually("cluster alerts", "SafeSpaceLow");
-    a.eventually("cluster capacity", "hosts can still write 19.5MiB; 0B of that");
+    a.eventually("cluster capacity", "hosts can still write 19.5MiB; 0B if a lost server");
     assertThat(a.run("cluster capacity --without c"))
         .contains("no volume stops", "0B are copied", "too few copies", "db.");
     assertThat(a.run(3, "cluster capacity --without e")).contains("no server or zone 'e'");

@@ -79,7 +79,8 @@ class OldDataIT {
 
     a.eventually("cluster alerts", "DiskRestored.*only copy in sync of parts of db, single");
     a.eventually(
-        "cluster status", "(?s)volume db .*can't be reached.*volume single .*can't be reached");
+        "cluster status -o wide",
+        "(?s)volume db .*can't be reached.*volume single .*can't be reached");
     a.eventually("volume map db --partitions", "stale");
     assertThat(a.run(ExitCode.CONFLICT, "volume recover db --from b --accept-loss --yes"))
         .contains("--from a");

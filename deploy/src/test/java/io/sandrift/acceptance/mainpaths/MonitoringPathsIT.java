@@ -2,6 +2,7 @@ package io.sandrift.acceptance.mainpaths;
 
 import static io.sandrift.acceptance.TestVolume.MIB;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 import static org.awaitility.Awaitility.await;
 
 import io.sandrift.acceptance.Metrics;
@@ -12,6 +13,8 @@ import java.io.IOException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What an administrator reads: the status, the metrics, the audit log and the dashboard. */
 @Tag("S11")
@@ -21,7 +24,14 @@ class MonitoringPathsIT {
   @Test
   void theStatusSaysThatAllIsWell() {
     CLUSTER.eventually(
-        "cluster status", "(?s)server-1 +ok.*server-2 +ok.*server-3 +ok.*Health: ok");
+        "cluster status", "(?s)Health: ok.*server-1 +ok.*server-2 +ok.*server-3 +ok");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"disk list", "cluster trends", "cluster capacity", "server list", "session list"})
+  void aTableFitsAHundredColumns(String command) {
+    assertThat(CLUSTER.run(command).lines().findFirst()).get(STRING).hasSizeLessThanOrEqualTo(100);
   }
 
   @Test

@@ -42,6 +42,51 @@ class VolumePathsIT {
   }
 
   @Test
+  void creatingAVolumeTellsWhoMayLogInAndTheNextStep() {
+    assertThat(CLUSTER.run("volume create %s --size 1MiB --open", CLUSTER.uniqueName("db")))
+        .containsPattern("Access +open to all hosts")
+        .contains("Next: 'sandrift attachment token")
+        .doesNotContain("Stripe");
+  }
+
+  @Test
+  void allowingAHostWarnsThatTheVolumeIsStillOpen() throws Exception {
+    String db = CLUSTER.newVolume();
+
+    assertThat(CLUSTER.run("access allow %s --network 127.0.0.0/8", db))
+        .contains("sandrift access close " + db);
+  }
+
+  @Test
+  void onlyTheWideListHasUrls() throws Exception {
+    String list = "volume list --search " + CLUSTER.newVolume();
+
+    assertThat(CLUSTER.run(list)).doesNotContain("iscsi://");
+    assertThat(CLUSTER.run(list + " -o wide")).contains("iscsi://");
+  }
+
+  @Test
+  void aSearchFindsAVolumeByItsLabel() {
+    String db = CLUSTER.uniqueName("db");
+    CLUSTER.run("volume create %s --size 1MiB --label claim=orders-of-may", db);
+
+    CLUSTER.eventually("volume list --search orders-of-may", db);
+  }
+
+  @Test
+  void aBusyVolumeComesFirstInTheOrderOfIops() throws Exception {
+    String db = CLUSTER.newVolume();
+    CLUSTER.run("volume create %s --size 1MiB", CLUSTER.uniqueName("zz-idle"));
+    CLUSTER.run("volume limit %s --max-iops 200", db);
+
+    try (Initiator host = new Initiator(InitiatorOptions.DEFAULT);
+        BlockDevice disk = host.open(DeviceUrl.parse(CLUSTER.running().server(2).url(db)));
+        VerifiedLoad load = VerifiedLoad.start(disk, Seeds.one())) {
+      CLUSTER.eventually("volume list --sort iops --reverse --limit 1", db + " ");
+    }
+  }
+
+  @Test
   void theClientCommandReadsBackTheFileThatItWrote() throws Exception {
     String url = CLUSTER.running().server(2).url(CLUSTER.newVolume());
     byte[] content = new byte[100_000];

@@ -228,8 +228,8 @@ class SnapshotCommandsIT {
         var unused = catchThrowable(() -> device.read(unit * MIB, ByteBuffer.allocate(512)));
       }
     }
-    eventually("volume show test", "(?s)the disk has failed at server-2.*Online +no");
-    eventually("cluster status", "(?s)Health: failing.*volume peek has 0 of 1");
+    eventually("volume show test", "(?s)a disk is missing or has failed at server-2.*Online +no");
+    eventually("cluster status -o wide", "(?s)Health: failing.*volume peek has 0 of 1");
   }
 
   @Test

@@ -75,10 +75,9 @@ class RedundancyCommandsIT {
   void aVolumeWhoseOnlyCopyIsDownIsNotOnline() throws Exception {
     run(0, "volume create lone --size 3MiB --partitions 3 --replicas 1");
     cluster.server(3).stop();
-    eventually(
-        "volume list", "db .* 6MiB +yes .* 1/2 +degraded .*\nlone .* no .* 0/1 +unreachable");
+    eventually("volume list", "db .* 6MiB +yes .* 1/2 +degraded\nlone .* no .* 0/1 +unreachable");
     assertThat(run(1, "cluster status --check"))
-        .contains("Health: failing", "takes data away: lone;");
+        .contains("Health: failing", "makes data unreachable: lone;");
     assertThat(cluster.get(cluster.server(2), "/metrics"))
         .contains("sandrift_volume_online{volume=\"lone\"} 0");
   }

@@ -53,6 +53,7 @@ class CommandLineHelpTest {
           volume create db --copies 3   | Did you mean --replicas?
           volume create db --size 100   | add a unit, as in 100GiB
           trash                         | say what to do: list, empty
+          trash restore db              | Did you mean 'sandrift volume restore'?
           snapshot create db            | write VOLUME:NAME
           volume replicas db two        | 'two' is not a whole number
           volume list iscsi://u%secret@h | 'iscsi://***@h'

@@ -38,6 +38,11 @@ public class AdminMixin {
     return format() == OutputFormat.table;
   }
 
+  /** Whether the user has asked for all details, with {@code -o wide}. */
+  public boolean isWide() {
+    return output.isWide();
+  }
+
   public CommandSpec command() {
     return command;
   }
@@ -52,7 +57,7 @@ public class AdminMixin {
   }
 
   public void print(JsonNode result, Supplier<TextTable> table) {
-    output.format().print(out(), result, table);
+    output.format().print(out(), result, () -> isWide() ? table.get().wide() : table.get());
   }
 
   /** Prints a further table after a blank line, if it has rows. */

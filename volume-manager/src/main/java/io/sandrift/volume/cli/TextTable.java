@@ -4,12 +4,15 @@ import io.sandrift.volume.text.Visible;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /** Rows in aligned columns. A cell's text can't break out of its line. Used by one thread. */
 public final class TextTable {
 
   private final List<List<String>> rows = new ArrayList<>();
+  private final Set<Integer> hidden = new HashSet<>();
   private final int columns;
   private final boolean headed;
 
@@ -39,12 +42,24 @@ public final class TextTable {
     return this;
   }
 
+  /** Leaves out the columns with these headings, unless {@link #wide} is called later. */
+  public TextTable onlyIfWide(String... headings) {
+    Arrays.stream(headings).map(rows.get(0)::indexOf).forEach(hidden::add);
+    return this;
+  }
+
+  /** Shows all columns. */
+  public TextTable wide() {
+    hidden.clear();
+    return this;
+  }
+
   /** How many rows there are below the headings. */
   public int size() {
     return headed ? rows.size() - 1 : rows.size();
   }
 
-  /** Prints all rows; the last column isn't padded. */
+  /** Prints all rows, without spaces at their ends. */
   public void print(PrintWriter out) {
     int[] widths = new int[columns];
     for (List<String> row : rows) {
@@ -55,8 +70,8 @@ public final class TextTable {
     for (List<String> row : rows) {
       StringBuilder line = new StringBuilder();
       for (int column = 0; column < columns; column++) {
-        line.append(row.get(column));
-        if (column < columns - 1) {
+        if (!hidden.contains(column)) {
+          line.append(row.get(column));
           line.append(" ".repeat(widths[column] - row.get(column).length() + 2));
         }
       }

@@ -49,13 +49,13 @@ public final class RedundancyWords {
   public static String nextLoss(Redundancy volume) {
     Set<ServerId> servers = volume.whoseLossMeans(volume.nextLoss());
     if (servers.isEmpty()) {
-      return "data are out of reach already";
+      return "some data are already unreachable";
     }
     String losing = (servers.size() == 1 ? "losing " : "losing one of ") + Words.listed(servers);
     return switch (volume.nextLoss()) {
       case TOLERATED -> "any one server may fail";
       case WRITES_WAIT -> losing + " would make writes wait";
-      case DATA_UNREACHABLE -> losing + " would take data away";
+      case DATA_UNREACHABLE -> losing + " would make data unreachable";
     };
   }
 
@@ -80,7 +80,7 @@ public final class RedundancyWords {
     }
     if (!volume.isComplete() && !volume.failed().isEmpty()) {
       return Optional.of(
-          "see the log of " + Words.listed(volume.failed()) + ", mend the cause, and restart it");
+          "see the log of " + Words.listed(volume.failed()) + ", fix the cause, and restart it");
     }
     if (volume.state() == Redundancy.State.UNREACHABLE) {
       String recover =
@@ -178,7 +178,7 @@ public final class RedundancyWords {
       return "no answer from ";
     }
     return switch (fault) {
-      case DISK_FAILED -> "the disk has failed at ";
+      case DISK_FAILED -> "a disk is missing or has failed at ";
       case NOT_OPENED -> "the volume can't be opened at ";
     };
   }

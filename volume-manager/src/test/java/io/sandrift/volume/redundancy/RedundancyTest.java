@@ -120,7 +120,7 @@ class RedundancyTest {
     Redundancy volume =
         new Scene(1, 1).partition("a", "a").failed("a", Report.Fault.DISK_FAILED).judged();
     assertThat(volume.state()).isEqualTo(State.UNREACHABLE);
-    assertThat(RedundancyWords.summary(volume)).endsWith("the disk has failed at a");
+    assertThat(RedundancyWords.summary(volume)).endsWith("a disk is missing or has failed at a");
   }
 
   @Test

@@ -193,6 +193,9 @@ public final class ClusterResource implements AdminResource {
         .put("capacityBytes", capacity)
         .put("allocatedBytes", allocated)
         .put("sessions", store.path("sessions").asInt());
+    if (store.has("deadDisks")) {
+      view.set("deadDisks", store.path("deadDisks"));
+    }
     Fullness fullness = new Fullness(capacity, allocated);
     if (fullness.isAbove(Level.NEARLY_FULL)) {
       view.put("health", fullness.isAbove(Level.FULL) ? "full" : "nearly-full");
@@ -315,7 +318,7 @@ public final class ClusterResource implements AdminResource {
     List<VolumeName> single = Redundancy.names(volumes, each -> each.wanted() == 1);
     if (!single.isEmpty()) {
       notes.add(
-          "one copy only, so a lost server takes data away: "
+          "one copy only, so losing a server makes data unreachable:  "
               + Words.listed(single)
               + "; 'sandrift volume replicas NAME 2' adds one at another server");
     }

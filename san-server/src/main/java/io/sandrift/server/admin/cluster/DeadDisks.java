@@ -35,9 +35,13 @@ record DeadDisks(Map<String, List<String>> byServer) {
 
   /** Whether the alert is about a dead disk, at a server that has none any more. */
   boolean isOver(Alert alert) {
+    return isAboutOne(alert) && List.of().equals(byServer.get(alert.server()));
+  }
+
+  /** Whether the alert is about a dead disk. */
+  static boolean isAboutOne(Alert alert) {
     return Stream.of(AlertType.DISK_MISSING, AlertType.DISK_HUNG, AlertType.DISK_FAILED)
-            .anyMatch(alert::is)
-        && List.of().equals(byServer.get(alert.server()));
+        .anyMatch(alert::is);
   }
 
   /** Puts the names into a volume's advice, if that would send the reader to look them up. */

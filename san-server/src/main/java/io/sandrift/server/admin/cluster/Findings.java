@@ -48,9 +48,13 @@ final class Findings {
       List<String> warnings,
       List<Alert> alerts) {
     this.causes = causes;
+    // A dead disk explains the volumes' troubles, so it comes before them.
+    alerts.stream()
+        .filter(alert -> DeadDisks.isAboutOne(alert) && !disks.isOver(alert))
+        .forEach(alert -> add(new Entry(isCritical(alert), alert.summary(), alert)));
     causes.forEach(cause -> add(new Entry(true, cause, null)));
     for (Alert alert : alerts) {
-      boolean isCritical = alert.severity().equals("critical");
+      boolean isCritical = isCritical(alert);
       if (SEEN_BY_A_LOOK.stream().anyMatch(alert::is)) {
         if (causes.isEmpty()) {
           add(new Entry(isCritical, OVER + alert.summary(), alert));
@@ -62,6 +66,10 @@ final class Findings {
       }
     }
     warnings.forEach(warning -> add(new Entry(false, warning, null)));
+  }
+
+  private static boolean isCritical(Alert alert) {
+    return alert.severity().equals("critical");
   }
 
   /** The warnings tell of scarce space, with newer figures. */

@@ -101,7 +101,7 @@ final class VolumeProblems {
                 },
                 Words.listed(group.stream().map(each -> each.volume().name()).toList())));
     if (!first.failed().isEmpty()) {
-      words.add("the copies at " + Words.listed(first.failed()) + " have failed");
+      words.add("the copies at " + Words.listed(first.failed()) + " can't be used");
     }
     if (!first.withoutRoom().isEmpty()) {
       words.add("there is no room at " + Words.listed(first.withoutRoom()));

@@ -35,6 +35,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class PeerQuestions implements AutoCloseable {
 
+  /** Fits a request that has failed, but not a status that only lacks one server's part. */
+  private static final String RETRY_ADVICE = "; try again later";
+
   private static final Logger log = LoggerFactory.getLogger(PeerQuestions.class);
   private static final int THREADS = 4;
   private static final int MOST_WAITING = 256;
@@ -115,7 +118,9 @@ public final class PeerQuestions implements AutoCloseable {
           try {
             replies.put(server, new Reply(unwrap(server, future, left), ""));
           } catch (Problem problem) {
-            replies.put(server, new Reply(null, String.valueOf(problem.getMessage())));
+            replies.put(
+                server,
+                new Reply(null, String.valueOf(problem.getMessage()).replace(RETRY_ADVICE, "")));
           }
         });
     return replies;
@@ -172,9 +177,7 @@ public final class PeerQuestions implements AutoCloseable {
 
   private static Problem silent(ServerId server, String why) {
     return new Problem(
-        504,
-        "server-silent",
-        "server " + server + " doesn't answer (" + why + "); repeat it later");
+        504, "server-silent", "server " + server + " doesn't answer (" + why + ")" + RETRY_ADVICE);
   }
 
   private static byte[] bytes(JsonNode node) {

@@ -22,7 +22,7 @@ public final class ZoneQuery {
 
   /**
    * @param servers that run
-   * @param risks why it may not fail; empty if it may
+   * @param risks why its loss would cause an outage; empty if it would not
    */
   public record Zone(String name, List<ServerId> servers, long votes, List<String> risks) {}
 
@@ -93,7 +93,7 @@ public final class ZoneQuery {
             .filter(zone -> !zone.risks().isEmpty())
             .map(
                 zone ->
-                    "zone %s may not fail: %s"
+                    "losing zone %s would cause an outage: %s"
                         .formatted(zone.name(), String.join("; ", zone.risks())))
             .toList();
     return words.isEmpty()

@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -68,6 +69,16 @@ class FindingsTest {
   void anAbsentServerIsToldOnce(AlertType type) {
     assertThat(status(List.of("b is gone"), Set.of("b"), type).findValuesAsText("summary"))
         .containsExactly("b is gone");
+  }
+
+  @Test
+  @Tag("S11")
+  void aMissingDiskComesBeforeItsEffects() {
+    JsonNode status = status(List.of("4 volumes lack copies"), Set.of(), AlertType.DISK_MISSING);
+
+    assertThat(status.path("causes"))
+        .extracting(JsonNode::asText)
+        .containsExactly("trouble", "4 volumes lack copies");
   }
 
   private static JsonNode status(List<String> causes, Set<String> gone, AlertType open) {

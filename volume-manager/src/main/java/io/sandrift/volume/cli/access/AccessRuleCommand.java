@@ -7,6 +7,7 @@ import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.VolumeArgument;
 import io.sandrift.volume.cli.VolumeMixin;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -26,6 +27,15 @@ abstract class AccessRuleCommand implements Runnable {
     @Override
     JsonNode change(AdminClient server, String path) {
       return server.put(path, rule(true));
+    }
+
+    @Override
+    Optional<String> warning(JsonNode access) {
+      return access.path("open").asBoolean() && access.path("attachedHosts").isEmpty()
+          ? Optional.of(
+              "Warning: the volume is open, so all hosts may still log in; run 'sandrift access close %s'."
+                  .formatted(access.path("volume").asText()))
+          : Optional.empty();
     }
   }
 
@@ -103,6 +113,12 @@ abstract class AccessRuleCommand implements Runnable {
     }
     JsonNode access = change(shared.connect(), AccessCommand.path(volume) + "/rules");
     DisconnectOption.print(shared, access);
+    warning(access).ifPresent(shared::note);
+  }
+
+  /** Present if the changed list doesn't do what the user probably wants. */
+  Optional<String> warning(JsonNode access) {
+    return Optional.empty();
   }
 
   ObjectNode rule(boolean allow) {

@@ -37,7 +37,7 @@ final class DisconnectOption {
   /** A sentence about those who are still there. */
   static String remaining(JsonNode access) {
     int count = access.path("sessions").size();
-    return (count == 1 ? "1 session goes on" : count + " sessions go on")
+    return (count == 1 ? "1 session remains" : count + " sessions remain")
         + " whose initiator the list keeps out now; "
         + (access.has("disconnected")
             ? "to end such a session failed, as its server doesn't answer or is of an older"

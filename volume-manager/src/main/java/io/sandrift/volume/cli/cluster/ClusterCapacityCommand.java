@@ -81,7 +81,8 @@ final class ClusterCapacityCommand implements Runnable {
   }
 
   private static TextTable table(JsonNode capacity) {
-    TextTable table = TextTable.headed("SERVER", "CAPACITY", "USED", "FREE", "PROMISED", "FULL IN");
+    TextTable table =
+        TextTable.headed("SERVER", "CAPACITY", "USED", "FREE", "PROVISIONED", "FULL IN");
     for (JsonNode server : capacity.path("servers")) {
       String id = server.path("id").asText();
       row(table, id, server, forecast(server));

@@ -58,21 +58,22 @@ final class ClusterTrendsCommand implements Runnable {
   private static TextTable table(JsonNode trends) {
     DoubleFunction<String> size = bytes -> new ByteSize(Math.round(bytes)).toString();
     DoubleFunction<String> count = number -> Long.toString(Math.round(number));
-    DoubleFunction<String> percent = share -> Math.round(100 * share) + " %";
+    DoubleFunction<String> ratio = value -> String.format(Locale.ROOT, "%.2f", value);
     DoubleFunction<String> latency = micros -> String.format(Locale.ROOT, "%.2f ms", micros / 1000);
     TextTable table =
         TextTable.headed(
-            "FROM",
-            "USED",
-            "CAPACITY",
-            "PROMISED",
-            "SESSIONS",
-            "IOPS",
-            "BYTES/S",
-            "PRESSURE",
-            "PEAK",
-            "P50",
-            "P99");
+                "FROM",
+                "USED",
+                "CAPACITY",
+                "PROVISIONED",
+                "SESSIONS",
+                "IOPS",
+                "BYTES/S",
+                "PRESSURE",
+                "PEAK",
+                "P50",
+                "P99")
+            .onlyIfWide("CAPACITY", "PROVISIONED");
     for (int i = 0; i < trends.path("at").size(); i++) {
       table.row(
           PeriodOptions.shown(Instant.ofEpochSecond(trends.path("at").path(i).asLong())),
@@ -82,8 +83,8 @@ final class ClusterTrendsCommand implements Runnable {
           cell(trends, "sessions", i, count),
           cell(trends, "operationsPerSecond", i, count),
           cell(trends, "bytesPerSecond", i, size),
-          cell(trends, "pressure", i, percent),
-          cell(trends, "peakPressure", i, percent),
+          cell(trends, "pressure", i, ratio),
+          cell(trends, "peakPressure", i, ratio),
           cell(trends, "latencyP50Micros", i, latency),
           cell(trends, "latencyP99Micros", i, latency));
     }

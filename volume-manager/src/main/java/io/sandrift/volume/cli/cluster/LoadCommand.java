@@ -34,7 +34,7 @@ public final class LoadCommand implements Runnable {
   public void run() {
     JsonNode load = shared.connect().get(details ? "/v1/load?details=true" : "/v1/load");
     PrintWriter out = shared.out();
-    shared.print(load, () -> LoadViews.servers(load));
+    shared.print(load, () -> LoadViews.servers(load).onlyIfWide("IN FLIGHT", "KNEE"));
     if (shared.isTable()) {
       out.println(LoadViews.system(load));
       LoadViews.impairments(load).forEach(out::println);

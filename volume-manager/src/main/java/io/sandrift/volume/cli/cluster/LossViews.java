@@ -26,7 +26,7 @@ final class LossViews {
                       Words.counted(its.path("copies").asInt(), "copy", "copies"),
                       size(its, "bytes"))
               + (its.has("safeBytes")
-                  ? "; " + size(its, "safeBytes") + " of that leave room to rebuild any one server."
+                  ? "; " + size(its, "safeBytes") + " if a lost server must still be rebuilt."
                   : ".")
               + (more > 0
                   ? " Another " + new ByteSize(more) + " fit if copies share a zone."

@@ -169,8 +169,9 @@ public final class DiskCalls {
   private static TextTable table(JsonNode answer) {
     TextTable table =
         TextTable.headed(
-            "SERVER", "DISK", "SIZE", "USED", "CLASS", "DELAY", "PATH", "STATE", "DEVICE", "SERIAL",
-            "SLOT", "MODEL", "SMART");
+                "SERVER", "DISK", "SIZE", "USED", "CLASS", "DELAY", "DEVICE", "PATH", "SERIAL",
+                "SLOT", "MODEL", "SMART", "STATE")
+            .onlyIfWide("PATH", "SERIAL", "SLOT", "MODEL", "SMART");
     for (JsonNode disk : answer.path("disks")) {
       table.row(
           disk.path("server").asText(),
@@ -179,15 +180,15 @@ public final class DiskCalls {
           used(disk),
           disk.path("diskClass").asText("-"),
           disk.path("waitMillis").asDouble() > 0 ? disk.path("waitMillis").asText() + "ms" : "-",
-          disk.path("path").asText().isEmpty() ? "-" : disk.path("path").asText(),
-          state(disk),
           ofDrives(disk, "device") + (disk.at("/drives/0/encrypted").asBoolean() ? "+luks" : ""),
+          disk.path("path").asText().isEmpty() ? "-" : disk.path("path").asText(),
           ofDrives(disk, "serial"),
           ofDrives(disk, "slot"),
           ofDrives(disk, "model"),
           disk.has("smartAgeSeconds")
               ? Words.rounded(Duration.ofSeconds(disk.path("smartAgeSeconds").asLong())) + " ago"
-              : "unknown");
+              : "unknown",
+          state(disk));
     }
     if (answer.path("classes").size() > 1) {
       for (JsonNode sum : answer.path("classes")) {

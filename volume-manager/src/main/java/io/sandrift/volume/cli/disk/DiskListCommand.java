@@ -10,9 +10,14 @@ import picocli.CommandLine.Mixin;
     description = {
       "List the disks of all servers, with their class, space, drive and state.",
       "DELAY is how long a request that needed the disk has lately taken.",
+      "-o wide adds the mount point, and the drive's serial number, slot, model and SMART.",
       "SMART is the age of the last report on its drive's health; with 'unknown', nothing watches the drive."
     },
-    footer = {"  sandrift disk list", "  sandrift disk list -o json"})
+    footer = {
+      "  sandrift disk list",
+      "  sandrift disk list -o wide",
+      "  sandrift disk list -o json"
+    })
 final class DiskListCommand implements Runnable {
 
   @Mixin private AdminMixin admin = new AdminMixin();

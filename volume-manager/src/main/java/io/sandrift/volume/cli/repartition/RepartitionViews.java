@@ -44,9 +44,15 @@ public final class RepartitionViews {
         .row("Purpose", plan.path("purpose").asText())
         .row("Moves", Integer.toString(moves.size()))
         .row("Bytes", size(plan.path("bytes")))
-        .row("Least possible", size(plan.path("leastBytes")))
+        .row("Least possible", size(least(plan)))
         .row("Expected time", time(plan))
         .print(out);
+  }
+
+  /** The planner's estimate is for a perfect balance, which a plan of whole partitions may miss. */
+  private static JsonNode least(JsonNode plan) {
+    return plan.path(
+        plan.path("leastBytes").asLong() < plan.path("bytes").asLong() ? "leastBytes" : "bytes");
   }
 
   private static void effects(PrintWriter out, JsonNode plan) {

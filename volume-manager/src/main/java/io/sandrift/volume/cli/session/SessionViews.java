@@ -16,7 +16,8 @@ final class SessionViews {
 
   static TextTable list(JsonNode sessions) {
     TextTable table =
-        TextTable.headed("SESSION", "VOLUME", "SERVER", "POLICY", "COMMANDS", "SINCE", "CLIENT");
+        TextTable.headed("SESSION", "VOLUME", "SERVER", "POLICY", "COMMANDS", "SINCE", "CLIENT")
+            .onlyIfWide("POLICY", "SINCE");
     List<JsonNode> sorted = new ArrayList<>();
     sessions.forEach(sorted::add);
     sorted.sort(

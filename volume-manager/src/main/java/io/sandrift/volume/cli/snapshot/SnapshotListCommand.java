@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "List snapshots, by volume and the oldest first.",
       "",
-      "READS is the data that a snapshot shows. FREES is what deleting it alone would free. SHARED"
+      "DATA is how much of the snapshot is written. FREES is what deleting it alone would free. SHARED"
           + " is the rest, which a volume or another snapshot reads too. All are of one copy."
     },
     footer = {

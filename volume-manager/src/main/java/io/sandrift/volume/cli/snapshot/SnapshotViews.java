@@ -20,8 +20,7 @@ public final class SnapshotViews {
   private SnapshotViews() {}
 
   static TextTable list(JsonNode snapshots) {
-    TextTable table =
-        TextTable.headed("NAME", "TAKEN", "SIZE", "READS", "FREES", "SHARED", "NOTES");
+    TextTable table = TextTable.headed("NAME", "TAKEN", "SIZE", "DATA", "FREES", "SHARED", "NOTES");
     for (JsonNode snapshot : snapshots) {
       table.row(
           snapshot.path("name").asText(),
@@ -65,7 +64,7 @@ public final class SnapshotViews {
     }
     if (snapshot.has("readBytes")) {
       table
-          .row("Reads", sizeIfKnown(snapshot, "readBytes"))
+          .row("Data", sizeIfKnown(snapshot, "readBytes"))
           .row("Deleting it alone frees", sizeIfKnown(snapshot, "ownBytes"))
           .row("Shared", sizeIfKnown(snapshot, "sharedBytes"));
     } else if (snapshot.has("missing")) {

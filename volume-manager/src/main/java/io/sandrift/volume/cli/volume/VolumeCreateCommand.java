@@ -1,6 +1,7 @@
 package io.sandrift.volume.cli.volume;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.catalog.VolumeName;
@@ -97,8 +98,26 @@ final class VolumeCreateCommand implements Runnable {
     AdminClient server = shared.connect();
     JsonNode begun = server.post(ApiPaths.VOLUMES, request(server));
     JsonNode created = awaitCopy(server, begun);
-    shared.print(created, () -> VolumeViews.one(created));
+    shared.print(
+        created,
+        () ->
+            shared.isWide()
+                ? VolumeViews.one(created)
+                : VolumeViews.created(created, access(server)));
     Warnings.tell(begun, shared.format(), shared.err());
+    if (shared.isTable()) {
+      shared.note(
+          "Next: 'sandrift attachment token %s' lets a Linux host mount it.".formatted(name));
+    }
+  }
+
+  /** The volume exists by now, so the command must not fail if its access list can't be read. */
+  private JsonNode access(AdminClient server) {
+    try {
+      return server.get(ApiPaths.VOLUMES + "/" + name + "/access");
+    } catch (CommandFailure unreadable) {
+      return MissingNode.getInstance();
+    }
   }
 
   /** Watches the volume and not its operation, which a platform's token may not see. */

@@ -18,10 +18,9 @@ import picocli.CommandLine.Option;
     name = "list",
     aliases = "ls",
     description = {
-      "List volumes, or search their names and service classes.",
+      "List volumes, or search their names, service classes and labels.",
       "",
-      "USED is what one copy takes, with snapshots and clones. A clone says with which volume it is"
-          + " counted, as in:db."
+      "USED is what one copy takes, with snapshots and clones. A clone says 'shared', because its space is counted with the oldest volume of its family. -o wide adds the URL."
     },
     footer = {
       "  sandrift volume list",
@@ -66,7 +65,7 @@ final class VolumeListCommand implements Runnable {
       names = "--sort",
       paramLabel = "KEY",
       description =
-          "name (default), size, used, sessions, created, class, replicas or health (worst first).")
+          "name (default), size, used, sessions, iops, throughput, created, class, replicas or health (worst first).")
   private String sort = "";
 
   @Mixin private ListOptions options = new ListOptions();

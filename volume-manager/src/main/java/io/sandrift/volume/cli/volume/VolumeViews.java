@@ -24,12 +24,12 @@ final class VolumeViews {
     String[] headings = {
       "NAME", "SIZE", "USED", "ONLINE", "SESSIONS", "COPIES", "STATE", "URL", "LABELS"
     };
-    TextTable table = TextTable.headed(Arrays.copyOf(headings, columns));
+    TextTable table = TextTable.headed(Arrays.copyOf(headings, columns)).onlyIfWide("URL");
     for (JsonNode volume : volumes) {
       String[] cells = {
         volume.path("name").asText(),
         size(volume, "sizeBytes"),
-        used(volume, "in:"),
+        volume.has("countedAt") ? "shared" : used(volume, ""),
         volume.path("online").asBoolean() ? "yes" : "no",
         volume.path("sessions").asText(),
         copies(volume.path("redundancy")),
@@ -43,6 +43,45 @@ final class VolumeViews {
       table.row(Arrays.copyOf(cells, columns));
     }
     return table;
+  }
+
+  /**
+   * What the creator of a volume needs to know.
+   *
+   * @param access its access list; missing if the user may not read that
+   */
+  static TextTable created(JsonNode volume, JsonNode access) {
+    TextTable table =
+        TextTable.ofPairs()
+            .row("Name", volume.path("name").asText())
+            .row("Size", size(volume, "sizeBytes"));
+    lineage(table, volume);
+    damage(table, volume);
+    JsonNode redundancy = volume.path("redundancy");
+    // A new volume has no primary yet, which the API can't tell from a failover.
+    boolean isStarting =
+        redundancy.isMissingNode()
+            || (redundancy.path("state").asText().equals("failing-over")
+                && redundancy.path("away").isEmpty());
+    if (isStarting) {
+      table.row("Copies", volume.path("replicas").asText()).row("State", "starting");
+    } else {
+      redundancy(table, redundancy);
+    }
+    if (!access.isMissingNode()) {
+      table.row("Access", whoMayLogIn(access));
+    }
+    volume.path("urls").forEach(url -> table.row("URL", url.asText()));
+    return table;
+  }
+
+  private static String whoMayLogIn(JsonNode access) {
+    if (access.path("open").asBoolean()) {
+      return "open to all hosts";
+    }
+    return access.path("rules").isEmpty() && access.path("attachedHosts").isEmpty()
+        ? "closed: no host may log in yet"
+        : "only allowed or attached hosts may log in";
   }
 
   static TextTable one(JsonNode volume) {
@@ -60,12 +99,7 @@ final class VolumeViews {
       table.row(
           "Content", "incomplete, and closed to hosts: " + volume.at("/copy/detail").asText());
     }
-    if (volume.has("damaged")) {
-      table.row(
-          "Damaged",
-          "it may have lost data; restore a backup, or check it and run 'sandrift backup accept-loss %s'"
-              .formatted(volume.path("name").asText()));
-    }
+    damage(table, volume);
     if (volume.has("deleted")) {
       table.row("Deleted", volume.path("deleted").asText());
     }
@@ -91,10 +125,20 @@ final class VolumeViews {
         .row("Sessions", volume.path("sessions").asText())
         .row(
             "Local I/O",
-            Math.round(100 * volume.path("localShare").asDouble(1)) + " % without a hop")
+            Math.round(100 * volume.path("localShare").asDouble(1))
+                + " % served without forwarding to another server")
         .row("Target", volume.path("target").asText());
     volume.path("urls").forEach(url -> table.row("URL", url.asText()));
     return table;
+  }
+
+  private static void damage(TextTable table, JsonNode volume) {
+    if (volume.has("damaged")) {
+      table.row(
+          "Damaged",
+          "it may have lost data; restore a backup, or check it and run 'sandrift backup accept-loss %s'"
+              .formatted(volume.path("name").asText()));
+    }
   }
 
   private static void incomplete(TextTable pairs, JsonNode volume) {

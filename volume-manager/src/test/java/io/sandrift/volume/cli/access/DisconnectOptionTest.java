@@ -10,14 +10,14 @@ class DisconnectOptionTest {
   @Test
   void remainingSessionsComeWithAdviceToDisconnect() throws Exception {
     assertThat(remaining("{\"sessions\":[{},{}]}"))
-        .startsWith("2 sessions go on")
+        .startsWith("2 sessions remain")
         .contains("with --disconnect");
   }
 
   @Test
   void failedDisconnectDoesNotSuggestDisconnectAgain() throws Exception {
     assertThat(remaining("{\"sessions\":[{}],\"disconnected\":[]}"))
-        .startsWith("1 session goes on")
+        .startsWith("1 session remains")
         .contains("older version")
         .doesNotContain("--disconnect");
   }

@@ -1,0 +1,33 @@
+package io.sandrift.volume.cli.cluster;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Wraps long sentences. */
+final class Sentences {
+
+  /** A word with the spaces before it. A quoted command is one word, so that it can be copied. */
+  private static final Pattern WORD = Pattern.compile(" *(\\(?'sandrift [^']*'\\S*|\\S+)");
+
+  private static final String INDENT = "    ";
+
+  private Sentences() {}
+
+  /** The text in lines of at most {@code width} characters, unless a word is longer. */
+  static List<String> wrap(String text, int width) {
+    List<String> lines = new ArrayList<>();
+    StringBuilder line = new StringBuilder();
+    for (Matcher word = WORD.matcher(text); word.find(); ) {
+      if (!line.isEmpty() && line.length() + word.group().length() > width) {
+        lines.add(line.toString());
+        line = new StringBuilder(INDENT).append(word.group(1));
+      } else {
+        line.append(word.group());
+      }
+    }
+    lines.add(line.toString());
+    return lines;
+  }
+}
