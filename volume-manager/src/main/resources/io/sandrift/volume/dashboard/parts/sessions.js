@@ -43,11 +43,10 @@ export function sessionTable({ volume, server }) {
     seconds: 5,
   });
   const columns = [
-    column("Client", ({ id, client, address }) => [sessionLink(id, client), box("narrow", small(address))], {
+    column("Client", ({ id, client, address }) => [sessionLink(id, client), box("", small(address))], {
       sort: "client",
       kind: "name",
     }),
-    column("Address", (session) => session.address, { sort: "address", kind: "wide" }),
     !volume && column("Volume", (session) => volumeLink(session.volume), { sort: "volume", kind: "text" }),
     column("Server", (session) => [serverLink(session.server), session.movingTo && small(` → ${session.movingTo}`)], {
       sort: "server",
