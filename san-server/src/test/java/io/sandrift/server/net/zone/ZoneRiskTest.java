@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -70,6 +71,25 @@ class ZoneRiskTest {
         new EnsembleState(new Roster(5, machines, List.of()), seats, 1, present);
 
     assertThat(ZoneRisk.ofVotes("east", Machine::zone, ensemble).orElse("")).isEqualTo(risk);
+  }
+
+  @Test
+  void noWitnessIsAdvisedIfThereIsAThirdZone() {
+    List<Machine> machines =
+        List.of(
+            new Machine(1, "a", "192.0.2.1", "east", false, "", false),
+            new Machine(2, "b", "192.0.2.2", "west", false, "", false),
+            new Machine(3, "w", "192.0.2.3", "office", true, "", false));
+    EnsembleState ensemble =
+        new EnsembleState(
+            new Roster(4, machines, List.of()),
+            List.of(new Seat(1, "192.0.2.1", true)),
+            1,
+            Map.of());
+
+    assertThat(ZoneRisk.ofVotes("east", Machine::zone, ensemble).orElseThrow())
+        .contains("that all machines run")
+        .doesNotContain("witness");
   }
 
   private static List<ServerId> ids(String letters) {
