@@ -76,7 +76,7 @@ class HistoryIT {
   @Test
   @Order(4)
   void aRestartKeepsTheTrendAndRepeatsNoEvent() throws Exception {
-    server.eventually("cluster trends --since 30d", "100MiB +700MiB");
+    server.eventually("cluster trends --since 30d -o wide", "100MiB +700MiB");
     stop();
     assertThat(
             new Trends(directory.resolve("data/trends"))

@@ -64,7 +64,7 @@ final class VolumeViews {
             || (redundancy.path("state").asText().equals("failing-over")
                 && redundancy.path("away").isEmpty());
     if (isStarting) {
-      table.row("Copies", volume.path("replicas").asText()).row("State", "starting");
+      table.row("Copies", copies(redundancy)).row("State", "starting");
     } else {
       redundancy(table, redundancy);
     }
