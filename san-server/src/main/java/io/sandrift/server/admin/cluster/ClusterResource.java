@@ -318,7 +318,7 @@ public final class ClusterResource implements AdminResource {
     List<VolumeName> single = Redundancy.names(volumes, each -> each.wanted() == 1);
     if (!single.isEmpty()) {
       notes.add(
-          "one copy only, so losing a server makes data unreachable:  "
+          "one copy only, so losing a server makes data unreachable: "
               + Words.listed(single)
               + "; 'sandrift volume replicas NAME 2' adds one at another server");
     }
