@@ -108,7 +108,7 @@ final class RealDrive implements FaultyFile {
 
   /** Finds the first version of a page in the image. */
   private long placeOf(int page) throws IOException {
-    byte[] wanted = DriveContract.bytesOf(page, 0).array();
+    byte[] wanted = DriveContractTest.bytesOf(page, 0).array();
     byte[] found = new byte[PAGE];
     try (RandomAccessFile in = new RandomAccessFile(image.toFile(), "r")) {
       for (long at = 0; at < IMAGE_BYTES; at += PAGE) {
@@ -128,16 +128,11 @@ final class RealDrive implements FaultyFile {
   }
 
   private static void run(Object... words) throws IOException {
-    List<String> command = new ArrayList<>(List.of("/usr/bin/env", "PATH=" + machinePath()));
-    Arrays.stream(words).map(String::valueOf).forEach(command::add);
+    List<String> command = Arrays.stream(words).map(String::valueOf).toList();
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     String output = new String(process.getInputStream().readAllBytes(), UTF_8);
     if (process.onExit().join().exitValue() != 0) {
       throw new IOException(command + " has failed: " + output);
     }
-  }
-
-  private static String machinePath() {
-    return System.getProperty("test.machinePath", System.getenv("PATH")) + ":/usr/sbin:/sbin";
   }
 }

@@ -2,26 +2,25 @@ package io.sandrift.server.drives;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.sandrift.load.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The {@link DriveContract} on real file systems. Needs root, FUSE, loop devices and gcc. */
-@Tag("S12")
+/** The {@link DriveContractTest} on real file systems. Needs root, FUSE, loop devices and gcc. */
 @Tag("long")
 @ParameterizedClass(name = "{0}")
 @ValueSource(strings = {"xfs", "ext4"})
-class RealDriveIT extends DriveContract {
+class RealDriveIT extends DriveContractTest {
 
   @Parameter String fileSystem;
-  @TempDir Path directory;
+
   private RealDrive drive;
 
   @Override
@@ -29,6 +28,9 @@ class RealDriveIT extends DriveContract {
     assumeTrue(
         Files.isWritable(Path.of("/dev/fuse")) && Files.isWritable(Path.of("/dev/loop-control")),
         "needs root, FUSE and loop devices");
+    Program.GCC.require();
+    Program.XFSPROGS.require();
+    Program.E2FSPROGS.require();
     drive = new RealDrive(directory);
     drive.mount(fileSystem);
     return drive;

@@ -8,7 +8,7 @@
  *   both ─▶ Mix ─▶ Host ─▶ ExpectedData                                           what a host may read
  * </pre>
  *
- * <p>{@code DriveContract} runs the same faults on a {@code Drive} and on real XFS and ext4.
+ * <p>{@code DriveContractTest} runs the same faults on a {@code Drive} and on real XFS and ext4.
  *
  * <p>RocksDB's files and {@code store.json} are real, and never fail. A crash copies them, and a
  * power cut then takes from each file of RocksDB a random part of what it hasn't synced.

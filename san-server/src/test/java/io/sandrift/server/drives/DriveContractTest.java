@@ -8,17 +8,22 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.sandrift.server.store.file.FileLayer.ExtentFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What Linux does when a drive fails. The same tests run on the simulated {@link Drive} and on real
- * file systems, so that the simulation can't behave better than they do.
+ * What Linux does when a drive fails. These tests run on the simulated {@link Drive}, and {@link
+ * RealDriveIT} repeats them on real file systems, so that the simulation can't behave better than
+ * they do.
  */
-abstract class DriveContract {
+@Tag("S12")
+class DriveContractTest {
 
   static final int PAGES = 512;
 
@@ -26,11 +31,14 @@ abstract class DriveContract {
   private static final int OLD = 0;
   private static final int NEW = 1;
 
+  @TempDir Path directory;
   private FaultyFile faulty;
   private ExtentFile file;
 
   /** A new file for each test. */
-  abstract FaultyFile newFile() throws Exception;
+  FaultyFile newFile() throws Exception {
+    return new SimulatedFile(directory);
+  }
 
   /** Whether the page cache reads several pages as one. */
   boolean hasLargeFolios() {
