@@ -130,7 +130,7 @@ final class UnitDigests {
     private final UnitReader reader;
     private final int slot;
     private final int grain;
-    private final byte[] @Nullable [] hashes = new byte[BLOCKS_PER_GRAIN][];
+    private final Map<Integer, byte[]> hashes = new HashMap<>();
     private long @Nullable [] stored;
     private @Nullable ByteBuffer data;
     private long @Nullable [] flaws;
@@ -158,14 +158,14 @@ final class UnitDigests {
     }
 
     byte @Nullable [] hashOf(int block) throws IOException {
-      ByteBuffer bytes = hashes[block] == null ? read(block) : null;
+      ByteBuffer bytes = hashes.containsKey(block) ? null : read(block);
       if (bytes != null && bytes.equals(Zeros.buffer(BlockMasks.BYTES))) {
-        hashes[block] = new byte[sha.getDigestLength()];
+        hashes.put(block, new byte[sha.getDigestLength()]);
       } else if (bytes != null) {
         sha.update(bytes);
-        hashes[block] = sha.digest();
+        hashes.put(block, sha.digest());
       }
-      return hashes[block];
+      return hashes.get(block);
     }
 
     private @Nullable ByteBuffer read(int block) throws IOException {

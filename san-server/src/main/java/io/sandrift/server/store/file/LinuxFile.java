@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -76,7 +77,7 @@ final class LinuxFile implements AutoCloseable {
     NativeLibraries.locateJna();
   }
 
-  private interface Call<T extends @Nullable Object> {
+  private interface Call<T> {
     T run() throws IOException;
   }
 
@@ -123,10 +124,11 @@ final class LinuxFile implements AutoCloseable {
 
   /** Another descriptor of the same file, whatever its path has become. */
   @Nullable LinuxFile reopen() throws IOException {
-    return whileOpen(() -> open(Path.of("/proc/self/fd/" + descriptor)));
+    return whileOpen(() -> Optional.ofNullable(open(Path.of("/proc/self/fd/" + descriptor))))
+        .orElse(null);
   }
 
-  private <T extends @Nullable Object> T whileOpen(Call<T> call) throws IOException {
+  private <T> T whileOpen(Call<T> call) throws IOException {
     if (!descriptors.beginCall()) {
       throw new ClosedChannelException();
     }
