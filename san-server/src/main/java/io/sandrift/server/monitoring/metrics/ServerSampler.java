@@ -202,14 +202,14 @@ public final class ServerSampler implements Sampler {
 
   private Commands measureCommands(Totals before, Totals now, double seconds, double cpu) {
     List<MeasuredSession> present = server.sessions();
-    int inFlight = present.stream().mapToInt(MeasuredSession::inFlight).sum();
+    int underWay = present.stream().mapToInt(MeasuredSession::underWay).sum();
     long operations = now.reads() - before.reads() + now.writes() - before.writes();
-    double depth = depth(now.busyNanos() - before.busyNanos(), operations, inFlight, seconds);
+    double depth = depth(now.busyNanos() - before.busyNanos(), operations, underWay, seconds);
     inFlight += SMOOTHING * (depth - inFlight);
     sessions.turn(present, seconds);
     double held = Math.min(depth, sessions.heldByHosts());
     heldByHosts = smooth(heldByHosts, held);
-    if (inFlight > 0) {
+    if (underWay > 0) {
       quietWindows = 0;
     }
     Histogram times = commands.turn();
@@ -225,7 +225,7 @@ public final class ServerSampler implements Sampler {
     if (latencies.size() > LATENCY_WINDOWS) {
       latencies.removeFirst();
     }
-    boolean isIdle = operations == 0 && inFlight == 0;
+    boolean isIdle = operations == 0 && underWay == 0;
     return new Commands(
         present.size(),
         isIdle ? 0 : steady(Latency::p50Micros),
@@ -237,9 +237,9 @@ public final class ServerSampler implements Sampler {
    * The mean number of commands in flight, by Little's law. If no command completed, the stuck
    * commands are counted instead.
    */
-  static double depth(long busyNanos, long operations, int inFlight, double seconds) {
+  static double depth(long busyNanos, long operations, int underWay, double seconds) {
     double mean = busyNanos / NANOS_PER_SECOND / seconds;
-    return operations == 0 ? Math.max(mean, inFlight) : mean;
+    return operations == 0 ? Math.max(mean, underWay) : mean;
   }
 
   /**
@@ -286,7 +286,7 @@ public final class ServerSampler implements Sampler {
               now.resource(),
               smooth(earlier == null ? ops : earlier.operationsPerSecond(), ops),
               smooth(earlier == null ? bytes : earlier.bytesPerSecond(), bytes),
-              smooth(earlier == null ? now.inFlight() : earlier.queue(), now.inFlight()));
+              smooth(earlier == null ? now.underWay() : earlier.queue(), now.underWay()));
       if (load.operationsPerSecond() > 0.01 || load.queue() > 0.01) {
         loads.put(now.resource(), load);
       }
