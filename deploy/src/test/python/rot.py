@@ -106,7 +106,8 @@ def rot_beside_a_stale_copy():
     store(target, kept, SIZE)
 
     assert replace("b", old[at:][:BLOCK], new[at:][:BLOCK])
-    assert any(each["comparison"]["differingBytes"] for each in scrub()), "a scrub trusts equal checksums"
+    scrub()
+    until(lambda: replace("b", old[at:][:BLOCK], old[at:][:BLOCK]), 60, "the repair of an equal CRC32C")
 
     store(target, old)
     kill("b")

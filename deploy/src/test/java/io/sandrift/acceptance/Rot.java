@@ -7,11 +7,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Optional;
 
 /** Finds a block of an image in a server's extent files, and flips a bit of it. */
 public final class Rot {
   private static final int BLOCK = 4096;
+  private static final long CRC32C_POLYNOMIAL = 0x1_1EDC_6F41L;
+  private static final long CRC32_POLYNOMIAL = 0x1_04C1_1DB7L;
 
   private record Place(Path file, int position) {}
 
@@ -29,16 +32,22 @@ public final class Rot {
     return place.isPresent();
   }
 
-  /** The same, and takes the block's checksum away, so that only another copy can tell. */
+  /**
+   * Changes a block so that it keeps its checksum, and only another copy can tell. A multiple of
+   * both polynomials changes neither its CRC32C nor its CRC32.
+   */
   public static void flipUnnoticed(Path data, byte[] image, int offset) throws IOException {
     Place place = find(data, image, offset).orElseThrow();
-    Path sums =
-        place
-            .file()
-            .resolveSibling(place.file().getFileName().toString().replace("extents", "sums"));
-    flip(data, image, offset);
-    try (FileChannel file = FileChannel.open(sums, StandardOpenOption.WRITE)) {
-      file.write(ByteBuffer.allocate(Long.BYTES), (long) place.position() / BLOCK * Long.BYTES);
+    BitSet bits = BitSet.valueOf(Arrays.copyOfRange(image, offset, offset + BLOCK));
+    for (int i = 0; i <= Integer.SIZE; i++) {
+      for (int j = 0; j <= Integer.SIZE; j++) {
+        if (((CRC32C_POLYNOMIAL >> i) & (CRC32_POLYNOMIAL >> j) & 1) != 0) {
+          bits.flip(Long.SIZE - i - j);
+        }
+      }
+    }
+    try (FileChannel file = FileChannel.open(place.file(), StandardOpenOption.WRITE)) {
+      file.write(ByteBuffer.wrap(Arrays.copyOf(bits.toByteArray(), BLOCK)), place.position());
     }
   }
 
