@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The ledger's mapped file in a data directory: a page with the format, then words of marks. */
+/** The ledger's file of marks in a data directory: a page with the format, then words of marks. */
 public final class GrainMarks {
 
   private static final String FILE = "store/ledger/pieces";
@@ -16,17 +16,6 @@ public final class GrainMarks {
   private static final long UNUSED = -1;
 
   private GrainMarks() {}
-
-  /** How many grains are marked, of all volumes. */
-  public static int count(Path data) throws IOException {
-    ByteBuffer words = ByteBuffer.wrap(Files.readAllBytes(data.resolve(FILE))).position(PAGE);
-    int count = 0;
-    while (words.hasRemaining()) {
-      long word = words.getLong();
-      count += word == UNUSED ? 0 : Integer.bitCount((int) word);
-    }
-    return count;
-  }
 
   /**
    * Leaves whole pages without a mark, as if none had reached the disk, unless the ledger syncs

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.acceptance.Copies;
 import io.sandrift.acceptance.FragileCluster;
-import io.sandrift.acceptance.GrainMarks;
 import io.sandrift.acceptance.Metrics;
 import io.sandrift.acceptance.RunningCluster;
 import io.sandrift.acceptance.RunningCluster.Server;
@@ -45,7 +44,15 @@ class PartialResyncIT {
 
   @BeforeAll
   static void start() throws Exception {
-    pair = RunningCluster.startWith(FragileCluster.LOG_ROLES, 2, directory);
+    pair =
+        RunningCluster.startWith(
+            FragileCluster.LOG_ROLES,
+            2,
+            directory,
+            "--volume-keep-open",
+            "0",
+            "--volume-close-after",
+            "1s");
     copiesOfPair = new Copies(pair);
     copiesOfPair.createVolume("cold", 2);
     copiesOfPair.awaitWhole();
@@ -64,12 +71,22 @@ class PartialResyncIT {
 
   @Test
   void aServerThatReturnsCopiesOnlyTheGrainsWrittenMeanwhile() throws Exception {
+    // The regions that the first writes have marked would count whole after a kill. A volume
+    // gives them up when it is closed.
     for (Server server : pair.servers()) {
-      Awaitility.await("marks are cleared")
+      Awaitility.await("the volume is closed")
           .atMost(Duration.ofMinutes(4))
-          .until(() -> GrainMarks.count(pair.dataOf(server)) == 0);
+          .until(() -> Metrics.sum(server.admin(), "sandrift_volumes_open") == 0);
     }
-    copiesOfPair.awaitWhole();
+    try (Initiator initiator = new Initiator(InitiatorOptions.DEFAULT);
+        BlockDevice keepsItOpen = initiator.open(DeviceUrl.parse(pair.server(1).url("cold")))) {
+      keepsItOpen.read(0, ByteBuffer.allocate(COLD.length));
+      copiesOfPair.awaitWhole();
+      writeDuringAnAbsence();
+    }
+  }
+
+  private void writeDuringAnAbsence() throws Exception {
     List<Integer> offsets =
         new Random(SEED)
             .ints(0, COLD.length / GRAIN_BYTES)
