@@ -54,6 +54,9 @@ final class DiskScenario implements Scenario {
   private boolean hasRottenData;
   private int runOfDroppedWrite = Integer.MAX_VALUE;
 
+  /** From a start after a loss until all blocks have been read. */
+  private volatile boolean mayHaveUnverifiedBlocks;
+
   /** One run of the process. */
   private final class Run {
     final CopiedStore files = new CopiedStore(directory.resolve(String.valueOf(runs)));
@@ -142,6 +145,7 @@ final class DiskScenario implements Scenario {
           Math.max(
               blocks, host.unreadableBlocks(name, device(snapshot.getKey()), snapshot.getValue()));
     }
+    mayHaveUnverifiedBlocks &= blocks > 0;
     // A sync that was under way may have failed since the start.
     if (blocks > drive.destroyedBlocks() && run.store.isHealthy()) {
       throw new AssertionError(
@@ -186,6 +190,7 @@ final class DiskScenario implements Scenario {
     next.disk = Disk.open(Disk.FIRST, next.files.opener(next.mount, isIsolated));
     next.store = next.disk.store();
     if (next.store.run().hasUnreportedLoss()) {
+      mayHaveUnverifiedBlocks = true;
       host.expected.lossReported();
       next.store.run().noteLossReported();
     }
@@ -213,7 +218,8 @@ final class DiskScenario implements Scenario {
     story.tell(fault, where);
     hasRottenData |= fault == Fault.ROT && where.contains("extents");
     if (fault.leavesOtherData()) {
-      runOfDroppedWrite = Math.min(runOfDroppedWrite, runs);
+      // A block that a power cut has left unverified is accepted, as after a later crash.
+      runOfDroppedWrite = Math.min(runOfDroppedWrite, mayHaveUnverifiedBlocks ? 0 : runs);
     }
     if (fault.endsTheProcess()) {
       end(fault);
