@@ -153,7 +153,15 @@ class InitiatorIT {
         }
         CompletableFuture.allOf(writes.toArray(CompletableFuture[]::new)).get(20, TimeUnit.SECONDS);
       }
-      assertThat(target.target().listSessions().get(0).identity().tsih()).isGreaterThan(10);
+      // The last logout may come after the last write, so there may be no session for a moment.
+      await()
+          .atMost(SOON)
+          .untilAsserted(
+              () -> {
+                device.write(0, stamped(0));
+                assertThat(target.target().listSessions())
+                    .anyMatch(session -> session.identity().tsih() > 10);
+              });
     }
   }
 
