@@ -54,7 +54,7 @@ final class DiskScenario implements Scenario {
   private boolean hasRottenData;
   private int runOfDroppedWrite = Integer.MAX_VALUE;
 
-  /** From a start after a loss until all blocks have been read. */
+  /** From a start after a crash or a failed sync until all blocks have been read. */
   private volatile boolean mayHaveUnverifiedBlocks;
 
   /** One run of the process. */
@@ -168,6 +168,7 @@ final class DiskScenario implements Scenario {
       synchronized (this) {
         Files.createDirectories(directory.resolve(String.valueOf(++runs)));
         run = new Run();
+        mayHaveUnverifiedBlocks = runs > 1; // already while the start replays the log
       }
       int errorsBefore = drive.passingErrors();
       try {
@@ -190,7 +191,6 @@ final class DiskScenario implements Scenario {
     next.disk = Disk.open(Disk.FIRST, next.files.opener(next.mount, isIsolated));
     next.store = next.disk.store();
     if (next.store.run().hasUnreportedLoss()) {
-      mayHaveUnverifiedBlocks = true;
       host.expected.lossReported();
       next.store.run().noteLossReported();
     }
@@ -218,7 +218,7 @@ final class DiskScenario implements Scenario {
     story.tell(fault, where);
     hasRottenData |= fault == Fault.ROT && where.contains("extents");
     if (fault.leavesOtherData()) {
-      // A block that a power cut has left unverified is accepted, as after a later crash.
+      // A block that a crash has left unverified is accepted, as after a later crash.
       runOfDroppedWrite = Math.min(runOfDroppedWrite, mayHaveUnverifiedBlocks ? 0 : runs);
     }
     if (fault.endsTheProcess()) {
