@@ -17,6 +17,9 @@ public final class RunningClock implements LongSupplier {
 
   static final Duration MAX_GAP = Duration.ofMillis(200);
 
+  /** Measures {@link ProcessorLag} too. */
+  static final Worker THREAD = new Worker("running-clock");
+
   /** This process's clock. */
   public static final RunningClock SYSTEM = start();
 
@@ -32,7 +35,7 @@ public final class RunningClock implements LongSupplier {
 
   private static RunningClock start() {
     RunningClock clock = new RunningClock(System::nanoTime);
-    new Worker("running-clock").every(TICK, clock::tick);
+    THREAD.every(TICK, clock::tick);
     return clock;
   }
 
@@ -42,6 +45,12 @@ public final class RunningClock implements LongSupplier {
     State known = state;
     long gap = nanoTime.getAsLong() - known.tickedAt;
     return known.tickedAt - known.paused + Math.min(gap, MAX_GAP.toNanos());
+  }
+
+  /** The total time that hasn't counted, in nanoseconds. Includes a pause that has just ended. */
+  public long paused() {
+    State known = state;
+    return known.paused + Math.max(0, nanoTime.getAsLong() - known.tickedAt - MAX_GAP.toNanos());
   }
 
   /** Called by one thread. */

@@ -7,6 +7,7 @@ import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.epoll.EpollIoHandle;
 import io.netty.util.concurrent.FastThreadLocalThread;
 import io.netty.util.internal.ThreadExecutorMap;
+import io.sandrift.load.task.ProcessorLag;
 import io.sandrift.server.block.LoopCalls;
 import io.sandrift.server.block.LoopCalls.Call;
 import java.util.ArrayDeque;
@@ -47,8 +48,8 @@ public final class DiskLoop extends SingleThreadIoEventLoop {
   /** After this many looks without a call, the watcher sleeps until the next call. */
   private static final int IDLE_LOOKS = 4;
 
-  /** The longest time for tasks before the sockets get their turn; Netty's default. */
-  private static final long TASK_NANOS = TimeUnit.SECONDS.toNanos(1);
+  /** The longest time for tasks before the sockets, which carry the leases, get their turn. */
+  private static final long TASK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   /** The same for calls. Else many slow ones, none of which hangs, would stop the loop. */
   private static final long CALL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
@@ -127,7 +128,8 @@ public final class DiskLoop extends SingleThreadIoEventLoop {
       LockSupport.park();
       return;
     }
-    long end = System.nanoTime() + LOOK_NANOS;
+    // A driver that only waits for a processor gains nothing from a successor.
+    long end = System.nanoTime() + LOOK_NANOS * ProcessorLag.SYSTEM.stretch();
     while (isDriven && end - System.nanoTime() > 0) {
       LockSupport.parkNanos(end - System.nanoTime());
     }
@@ -141,6 +143,7 @@ public final class DiskLoop extends SingleThreadIoEventLoop {
 
   private void drive() {
     Driver self = (Driver) Thread.currentThread();
+    ProcessorLag.SYSTEM.watchThisThread();
     try {
       // Tasks come first: they send what other servers can work on during the calls.
       runAllTasks(TASK_NANOS);

@@ -67,7 +67,9 @@ record NodeData(
                     online,
                     cluster.zones(),
                     () -> cluster.paths().narrowed() > 0,
-                    () -> cluster.paths().view().flapsAt(storage.self()))));
+                    () -> cluster.paths().view().flapsAt(storage.self()),
+                    cluster.peers().links().stretch(),
+                    settings.get(ServerSettings.REPLICATION_REBUILD_AFTER))));
     Replication replication =
         new Replication(
             storage.self(),

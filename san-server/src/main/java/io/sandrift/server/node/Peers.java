@@ -13,6 +13,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.ProcessorLag;
 import io.sandrift.server.iscsi.TargetServer;
 import io.sandrift.server.net.DiskLoop;
 import io.sandrift.server.net.peer.CallLinks;
@@ -100,6 +101,7 @@ final class Peers implements AutoCloseable {
             new CongestionControl(settings.get(ServerSettings.PEER_CONGESTION_CONTROL)));
     boolean isEpoll = target.isEpoll();
     EventLoopGroup callLoop = loop("peer-calls", Thread.NORM_PRIORITY, isEpoll);
+    callLoop.execute(ProcessorLag.SYSTEM::watchThisThread);
     EventLoopGroup bulkLoop = loop("peer-bulk", Thread.MIN_PRIORITY, isEpoll);
     EventLoopGroup replicaLoop =
         new DiskLoop.Group(

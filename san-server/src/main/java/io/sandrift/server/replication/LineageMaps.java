@@ -1,6 +1,7 @@
 package io.sandrift.server.replication;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.ProcessorLag;
 import io.sandrift.server.block.MapSource;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.peer.Topic;
@@ -66,7 +67,8 @@ final class LineageMaps implements MapSource {
   public CompletableFuture<PartitionMap> refresh(PartitionMap known) {
     CompletableFuture<PartitionMap> read = follower.refresh(known);
     return known.isReplicated()
-        ? read.orTimeout(SHORT_WAIT.toMillis(), TimeUnit.MILLISECONDS)
+        ? read.orTimeout(
+                SHORT_WAIT.toMillis() * ProcessorLag.SYSTEM.stretch(), TimeUnit.MILLISECONDS)
             .exceptionallyCompose(failure -> askPeers())
         : read;
   }

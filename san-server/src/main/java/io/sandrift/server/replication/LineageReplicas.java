@@ -86,6 +86,9 @@ public final class LineageReplicas {
   private boolean haveStandingsChanged;
   private boolean willTell;
 
+  /** The answer of {@link #mayChangeMap} for this batch; null until it is asked. */
+  private @Nullable Boolean mayChange;
+
   LineageReplicas(
       ReplicationContext context,
       LineageSpec volume,
@@ -240,6 +243,7 @@ public final class LineageReplicas {
     }
     PartitionMap before = map;
     map = newer;
+    mayChange = null;
     lifecycles.forEach(custody -> custody.follow(newer));
     replicasChanged();
     Set<ServerId> behindBefore = behind(before);
@@ -290,7 +294,7 @@ public final class LineageReplicas {
   /** See {@link io.sandrift.server.replication.protocol.ReplicaEnvironment#change}. */
   void change(int partition, PartitionEntry to, Consumer<Optional<PartitionEntry>> then) {
     LineageMaps through = maps;
-    if (through == null || isClosed || !context.checks().mayChange(map)) {
+    if (through == null || isClosed || !mayChangeMap()) {
       context.loop().soon(() -> then.accept(Optional.empty()));
       return;
     }
@@ -305,6 +309,15 @@ public final class LineageReplicas {
                             then.accept(
                                 Optional.ofNullable(after).map(found -> found.entry(partition)))))
         .exceptionally(FaultHandler::endOfChain);
+  }
+
+  /** The check reads the whole map, so the changes of one batch share it. */
+  private boolean mayChangeMap() {
+    if (mayChange == null) {
+      mayChange = context.checks().mayChange(map);
+      context.loop().soon(() -> mayChange = null);
+    }
+    return mayChange;
   }
 
   /** See {@link io.sandrift.server.replication.protocol.ReplicaEnvironment#fence}. */

@@ -70,4 +70,9 @@ public interface ReplicaControl {
 
   /** How often this server has taken a partition over from another one since its start. */
   long takeovers();
+
+  /** The factor for timeouts and pauses: above 1 while some server is short of processor time. */
+  default int stretch() {
+    return 1;
+  }
 }

@@ -25,6 +25,7 @@ import io.sandrift.server.store.ExtentStore;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.EntryChanges;
+import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -213,7 +214,8 @@ public final class Replication implements ReplicaControl, AutoCloseable {
     if (!isTicking) {
       return;
     }
-    loop.after(context.replicas().awake() > MANY_REPLICAS ? SLOW_TICK : TICK, this::tick);
+    boolean isCostly = context.replicas().awake() > MANY_REPLICAS || messages.stretch().own() > 1;
+    loop.after(isCostly ? SLOW_TICK : TICK, this::tick);
     boolean isWell = !store.health().isHung();
     if (isWell != wasWell) {
       wasWell = isWell;
@@ -318,7 +320,9 @@ public final class Replication implements ReplicaControl, AutoCloseable {
         return;
       }
       LineageReplicas volume = volumes.get(open.partition().volume());
-      if (volume != null && hasFailed(volume.extents(), open.partition().number())) {
+      if (volume != null
+          && (hasFailed(volume.extents(), open.partition().number())
+              || staysOut(volume, open.entry()))) {
         reply.accept(Answer.Plain.FAILED);
         return;
       }
@@ -330,6 +334,15 @@ public final class Replication implements ReplicaControl, AutoCloseable {
       }
     }
     context.replicas().handle(from, message, reply);
+  }
+
+  /** Only the one copy that a partition can do without stays out. */
+  private boolean staysOut(LineageReplicas volume, PartitionEntry entry) {
+    int needed = Math.max(volume.wantedReplicas() - 1, volume.minInSync());
+    return !entry.inSync().contains(context.self())
+        && volume.wantedReplicas() > 1
+        && entry.inSync().size() >= needed
+        && splits.keepsPausing();
   }
 
   private boolean isLost(PartitionId partition) {
@@ -465,6 +478,11 @@ public final class Replication implements ReplicaControl, AutoCloseable {
   @Override
   public double copiedBytesPerSecond() {
     return turns.bytesPerSecond();
+  }
+
+  @Override
+  public int stretch() {
+    return messages.stretch().ofAll();
   }
 
   @Override

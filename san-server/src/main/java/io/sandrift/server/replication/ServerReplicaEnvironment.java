@@ -91,7 +91,9 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
 
   @Override
   public void answeredAfter(ServerId server, long nanos) {
-    slowCopies.answeredAfter(server, nanos);
+    if (stretch(server) == 1) { // otherwise the delay says nothing about the link
+      slowCopies.answeredAfter(server, nanos);
+    }
     turns.answeredAfter(server, nanos);
   }
 
@@ -116,6 +118,11 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
   @Override
   public long runningTime() {
     return RunningClock.SYSTEM.getAsLong();
+  }
+
+  @Override
+  public int stretch(ServerId server) {
+    return messages.stretch().of(server);
   }
 
   @Override

@@ -19,6 +19,11 @@ public interface Splits {
    */
   CompletableFuture<?> beforeRemoving(ServerId server, VolumeId volume);
 
+  /** Whether this server pauses so often that its copies that are out of sync should stay out. */
+  default boolean keepsPausing() {
+    return false;
+  }
+
   /** Whether {@link #yieldsTo} and {@link #handsOverTo} are worth asking. */
   default boolean givesWayToAny() {
     return false;

@@ -2,6 +2,7 @@ package io.sandrift.server.store;
 
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -16,12 +17,17 @@ public final class DiskHealth {
   private final DiskWatch watch = new DiskWatch();
   private final BooleanSupplier hasFailed;
   private final LongSupplier nanoTime;
+  private final IntSupplier stretch;
 
   // Guarded by this.
   private boolean isHung;
   private long hungSinceNanos;
 
-  DiskHealth(BooleanSupplier hasFailed, LongSupplier nanoTime) {
+  /**
+   * @param stretch the factor for timeouts while I/O waits for a processor rather than for the disk
+   */
+  DiskHealth(BooleanSupplier hasFailed, LongSupplier nanoTime, IntSupplier stretch) {
+    this.stretch = stretch;
     this.hasFailed = hasFailed;
     this.nanoTime = nanoTime;
   }
@@ -47,7 +53,7 @@ public final class DiskHealth {
     if (!isHung) {
       hungSinceNanos = now;
     }
-    isHung = !watch.isWell(now);
+    isHung = !watch.isWell(now, stretch.getAsInt());
     return isHung;
   }
 

@@ -53,13 +53,15 @@ public final class DiskWatch {
       return begun.sum() != endedNow;
     }
 
-    private boolean moves(long now, boolean isDeviceWriting) {
+    private boolean moves(long now, boolean isDeviceWriting, int stretch) {
       long endedNow = ended.sum();
       if (endedNow != seenEnded || begun.sum() == endedNow) {
         seenEnded = endedNow;
         movedAt = now;
       }
-      return now - movedAt <= (isDeviceWriting ? Math.max(limit, BUSY_LIMIT.toNanos()) : limit);
+      long allowed =
+          Math.max(isDeviceWriting ? BUSY_LIMIT.toNanos() : 0, stretch * LIMIT.toNanos());
+      return now - movedAt <= Math.max(limit, allowed);
     }
   }
 
@@ -146,7 +148,7 @@ public final class DiskWatch {
   }
 
   /** To be asked several times a second. */
-  synchronized boolean isWell(long now) {
+  synchronized boolean isWell(long now, int stretch) {
     callers.keySet().removeIf(thread -> !thread.isAlive());
     if (deviceWrites != seenDeviceWrites) {
       seenDeviceWrites = deviceWrites;
@@ -156,10 +158,10 @@ public final class DiskWatch {
         deviceWroteAt.isPresent() && now - deviceWroteAt.getAsLong() <= LIMIT.toNanos();
     boolean allMove = true;
     for (Progress calls : callers.values()) {
-      allMove &= calls.moves(now, isDeviceWriting);
+      allMove &= calls.moves(now, isDeviceWriting, stretch);
     }
     for (Progress kind : List.of(reads, misses, writes, syncs)) {
-      allMove &= kind.moves(now, isDeviceWriting);
+      allMove &= kind.moves(now, isDeviceWriting, stretch);
     }
     return allMove;
   }

@@ -1,5 +1,6 @@
 package io.sandrift.server.store;
 
+import io.sandrift.load.task.ProcessorLag;
 import io.sandrift.load.task.RunningClock;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.store.cache.StoreCache;
@@ -104,7 +105,9 @@ public final class ExtentStore implements AutoCloseable {
   private volatile boolean hasFileSystemFailed;
   private final DiskHealth health =
       new DiskHealth(
-          () -> !isHealthy() || failures.isTooLong() || hasFileSystemFailed, RunningClock.SYSTEM);
+          () -> !isHealthy() || failures.isTooLong() || hasFileSystemFailed,
+          RunningClock.SYSTEM,
+          ProcessorLag.SYSTEM::stretch);
 
   private final DiskMeter meter = new DiskMeter();
 

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class DiskHealthTest {
   private long nowNanos;
   private boolean hasFailed;
-  private final DiskHealth health = new DiskHealth(() -> hasFailed, () -> nowNanos);
+  private final DiskHealth health = new DiskHealth(() -> hasFailed, () -> nowNanos, () -> 1);
 
   @Test
   void aFailedDiskIsNotWorking() {

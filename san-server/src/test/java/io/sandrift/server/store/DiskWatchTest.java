@@ -16,27 +16,27 @@ class DiskWatchTest {
 
   @Test
   void anIdleDiskIsWell() {
-    watch.isWell(0);
-    assertThat(watch.isWell(60 * SECOND)).isTrue();
+    watch.isWell(0, 1);
+    assertThat(watch.isWell(60 * SECOND, 1)).isTrue();
   }
 
   @Test
   void aHungWriteIsNoticedThoughReadsGoOn() {
     watch.writes.begin();
-    watch.isWell(0);
+    watch.isWell(0, 1);
     watch.reads.begin();
     watch.reads.end();
 
-    assertThat(watch.isWell(2 * SECOND)).isFalse();
+    assertThat(watch.isWell(2 * SECOND, 1)).isFalse();
   }
 
   @Test
   void aHungReadIsNoticedThoughCachedOnesGoOn() {
     watch.read(hung -> {}, read());
-    watch.isWell(0);
+    watch.isWell(0, 1);
     watch.read(cached -> cached.end(IoStatus.OK), read());
 
-    assertThat(watch.isWell(2 * SECOND)).isFalse();
+    assertThat(watch.isWell(2 * SECOND, 1)).isFalse();
   }
 
   @Test
@@ -50,10 +50,10 @@ class DiskWatchTest {
         };
     new Thread(() -> watch.submit(hung, read())).start();
     begun.join();
-    watch.isWell(0);
+    watch.isWell(0, 1);
     watch.submit(cached -> cached.end(IoStatus.OK), read());
 
-    boolean isWell = watch.isWell(2 * SECOND);
+    boolean isWell = watch.isWell(2 * SECOND, 1);
 
     answers.complete(null);
     assertThat(isWell).isFalse();
@@ -65,9 +65,9 @@ class DiskWatchTest {
     watch.read(cached -> cached.end(IoStatus.OK), read());
     watch.read(waiting -> {}, late);
     late.end(IoStatus.OK);
-    watch.isWell(0);
+    watch.isWell(0, 1);
 
-    assertThat(watch.isWell(2 * SECOND)).isTrue();
+    assertThat(watch.isWell(2 * SECOND, 1)).isTrue();
   }
 
   private static BlockRequest read() {
@@ -78,39 +78,39 @@ class DiskWatchTest {
   void aQueueThatMovesIsNoHang() {
     watch.reads.begin();
     watch.reads.begin();
-    watch.isWell(0);
+    watch.isWell(0, 1);
     watch.reads.end();
 
-    assertThat(watch.isWell(2 * SECOND)).isTrue();
+    assertThat(watch.isWell(2 * SECOND, 1)).isTrue();
   }
 
   @Test
   void aWriteMayWaitForSomeSecondsWhileTheDeviceWrites() {
     watch.writes.begin();
-    watch.isWell(0);
+    watch.isWell(0, 1);
 
     watch.noteDeviceWrites(1);
-    assertThat(watch.isWell(5 * SECOND)).isTrue();
+    assertThat(watch.isWell(5 * SECOND, 1)).isTrue();
     watch.noteDeviceWrites(2);
-    assertThat(watch.isWell(11 * SECOND)).isFalse();
+    assertThat(watch.isWell(11 * SECOND, 1)).isFalse();
   }
 
   @Test
   void aDeviceThatStopsWritingHangsAfterASecond() {
     watch.writes.begin();
     watch.noteDeviceWrites(1);
-    watch.isWell(0);
+    watch.isWell(0, 1);
     watch.noteDeviceWrites(1);
 
-    assertThat(watch.isWell(2 * SECOND)).isFalse();
+    assertThat(watch.isWell(2 * SECOND, 1)).isFalse();
   }
 
   @Test
   void aSyncMayBeSlowButNotEndless() {
     watch.syncs.begin();
-    watch.isWell(0);
+    watch.isWell(0, 1);
 
-    assertThat(watch.isWell(20 * SECOND)).isTrue();
-    assertThat(watch.isWell(40 * SECOND)).isFalse();
+    assertThat(watch.isWell(20 * SECOND, 1)).isTrue();
+    assertThat(watch.isWell(40 * SECOND, 1)).isFalse();
   }
 }

@@ -31,10 +31,10 @@ class StoreReadsTest {
       written.get(1, TimeUnit.MINUTES);
       files.evictUntil(answers);
       watch.read(volume, read(0));
-      watch.isWell(0);
+      watch.isWell(0, 1);
       ManualLoop.callsOf(() -> watch.read(volume, read(1))).forEach(call -> ManualLoop.make(call));
 
-      boolean isWell = watch.isWell(TimeUnit.SECONDS.toNanos(2));
+      boolean isWell = watch.isWell(TimeUnit.SECONDS.toNanos(2), 1);
 
       answers.complete(null);
       assertThat(isWell).isFalse();

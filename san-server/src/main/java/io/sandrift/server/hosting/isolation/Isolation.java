@@ -41,7 +41,9 @@ final class Isolation {
     /** It is on a side that doesn't go on; see {@link SplitRule}. */
     SPLIT,
     /** Its copies have left their sets, and stay out until its link is steady. */
-    FLAPS
+    FLAPS,
+    /** The same, until it has stopped pausing; see {@link PauseRule}. */
+    PAUSES
   }
 
   private final ServerId self;

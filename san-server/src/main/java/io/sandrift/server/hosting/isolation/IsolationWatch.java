@@ -14,6 +14,7 @@ import io.sandrift.server.store.DiskHealth;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.text.Words;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -32,6 +33,7 @@ public final class IsolationWatch implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(IsolationWatch.class);
   private static final String CUT_OFF = "this server is cut off from the others";
+  private static final String PAUSING = "this server keeps pausing";
   private static final String HUNG = "this server's disk doesn't answer";
 
   private final Isolation rule;
@@ -41,7 +43,7 @@ public final class IsolationWatch implements AutoCloseable {
   private final OnlineVolumes volumes;
   private final TargetServer targets;
   private final Worker thread = new Worker("isolation");
-  private final Rounds rounds = thread.whileNeeded(Isolation.ROUND, this::round);
+  private final Rounds rounds = thread.whileNeeded(this::pause, this::round);
   private final FlapRule flapRule = new FlapRule();
   private final BooleanSupplier isAlone;
   private final DiskHealth disk;
@@ -103,6 +105,10 @@ public final class IsolationWatch implements AutoCloseable {
           Optional.of(
               advice("it can't reach " + Words.listed(split.splitFrom()) + ", whose side goes on"));
       case FLAPS -> Optional.of(advice("its link to another server keeps going down"));
+      case PAUSES ->
+          Optional.of(
+              "it keeps pausing: replicated volumes aren't served here until it has run for 30 s"
+                  + " without a pause; check its hypervisor, its swapping and its Java heap");
       case DISK_HANGS ->
           Optional.of("its disk doesn't answer: replicated volumes aren't served here; check it");
     };
@@ -117,6 +123,11 @@ public final class IsolationWatch implements AutoCloseable {
     return cause + ": replicated volumes aren't served here; check the network at peer.address";
   }
 
+  /** All its timeouts are counted in rounds, so longer rounds stretch them. */
+  private Duration pause() {
+    return Isolation.ROUND.multipliedBy(splits.stretch());
+  }
+
   private boolean round() {
     Set<ServerId> registered = servers.get();
     boolean needsOthers = partitions().anyMatch(PartitionEntry::isReplicated);
@@ -124,20 +135,22 @@ public final class IsolationWatch implements AutoCloseable {
     boolean isLoopBlocked = needsOthers && targets.eventLoops().probe();
     boolean hasHungForLong = disk.hasHungForLong() || isLoopBlocked;
     rule.endRound(needsOthers ? probes.nextRound(registered) : Heard.A_SERVER, hasHungForLong);
-    boolean staysOut =
+    boolean isUnstable = splits.keepsPausing() && rule.isBehind(partitions()) && isSpare();
+    boolean flaps =
         flapRule.staysOut(
             splits.flaps(),
             splits.isConnected(),
             registered.size() == 2,
             () -> rule.isBehind(partitions()),
             this::isSpare);
-    splits.setStaysOut(staysOut);
+    splits.setStaysOut(flaps || isUnstable);
     if (registered.size() > 1 && !volumes.allHosted().isEmpty()) {
       splits.wake();
     }
     follow(splits.standing());
     Verdict alone = rule.judge(partitions(), registered);
-    Verdict aside = staysOut ? Verdict.FLAPS : split.isAside() ? Verdict.SPLIT : Verdict.SERVES;
+    Verdict bySplit = split.isAside() ? Verdict.SPLIT : Verdict.SERVES;
+    Verdict aside = flaps ? Verdict.FLAPS : isUnstable ? Verdict.PAUSES : bySplit;
     transition(alone == Verdict.SERVES ? aside : alone);
     boolean wasTurningAway = isTurningAway;
     isTurningAway = standsAside() || !split.givenUp().isEmpty();
@@ -203,7 +216,8 @@ public final class IsolationWatch implements AutoCloseable {
             .map(hosted -> hosted.spec().id())
             .collect(Collectors.toSet());
     Set<String> names = volumes.targetsOf(lineages);
-    String reason = verdict == Verdict.DISK_HANGS ? HUNG : CUT_OFF;
+    String reason =
+        verdict == Verdict.DISK_HANGS ? HUNG : verdict == Verdict.PAUSES ? PAUSING : CUT_OFF;
     targets.refuseLogins(names, reason);
     Set<Session> sessions =
         targets.listSessions().stream()

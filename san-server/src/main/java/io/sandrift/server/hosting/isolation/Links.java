@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +57,20 @@ final class Links {
     now += millis;
     links.keySet().retainAll(others);
     others.forEach(server -> links.computeIfAbsent(server, first -> new Link()));
+  }
+
+  /**
+   * Takes back most of the time that has just passed from the silence of servers that are short of
+   * processor time, or of all servers if this one is.
+   */
+  void discount(long millis, ToIntFunction<ServerId> stretch) {
+    links.forEach(
+        (server, link) -> {
+          if (link.silentSince != NEVER) {
+            long excused = millis - millis / stretch.applyAsInt(server);
+            link.silentSince = Math.min(now, link.silentSince + excused);
+          }
+        });
   }
 
   void forget() {

@@ -9,6 +9,7 @@ import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Rounds;
+import io.sandrift.load.task.RunningClock;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.HostedLineages;
@@ -16,6 +17,7 @@ import io.sandrift.server.hosting.isolation.SplitRule.Standing;
 import io.sandrift.server.net.path.PathFault;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerRpc;
+import io.sandrift.server.net.peer.TimeoutStretch;
 import io.sandrift.server.net.zone.Zones;
 import io.sandrift.server.replication.Splits;
 import io.sandrift.volume.catalog.UnavailableException;
@@ -25,7 +27,6 @@ import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.text.Words;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -60,10 +61,12 @@ public final class SplitWatch implements Splits, AutoCloseable {
   /** The time for a server ahead to take this one out of their sets. */
   private static final Duration HEAD_START = Duration.ofSeconds(10);
 
-  /** A ping fills a jumbo frame. Its first byte, and that of its answer, has the flags. */
-  private static final byte[] CALM_PING = new byte[9216];
+  /**
+   * A ping fills a jumbo frame. Its first byte, and that of its answer, has the flags. The second
+   * has the sender's {@link TimeoutStretch}.
+   */
+  private static final int PING_BYTES = 9216;
 
-  private static final byte[] TROUBLED_PING = Arrays.copyOf(new byte[] {1}, CALM_PING.length);
   private static final int MISSES_CALLER = 1;
   private static final int LACKS_ZOOKEEPER = 2;
   private static final int IS_READY = 4;
@@ -78,7 +81,9 @@ public final class SplitWatch implements Splits, AutoCloseable {
       HostedLineages volumes,
       Zones zones,
       BooleanSupplier hasNarrowPort,
-      BooleanSupplier flaps) {}
+      BooleanSupplier flaps,
+      TimeoutStretch stretch,
+      Duration rebuildAfter) {}
 
   private record Removal(VolumeId volume, ServerId server) {}
 
@@ -93,6 +98,9 @@ public final class SplitWatch implements Splits, AutoCloseable {
   private final Facts facts = new Facts();
   private final Rounds ticks = thread.whileNeeded(() -> Duration.ofMillis(this.pause), this::tick);
   private final SplitRule rule;
+
+  /** Guarded by itself. */
+  private final PauseRule pauses;
 
   private final Map<Removal, CompletableFuture<Void>> removals = new HashMap<>();
   private CompletableFuture<?> request = completedFuture(null);
@@ -118,6 +126,7 @@ public final class SplitWatch implements Splits, AutoCloseable {
     this.peers = new PeerRpc(calls);
     this.largeFrames = peers.withLargeFrames();
     this.rule = new SplitRule(self, facts);
+    this.pauses = new PauseRule(around.rebuildAfter());
     this.table =
         ZnodeTable.single(
             zookeeper,
@@ -156,6 +165,11 @@ public final class SplitWatch implements Splits, AutoCloseable {
     return standing;
   }
 
+  /** The largest factor for timeouts among the servers. */
+  int stretch() {
+    return around.stretch().ofAll();
+  }
+
   boolean flaps() {
     return around.flaps().getAsBoolean();
   }
@@ -188,6 +202,15 @@ public final class SplitWatch implements Splits, AutoCloseable {
     return List.copyOf(servers).equals(around.zones().servers().get(zone))
         ? "zone %s (%s)".formatted(zone, Words.listed(servers))
         : Words.listed(servers);
+  }
+
+  /** Measures at each call, since the first messages after a pause come before any timer. */
+  @Override
+  public boolean keepsPausing() {
+    synchronized (pauses) {
+      return pauses.staysOut(
+          System.nanoTime(), RunningClock.SYSTEM.paused(), around.stretch().own());
+    }
   }
 
   @Override
@@ -246,9 +269,10 @@ public final class SplitWatch implements Splits, AutoCloseable {
   /** A tick counts as its planned pause, so a stall of this server makes no other look silent. */
   private boolean tick() {
     rule.pass(pause);
+    rule.links.discount(pause, around.stretch()::of);
     sinceRound += pause;
     sinceRequest = request.isDone() ? 0 : sinceRequest + pause;
-    isZooKeeperLate = sinceRequest > 2 * ROUND;
+    isZooKeeperLate = sinceRequest > 2 * ROUND * around.stretch().own();
     boolean isNeeded =
         facts.sides().of(self) > 0
             || !removals.isEmpty()
@@ -349,8 +373,11 @@ public final class SplitWatch implements Splits, AutoCloseable {
   }
 
   private void ping(ServerId server) {
+    byte[] ping = new byte[PING_BYTES];
+    ping[0] = (byte) (rule.isTroubled() ? 1 : 0);
+    ping[1] = (byte) around.stretch().own();
     largeFrames
-        .ask(server, PeerProbes.PING, rule.isTroubled() ? TROUBLED_PING : CALM_PING, PING_LIMIT)
+        .ask(server, PeerProbes.PING, ping, PING_LIMIT)
         .whenCompleteAsync((answer, failure) -> pingEnded(server, answer, failure), thread)
         .exceptionally(FaultHandler::endOfChain);
     if (rule.links.isSilent(server)) {
@@ -370,6 +397,9 @@ public final class SplitWatch implements Splits, AutoCloseable {
         thread.after(Duration.ofMillis(SplitRule.TICK), () -> hurry(server));
       }
     } else {
+      if (answer != null) {
+        noteStretch(server, answer);
+      }
       int flags = answer == null || answer.length == 0 ? 0 : answer[0];
       rule.links.answered(
           server,
@@ -392,7 +422,14 @@ public final class SplitWatch implements Splits, AutoCloseable {
     }
   }
 
+  private void noteStretch(ServerId server, byte[] message) {
+    if (message.length > 1) {
+      around.stretch().report(server, message[1]);
+    }
+  }
+
   private byte[] replyTo(ServerId caller, byte[] ping) {
+    noteStretch(caller, ping);
     boolean isReady =
         isSettled && System.nanoTime() - provedAtNanos < 2 * Isolation.ROUND.toNanos();
     if (ping.length > 0
@@ -404,7 +441,8 @@ public final class SplitWatch implements Splits, AutoCloseable {
       (byte)
           ((silent.contains(caller) ? MISSES_CALLER : 0)
               | (facts.hasZooKeeper() ? 0 : LACKS_ZOOKEEPER)
-              | (isReady ? IS_READY : 0))
+              | (isReady ? IS_READY : 0)),
+      (byte) around.stretch().own()
     };
   }
 

@@ -9,9 +9,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.net.peer.PeerException.Reason;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import org.eclipse.jetty.server.Handler;
 
 /**
@@ -81,24 +79,24 @@ public final class CallLinks implements PeerCalls {
     ByteBuf request = Unpooled.wrappedBuffer(bytes);
     CompletableFuture<byte[]> answer = new CompletableFuture<>();
     try {
-      Future<?> timer =
-          loop.schedule(
-              FaultHandler.guarded(
-                  () ->
-                      answer.completeExceptionally(
-                          new PeerException(
-                              Reason.NO_ANSWER,
-                              "no answer of server "
-                                  + to
-                                  + " to "
-                                  + topic
-                                  + " within "
-                                  + deadline.toMillis()
-                                  + " ms"))),
-              deadline.toMillis(),
-              TimeUnit.MILLISECONDS);
+      StretchedTimeout timeout =
+          StretchedTimeout.start(
+              loop,
+              deadline,
+              () -> links.stretch().of(to),
+              () ->
+                  answer.completeExceptionally(
+                      new PeerException(
+                          Reason.NO_ANSWER,
+                          "no answer of server "
+                              + to
+                              + " to "
+                              + topic
+                              + " within "
+                              + deadline.toMillis()
+                              + " ms")));
       answer
-          .whenComplete((answered, failure) -> timer.cancel(false))
+          .whenComplete((answered, failure) -> timeout.cancel())
           .exceptionally(FaultHandler::endOfChain);
       loop.execute(() -> begin(to, topic, request, answer));
     } catch (RejectedExecutionException e) {

@@ -23,7 +23,7 @@ public interface PeerCalls {
    *
    * @param topic names the handler, such as {@code master.select}
    * @param request up to {@link #MAX_BYTES}; must not be changed afterwards
-   * @param deadline for the answer
+   * @param deadline for the answer; it grows with the {@link TimeoutStretch}
    * @return the answer; completed on an event loop, so dependent actions must not block
    */
   CompletableFuture<byte[]> call(ServerId server, String topic, byte[] request, Duration deadline);

@@ -5,10 +5,10 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.util.concurrent.ScheduledFuture;
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Rounds;
+import io.sandrift.load.task.RunningClock;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.IoStatus;
@@ -70,14 +70,15 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
   private final List<Consumer<Boolean>> waiting = new ArrayList<>();
 
   private final HelloFrame hello;
-  private final ScheduledFuture<?> handshakeTimer;
+  private final TimeoutStretch stretch;
+  private final StretchedTimeout handshakeTimeout;
   private final Worker worker;
   private final Rounds ticks;
   private final PeerClock clock;
   private @Nullable Future<?> idleReadings;
   private State state = State.CONNECTING;
   private int version;
-  private long lastHeardNanos = System.nanoTime();
+  private long lastHeardNanos = RunningClock.SYSTEM.getAsLong();
   private long suspectedUntil = lastHeardNanos;
   private boolean isPingUnderWay;
 
@@ -99,7 +100,9 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
       PeerLimits limits,
       Channel channel,
       LongAdder failures,
-      PeerClocks clocks) {
+      PeerClocks clocks,
+      TimeoutStretch stretch) {
+    this.stretch = stretch;
     this.clock = new PeerClock(peer, clocks);
     this.failures = failures;
     this.peer = peer;
@@ -112,13 +115,12 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     this.sender = new FrameSender(channel);
     this.worker = new Worker(channel.eventLoop());
     this.ticks = worker.whileNeeded(TICK, this::tick);
-    this.handshakeTimer =
-        channel
-            .eventLoop()
-            .schedule(
-                FaultHandler.guarded(this::handshakeTooLong),
-                limits.connectTimeout().toMillis(),
-                TimeUnit.MILLISECONDS);
+    this.handshakeTimeout =
+        StretchedTimeout.start(
+            channel.eventLoop(),
+            limits.connectTimeout(),
+            () -> stretch.of(peer),
+            this::handshakeTooLong);
   }
 
   /** To be in the channel's pipeline before this. */
@@ -160,7 +162,9 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
 
   /** Whether it is open, and was not used for so long. */
   boolean isIdleFor(Duration time) {
-    return isOpen() && underWay.isEmpty() && System.nanoTime() - lastHeardNanos > time.toNanos();
+    return isOpen()
+        && underWay.isEmpty()
+        && RunningClock.SYSTEM.getAsLong() - lastHeardNanos > time.toNanos();
   }
 
   private void end(String why, boolean isLoss) {
@@ -169,7 +173,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     }
     state = State.CLOSED;
     reason = why;
-    handshakeTimer.cancel(false);
+    handshakeTimeout.cancel();
     if (idleReadings != null) {
       idleReadings.cancel(false);
     }
@@ -194,7 +198,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
    */
   void suspect() {
     if (state == State.OPEN) {
-      suspectedUntil = System.nanoTime() + SUSPICION_NANOS;
+      suspectedUntil = RunningClock.SYSTEM.getAsLong() + SUSPICION_NANOS;
       tick();
     } else {
       close("others have given it up");
@@ -289,7 +293,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
   /** Begins to watch the peer, if it has owed nothing until now. */
   private void wake() {
     if (underWay.isEmpty()) {
-      lastHeardNanos = System.nanoTime();
+      lastHeardNanos = RunningClock.SYSTEM.getAsLong();
       ticks.wake();
       askForClock();
     }
@@ -350,7 +354,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
   private void ready() {
     state = State.OPEN;
     decoder.endHandshake();
-    handshakeTimer.cancel(false);
+    handshakeTimeout.cancel();
     LOG.debug("connected to {} by version {} of the protocol", peer, version);
     List<Consumer<Boolean>> told = List.copyOf(waiting);
     waiting.clear();
@@ -392,7 +396,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
           .eventLoop()
           .schedule(FaultHandler.guarded(this::closeIfOverdue), 0, TimeUnit.NANOSECONDS);
     } else if (!isPingUnderWay
-        && System.nanoTime() - lastHeardNanos
+        && RunningClock.SYSTEM.getAsLong() - lastHeardNanos
             > Math.min(limits.silence().toNanos(), SUSPECT_LIMIT_NANOS) / 3) {
       isPingUnderWay = true;
       sender.send(new PingFrame(0));
@@ -402,15 +406,16 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
 
   /** Why the peer is to be given up; null if it isn't. */
   private @Nullable String overdue() {
-    long now = System.nanoTime();
+    long now = RunningClock.SYSTEM.getAsLong();
     long silence = now - lastHeardNanos;
     long waited = underWay.longestWait(now);
     boolean isSuspected = suspectedUntil - now > 0;
-    if (silence > limits.silence().toNanos()
-        || (isSuspected && isPingUnderWay && silence > SUSPECT_LIMIT_NANOS)) {
+    int factor = stretch.of(peer);
+    if (silence > factor * limits.silence().toNanos()
+        || (isSuspected && isPingUnderWay && silence > factor * SUSPECT_LIMIT_NANOS)) {
       return "it has been silent for " + TimeUnit.NANOSECONDS.toMillis(silence) + " ms";
     }
-    return isSuspected && waited > SUSPECT_LIMIT_NANOS
+    return isSuspected && waited > factor * SUSPECT_LIMIT_NANOS
         ? "others have given it up, and a request has waited for "
             + TimeUnit.NANOSECONDS.toMillis(waited)
             + " ms"
@@ -437,7 +442,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
   /** After each read of the socket: a part of long data is a sign of life, too. */
   @Override
   public void channelReadComplete(ChannelHandlerContext ctx) {
-    lastHeardNanos = System.nanoTime();
+    lastHeardNanos = RunningClock.SYSTEM.getAsLong();
   }
 
   @Override

@@ -58,6 +58,7 @@ public final class PeerLinks implements AutoCloseable {
   private final Map<Way, OfLoop> loops = new ConcurrentHashMap<>();
   private final LongAdder failures = new LongAdder();
   private final PeerClocks clocks = new PeerClocks(DeadlineClock.SYSTEM);
+  private final TimeoutStretch stretch = new TimeoutStretch();
   private volatile boolean isClosed;
 
   /**
@@ -94,6 +95,11 @@ public final class PeerLinks implements AutoCloseable {
     this.lanes = lanes;
     this.channelType = channelType;
     this.addresses = addresses;
+  }
+
+  /** The factor for the timeouts of these connections, and of all that uses them. */
+  public TimeoutStretch stretch() {
+    return stretch;
   }
 
   ServerId self() {
@@ -261,10 +267,10 @@ public final class PeerLinks implements AutoCloseable {
 
     private PeerConnection prepare(ServerId peer, SocketChannel channel) {
       PeerConnection connection =
-          new PeerConnection(peer, lane, handshake, limits, channel, failures, clocks);
+          new PeerConnection(peer, lane, handshake, limits, channel, failures, clocks, stretch);
       if (security.connecting() != null) {
         SslHandler tls = security.connecting().newHandler(channel.alloc());
-        tls.setHandshakeTimeoutMillis(limits.connectTimeout().toMillis());
+        tls.setHandshakeTimeoutMillis(0); // the connection has its own timeout
         channel.pipeline().addLast(tls);
       } else {
         connection.decoder().sizeReceives(channel);

@@ -44,6 +44,10 @@ public final class PeerMessages {
     this.topic = topic;
   }
 
+  public TimeoutStretch stretch() {
+    return links.stretch();
+  }
+
   public EventLoop loop() {
     return loop;
   }

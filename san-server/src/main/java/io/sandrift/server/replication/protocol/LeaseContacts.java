@@ -32,13 +32,14 @@ final class LeaseContacts {
     requests.put(primary.server(), new Contact(primary.number(), environment.runningTime()));
   }
 
-  /** Whether its last lease would still hold if this server hadn't been paused. */
+  /** Whether its last lease would still hold, but for pauses here and a lack of processor time. */
   boolean hasJustGranted(ServerRun secondary) {
     return isWithin(grants, secondary, Leases.SERVE);
   }
 
   /**
-   * Whether the last promise to it would still hold if this server hadn't been paused.
+   * Whether the last promise to it would still hold, but for pauses here and a lack of processor
+   * time.
    *
    * @param delay how much longer this replica lets others go first
    */
@@ -50,6 +51,6 @@ final class LeaseContacts {
     Contact last = contacts.get(peer.server());
     return last != null
         && last.process == peer.number()
-        && environment.runningTime() - last.at < nanos;
+        && !environment.hasTimedOut(peer.server(), last.at, nanos);
   }
 }

@@ -69,8 +69,9 @@ final class PeerDelays {
       environment.answeredAfter(server, now - askedAt);
     }
     peer.refuses = !(answer instanceof Answer.Granted);
-    peer.heardUntil = now + 2 * Leases.RENEW;
-    if (now - askedAt <= PROMPT) {
+    int stretch = environment.stretch(server);
+    peer.heardUntil = now + 2 * Leases.RENEW * stretch;
+    if (now - askedAt <= PROMPT * stretch) {
       peer.lateInARow = 0;
       promptAt = askedAt - promptAt > 0 ? askedAt : promptAt;
     } else if (isPeriodic && ++peer.lateInARow >= LATE_ANSWERS) {

@@ -154,10 +154,11 @@ public final class Replica {
       takeover.tick(now);
     } else if (blankCopy != null && entry.isBlank()) {
       leadFirst(blankCopy, now);
-    } else if (awaitsLinkUntil - now > 0 && renewals().delays().isHeard(entry.primary())) {
+    } else if (isAwaitingLink(now) && renewals().delays().isHeard(entry.primary())) {
       promise(); // Taking over would drop a primary that is only slow to begin.
     } else if (!hasPromised(now - headStartOfOthers())
         && !hasJustHeardPrimary()
+        && !isPrimaryJustLate(now)
         && candidacy.mayLead(now)) {
       if (leftEqual.isEmpty() || !isSureMember()) {
         takeOver(
@@ -208,6 +209,26 @@ public final class Replica {
     leftEqual = equal;
   }
 
+  private boolean isAwaitingLink(long now) {
+    long waiting = secondary.following() == null ? LINKING * (stretch() - 1) : 0;
+    return awaitsLinkUntil + waiting - now > 0;
+  }
+
+  /** Whether the link that this replica lacks may be missing only for a lack of processor time. */
+  private boolean isPrimaryJustLate(long now) {
+    long extra = Leases.PROMISE * (stretch() - 1);
+    return extra > 0 && secondary.following() == null && promisedUntil + extra - now > 0;
+  }
+
+  /** The largest {@link ReplicaEnvironment#stretch} of the in-sync set. */
+  int stretch() {
+    int largest = 1;
+    for (ServerId server : entry.inSync()) {
+      largest = Math.max(largest, environment().stretch(server));
+    }
+    return largest;
+  }
+
   /** Another member is becoming primary, and will open a link. */
   private void awaitLink() {
     awaitsLinkUntil = now() + LINKING;
@@ -256,7 +277,9 @@ public final class Replica {
     if (!blank.isRecorded()) {
       blank.record();
     } else if (entry.primary().equals(self())
-        || (entry.inSync().contains(self()) && !hasPromised(now - headStartOfOthers()))) {
+        || (entry.inSync().contains(self())
+            && !hasPromised(now - headStartOfOthers())
+            && !isPrimaryJustLate(now))) {
       takeOver("the partition is new", unfinished -> Takeover.first(this));
     }
   }
@@ -415,7 +438,7 @@ public final class Replica {
             ? primaryRole.membership().members().stream()
                 .allMatch(member -> !member.isCounted || member.step == SecondaryLink.Step.COMPLETE)
             : following != null && following.isWhole;
-    return !isLinked && isSureMember() && now() - openedAt < STARTING;
+    return !isLinked && isSureMember() && now() - openedAt < STARTING * stretch();
   }
 
   /** Has the marks of all copies cleared now, if this server leads. */

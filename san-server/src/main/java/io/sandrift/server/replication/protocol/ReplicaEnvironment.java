@@ -25,6 +25,17 @@ public interface ReplicaEnvironment {
   long runningTime();
 
   /**
+   * The factor for the timeouts that blame this server: above 1 while it or the local server is
+   * short of processor time. It never applies to leases.
+   */
+  int stretch(ServerId server);
+
+  /** Whether a timeout that began at that {@link #runningTime} has passed, for this server. */
+  default boolean hasTimedOut(ServerId server, long since, long timeout) {
+    return runningTime() - since > timeout * stretch(server);
+  }
+
+  /**
    * Sends a message. It may arrive late, out of order, or not at all.
    *
    * @param then gets the answer, or LOST once the connection is known to be broken; it isn't called

@@ -22,6 +22,7 @@ record ReplicaHost(
     LeaseRenewals renewals,
     ReadPromises readPromises,
     TickSchedule ticks,
+    JoinAdmission joins,
     boolean hasLeases,
     long clearEvery,
     long startedAt,

@@ -48,6 +48,7 @@ final class ReplicaResync {
    * @param unfinished the ranges that may differ, if the member is in the in-sync set already
    */
   void begin(SecondaryLink member, List<Range> unfinished) {
+    boolean isJoining = !member.isCounted;
     long patienceWithMembers = isResumed ? PATIENCE_WITH_RESUMING : SecondaryLink.PATIENCE;
     member.ask(
         new Message.Open(
@@ -59,6 +60,9 @@ final class ReplicaResync {
             replica.ids().known()),
         member.isCounted ? patienceWithMembers : PATIENCE,
         answer -> {
+          if (isJoining) {
+            replica.host().joins().ended(member.server, answer);
+          }
           if (answer instanceof Answer.Opened opened) {
             opened(member, opened, unfinished);
           } else {

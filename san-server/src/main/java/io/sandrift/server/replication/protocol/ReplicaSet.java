@@ -186,17 +186,24 @@ final class ReplicaSet {
         lost(member);
       }
     }
+    beginResyncs();
+    change();
+  }
+
+  /** Opens links to the replicas that are out of sync, as far as {@link JoinAdmission} allows. */
+  void beginResyncs() {
+    long now = replica.now();
     for (ServerId server : replica.entry().replicas()) {
       if (!server.equals(replica.self())
           && !primaryRole.isOver()
           && !members.containsKey(server)
           && !replica.entry().inSync().contains(server)
           && now - restUntil.getOrDefault(server, now) >= 0
-          && !isAside(server)) {
+          && !isAside(server)
+          && replica.host().joins().mayBegin(server, replica)) {
         primaryRole.resync(open(server, false));
       }
     }
-    change();
   }
 
   /** A primary whose own replica is in doubt keeps all others. */
@@ -218,12 +225,11 @@ final class ReplicaSet {
       member.withoutLeaseSince = 0;
       return false;
     }
-    long running = replica.environment().runningTime();
     if (member.withoutLeaseSince == 0) {
-      member.withoutLeaseSince = running;
+      member.withoutLeaseSince = replica.environment().runningTime();
     }
     // A lease may have expired during a pause of this server, which then hasn't asked for it.
-    return running - member.withoutLeaseSince > GRACE
+    return replica.environment().hasTimedOut(member.server, member.withoutLeaseSince, GRACE)
         && !replica
             .renewals()
             .contacts()
@@ -286,7 +292,9 @@ final class ReplicaSet {
       delays.watched().forEach(server -> replica.renewals().renewSoon(server, replica));
     }
     boolean hearsNobody = delays.hearsNobodySince(doubtSince);
-    if (delays.isMostLate() || (hearsNobody && replica.now() - doubtSince > DOUBT)) {
+    if (delays.isMostLate()
+        || (hearsNobody
+            && replica.now() - doubtSince > DOUBT * replica.environment().stretch(silent))) {
       primaryRole.stepDownFor(silent);
       return true;
     }

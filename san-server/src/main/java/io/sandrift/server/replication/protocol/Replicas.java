@@ -78,6 +78,7 @@ public final class Replicas {
             renewals,
             new ReadPromises(),
             ticks,
+            new JoinAdmission(environment),
             hasLeases,
             clearEvery.toNanos(),
             environment.now(),
@@ -112,6 +113,7 @@ public final class Replicas {
       sync.remove(replica);
     }
     host.ticks().remove(replica);
+    host.joins().forget(replica);
     replica.close(quiet);
   }
 

@@ -37,11 +37,12 @@ final class SecondaryLink {
 
   /** A message that awaits its answer. Instances are compared by identity. */
   private final class Question implements Consumer<Answer> {
-    private final long until;
+    private final long askedAt = primary.environment().runningTime();
+    private final long timeout;
     private final Consumer<Answer> then;
 
-    private Question(long until, Consumer<Answer> then) {
-      this.until = until;
+    private Question(long timeout, Consumer<Answer> then) {
+      this.timeout = timeout;
       this.then = then;
     }
 
@@ -126,7 +127,7 @@ final class SecondaryLink {
    * @param then gets the answer, or REFUSED if the link is closed first
    */
   void ask(Message message, long patience, Consumer<Answer> then) {
-    Question question = new Question(primary.environment().runningTime() + patience, then);
+    Question question = new Question(patience, then);
     questions.add(question);
     primary.wake();
     primary.environment().send(server, message, question);
@@ -145,9 +146,8 @@ final class SecondaryLink {
   }
 
   boolean isOverdue() {
-    long now = primary.environment().runningTime();
     for (Question question : questions) {
-      if (now - question.until > 0) {
+      if (primary.environment().hasTimedOut(server, question.askedAt, question.timeout)) {
         return true;
       }
     }

@@ -58,7 +58,8 @@ final class Takeover {
   private final List<ServerId> replaced;
   private final boolean isUnsure;
   private final boolean hasReaders;
-  private long settleUntil;
+  private final long beganRunning;
+  private long settlingTimeout;
   private boolean isResumed;
   private boolean isInvited;
   private boolean isChanging;
@@ -85,7 +86,8 @@ final class Takeover {
     this.began = replica.now();
     this.replaced = replica.entry().inSync();
     this.isUnsure = replica.copy().record().isUnsure();
-    this.settleUntil = began + (released == null ? SETTLING : SETTLING_AFTER_RELEASE);
+    this.beganRunning = replica.environment().runningTime();
+    this.settlingTimeout = released == null ? SETTLING : SETTLING_AFTER_RELEASE;
     this.changeFrom = replica.now();
     if (released != null) {
       settled.put(released, List.of());
@@ -131,7 +133,7 @@ final class Takeover {
   static Takeover first(Replica replica) {
     Takeover takeover = new Takeover(replica, null, null, false);
     takeover.isResumed = true;
-    takeover.settleUntil = takeover.began + FIRST_SETTLING;
+    takeover.settlingTimeout = FIRST_SETTLING;
     if (replica.rules().has(SafetyRule.THE_FIRST_PRIMARY_WAITS_FOR_ALL_MEMBERS)) {
       takeover.asked.addAll(replica.entry().inSync());
       takeover.asked.remove(replica.self());
@@ -196,7 +198,7 @@ final class Takeover {
     if (awaitsAReader(now)) {
       return;
     }
-    if ((asked.isEmpty() || now - settleUntil >= 0) && !letsOthersGoFirst(now)) {
+    if (hasSettled() && !letsOthersGoFirst(now)) {
       asked.clear();
       change(now);
     } else {
@@ -204,6 +206,12 @@ final class Takeover {
       unready.clear();
       again.forEach(this::askForRecord);
     }
+  }
+
+  private boolean hasSettled() {
+    ReplicaEnvironment environment = replica.environment();
+    return asked.stream()
+        .allMatch(server -> environment.hasTimedOut(server, beganRunning, settlingTimeout));
   }
 
   /** Whether the takeover would remove members while this server's own link is in doubt. */

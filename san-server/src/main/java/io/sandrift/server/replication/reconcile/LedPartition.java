@@ -136,8 +136,8 @@ final class LedPartition {
   }
 
   /** A change of the entry was asked for. */
-  void asked(long now) {
-    repeatAt = now + REPEAT_NANOS;
+  void asked(long now, int stretch) {
+    repeatAt = now + REPEAT_NANOS * stretch;
   }
 
   /** Whether that change may still come. */

@@ -53,6 +53,7 @@ final class Reconciliation {
   private final class Round {
     final long now;
     final ClusterSpace space = cluster.space();
+    final int stretch = control.stretch();
     final Set<LedPartition> watched = new HashSet<>();
     final List<ReplicaBuilder.Wish> wishes = new ArrayList<>();
     final Map<Move, MoveStatus> statuses = new HashMap<>();
@@ -84,6 +85,7 @@ final class Reconciliation {
   private final ReplicaBuilder builds;
   private final Duration rebuildAfter;
   private final AbsenceTracker absences;
+  private final HandOverPace handOvers = new HandOverPace();
   private final Map<VolumeId, WatchedLineage> known = new HashMap<>();
   private final Set<ServerId> holders = new HashSet<>();
   private Topology servers = new Topology(Map.of(), Set.of(), Set.of(), Set.of());
@@ -329,8 +331,10 @@ final class Reconciliation {
     if (step instanceof PlacementStep.Rest && !isBrokenOff) {
       volume.settle(partition);
     } else if (step instanceof PlacementStep.HandOver handOver) {
-      control.handOver(volume.map().volume(), partition, handOver.to());
-      asked(led, round);
+      if (handOvers.admits(round.now, round.stretch)) {
+        control.handOver(volume.map().volume(), partition, handOver.to());
+        asked(led, round);
+      }
     } else if (step instanceof PlacementStep.Arrange arrange) {
       control.place(volume.map().volume(), partition, entry.epoch(), arrange.replicas());
       asked(led, round);
@@ -459,7 +463,7 @@ final class Reconciliation {
   }
 
   private static void asked(LedPartition led, Round round) {
-    led.asked(round.now);
+    led.asked(round.now, round.stretch);
     round.hasActed = true;
   }
 

@@ -174,7 +174,7 @@ final class ReplicaBuilder {
             wish.step().cause().name().toLowerCase(Locale.ROOT),
             new ByteSize(wish.transfer().bytes()));
     control.place(volume, wish.partition(), entry.epoch(), wish.step().replicas(entry, build.to()));
-    wish.led().asked(nanoTime.getAsLong());
+    wish.led().asked(nanoTime.getAsLong(), control.stretch());
     underWay.add(build);
   }
 

@@ -60,7 +60,8 @@ class PeerConnectionTest {
           LIMITS,
           channel,
           new LongAdder(),
-          new PeerClocks(ourClock));
+          new PeerClocks(ourClock),
+          new TimeoutStretch());
   private final List<IoStatus> ends = new ArrayList<>();
 
   @BeforeEach

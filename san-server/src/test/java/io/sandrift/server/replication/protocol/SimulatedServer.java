@@ -30,6 +30,14 @@ final class SimulatedServer implements ReplicaEnvironment {
 
   int idleSyncs;
 
+  /** The factor for timeouts that it reports. */
+  int stretch = 1;
+
+  /** The time that it takes to handle a message or an answer, at its share of a processor. */
+  long messageCost;
+
+  private long busyUntil;
+
   /** Whether a single copy here takes writes that no replica sees. */
   boolean isBypassed;
 
@@ -156,6 +164,20 @@ final class SimulatedServer implements ReplicaEnvironment {
       missed.add(action);
     } else {
       action.run();
+    }
+  }
+
+  /** Handles a message or an answer, after those that have arrived before it. */
+  void receive(long which, Runnable action) {
+    if (messageCost == 0) {
+      run(which, action);
+    } else {
+      run(
+          which,
+          () -> {
+            busyUntil = Math.max(busyUntil, world.now()) + messageCost;
+            world.after(busyUntil - world.now(), () -> run(which, action));
+          });
     }
   }
 
@@ -305,6 +327,11 @@ final class SimulatedServer implements ReplicaEnvironment {
   @Override
   public long runningTime() {
     return now() - pausedNanos;
+  }
+
+  @Override
+  public int stretch(ServerId server) {
+    return Math.max(stretch, world.server(server).stretch);
   }
 
   @Override

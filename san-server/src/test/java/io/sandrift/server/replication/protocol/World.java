@@ -243,7 +243,7 @@ final class World {
           } else {
             after(
                 back + from.linkDelay + to.linkDelay,
-                () -> from.run(sender, () -> then.accept(answer)));
+                () -> from.receive(sender, () -> then.accept(answer)));
           }
         };
     after(
@@ -253,7 +253,7 @@ final class World {
             lost(from, sender, then);
             return;
           }
-          to.run(
+          to.receive(
               receiver,
               () -> {
                 if (isTold) {

@@ -1,0 +1,39 @@
+package io.sandrift.load.task;
+
+import java.time.Duration;
+
+/**
+ * Turns the time that a thread waits for a processor into a factor for timeouts. A thread that
+ * waits for 90 % of the time gets a tenth of its work done, so its queue is answered late although
+ * nothing has failed. This is Lifeguard's local health multiplier, with the kernel's figures as its
+ * evidence. Pure; for one thread.
+ */
+final class StretchRule {
+  /** Threads of a server that is merely busy wait less, and its timeouts stay as they are. */
+  private static final double TOLERATED_SHARE = 0.5;
+
+  /** The factor halves in this time, since queues outlast the lack that has filled them. */
+  private static final Duration HALF_LIFE = Duration.ofSeconds(2);
+
+  /** One short wait must not count as much as a lasting one. */
+  private static final Duration SMOOTHING = Duration.ofMillis(400);
+
+  private double share;
+  private double stretch = 1;
+
+  /**
+   * Ends an interval, and returns the factor, from 1 to {@link ProcessorLag#MAX_STRETCH}.
+   *
+   * @param waitedNanos the longest total wait of any one thread
+   */
+  int next(long intervalNanos, long waitedNanos) {
+    double interval = (double) Math.max(1, intervalNanos);
+    double weight = 1 - Math.exp(-interval / (double) SMOOTHING.toNanos());
+    // The kernel counts a wait when it ends, so one interval may get more than its length.
+    share = Math.min(1, share + weight * (waitedNanos / interval - share));
+    double wanted = share <= TOLERATED_SHARE ? 1 : 1 / Math.max(1 - share, 0.01) - 1;
+    double faded = stretch * Math.pow(0.5, interval / (double) HALF_LIFE.toNanos());
+    stretch = Math.min(ProcessorLag.MAX_STRETCH, Math.max(1, Math.max(wanted, faded)));
+    return (int) Math.round(stretch);
+  }
+}

@@ -1,0 +1,56 @@
+package io.sandrift.server.hosting.isolation;
+
+import java.time.Duration;
+
+/**
+ * Decides whether this server pauses so often that its copies should stay out of sync. Each pause
+ * of a server that is in sync stops the hosts until the others have dropped it, so taking it back
+ * at once would stop them again and again.
+ *
+ * <p>The rule only keeps copies from rejoining, and never drops one. So it does nothing when all
+ * servers pause together. Pure; for one thread at a time.
+ */
+final class PauseRule {
+  /** A shorter pause costs no lease. */
+  static final Duration MIN_PAUSE = Duration.ofSeconds(1);
+
+  /** Two pauses within this time make a server unstable, and this time without any ends that. */
+  static final Duration STABLE_AFTER = Duration.ofSeconds(30);
+
+  /**
+   * The time for rebuilds to begin elsewhere. Copies that had no other place then get as long to
+   * catch up, so that no data have one copy for ever.
+   */
+  static final Duration GRACE = Duration.ofMinutes(2);
+
+  private final long maxStayOut;
+  private long pausedTotal = -1;
+  private long lastPauseAt;
+  private long unstableSince;
+  private int pauses;
+
+  /**
+   * @param rebuildAfter how long the cluster waits for a copy before it rebuilds that elsewhere
+   */
+  PauseRule(Duration rebuildAfter) {
+    this.maxStayOut = rebuildAfter.plus(GRACE).toNanos();
+  }
+
+  /**
+   * Whether this server's copies stay out. To be asked at least every few seconds.
+   *
+   * @param paused the total time for which this process has been paused so far
+   * @param stretch the factor for timeouts; the others excuse pauses that are so much longer
+   */
+  boolean staysOut(long now, long paused, int stretch) {
+    if (now - lastPauseAt > STABLE_AFTER.toNanos()) {
+      pauses = 0;
+    }
+    if (pausedTotal >= 0 && paused - pausedTotal >= MIN_PAUSE.toNanos() * stretch) {
+      lastPauseAt = now;
+      unstableSince = ++pauses == 2 ? now : unstableSince;
+    }
+    pausedTotal = paused;
+    return pauses >= 2 && (now - unstableSince) % (maxStayOut + GRACE.toNanos()) < maxStayOut;
+  }
+}

@@ -1,0 +1,69 @@
+package io.sandrift.server.net.peer;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.ProcessorLag;
+import io.sandrift.load.task.RunningClock;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
+
+/**
+ * The factor for the timeouts that blame another server. An answer is late if either end is short
+ * of processor time, so each server reports its own {@link ProcessorLag} in its pings, and the
+ * larger factor counts. A longer timeout only delays a failover, and so is always safe. Safe for
+ * all threads.
+ */
+public final class TimeoutStretch {
+  /** A report expires after this time, multiplied by its own factor. */
+  private static final Duration VALIDITY = Duration.ofSeconds(2);
+
+  private record Report(int stretch, long expiresAt) {}
+
+  private final IntSupplier own;
+  private final LongSupplier runningTime;
+
+  /** Only of servers that lag. */
+  private final Map<ServerId, Report> reports = new ConcurrentHashMap<>();
+
+  public TimeoutStretch() {
+    this(ProcessorLag.SYSTEM::stretch, RunningClock.SYSTEM);
+  }
+
+  TimeoutStretch(IntSupplier own, LongSupplier runningTime) {
+    this.own = own;
+    this.runningTime = runningTime;
+  }
+
+  /** This server's own factor. */
+  public int own() {
+    return own.getAsInt();
+  }
+
+  /** Notes the factor that a server has reported. Older versions report 0. */
+  public void report(ServerId server, int stretch) {
+    int limited = Math.min(stretch, ProcessorLag.MAX_STRETCH);
+    if (limited <= 1) {
+      reports.remove(server);
+    } else {
+      long expiresAt = runningTime.getAsLong() + limited * VALIDITY.toNanos();
+      reports.put(server, new Report(limited, expiresAt));
+    }
+  }
+
+  /** The factor for the answers of one server. */
+  public int of(ServerId server) {
+    Report report = reports.get(server);
+    if (report != null && runningTime.getAsLong() - report.expiresAt > 0) {
+      reports.remove(server, report);
+      return own();
+    }
+    return report == null ? own() : Math.max(own(), report.stretch);
+  }
+
+  /** The factor for work that involves any server. */
+  public int ofAll() {
+    return reports.keySet().stream().mapToInt(this::of).max().orElseGet(this::own);
+  }
+}

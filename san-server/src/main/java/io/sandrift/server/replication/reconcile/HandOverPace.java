@@ -1,0 +1,33 @@
+package io.sandrift.server.replication.reconcile;
+
+import java.time.Duration;
+
+/**
+ * Limits how many primary roles a server hands over at once. Each hand-over stops its partition for
+ * a moment, and costs both servers more than a hundred writes do. So they go in batches, which are
+ * further apart while a server is short of processor time. Pure; for one thread.
+ */
+final class HandOverPace {
+  static final int BATCH = 64;
+  private static final long INTERVAL_NANOS = Duration.ofMillis(50).toNanos();
+
+  private long batchBeganAt;
+  private int inBatch;
+
+  /**
+   * Whether another hand-over may begin now.
+   *
+   * @param stretch see {@link io.sandrift.server.net.peer.TimeoutStretch}
+   */
+  boolean admits(long now, int stretch) {
+    if (inBatch == 0 || now - batchBeganAt >= INTERVAL_NANOS * stretch * stretch) {
+      batchBeganAt = now;
+      inBatch = 0;
+    }
+    if (inBatch == BATCH) {
+      return false;
+    }
+    inBatch++;
+    return true;
+  }
+}

@@ -1,0 +1,54 @@
+package io.sandrift.server.net.peer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.ProcessorLag;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("S12")
+class TimeoutStretchTest {
+  private static final ServerId A = new ServerId("a");
+  private static final ServerId B = new ServerId("b");
+
+  private int own = 1;
+  private long now;
+  private final TimeoutStretch stretch = new TimeoutStretch(() -> own, () -> now);
+
+  @Test
+  void oneServersLagExcusesNoOtherServer() {
+    stretch.report(A, 4);
+
+    assertThat(stretch.of(A)).isEqualTo(4);
+    assertThat(stretch.of(B)).isEqualTo(1);
+  }
+
+  @Test
+  void thisServersLagExcusesAllOthers() {
+    own = 5;
+    stretch.report(A, 2);
+
+    assertThat(stretch.of(A)).isEqualTo(5);
+    assertThat(stretch.of(B)).isEqualTo(5);
+  }
+
+  @Test
+  void theReportOfAServerThatFallsSilentExpires() {
+    stretch.report(A, 2);
+
+    now += Duration.ofSeconds(5).toNanos();
+
+    assertThat(stretch.ofAll()).isEqualTo(1);
+  }
+
+  @Test
+  void aPeerCannotAskForMoreThanTheLimit() {
+    stretch.report(A, Byte.MAX_VALUE);
+    stretch.report(B, Byte.MIN_VALUE);
+
+    assertThat(stretch.of(A)).isEqualTo(ProcessorLag.MAX_STRETCH);
+    assertThat(stretch.of(B)).isEqualTo(1);
+  }
+}

@@ -1,0 +1,119 @@
+package io.sandrift.server.replication.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sandrift.load.Seeded;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.partition.PartitionEntry;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Three simulated servers with two copies of many partitions. Each message costs them time. */
+@Tag("S12")
+class OverloadSimulationTest {
+  private final List<PartitionId> partitions = new ArrayList<>();
+  private final List<PartitionEntry> seen = new ArrayList<>();
+  private World world;
+  private int drops;
+
+  @Seeded(4)
+  void theResyncsAfterAPauseDropNoFurtherCopy(long seed) {
+    start(seed, 900);
+    world.servers().forEach(server -> server.messageCost = (3 + world.random(3)) * World.MILLI);
+    SimulatedServer paused = world.servers().get(world.random(3));
+    paused.pause();
+    pass(4 + world.random(3));
+    int dropsInThePause = drops;
+
+    paused.resume();
+    await(this::areAllInSync);
+    pass(5);
+
+    assertThat(dropsInThePause).isEqualTo(600);
+    assertThat(drops).isEqualTo(dropsInThePause);
+  }
+
+  @Seeded(4)
+  void aServerThatIsShortOfProcessorTimeKeepsItsCopies(long seed) {
+    start(seed, 6);
+    SimulatedServer starved = world.servers().get(world.random(3));
+
+    starve(starved);
+    pass(4);
+    starved.messageCost = 0;
+    pass(10);
+
+    assertThat(drops).isZero();
+  }
+
+  @Test
+  void aServerThatHangsWhileItIsShortOfProcessorTimeIsStillDropped() {
+    start(1, 6);
+    SimulatedServer starved = world.servers().get(0);
+
+    starve(starved);
+    starved.pause();
+    pass(20);
+
+    assertThat(seen).noneMatch(entry -> entry.inSync().contains(starved.id));
+  }
+
+  /** Its queue then grows by about a second in each second. */
+  private static void starve(SimulatedServer server) {
+    server.stretch = 10;
+    server.messageCost = 150 * World.MILLI;
+  }
+
+  private void start(long seed, int count) {
+    world = new World(seed, false);
+    world.trouble = 0;
+    world.listsServers = true;
+    world.changed = this::countDrops;
+    List<SimulatedServer> servers = world.servers();
+    for (int i = 0; i < 3; i++) {
+      servers.add(new SimulatedServer(world, "server-" + i, 1, true, SafetyRule.Book.ALL));
+    }
+    for (int i = 0; i < count; i++) {
+      PartitionId partition = new PartitionId(new VolumeId(new UUID(1, 2)), i);
+      PartitionEntry entry =
+          PartitionEntry.first(List.of(servers.get(i % 3).id, servers.get((i + 1) % 3).id));
+      partitions.add(partition);
+      seen.add(entry);
+      world.create(partition, entry);
+      servers.forEach(server -> server.create(partition, 1));
+    }
+    servers.forEach(SimulatedServer::start);
+    pass(3);
+    await(this::areAllInSync);
+    pass(4);
+    drops = 0;
+  }
+
+  private void countDrops(PartitionId partition) {
+    PartitionEntry after = world.entry(partition);
+    PartitionEntry before = seen.set(partition.number(), after);
+    drops += after.inSync().containsAll(before.inSync()) ? 0 : 1;
+  }
+
+  private boolean areAllInSync() {
+    return partitions.stream().allMatch(each -> world.entry(each).inSync().size() == 2);
+  }
+
+  private void await(BooleanSupplier condition) {
+    for (int seconds = 0; !condition.getAsBoolean(); seconds++) {
+      assertThat(seconds).as("seconds, with %d drops", drops).isLessThan(60);
+      pass(1);
+    }
+  }
+
+  private void pass(long seconds) {
+    long until = world.now() + seconds * World.SECOND;
+    while (world.step(until)) {
+      // Time passes.
+    }
+  }
+}
