@@ -512,10 +512,6 @@ public final class LineageReplicas {
     return owned;
   }
 
-  int wantedReplicas() {
-    return volume.replicas();
-  }
-
   int minInSync() {
     return minInSync;
   }

@@ -84,12 +84,6 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
   }
 
   @Override
-  public int wantedReplicas(PartitionId partition) {
-    LineageReplicas volume = volumes.get(partition.volume());
-    return volume == null ? 0 : volume.wantedReplicas();
-  }
-
-  @Override
   public void answeredAfter(ServerId server, long nanos) {
     slowCopies.answeredAfter(server, nanos);
     turns.answeredAfter(server, nanos);

@@ -2,5 +2,5 @@ package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
 
-/** A grain in which a server's replica differs from the authoritative replica. */
+/** A grain in which a server's replica differs from the primary's. */
 public record Difference(ServerId server, Range range) {}

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A drive that drops a block's write and its checksum's leaves an old block that verifies. So
  * the primary then compares each unit's checksums with those of all in-sync replicas. While they
- * differ, and no majority repairs that, no replica is dropped.
+ * differ, no replica is dropped.
  *
  * <p>Nothing is stored: after a restart or a hand-over, the new primary begins anew.
  */
@@ -213,7 +213,7 @@ final class DropCheck {
       }
     }
 
-    /** A difference that a majority has repaired is gone in the next round. */
+    /** A difference that has been resolved is gone in the next round. */
     private void compared(Range unit, Answer answer) {
       if (answer instanceof Answer.Compared found && isAnyLeavingInSync()) {
         set(differing, unit, !found.differences().isEmpty());

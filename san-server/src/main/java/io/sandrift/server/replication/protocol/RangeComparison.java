@@ -12,11 +12,11 @@ import java.util.function.Consumer;
 
 /**
  * Compares a range in all in-sync replicas by their data or their checksums, while the primary has
- * it locked, and repairs the grains in which a majority outvotes one. Without a majority, nothing
- * shows which is right, so both stay unless an administrator has chosen the primary's.
+ * it locked, and reports the grains that differ from the primary's. Nothing shows which of two
+ * intact copies is right, so all stay as they are unless an administrator has chosen the primary's.
  *
- * <p>During a move, the new replica has what its source had, right or wrong. So each replica beyond
- * the wanted number takes one vote from the majority. Used once.
+ * <p>A majority is no proof: a replica that was built or resynced from another has what that one
+ * had, right or wrong. Used once.
  */
 final class RangeComparison {
   private final Replica replica;
@@ -31,7 +31,7 @@ final class RangeComparison {
 
   /**
    * @param readsData whether the data are hashed; equal checksums prove nothing
-   * @param keepsPrimary whether the primary's data win where there is no majority
+   * @param keepsPrimary whether the primary's data overwrite the copies that differ
    * @param reply gets {@link Answer.Compared} once the repairs were tried, or REFUSED if some copy
    *     can't be compared now
    */
@@ -134,15 +134,9 @@ final class RangeComparison {
     long grainBytes = range.length() / own.words().size();
     for (int i = 0; i < own.words().size(); i++) {
       Range grain = new Range(range.offset() + i * grainBytes, grainBytes);
-      List<SecondaryLink> differing = differingAt(i, own.words().get(i));
-      if (isOutvotedAt(i, differing)) {
-        differences.add(new Difference(replica.self(), grain));
-        continue;
-      }
-      boolean mayRepair = keepsPrimary || isSecondedAt(i, own.words().get(i), differing.size());
-      for (SecondaryLink member : differing) {
+      for (SecondaryLink member : differingAt(i, own.words().get(i))) {
         differences.add(new Difference(member.server, grain));
-        if (mayRepair) {
+        if (keepsPrimary) {
           repairs
               .computeIfAbsent(member, first -> new ArrayList<>())
               .addAll(copier.grainsOf(grain));
@@ -162,41 +156,14 @@ final class RangeComparison {
         .toList();
   }
 
-  private boolean isSecondedAt(int grain, long own, int opponents) {
-    long agreeing = 1 + members.stream().filter(member -> word(member, grain) == own).count();
-    return agreeing - surplus() > opponents;
-  }
-
-  private int surplus() {
-    int wanted = replica.environment().wantedReplicas(replica.partition());
-    return Math.max(0, replica.entry().replicas().size() - wanted);
-  }
-
-  private boolean isOutvotedAt(int grain, List<SecondaryLink> differing) {
-    return differing.size() - surplus() > 1
-        && differing.size() == members.size()
-        && differing.stream().map(member -> word(member, grain)).distinct().count() == 1;
-  }
-
   private long word(SecondaryLink member, int grain) {
     return Objects.requireNonNull(digests.get(member.server)).words().get(grain);
   }
 
   /** Marks the grains first, so that a resync repairs any replica that leaves the set meanwhile. */
   private void repair(List<Difference> differences, Map<SecondaryLink, List<Range>> repairs) {
-    List<Difference> own =
-        differences.stream()
-            .filter(difference -> difference.server().equals(replica.self()))
-            .toList();
-    own.forEach(difference -> replica.store().mark(difference.range()));
     repairs.values().forEach(grains -> grains.forEach(replica.store()::mark));
-    Answer compared = new Answer.Compared(differences);
-    if (!own.isEmpty()) {
-      primaryRole.stepDown();
-      reply.accept(compared);
-    } else {
-      repairs.replaceAll((member, grains) -> grains.stream().distinct().toList());
-      copier.copyAll(repairs, () -> reply.accept(compared));
-    }
+    repairs.replaceAll((member, grains) -> grains.stream().distinct().toList());
+    copier.copyAll(repairs, () -> reply.accept(new Answer.Compared(differences)));
   }
 }

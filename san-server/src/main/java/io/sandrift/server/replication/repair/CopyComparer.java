@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The part of a scrub that compares copies. For each unit that this server stores, it has the
- * primary compare all copies in sync, and repair what a majority decides: by their data if this
+ * primary compare all copies in sync: by their data if this
  * server leads, else by their checksums. Since every server does so, a unit that only one copy has
  * is found too. Its methods are safe for all threads.
  */
@@ -81,7 +81,7 @@ public final class CopyComparer implements AutoCloseable {
     worker.execute(this::run);
   }
 
-  /** Lets the primary's data win in the next pass, where no majority decides. */
+  /** Has the next pass overwrite copies that differ with the primary's data. */
   public void keepPrimaryOnce() {
     nextKeepsPrimary.set(true);
   }

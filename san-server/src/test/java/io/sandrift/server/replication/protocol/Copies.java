@@ -7,6 +7,8 @@ import io.sandrift.volume.partition.PartitionEntry;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import io.sandrift.load.membership.ServerId;
+import java.util.stream.Stream;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
@@ -59,6 +61,16 @@ final class Copies {
     }
     sentToB += (int) (write.range().length() / SimulatedCopy.GRAIN_BYTES);
     return false;
+  }
+
+  /** Repeats an order for half a minute, as the reconciler would. */
+  void order(SimulatedServer... servers) {
+    List<ServerId> ids = Stream.of(servers).map(server -> server.id).toList();
+    for (int second = 0; second < 30 && !entry().replicas().equals(ids); second++) {
+      primary().place(entry().epoch(), ids);
+      pass(1);
+    }
+    pass(2);
   }
 
   PartitionEntry entry() {

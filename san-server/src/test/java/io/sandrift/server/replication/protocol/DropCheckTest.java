@@ -22,7 +22,7 @@ class DropCheckTest {
 
   @BeforeEach
   void fillTwoCopies() {
-    order(a, b);
+    copies.order(a, b);
     copies.fill(0, 8, 1);
   }
 
@@ -31,7 +31,7 @@ class DropCheckTest {
     setAside(b);
     rot(a);
 
-    order(a, c, b);
+    copies.order(a, c, b);
 
     assertThat(copies.entry().inSync()).containsExactly(a.id, c.id);
     assertGood(a, c);
@@ -115,11 +115,11 @@ class DropCheckTest {
 
   @Test
   void aSurplusCopyRepairsUnnoticedDamageBeforeItGoes() {
-    order(a, b, c);
+    copies.order(a, b, c);
     copies.pass(10);
     rot(a, c);
 
-    order(a, c);
+    copies.order(a, c);
 
     assertThat(copies.entry().replicas()).containsExactly(a.id, c.id);
     assertGood(a, c);
@@ -129,8 +129,8 @@ class DropCheckTest {
   void aBlockThatIsBadInAllCopiesHoldsNothingUp() {
     rot(a, b);
 
-    order(a, c, b);
-    order(a, c);
+    copies.order(a, c, b);
+    copies.order(a, c);
 
     assertThat(copies.entry().replicas()).containsExactly(a.id, c.id);
   }
@@ -139,8 +139,8 @@ class DropCheckTest {
   void anAbsentCopyIsDroppedIfNothingIsDamaged() {
     copies.killB();
 
-    order(a, c, b);
-    order(a, c);
+    copies.order(a, c, b);
+    copies.order(a, c);
 
     assertThat(copies.entry().replicas()).containsExactly(a.id, c.id);
   }
@@ -154,12 +154,12 @@ class DropCheckTest {
     copies.pass(5);
     a.start();
     copies.pass(5);
-    order(a, c);
+    copies.order(a, c);
     assertThat(copies.entry().replicas()).contains(b.id);
 
     copies.world.aside = b.id;
     b.start();
-    order(a, c);
+    copies.order(a, c);
 
     assertThat(copies.entry().replicas()).containsExactly(a.id, c.id);
     assertGood(a, c);
@@ -182,7 +182,7 @@ class DropCheckTest {
     rebuildDamageWithoutB();
 
     copies.fill(BAD, BAD + 1, 2);
-    order(a, c);
+    copies.order(a, c);
 
     assertThat(copies.entry().replicas()).containsExactly(a.id, c.id);
     assertThat(copies.primary().awaitedForRepair()).isEmpty();
@@ -193,7 +193,7 @@ class DropCheckTest {
     rebuildDamageWithoutB();
 
     copies.world.left = b.id;
-    order(a, c);
+    copies.order(a, c);
 
     assertThat(copies.entry().replicas()).containsExactly(a.id, c.id);
   }
@@ -209,11 +209,11 @@ class DropCheckTest {
 
   @Test
   void aPrimaryThatCannotBeReadDropsNothing() {
-    order(a, b, c);
+    copies.order(a, b, c);
     copies.pass(10);
     copies.disk(a).failsReads = true;
 
-    order(a, c);
+    copies.order(a, c);
 
     assertThat(copies.entry().replicas()).contains(b.id);
     assertThat(copies.primary().awaitedForRepair()).containsExactly(a.id);
@@ -221,11 +221,10 @@ class DropCheckTest {
 
   @Test
   void aCopyThatDiffersFromThePrimarysIsKept() {
-    copies.world.wantedReplicas = 2;
     copies.disk(a).falsify(BAD, 9);
 
-    order(a, c, b);
-    order(a, c);
+    copies.order(a, c, b);
+    copies.order(a, c);
 
     assertThat(copies.entry().replicas()).contains(b.id);
     assertThat(copies.primary().keepsDifferingCopy()).isTrue();
@@ -233,37 +232,24 @@ class DropCheckTest {
 
   @Test
   void aCopyThatDiffersIsKeptWhileItsServerIsDown() {
-    copies.world.wantedReplicas = 2;
     copies.disk(a).falsify(BAD, 9);
-    order(a, c, b);
-    order(a, c);
+    copies.order(a, c, b);
+    copies.order(a, c);
 
     copies.killB();
-    order(a, c);
+    copies.order(a, c);
 
     assertThat(copies.entry().replicas()).contains(b.id);
   }
 
   @Test
-  void aNewCopyDoesNotHelpItsSourceToOutvoteTheOldOne() {
-    copies.world.wantedReplicas = 2;
-    copies.disk(a).falsify(BAD, 9);
-    order(a, c, b);
-
-    copies.compare(a);
-
-    assertThat(copies.disk(b).value(BAD)).isOne();
-  }
-
-  @Test
   void aCopyThatDifferedIsDroppedOnceTheBlockIsWrittenAgain() {
-    copies.world.wantedReplicas = 2;
     copies.disk(a).falsify(BAD, 9);
-    order(a, c, b);
-    order(a, c);
+    copies.order(a, c, b);
+    copies.order(a, c);
 
     copies.fill(BAD, BAD + 1, 2);
-    order(a, c);
+    copies.order(a, c);
 
     assertThat(copies.entry().replicas()).containsExactly(a.id, c.id);
   }
@@ -273,20 +259,10 @@ class DropCheckTest {
 
     copies.killB();
     rot(a);
-    order(a, c, b);
-    order(a, c);
+    copies.order(a, c, b);
+    copies.order(a, c);
     assertThat(copies.entry().inSync()).containsExactly(a.id, c.id);
     assertThat(copies.entry().replicas()).contains(b.id);
-  }
-
-  /** Repeats an order for half a minute, as the reconciler would. */
-  private void order(SimulatedServer... servers) {
-    List<ServerId> ids = Stream.of(servers).map(server -> server.id).toList();
-    for (int second = 0; second < 30 && !copies.entry().replicas().equals(ids); second++) {
-      copies.primary().place(copies.entry().epoch(), ids);
-      copies.pass(1);
-    }
-    copies.pass(2);
   }
 
   private void setAside(SimulatedServer server) {

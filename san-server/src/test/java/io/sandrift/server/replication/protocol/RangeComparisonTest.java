@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.volume.partition.PartitionEntry;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,24 +57,46 @@ class RangeComparisonTest {
   }
 
   @Test
-  void thePrimaryAndASecondaryOutvoteTheOther() {
-    Copies copies = filled(3);
-    copies.disk(copies.b).falsify(3, 9);
+  void aCopyThatWasBuiltFromAWrongPrimaryDoesNotOutvoteTheRightOne() {
+    Copies copies = new Copies(3);
+    SimulatedServer c = copies.world.servers().get(2);
+    copies.order(copies.a, copies.b);
+    copies.fill(0, 8, 1);
+    copies.disk(copies.a).falsify(3, 9);
+    copies.order(copies.a, copies.b, c);
+    copies.awaitAllInSync();
+    assertThat(copies.disk(c).value(3)).isEqualTo(9);
 
-    copies.compare(copies.a);
+    Answer answer = copies.compare(copies.a);
+    copies.pass(10);
 
-    assertThat(copies.difference()).isEmpty();
+    assertThat(copies.disk(copies.b).value(3)).isOne();
+    assertThat(answer).isEqualTo(differenceAt(copies.b));
   }
 
   @Test
-  void twoSecondariesOutvoteThePrimary() {
+  void twoSecondariesThatAgreeDoNotOverwriteThePrimary() {
     Copies copies = filled(3);
-    copies.disk(copies.a).falsify(3, 9);
+    SimulatedServer c = copies.world.servers().get(2);
+    copies.disk(copies.b).falsify(3, 9);
+    copies.disk(c).falsify(3, 9);
 
-    assertThat(copies.compare(copies.b))
-        .isEqualTo(
-            new Answer.Compared(List.of(new Difference(copies.a.id, SimulatedCopy.range(3, 1)))));
-    copies.awaitAllInSync();
+    Answer answer = copies.compare(copies.b);
+    copies.pass(10);
+
+    assertThat(copies.disk(copies.a).value(3)).isOne();
+    assertThat(answer).isEqualTo(differenceAt(copies.b, c));
+  }
+
+  @Test
+  void theAdministratorCanKeepThePrimarysDataAgainstTwoSecondaries() {
+    Copies copies = filled(3);
+    copies.disk(copies.b).falsify(3, 9);
+    copies.disk(copies.world.servers().get(2)).falsify(3, 9);
+
+    copies.compare(copies.a, true);
+    copies.pass(10);
+
     assertThat(copies.world.servers()).allMatch(server -> copies.disk(server).value(3) == 1);
   }
 
@@ -107,6 +130,13 @@ class RangeComparisonTest {
     copies.awaitAllInSync();
 
     assertThat(copies.difference()).isEmpty();
+  }
+
+  private static Answer differenceAt(SimulatedServer... servers) {
+    return new Answer.Compared(
+        Stream.of(servers)
+            .map(server -> new Difference(server.id, SimulatedCopy.range(3, 1)))
+            .toList());
   }
 
   /** With all marks cleared. */

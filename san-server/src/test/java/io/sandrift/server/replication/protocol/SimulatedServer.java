@@ -475,11 +475,6 @@ final class SimulatedServer implements ReplicaEnvironment {
   }
 
   @Override
-  public int wantedReplicas(PartitionId partition) {
-    return world.wantedReplicas;
-  }
-
-  @Override
   public boolean hasLeft(ServerId server) {
     return server.equals(world.left);
   }

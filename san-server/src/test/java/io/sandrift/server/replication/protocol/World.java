@@ -83,9 +83,6 @@ final class World {
   /** The server that was removed; null if none was. */
   ServerId left;
 
-  /** The number of replicas that isn't due to a move. */
-  int wantedReplicas = Integer.MAX_VALUE;
-
   int minInSync = 1;
 
   /** Whether servers know which others run, and so can judge their own links. */

@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
     name = "scrub",
     description = {
       "Check all stored blocks against their checksums, and mend them from other copies.",
-      "Compare the copies of replicated volumes, and repair one that the others outvote.",
+      "Compare the copies of replicated volumes, and report where they differ.",
       "Volumes stay in use. The scrub goes on if this command is ended."
     },
     exitCodeList = {
@@ -66,7 +66,7 @@ final class StoreScrubCommand implements Runnable {
   @Option(
       names = "--keep-primary",
       description =
-          "Where copies differ and no majority decides, overwrite the others with the primary's data.")
+          "Where copies differ, overwrite the others with the primary's data.")
   private boolean keepsPrimary;
 
   @Option(names = "--no-wait", description = "Only begin.")
