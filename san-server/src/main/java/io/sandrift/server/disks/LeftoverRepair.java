@@ -4,9 +4,7 @@ import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.replication.disks.Disk;
 import io.sandrift.server.replication.disks.Location;
 import io.sandrift.server.replication.ledger.PartitionLedger;
-import io.sandrift.server.store.HistoryPart;
 import io.sandrift.server.store.LineageStore;
-import io.sandrift.server.store.checksum.ReadSource;
 import io.sandrift.server.store.checksum.ReadableSectors;
 import io.sandrift.server.store.checksum.Recency;
 import io.sandrift.server.store.file.StoreException;
@@ -15,9 +13,6 @@ import io.sandrift.volume.lineage.View;
 import io.sandrift.volume.stripe.StripeLayout;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -30,9 +25,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeftoverRepair {
   private static final int GRAIN_BYTES = PartitionLedger.GRAIN_BYTES;
-
-  /** What the reading of one part has shown. */
-  private record Part(boolean isDamaged, HistoryPart.@Nullable Place next) {}
 
   private final Location location;
   private final Disk oldDisk;
@@ -66,7 +58,7 @@ final class LeftoverRepair {
       long unit = units.nextLong();
       beforeUnit.run();
       for (int grain = 0; grain < layout.unitBytes() / GRAIN_BYTES; grain++) {
-        if (isDamaged(unit, grain)) {
+        if (BlockingReads.findDamage(location, unit, grain, grain + 1)) {
           long start = unit * layout.unitBytes() + (long) grain * GRAIN_BYTES;
           // Before the first repair, which counts as a change.
           List<Recency> known =
@@ -81,57 +73,24 @@ final class LeftoverRepair {
     }
   }
 
-  /** Reads all parts, since the first one pins the layers until the last. */
-  private boolean isDamaged(long unit, int grain) throws StoreException {
-    boolean isDamaged = false;
-    for (HistoryPart.Place from = HistoryPart.Place.startOf(grain); from != null; ) {
-      Part part = read(unit, from, grain + 1);
-      isDamaged |= part.isDamaged();
-      from = part.next();
-    }
-    return isDamaged;
-  }
-
-  private Part read(long unit, HistoryPart.Place from, int end) throws StoreException {
-    return await(
-        location.disk(),
-        then ->
-            location
-                .extents()
-                .readHistory(
-                    unit,
-                    from,
-                    end,
-                    ReadSource.DISK,
-                    found -> {
-                      then.accept(
-                          found == null
-                              ? null
-                              : new Part(found.isDamaged(), found.nextBefore(end)));
-                      if (found != null) {
-                        found.release();
-                      }
-                    }));
-  }
-
   private void repair(
       Supplier<@Nullable View> view, long unit, int offset, long inVolume, List<Recency> known)
       throws StoreException {
     ReadableSectors here =
-        await(
+        BlockingReads.await(
             location.disk(),
             then -> location.extents().salvage(view, unit, offset, GRAIN_BYTES, then));
     if (here.lost().isEmpty()) {
       return;
     }
     ReadableSectors old =
-        await(oldDisk, then -> leftover.salvage(view, unit, offset, GRAIN_BYTES, then));
+        BlockingReads.await(oldDisk, then -> leftover.salvage(view, unit, offset, GRAIN_BYTES, then));
     ReadableSectors both = here.withOutdated(old, at -> known.get(at / BlockMasks.BYTES));
     // A doubted block stays as it is: hosts may be writing a part of it.
     ReadableSectors good = new ReadableSectors(both.bytes(), both.lost(), here.doubted());
     if (!both.lost().equals(here.lost())) {
       IoStatus status =
-          await(
+          BlockingReads.await(
               location.disk(),
               then -> location.extents().repair(view, unit, offset, good, then::accept));
       if (status != IoStatus.OK
@@ -144,12 +103,5 @@ final class LeftoverRepair {
           "they may have the good form of a damaged block near byte %d, or an outdated one; overwrite that block, or delete the snapshots that show it"
               .formatted(inVolume));
     }
-  }
-
-  private static <T> T await(Disk disk, Consumer<Consumer<@Nullable T>> work)
-      throws StoreException {
-    CompletableFuture<Optional<T>> result = new CompletableFuture<>();
-    work.accept(found -> result.complete(Optional.ofNullable(found)));
-    return disk.call(result::get).orElseThrow(() -> new StoreException("a disk can't be read"));
   }
 }

@@ -5,7 +5,6 @@ import io.sandrift.server.replication.disks.Location;
 import io.sandrift.server.replication.ledger.PartitionLedger;
 import io.sandrift.server.replication.protocol.GrainSet;
 import io.sandrift.server.store.HistoryPart;
-import io.sandrift.server.store.checksum.ReadSource;
 import io.sandrift.server.store.checksum.SumKind;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.lineage.View;
@@ -15,7 +14,6 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.PrimitiveIterator;
 import java.util.Queue;
 import java.util.Set;
@@ -105,7 +103,8 @@ final class PartitionCopier implements AutoCloseable {
           units.hasNext(); ) {
         long unit = units.nextLong();
         beforeUnit.run();
-        readFromDisk(target.getValue(), unit);
+        // While the cache has the new checksums, only this shows that the disk has old blocks.
+        BlockingReads.findDamage(target.getValue(), unit, 0, grainsInUnit);
         Map<Long, View> now = views.get();
         List<Long> here = digest(source, unit, now);
         List<Long> there = digest(target.getValue(), unit, now);
@@ -118,29 +117,15 @@ final class PartitionCopier implements AutoCloseable {
     }
   }
 
-  /** While the cache has the new checksums, only this shows that the disk has old blocks. */
-  private void readFromDisk(Location location, long unit) throws StoreException {
-    for (HistoryPart.Place from = HistoryPart.Place.startOf(0); from != null; ) {
-      from = read(location, unit, from, grainsInUnit, ReadSource.DISK).nextBefore(grainsInUnit);
-    }
-  }
-
   private static List<Long> digest(Location location, long unit, Map<Long, View> views)
       throws StoreException {
-    CompletableFuture<Optional<List<Long>>> words = new CompletableFuture<>();
-    location
-        .extents()
-        .digestViews(
-            unit,
-            views.keySet().stream().sorted().toList(),
-            views::get,
-            false,
-            SumKind.COMBINED,
-            found -> words.complete(Optional.ofNullable(found)));
-    return location
-        .disk()
-        .call(() -> words.get(LIMIT_SECONDS, TimeUnit.SECONDS))
-        .orElseThrow(() -> new StoreException("a disk can't be read"));
+    List<Long> numbers = views.keySet().stream().sorted().toList();
+    return BlockingReads.await(
+        location.disk(),
+        then ->
+            location
+                .extents()
+                .digestViews(unit, numbers, views::get, false, SumKind.COMBINED, then));
   }
 
   interface Step {
@@ -186,33 +171,9 @@ final class PartitionCopier implements AutoCloseable {
     }
   }
 
-  /** The part is copied to the heap, since a disk that hangs may use it at any later time. */
-  private static HistoryPart read(
-      Location location, long unit, HistoryPart.Place from, int end, ReadSource source)
-      throws StoreException {
-    CompletableFuture<Optional<HistoryPart>> read = new CompletableFuture<>();
-    location
-        .extents()
-        .readHistory(
-            unit,
-            from,
-            end,
-            source,
-            found -> {
-              read.complete(Optional.ofNullable(found).map(HistoryPart::onHeap));
-              if (found != null) {
-                found.release();
-              }
-            });
-    return location
-        .disk()
-        .call(() -> read.get(LIMIT_SECONDS, TimeUnit.SECONDS))
-        .orElseThrow(() -> new StoreException("the disk can't be read"));
-  }
-
   private HistoryPart.@Nullable Place copyPart(
       long unit, HistoryPart.Place from, int end, Location target) throws StoreException {
-    HistoryPart part = read(source, unit, from, end, ReadSource.CACHE);
+    HistoryPart part = BlockingReads.readPart(source, unit, from, end);
     require(
         target
             .disk()
