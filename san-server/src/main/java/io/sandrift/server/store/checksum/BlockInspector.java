@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,8 +29,12 @@ final class BlockInspector {
   /** A disk that fails altogether is not to fill the log. */
   private static final int MAX_LOGGED = 100;
 
-  /** No sum has this value. */
-  private static final long NEEDS_SYNC = -1;
+  /** A block's stored sum, and the CRC of the bytes that a read has given. */
+  private record Reading(long sum, long crc) {
+    boolean isIntact() {
+      return BlockChecksum.lostSectors(sum, crc) == 0;
+    }
+  }
 
   private final DataFile data;
   private final ChecksumFile sums;
@@ -74,52 +79,61 @@ final class BlockInspector {
    * @throws IOException if it can't be read
    */
   long inspect(long position, ByteBuffer into, ReadSource source) throws IOException {
-    long result = inspect(position, into, source, false);
-    if (result != NEEDS_SYNC) {
-      return result;
+    synchronized (locks.of(position)) {
+      Reading reading = read(position, into, source);
+      if (reading.isIntact()
+          || BlockChecksum.isDamaged(reading.sum())
+          || !data.isUnsynced(position)) {
+        return judge(position, into, reading);
+      }
     }
     // The kernel may have failed to write the block. That is a failed sync, and no damage. It is
     // found out without the span's lock, which an event loop may want.
     data.sync();
-    return inspect(position, into, source, true);
-  }
-
-  private long inspect(long position, ByteBuffer into, ReadSource source, boolean isSynced)
-      throws IOException {
     synchronized (locks.of(position)) {
-      long sum = sums.get(blockAt(position), 1)[0];
-      boolean asksCache =
-          source == ReadSource.CACHE
-              && !BlockChecksum.isDamaged(sum)
-              && !damage.isAnyIn(blockAt(position), 1);
-      if (asksCache && isGoodInCache(position, into, sum)) {
-        return accept(position, into, sum);
-      }
-      data.read(into.clear(), position, ReadSource.DISK);
-      if (BlockChecksum.lostSectors(sum, BlockChecksum.crc(into, 0)) != 0) {
-        boolean needsSync = !isSynced && !BlockChecksum.isDamaged(sum) && data.isUnsynced(position);
-        return needsSync ? NEEDS_SYNC : mismatch(position, into, sum);
-      }
-      if (asksCache) {
-        data.dropCached(position);
-      }
-      return accept(position, into, sum);
+      return judge(position, into, read(position, into, source));
     }
   }
 
-  private boolean isGoodInCache(long position, ByteBuffer into, long sum) {
+  /** Reads a block from the cache if that is allowed and it is intact there, else from the disk. */
+  private Reading read(long position, ByteBuffer into, ReadSource source) throws IOException {
+    long sum = sums.get(blockAt(position), 1)[0];
+    boolean asksCache =
+        source == ReadSource.CACHE
+            && !BlockChecksum.isDamaged(sum)
+            && !damage.isAnyIn(blockAt(position), 1);
+    Reading cached = asksCache ? intactInCache(position, into, sum) : null;
+    if (cached != null) {
+      return cached;
+    }
+    data.read(into.clear(), position, ReadSource.DISK);
+    Reading fromDisk = new Reading(sum, BlockChecksum.crc(into, 0));
+    if (asksCache && fromDisk.isIntact()) {
+      data.dropCached(position);
+    }
+    return fromDisk;
+  }
+
+  /** Null if the cache gives a block that has lost a sector, or none. */
+  private @Nullable Reading intactInCache(long position, ByteBuffer into, long sum) {
     try {
       data.read(into.clear(), position, ReadSource.CACHE);
-      return BlockChecksum.lostSectors(sum, BlockChecksum.crc(into, 0)) == 0;
+      Reading reading = new Reading(sum, BlockChecksum.crc(into, 0));
+      return reading.isIntact() ? reading : null;
     } catch (IOException e) {
-      return false;
+      return null;
     }
+  }
+
+  private long judge(long position, ByteBuffer into, Reading reading) throws IOException {
+    return reading.isIntact() ? accept(position, reading) : mismatch(position, into, reading.sum());
   }
 
   /** Notes that a block has lost no sector. */
-  private long accept(long position, ByteBuffer bytes, long sum) throws IOException {
+  private long accept(long position, Reading reading) throws IOException {
     int block = blockAt(position);
-    long crc = BlockChecksum.crc(bytes, 0);
+    long sum = reading.sum();
+    long crc = reading.crc();
     if (BlockChecksum.isDoubted(sum) && !BlockChecksum.matches(sum, crc)) {
       doubts.set(block, true);
       return sum;
@@ -139,8 +153,9 @@ final class BlockInspector {
     if (disk.hasSyncFailed() && !BlockChecksum.isDamaged(sum)) {
       throw DataFile.outdated();
     }
-    if (rewriteFromCache(position, into, sum)) {
-      return accept(position, into, sum);
+    Reading rewritten = rewriteFromCache(position, into, sum);
+    if (rewritten != null) {
+      return accept(position, rewritten);
     }
     sums.put(blockAt(position), BlockChecksum.mismatched(sum));
     noteDamage(position, "doesn't match its checksum");
@@ -149,22 +164,24 @@ final class BlockInspector {
 
   /**
    * @param into gets the cache's block if that is good, even if the disk doesn't take it
+   * @return null unless the disk has the good block now
    */
-  private boolean rewriteFromCache(long position, ByteBuffer into, long sum) {
+  private @Nullable Reading rewriteFromCache(long position, ByteBuffer into, long sum) {
     ByteBuffer cached = ByteBuffer.allocate(BLOCK_BYTES);
-    if (!isGoodInCache(position, cached, sum)) {
-      return false;
+    Reading reading = intactInCache(position, cached, sum);
+    if (reading == null) {
+      return null;
     }
     into.clear().put(cached.clear());
     try {
       data.raw().writeDurably(cached.clear(), position);
       data.raw().readFromDisk(cached.clear(), position);
       if (!cached.clear().equals(into.slice(0, BLOCK_BYTES))) {
-        return false;
+        return null;
       }
     } catch (IOException e) {
       LOG.debug("the block at byte {} of {} takes no write", position, data.path(), e);
-      return false;
+      return null;
     }
     if (!damage.isAnyIn(blockAt(position), 1) && found.incrementAndGet() <= MAX_LOGGED) {
       LOG.warn(
@@ -172,7 +189,7 @@ final class BlockInspector {
           position,
           data.path());
     }
-    return true;
+    return reading;
   }
 
   /**
@@ -192,8 +209,9 @@ final class BlockInspector {
           return inspect(position, into, source);
         }
         Zeros.fill(into.clear());
-        if (rewriteFromCache(position, into, sum)) {
-          return accept(position, into, sum);
+        Reading rewritten = rewriteFromCache(position, into, sum);
+        if (rewritten != null) {
+          return accept(position, rewritten);
         }
         noteDamage(position, "can't be read (" + first.getMessage() + ")");
         return BlockChecksum.mismatched(BlockChecksum.isDoubted(sum) ? BlockChecksum.NONE : sum);

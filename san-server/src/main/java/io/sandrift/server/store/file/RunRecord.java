@@ -9,7 +9,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
-import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -188,9 +187,7 @@ public final class RunRecord {
   }
 
   private static String withChecksum(String content) {
-    CRC32C crc = new CRC32C();
-    crc.update(content.getBytes(StandardCharsets.UTF_8));
-    return content + CHECKSUM + Long.toHexString(crc.getValue()) + "\n";
+    return content + CHECKSUM + TextChecksum.of(content) + "\n";
   }
 
   private synchronized void write(String newState) throws IOException {

@@ -8,7 +8,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.UUID;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,9 +55,7 @@ public record Superblock(int format, String id) {
   }
 
   private String checksum() {
-    CRC32C crc = new CRC32C();
-    crc.update((format + " " + id).getBytes(StandardCharsets.UTF_8));
-    return Long.toHexString(crc.getValue());
+    return TextChecksum.of(format + " " + id);
   }
 
   /** Reads the file, or writes a new one if the directory has no store yet. */
