@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Restores a Sandrift backup to a raw image, without Sandrift. docs/backup-format.md has the format.
+"""Restores a Sandrift backup to a raw image, without Sandrift. docs/reference/backup-format.md has the format.
 
     restore-backup.py DIRECTORY KEY-FILE|- [BACKUP-ID VOLUME IMAGE]
 

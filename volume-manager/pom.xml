@@ -53,15 +53,38 @@
       <resource>
         <directory>src/main/resources</directory>
       </resource>
-      <!-- Servers show the manual, so that alerts can link to it. -->
+      <!-- Servers show the manual, so that alerts can link to it. It is served as one folder, so a page keeps its address when it moves. -->
       <resource>
         <directory>../docs</directory>
         <targetPath>io/sandrift/volume/dashboard/manual</targetPath>
         <includes>
           <include>*.md</include>
           <include>*.png</include>
-          <include>*.svg</include>
         </includes>
+      </resource>
+      <resource>
+        <directory>../docs/evaluate</directory>
+        <targetPath>io/sandrift/volume/dashboard/manual</targetPath>
+      </resource>
+      <resource>
+        <directory>../docs/tutorials</directory>
+        <targetPath>io/sandrift/volume/dashboard/manual</targetPath>
+      </resource>
+      <resource>
+        <directory>../docs/tasks</directory>
+        <targetPath>io/sandrift/volume/dashboard/manual</targetPath>
+      </resource>
+      <resource>
+        <directory>../docs/troubleshooting</directory>
+        <targetPath>io/sandrift/volume/dashboard/manual</targetPath>
+      </resource>
+      <resource>
+        <directory>../docs/explanations</directory>
+        <targetPath>io/sandrift/volume/dashboard/manual</targetPath>
+      </resource>
+      <resource>
+        <directory>../docs/reference</directory>
+        <targetPath>io/sandrift/volume/dashboard/manual</targetPath>
       </resource>
       <resource>
         <directory>../docs/contributing</directory>

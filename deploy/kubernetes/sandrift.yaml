@@ -1,5 +1,5 @@
 # Three servers. Initiators log in at the pods' own addresses, which they must reach: from pods and nodes of this cluster, or
-# from outside where pod addresses are routed. docs/install.md says more.
+# from outside where pod addresses are routed. docs/tasks/install.md says more.
 apiVersion: v1
 kind: Service
 metadata:
@@ -107,7 +107,7 @@ spec:
   replicas: 3
   podManagementPolicy: Parallel
   updateStrategy:
-    # Drain, then delete the pod, one after the other: docs/upgrade.md.
+    # Drain, then delete the pod, one after the other: docs/tasks/upgrade.md.
     type: OnDelete
   selector:
     matchLabels:
@@ -264,7 +264,7 @@ spec:
             requests:
               cpu: "1"
               memory: 2560Mi
-            # The heap is 40% of this. Large disks need more: see docs/install.md.
+            # The heap is 40% of this. Large disks need more: see docs/tasks/install.md.
             limits:
               memory: 2560Mi
           securityContext:

@@ -20,7 +20,7 @@ tests:
             exp_annotations:
               summary: "s1:8480 doesn't answer"
               description: "Its metrics can't be read for a minute. If it is down, data that have no other copy are not served until it is back."
-              runbook: docs/operating.md#a-server-is-down
+              runbook: docs/troubleshooting/operating.md#a-server-is-down
 
   - name: an imbalance is told once for all servers that say so
     interval: 1m
@@ -41,7 +41,7 @@ tests:
             exp_annotations:
               summary: "the busiest server has 2 times the mean pressure"
               description: "Moving sessions hasn't evened it out for a quarter of an hour: one volume may be the cause, or the policy doesn't move."
-              runbook: docs/operating.md#the-load-stays-uneven
+              runbook: docs/troubleshooting/operating.md#the-load-stays-uneven
 
   - name: volumes are told of by what they lack, and a single copy lacks nothing
     interval: 1m
@@ -70,7 +70,7 @@ tests:
             exp_annotations:
               summary: "data of volume lost can't be reached"
               description: "No copy in sync serves some of its partitions, and I/O there waits. Start the missing servers."
-              runbook: docs/operating.md#a-volume-is-unreachable
+              runbook: docs/troubleshooting/operating.md#a-volume-is-unreachable
       - eval_time: 35m
         alertname: SandriftWritesWaiting
         exp_alerts:
@@ -78,7 +78,7 @@ tests:
             exp_annotations:
               summary: "writes to volume careful wait"
               description: "Fewer copies are in sync than its min-in-sync. Start the missing servers, or lower it."
-              runbook: docs/operating.md#a-volume-lacks-copies
+              runbook: docs/troubleshooting/operating.md#a-volume-lacks-copies
       - eval_time: 35m
         alertname: SandriftCopiesMissing
         exp_alerts:
@@ -86,7 +86,7 @@ tests:
             exp_annotations:
               summary: "volume careful lacks copies: 1 in sync"
               description: "With one copy left, one more loss makes data unreachable. 'sandrift volume show' tells what is being rebuilt, and until when."
-              runbook: docs/operating.md#a-volume-lacks-copies
+              runbook: docs/troubleshooting/operating.md#a-volume-lacks-copies
       - eval_time: 35m
         alertname: SandriftRebuildStalled
         exp_alerts:
@@ -94,7 +94,7 @@ tests:
             exp_annotations:
               summary: "copies are missing, and none has been made for half an hour"
               description: "There may be no server with room for them, or too many servers are away."
-              runbook: docs/operating.md#a-volume-lacks-copies
+              runbook: docs/troubleshooting/operating.md#a-volume-lacks-copies
 
   - name: a server is off for maintenance, and later another one fails
     interval: 1m
@@ -130,7 +130,7 @@ tests:
             exp_annotations:
               summary: "Sandrift has raised DiskFailed"
               description: "'sandrift cluster alerts' says what is wrong, and what to do."
-              runbook: docs/operating.md#alerts
+              runbook: docs/troubleshooting/operating.md#alerts
 
   - name: a failed disk stalls no store that has other disks
     interval: 1m
@@ -147,7 +147,7 @@ tests:
             exp_annotations:
               summary: "the store holds writes back at s2:8480"
               description: "The disk hangs or has failed, or the extent index can't keep up with new extents."
-              runbook: docs/operating.md#it-is-slow
+              runbook: docs/troubleshooting/operating.md#it-is-slow
 
   - name: overcommit that two servers report is one alert
     interval: 1m
@@ -164,7 +164,7 @@ tests:
             exp_annotations:
               summary: "volumes are promised more space than there is"
               description: "Writes will fail if the volumes fill up. 'sandrift cluster capacity' has the figures; store.overcommit sets the threshold."
-              runbook: docs/operating.md#overcommit
+              runbook: docs/troubleshooting/operating.md#overcommit
       - eval_time: 4m
         alertname: SandriftStoreFullSoon
         exp_alerts: []
@@ -184,7 +184,7 @@ tests:
             exp_annotations:
               summary: "s1:8480 can't reach ZooKeeper"
               description: "Mounted volumes are served, but logins, failovers and all changes wait. Start ZooKeeper, or mend the network."
-              runbook: docs/operating.md#zookeeper-is-away
+              runbook: docs/troubleshooting/operating.md#zookeeper-is-away
 
   - name: a server's alert fires for that server only
     interval: 1m
@@ -199,4 +199,4 @@ tests:
             exp_annotations:
               summary: "s1:8480 is saturated"
               description: "The part with the largest value in sandrift_pressure_part_ratio says which resource it is."
-              runbook: docs/operating.md#it-is-slow
+              runbook: docs/troubleshooting/operating.md#it-is-slow

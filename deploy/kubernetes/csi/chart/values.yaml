@@ -20,7 +20,7 @@ nodeSelector: {kubernetes.io/os: linux}
 controllerSecurityContext: {runAsUser: 0}
 kubeletDirectory: /var/lib/kubelet
 
-# The storage class that is made. Parameters are volume properties; see docs/kubernetes-csi.md.
+# The storage class that is made. Parameters are volume properties; see docs/tutorials/kubernetes-csi.md.
 storageClass:
   name: sandrift
   default: false

@@ -1,4 +1,4 @@
-"""One cluster in two rooms, set up by the commands of docs/zones.md.
+"""One cluster in two rooms, set up by the commands of docs/tasks/zones.md.
 
     rooms.py STEP...
 
@@ -31,7 +31,7 @@ def cut(some, others):
 
 def build():
     """The manual gives each command's machine in its prompt."""
-    page = (m.DEPLOY.parent / "docs/zones.md").read_text()
+    page = (m.DEPLOY.parent / "docs/tasks/zones.md").read_text()
     commands = re.findall(r"(?m)^    (\w)# sandrift (cluster .*)", page)
     for machine in "".join(ZONES.values()):
         m.plug(machine, "lan")

@@ -72,7 +72,7 @@ sub log_in ($self, $iface, $login) {
         $self->_await("a multipath map of $login->{target}", sub { $self->_map($iface) });
     }
     die "multipathd gives up a path after less than $SWITCH_SECONDS s, so a late write could land;"
-        . " add Sandrift's device section from docs/mounting.md to this node's /etc/multipath.conf\n"
+        . " add Sandrift's device section from docs/tasks/mounting.md to this node's /etc/multipath.conf\n"
         if any { $_->{recovery_seconds} < $SWITCH_SECONDS } $self->sessions($iface);
     $self->await_size($iface, $login->{bytes});
     return $self->_await("udev's link to $login->{target}", sub { $self->_stable_path($iface) });

@@ -66,7 +66,7 @@ class ReferencePagesTest {
             in the domain `io.sandrift`, by the same names. A counter's name ends in `_total` in
             Prometheus, and its value only grows from the server's start on. A summary has the
             quantiles 0.5, 0.9, 0.99 and 0.999 of the last ten seconds, and `_count` and `_sum` that only
-            grow. [Load](load.md) explains pressure.
+            grow. [Load](explanations/load.md) explains pressure.
 
             | Metric | Type | Label | What it says |
             |---|---|---|---|

@@ -52,7 +52,7 @@ class SuitesTest {
 
   @Test
   void aChangeOfTheManualNeedsOnlyTheGate() throws Exception {
-    assertThat(concernedBy("docs/support.md")).isEmpty();
+    assertThat(concernedBy("docs/troubleshooting/support.md")).isEmpty();
   }
 
   private static List<String> concernedBy(String path) throws Exception {

@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
     description = {
       "Run the CSI driver, by which Kubernetes uses volumes.",
       "",
-      "The Helm chart and the manifests run these commands; see docs/kubernetes-csi.md."
+      "The Helm chart and the manifests run these commands; see docs/tutorials/kubernetes-csi.md."
     },
     footer = {
       "  sandrift csi check --admin https://192.0.2.11:8480",

@@ -92,7 +92,7 @@ public final class OpenIscsi implements HostDisks {
       throw HostFailure.permanent(
           "multipathd gives up a path after less than "
               + LEAST_RECOVERY_SECONDS
-              + " s, so a late write could land; add Sandrift's device section from docs/mounting.md to this node's /etc/multipath.conf");
+              + " s, so a late write could land; add Sandrift's device section from docs/tasks/mounting.md to this node's /etc/multipath.conf");
     }
     return find(key)
         .orElseThrow(

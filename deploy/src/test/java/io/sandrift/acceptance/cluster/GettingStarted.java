@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Reads the commands that docs/getting-started.md tells people to type. */
+/** Reads the commands that docs/tutorials/getting-started.md tells people to type. */
 final class GettingStarted {
 
   private GettingStarted() {}
@@ -15,7 +15,7 @@ final class GettingStarted {
   /** The commands of a section and its subsections, without their prompts. */
   static List<String> commands(String heading) throws IOException {
     List<String> commands =
-        Files.readAllLines(Path.of("..", "docs", "getting-started.md")).stream()
+        Files.readAllLines(Path.of("..", "docs", "tutorials", "getting-started.md")).stream()
             .dropWhile(line -> !line.equals("## " + heading))
             .skip(1)
             .takeWhile(line -> !line.startsWith("## "))

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * libiscsi's conformance suite, one suite of it at a time: nothing may fail, and nothing may be
- * skipped that docs/conformance.md doesn't list.
+ * skipped that docs/evaluate/conformance.md doesn't list.
  */
 @Tag("S11")
 @Tag("long")
@@ -103,7 +103,7 @@ class ConformanceIT {
     verdicts.forEach(
         (test, verdict) ->
             assertThat(verdict.equals("skipped") && !skips.explains(suite, test))
-                .as("%s.%s is skipped, and docs/conformance.md does not say why", suite, test)
+                .as("%s.%s is skipped, and docs/evaluate/conformance.md does not say why", suite, test)
                 .isFalse());
   }
 }

@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The tests of libiscsi's suite that docs/conformance.md says are skipped, and why. */
+/** The tests of libiscsi's suite that docs/evaluate/conformance.md says are skipped, and why. */
 final class KnownSkips {
 
   private static final Pattern NAME = Pattern.compile("`([A-Za-z0-9]+)\\.([A-Za-z0-9]+|\\*)`");
@@ -19,7 +19,7 @@ final class KnownSkips {
   private KnownSkips() {}
 
   static KnownSkips read() throws IOException {
-    Path document = Path.of("..", "docs", "conformance.md");
+    Path document = Path.of("..", "docs", "evaluate", "conformance.md");
     String text = Files.readString(document);
     int start = text.indexOf(SECTION);
     if (start < 0) {

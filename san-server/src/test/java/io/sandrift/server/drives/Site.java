@@ -142,7 +142,7 @@ final class Site {
 
   /**
    * Whether a rotten block may be served. After a crash, a block that was written shortly before
-   * may lack its checksum, or be believed against it; docs/checksums.md says so.
+   * may lack its checksum, or be believed against it; docs/explanations/checksums.md says so.
    */
   Excuse excuse() {
     noteMap(map());

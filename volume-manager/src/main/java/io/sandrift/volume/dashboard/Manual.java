@@ -5,7 +5,10 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The manual, which the build copies beside the dashboard. For all threads. */
+/**
+ * The manual, which the build copies beside the dashboard. All pages are in one folder there, so an
+ * address names only the page. For all threads.
+ */
 public final class Manual {
 
   /** Its table of alerts links each to its procedure. */
@@ -32,6 +35,6 @@ public final class Manual {
     String link = row.find() ? row.group(1) : "#alerts";
     return "/#/manual/"
         + (link.startsWith("#") ? "operating" : "")
-        + link.replace(".md", "").replace("#", "/");
+        + link.replaceAll("^.*/|\\.md", "").replace("#", "/");
   }
 }

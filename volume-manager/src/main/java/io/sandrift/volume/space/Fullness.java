@@ -10,7 +10,7 @@ package io.sandrift.volume.space;
 public record Fullness(long capacityBytes, long storedBytes, long trashBytes) {
   public static final Fullness NONE = new Fullness(0, 0);
 
-  /** What begins above each share of the capacity. docs/disks.md has the same table. */
+  /** What begins above each share of the capacity. docs/tasks/disks.md has the same table. */
   public enum Level {
     /** A warning opens. The disk gives copies to emptier ones, and gets none for speed. */
     FILLING(85),

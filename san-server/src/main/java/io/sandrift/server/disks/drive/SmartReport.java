@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
- * Judges the output of {@code smartctl --json}. Pure. docs/disks.md has the same limits.
+ * Judges the output of {@code smartctl --json}. Pure. docs/tasks/disks.md has the same limits.
  *
  * <p>ATA attributes go by their names, since makers give one number different meanings, and
  * smartmontools' drivedb.h then renames it.

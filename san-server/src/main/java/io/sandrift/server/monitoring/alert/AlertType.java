@@ -3,7 +3,7 @@ package io.sandrift.server.monitoring.alert;
 import java.time.Duration;
 
 /**
- * The alerts that servers raise. Each needs a row in docs/operating.md, and a rule in
+ * The alerts that servers raise. Each needs a row in docs/troubleshooting/operating.md, and a rule in
  * observability/alerts.yaml that passes it on; tests check both.
  */
 public enum AlertType {

@@ -43,7 +43,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks the admin API's guarantees in docs/security.md. */
+/** Checks the admin API's guarantees in docs/tasks/security.md. */
 @Tag("security")
 @Timeout(120)
 @Tag("gate")

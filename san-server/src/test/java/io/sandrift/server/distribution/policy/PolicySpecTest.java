@@ -119,7 +119,7 @@ class PolicySpecTest {
 
   @Test
   void theReferencePageListsAllParametersAsDeclared() throws Exception {
-    String page = Files.readString(Path.of("..", "docs", "policy-parameters.md"));
+    String page = Files.readString(Path.of("..", "docs", "reference", "policy-parameters.md"));
     for (PolicyKind kind : PolicyCatalog.kinds()) {
       for (PolicyParameter each : kind.parameters()) {
         assertThat(page)

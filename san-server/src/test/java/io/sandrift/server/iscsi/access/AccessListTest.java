@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What docs/security.md promises of access lists. */
+/** What docs/tasks/security.md promises of access lists. */
 @Tag("security")
 class AccessListTest {
 

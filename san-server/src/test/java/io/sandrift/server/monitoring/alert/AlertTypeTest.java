@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** With {@code -Dsandrift.write-pages=true}, this writes the columns that it checks. */
 class AlertTypeTest {
-  private static final Path PAGE = Path.of("../docs/operating.md");
+  private static final Path PAGE = Path.of("../docs/troubleshooting/operating.md");
   private static final Pattern ROW =
       Pattern.compile("(?m)^(\\| \\[`(\\w+)`]\\S+) \\|[^|]*\\|[^|]*\\|");
   private static final Map<String, AlertType> TYPES =

@@ -1,5 +1,5 @@
 /**
- * The format of backups at a target, as docs/backup-format.md describes it: objects, the tree of
+ * The format of backups at a target, as docs/reference/backup-format.md describes it: objects, the tree of
  * index pages, and roots.
  *
  * <p>Called by transfers and collection, on any thread. It reaches a target only through {@link

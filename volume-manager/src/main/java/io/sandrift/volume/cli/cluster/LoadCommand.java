@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
     description = {
       "Show the load of the system: every server's pressure, and what makes it up.",
       "",
-      "A pressure of 0 is an idle server, 1 a saturated one, on any hardware. docs/load.md says how"
+      "A pressure of 0 is an idle server, 1 a saturated one, on any hardware. docs/explanations/load.md says how"
           + " it is computed."
     },
     footer = {

@@ -7,7 +7,7 @@ import { link, loading, notFound, small, soft } from "../ui/widgets.js";
 
 const INLINE = /(`[^`]+`|!?\[[^\]]*\]\([^)]+\)|\*\*.+?\*\*|\*\w[^*]*\*)/;
 const BLOCK = /^```[^]*?^```|^#.*|^ {4}.*(?:\n+ {4}.*)*|^.+(?:\n(?!- |\d+\. ).+)*/gm;
-const PAGE = /^(?:(?:\.\.\/|docs\/|contributing\/)?(?!CONTRIBUTING)([\w-]+)\.md)?(?:#([\w-]+))?$/;
+const PAGE = /^(?!.*(?:CONTRIBUTING|decisions\/|deploy\/))(?:(?:[\w.]+\/)*([\w-]+)\.md)?(?:#([\w-]+))?$/;
 
 const anchorOf = (heading) => heading.toLowerCase().replace(/[^\w -]/g, "").replaceAll(" ", "-");
 
@@ -24,7 +24,7 @@ const inline = (text, page) =>
     if (part.startsWith("**")) return make("b", {}, inline(part.slice(2, -2), page));
     if (part.startsWith("*")) return make("i", {}, part.slice(1, -1));
     const [, words, target] = part.match(/\[([^]*)\]\((.*)\)/);
-    return part.startsWith("!") ? make("img", { src: `manual/${target}`, alt: words }) : reference(inline(words, page), target, page);
+    return part.startsWith("!") ? make("img", { src: `manual/${target.split("/").at(-1)}`, alt: words }) : reference(inline(words, page), target, page);
   });
 
 function table(text, page) {
