@@ -48,6 +48,8 @@ final class Handover {
 
   private static final Duration NEWS_LIMIT = Duration.ofSeconds(3);
 
+  private static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(1);
+
   /** Delay before a failed move is retried automatically. */
   private static final Duration PAUSE = Duration.ofSeconds(5);
 
@@ -205,6 +207,7 @@ final class Handover {
     Session session = move.session();
     line(move).log("session {} is asked to log in again", session.identity().id());
     askForLogout(session);
+    move.check().ifPresent(check -> watchSamples(move, check));
     thread.after(
         limits.logout().plus(limits.arrival()),
         () -> {
@@ -223,6 +226,21 @@ final class Handover {
                       + limits.logout().plus(limits.arrival()).toSeconds()
                       + " s"));
         });
+  }
+
+  /**
+   * Ends a move whose session shows up in another server's sample. A busy server may have missed the
+   * announcement of the move, and then doesn't report the arrival. Without this, a later login at
+   * the destination would count as the move's success.
+   */
+  private void watchSamples(Move move, MoveCheck check) {
+    if (moves.containsValue(move)) {
+      check
+          .foundElsewhere(environment.load())
+          .ifPresentOrElse(
+              server -> arrived(move.session().identity().id(), server),
+              () -> thread.after(SAMPLE_INTERVAL, () -> watchSamples(move, check)));
+    }
   }
 
   /** Handles a session's arrival on any server. It may be a session that this server is moving. */

@@ -1,6 +1,7 @@
 package io.sandrift.server.distribution;
 
 import io.sandrift.load.task.Worker;
+import io.sandrift.load.view.SystemLoad;
 import io.sandrift.server.distribution.policy.MoveCheck;
 import io.sandrift.server.distribution.policy.MoveGain;
 import java.time.Clock;
@@ -29,7 +30,11 @@ final class MoveGains {
 
   /** Follows a session that has arrived, and completes its move's entry when the gain is known. */
   void follow(Assignment entry, MoveCheck check) {
-    Optional<MoveGain> gain = check.observe(environment.load());
+    SystemLoad load = environment.load();
+    if (check.foundElsewhere(load).isPresent()) {
+      return;
+    }
+    Optional<MoveGain> gain = check.observe(load);
     if (gain.isPresent()) {
       log.renumber(entry, gain.get().addedTo(entry.numbers()));
     } else if (!check.isOverdue(clock.instant())) {

@@ -4,7 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.pressure.Pressure;
+import io.sandrift.load.sample.Sample;
+import io.sandrift.load.sample.Samples;
+import io.sandrift.load.sample.SessionLoad;
 import io.sandrift.load.task.Worker;
+import io.sandrift.load.view.Liveness;
+import io.sandrift.load.view.ServerLoad;
+import io.sandrift.load.view.SystemLoad;
+import io.sandrift.server.distribution.policy.MoveGain;
 import io.sandrift.server.net.peer.PeerRpc;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
@@ -12,8 +20,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -39,9 +50,10 @@ class HandoverTest {
   private final ScriptedPeers peers = new ScriptedPeers();
   private final AssignmentLog log = new AssignmentLog(100);
   private final List<SessionOfTest> sessions = new ArrayList<>();
+  private final Alone environment = new Alone(B, C);
   private final Handover handover =
       new Handover(
-          new Alone(B, C),
+          environment,
           new PeerRpc(peers, thread.eventLoop()),
           new Worker(thread.eventLoop()),
           LIMITS,
@@ -148,6 +160,72 @@ class HandoverTest {
     assertThat(log.newest(session.id(), 1))
         .extracting(Assignment::kind)
         .containsExactly(Assignment.Kind.MOVE_FAILED);
+  }
+
+  @Test
+  void aSessionThatWentElsewhereUnreportedWasNotMovedThoughItReachesTheDestinationLater() {
+    SessionOfTest session = session();
+    sampled(session, SELF, 0, 10);
+    CompletableFuture<DistributionMessages.Moved> outcome = move(session, B);
+
+    sampled(session, C, 11, 12);
+    handover.arrived(session.id(), B);
+
+    assertThat(ended(outcome).detail()).contains("arrived at server-c instead");
+  }
+
+  @Test
+  void aMoveIsCreditedWithWhatItsSessionGetsAtTheDestination() {
+    SessionOfTest session = movedToB();
+
+    IntStream.range(20, 23).forEach(second -> sampled(session, B, 11, second));
+
+    assertThat(gainOf(session)).isPresent();
+  }
+
+  @Test
+  void aMoveHasNoGainIfItsSessionLeavesTheDestinationAndReturns() {
+    SessionOfTest session = movedToB();
+
+    sampled(session, C, 12, 13);
+    IntStream.range(20, 23).forEach(second -> sampled(session, B, 14, second));
+
+    assertThat(gainOf(session)).isEmpty();
+  }
+
+  private SessionOfTest movedToB() {
+    SessionOfTest session = session();
+    sampled(session, SELF, 0, 10);
+    move(session, B);
+    pass(Duration.ofSeconds(1));
+    handover.arrived(session.id(), B);
+    return session;
+  }
+
+  private Optional<MoveGain> gainOf(SessionOfTest session) {
+    return MoveGain.in(log.newest(session.id(), 1).get(0).numbers());
+  }
+
+  /** Shows a busy session in one server's sample for a second. The times are seconds after noon. */
+  private void sampled(SessionOfTest session, ServerId server, int since, int now) {
+    SessionLoad busy =
+        new SessionLoad(
+            session.id(), "host", "gold", Samples.NOON.plusSeconds(since), 100, 1e6, 1, Map.of());
+    Sample sample = Samples.with(Samples.deep(server.value(), now, 1), List.of(), List.of(busy));
+    environment.load =
+        SystemLoad.of(
+            sample.takenAt(),
+            List.of(
+                new ServerLoad(
+                    server,
+                    Liveness.ALIVE,
+                    false,
+                    Set.of(),
+                    sample,
+                    Pressure.NONE,
+                    0,
+                    sample.takenAt())));
+    pass(Duration.ofSeconds(1));
   }
 
   @Test

@@ -62,6 +62,21 @@ public final class MoveCheck {
             new MoveGain(MoveGain.Service.of(List.of(before)), MoveGain.Service.of(after)));
   }
 
+  /**
+   * The server other than the destination at which the session has logged in since the check began,
+   * if a sample shows one. What the session gets after that is not this move's gain.
+   */
+  public Optional<ServerId> foundElsewhere(SystemLoad load) {
+    for (ServerId server : load.servers().keySet()) {
+      Sample sample = server.equals(to) ? null : sample(load, server);
+      SessionLoad there = sample == null ? null : find(sample, before.session());
+      if (there != null && there.since().isAfter(before.since())) {
+        return Optional.of(server);
+      }
+    }
+    return Optional.empty();
+  }
+
   /** Whether it is too late to learn the gain. */
   public boolean isOverdue(Instant now) {
     return now.isAfter(began.plus(LIMIT));
