@@ -157,7 +157,7 @@ class AdminApiIT {
       // iSCSI carries no trace, so this server takes it from the reservation.
       awaitTraced(cluster.server(2), trace, "is expected here", "logged in to");
       awaitSaid(trace, "session", "show", id);
-      awaitSaid(trace, "audit", "--action", "move");
+      awaitSaid(trace, "audit", "--action", "move", "-o", "wide");
     }
   }
 
@@ -206,7 +206,7 @@ class AdminApiIT {
               });
     }
     awaitSaid(
-        "Set the policy of a service class (audited)", "audit", "--user", "local", "--since", "1h");
+        "Set the policy of a service class (audited)", "audit", "--user", "local", "--since", "1h", "-o", "wide");
     assertThat(json(cluster.server(1), "/v1/audit?user=nobody").path("entries")).isEmpty();
   }
 

@@ -88,7 +88,7 @@ class RedundancyCommandsIT {
     eventually("cluster status", "server-3 +down");
     assertThat(run(3, "server drain server-3")).contains("isn't running");
     eventually("audit --kind server", "server-3 was (stopped|lost)");
-    assertThat(run(0, "audit"))
+    assertThat(run(0, "audit -o wide"))
         .containsOnlyOnce("server-3 was")
         .contains("server-3 isn't running, and keeps");
     assertThat(run(4, "server remove server-3")).contains("all the data of lone;");

@@ -11,10 +11,16 @@ import java.util.Set;
 /** Rows in aligned columns. A cell's text can't break out of its line. Used by one thread. */
 public final class TextTable {
 
+  /** The width within which commands print, unless the user asks for {@code -o wide}. */
+  public static final int MAX_WIDTH = 100;
+
+  private static final int MIN_WRAPPED_WIDTH = 30;
+
   private final List<List<String>> rows = new ArrayList<>();
   private final Set<Integer> hidden = new HashSet<>();
   private final int columns;
   private final boolean headed;
+  private boolean wraps;
 
   private TextTable(int columns, boolean headed) {
     this.columns = columns;
@@ -48,8 +54,15 @@ public final class TextTable {
     return this;
   }
 
-  /** Shows all columns. */
+  /** Continues a long last cell on further lines, unless {@link #wide} is called later. */
+  public TextTable wrapLastColumn() {
+    wraps = true;
+    return this;
+  }
+
+  /** Shows all columns, and each row on one line. */
   public TextTable wide() {
+    wraps = false;
     hidden.clear();
     return this;
   }
@@ -69,13 +82,19 @@ public final class TextTable {
     }
     for (List<String> row : rows) {
       StringBuilder line = new StringBuilder();
-      for (int column = 0; column < columns; column++) {
+      for (int column = 0; column < columns - 1; column++) {
         if (!hidden.contains(column)) {
           line.append(row.get(column));
           line.append(" ".repeat(widths[column] - row.get(column).length() + 2));
         }
       }
-      out.println(line.toString().stripTrailing());
+      String last = hidden.contains(columns - 1) ? "" : row.get(columns - 1);
+      int width = Math.max(MIN_WRAPPED_WIDTH, MAX_WIDTH - line.length());
+      String start = line.toString();
+      for (String part : wraps ? Sentences.wrap(last, width) : List.of(last)) {
+        out.println((start + part).stripTrailing());
+        start = " ".repeat(start.length());
+      }
     }
     out.flush();
   }

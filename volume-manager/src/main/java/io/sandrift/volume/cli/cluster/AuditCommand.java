@@ -97,8 +97,11 @@ public final class AuditCommand implements Runnable {
     }
   }
 
-  private static TextTable table(JsonNode audit) {
-    TextTable table = TextTable.headed("AT", "USER", "FROM", "SERVER", "OUTCOME", "TRACE", "WHAT");
+  static TextTable table(JsonNode audit) {
+    TextTable table =
+        TextTable.headed("AT", "USER", "FROM", "SERVER", "OUTCOME", "TRACE", "WHAT")
+            .onlyIfWide("FROM", "SERVER", "TRACE")
+            .wrapLastColumn();
     for (JsonNode entry : audit.path("entries")) {
       table.row(
           PeriodOptions.shown(Instant.parse(entry.path("at").asText())),

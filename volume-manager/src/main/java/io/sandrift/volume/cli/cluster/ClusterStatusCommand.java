@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
+import io.sandrift.volume.cli.Sentences;
 import io.sandrift.volume.cli.Terminal;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.text.Visible;
@@ -34,7 +35,6 @@ import picocli.CommandLine.Option;
     })
 public final class ClusterStatusCommand implements Runnable {
 
-  private static final int TERMINAL_COLUMNS = 100;
 
   /** The API lists this among a server's roles. */
   private static final String DRAINING = "draining";
@@ -62,7 +62,7 @@ public final class ClusterStatusCommand implements Runnable {
   private void printHealth(JsonNode cluster) {
     PrintWriter out = shared.out();
     // Scripts search for whole sentences, so these are wrapped only at a terminal.
-    int width = Terminal.console().isPresent() ? TERMINAL_COLUMNS : Integer.MAX_VALUE;
+    int width = Terminal.console().isPresent() ? TextTable.MAX_WIDTH : Integer.MAX_VALUE;
     health(cluster, shared.isWide())
         .forEach(line -> Sentences.wrap(line, width).forEach(out::println));
     out.println();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.sandrift.volume.cli.Sentences;
 import io.sandrift.volume.cli.TextTable;
 import java.io.IOException;
 import java.io.PrintWriter;

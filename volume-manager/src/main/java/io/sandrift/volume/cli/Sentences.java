@@ -1,4 +1,4 @@
-package io.sandrift.volume.cli.cluster;
+package io.sandrift.volume.cli;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Wraps long sentences. */
-final class Sentences {
+public final class Sentences {
 
   /** A word with the spaces before it. A quoted command is one word, so that it can be copied. */
   private static final Pattern WORD = Pattern.compile(" *(\\(?'sandrift [^']*'\\S*|\\S+)");
@@ -16,7 +16,7 @@ final class Sentences {
   private Sentences() {}
 
   /** The text in lines of at most {@code width} characters, unless a word is longer. */
-  static List<String> wrap(String text, int width) {
+  public static List<String> wrap(String text, int width) {
     List<String> lines = new ArrayList<>();
     StringBuilder line = new StringBuilder();
     for (Matcher word = WORD.matcher(text); word.find(); ) {
