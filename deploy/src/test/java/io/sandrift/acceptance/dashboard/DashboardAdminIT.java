@@ -13,6 +13,7 @@ import io.sandrift.load.json.Json;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -103,6 +104,40 @@ class DashboardAdminIT {
     } finally {
       browser.script("sessionStorage.clear(); location.reload()");
     }
+  }
+
+  @Test
+  void onlyTheTickedVolumesAreSnapshottedLabelledAndProtected() throws Exception {
+    for (String name : List.of("tick-a", "tick-b", "tick-not")) {
+      run("volume create " + name + " --size 1MiB");
+    }
+    dashboard.open("/volumes?search=tick-");
+    dashboard.awaitCount("td.select", 3);
+    browser.click("th.select input");
+    dashboard.awaitText(".selection", "3 volumes selected");
+    browser.click("[aria-label='Select tick-not']");
+    dashboard.awaitText(".selection", "2 volumes selected");
+
+    dashboard.act("snapshot-several", "name=both");
+    dashboard.act("label-several", "key=tier", "value=gold");
+    assertThat(dashboard.act("protect-several").outcome()).contains("2 of 2 volumes");
+
+    for (String list : List.of("snapshot list", "volume list -l tier=gold")) {
+      assertThat(run(list)).contains("tick-a", "tick-b").doesNotContain("tick-not");
+    }
+    assertThat(run("volume show tick-b -o json")).containsPattern("\"protected\" ?: true");
+  }
+
+  @Test
+  void aServersPageShowsItsMemoryLogAndSettings() throws Exception {
+    dashboard.open("/servers/server-1");
+    dashboard.awaitText("#page", "Java heap");
+
+    dashboard.open("/servers/server-1/log?search=registered");
+    dashboard.awaitText(".log", "Registered as /sandrift/servers/server-1");
+
+    dashboard.open("/servers/server-1/settings?search=server.id");
+    dashboard.awaitText("#page tbody", "server-1");
   }
 
   @Test

@@ -12,6 +12,10 @@ import io.sandrift.client.InitiatorOptions;
 import io.sandrift.load.json.Json;
 import io.sandrift.server.admin.http.Tokens;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -120,8 +124,39 @@ class SupportBundleIT {
             .contains("\"server.id\" : \"" + server);
         assertThat(files.get("servers/" + server + "/system.json"))
             .contains("version", "-Dsome.key=(hidden)");
+        String path = "/v1/servers/" + server;
+        assertThat(cluster.get(cluster.server(1), path + "/log"))
+            .contains("Registered as /sandrift/servers/" + server)
+            .doesNotContain("planted", backupKey, token);
+        assertThat(cluster.get(cluster.server(1), path + "/settings"))
+            .containsPattern("\"server.id\" ?: ?\"" + server)
+            .doesNotContain("planted");
       }
     }
+  }
+
+  @Test
+  void onlyAnAdminReadsAServersLogAndSettings() throws Exception {
+    try (RunningCluster cluster = RunningCluster.start(1, directory)) {
+      String token =
+          Json.MAPPER
+              .readTree(run(cluster, "user create bob --role operator -o json"))
+              .path("token")
+              .asText();
+
+      assertThat(status(cluster, token, "log")).isEqualTo(403);
+      assertThat(status(cluster, token, "settings")).isEqualTo(403);
+      assertThat(status(cluster, token, "usage")).isEqualTo(200);
+    }
+  }
+
+  private static int status(RunningCluster cluster, String token, String part) throws Exception {
+    URI uri = URI.create("http://" + cluster.liveAdmin() + "/v1/servers/server-1/" + part);
+    return HttpClient.newHttpClient()
+        .send(
+            HttpRequest.newBuilder(uri).header("Authorization", "Bearer " + token).build(),
+            HttpResponse.BodyHandlers.discarding())
+        .statusCode();
   }
 
   private static String run(RunningCluster cluster, String command) {

@@ -29,6 +29,7 @@ import io.sandrift.server.admin.monitoring.HealthResource;
 import io.sandrift.server.admin.monitoring.LoadResource;
 import io.sandrift.server.admin.monitoring.LossResource;
 import io.sandrift.server.admin.monitoring.MetricsResource;
+import io.sandrift.server.admin.monitoring.ServerReportResource;
 import io.sandrift.server.admin.monitoring.SupportResource;
 import io.sandrift.server.admin.monitoring.TrendsResource;
 import io.sandrift.server.admin.notify.ChannelsResource;
@@ -462,6 +463,7 @@ final class AdminResources {
         new AlertsResource(history.alerts()),
         new ChannelsResource(reporting.notifications(), link, storage.self(), clock),
         new SilencesResource(reporting.notifications().tables(), link, clock),
+        new ServerReportResource(reporting.report(), status::members, questions),
         new SupportResource(reporting.report(), status::members, questions, link, clock));
   }
 

@@ -13,7 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** Reads figures about the process and its machine. */
-final class Machine {
+public final class Machine {
 
   private static final long BITS_PER_MEGABIT = 1_000_000;
   private static final Path INTERFACES = Path.of("/sys/class/net");
@@ -57,7 +57,7 @@ final class Machine {
   }
 
   /** Memory of direct buffers in bytes. */
-  static long directBytes() {
+  public static long directBytes() {
     long bytes = 0;
     for (BufferPoolMXBean pool : ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class)) {
       if (pool.getName().equals("direct")) {

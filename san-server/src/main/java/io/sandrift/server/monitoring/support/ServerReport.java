@@ -7,6 +7,7 @@ import io.sandrift.load.fault.Fault;
 import io.sandrift.load.fault.FaultHandler;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.monitoring.metrics.Machine;
 import io.sandrift.volume.text.Words;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryUsage;
@@ -20,7 +21,7 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** This server's files of a support bundle. Safe for all threads. */
+/** This server's files of a support bundle, and the parts that the dashboard shows. Safe for all threads. */
 public final class ServerReport {
   private static final int MOST_FRAMES = 64;
   private static final int MAX_FAULT_CHARACTERS = 8 << 10;
@@ -62,17 +63,38 @@ public final class ServerReport {
     Redaction hidden = redaction.get();
     return Json.MAPPER
         .createObjectNode()
-        .put("settings.json", hidden.json(Json.MAPPER.valueToTree(settings)).toPrettyString())
+        .put("settings.json", settings().toPrettyString())
         .put("system.json", hidden.json(system()).toPrettyString())
-        .put("log.txt", hidden.text(log.tail(mostLogCharacters)))
+        .put("log.txt", log(mostLogCharacters))
         .put("internal-errors.txt", hidden.text(faults()))
         .put("threads.txt", hidden.text(threads()));
+  }
+
+  /** The values in force by key, without secrets. */
+  public JsonNode settings() {
+    return redaction.get().json(Json.MAPPER.valueToTree(settings));
+  }
+
+  /** The end of the log, without secrets. */
+  public String log(int maxCharacters) {
+    return redaction.get().text(log.tail(maxCharacters));
+  }
+
+  /** The memory that this process uses, and the load of its machine. */
+  public static ObjectNode usage() {
+    MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
+    return Json.MAPPER
+        .createObjectNode()
+        .put("processors", Runtime.getRuntime().availableProcessors())
+        .put("loadAverage", ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage())
+        .put("heapUsedBytes", heap.getUsed())
+        .put("heapMaxBytes", heap.getMax())
+        .put("directBytes", Machine.directBytes());
   }
 
   /** Leaves out the environment and the values of system properties, where passwords are usual. */
   private static JsonNode system() {
     RuntimeMXBean runtime = ManagementFactory.getRuntimeMXBean();
-    MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
     ObjectNode view =
         Json.MAPPER
             .createObjectNode()
@@ -82,11 +104,8 @@ public final class ServerReport {
                     ServerReport.class.getPackage().getImplementationVersion(), "development"))
             .put("now", Instant.now().toString())
             .put("timeZone", ZoneId.systemDefault().toString())
-            .put("uptimeSeconds", runtime.getUptime() / 1000)
-            .put("processors", Runtime.getRuntime().availableProcessors())
-            .put("loadAverage", ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage())
-            .put("heapUsedBytes", heap.getUsed())
-            .put("heapMaxBytes", heap.getMax());
+            .put("uptimeSeconds", runtime.getUptime() / 1000);
+    view.setAll(usage());
     PROPERTIES.forEach(name -> view.put(name, System.getProperty(name)));
     ArrayNode options = view.putArray("javaOptions");
     for (String option : runtime.getInputArguments()) {

@@ -19,7 +19,10 @@ public enum Feature {
   SIDES(7),
 
   /** Copies are compared by the checksum that combines CRC32C and CRC32. */
-  COMBINED_CHECKSUMS(8);
+  COMBINED_CHECKSUMS(8),
+
+  /** A server tells others its memory use, its settings or its log, each by itself. */
+  SERVER_REPORTS(8);
 
   /** Released servers look for these, beside the versions. */
   private static final List<String> NAMED_ABILITIES =

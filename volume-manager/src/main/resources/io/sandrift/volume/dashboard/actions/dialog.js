@@ -2,7 +2,7 @@
 //
 //   action   { id, label, role, isDangerous, open(subject) -> form }
 //   form     { title, submit, fields, plan(values) -> plan }
-//   plan     { numbers: [[name, now, after]], notes, warnings, detail, command, obstacle, run() -> outcome }
+//   plan     { numbers: [[name, now, after]], notes, warnings, detail, command or commands, obstacle, run() -> outcome }
 //   outcome  { text, tone, numbers: [[name, before, now]], notes, warnings, live() -> nodes, next: link, leaveTo }
 //
 // The functions but `live` may be async, and throw what the user is to read. `plan` changes nothing and is called
@@ -124,8 +124,8 @@ function effects({ numbers, notes, warnings }, ...titles) {
   ];
 }
 
-const commandBox = ({ command }) =>
-  command && make("div", { id: "command" }, small("The same on the command line"), copyable(commandLine(command)));
+const commandBox = ({ command, commands = command && [command] }) =>
+  commands && make("div", { id: "command" }, small("The same on the command line"), copyable(commands.map(commandLine).join("\n")));
 
 function setRunning(state, isRunning) {
   state.isRunning = at("form").inert = isRunning;

@@ -9,16 +9,18 @@ import { getVolume } from "./volumes.js";
 const pathOf = (name) => `/v1/snapshots/${name}`;
 const forceField = () => checkField("force", "Force: cut off hosts that have it mounted");
 
+/** A name for a snapshot that is taken now. */
+export const timeStamp = () => new Date().toISOString().slice(0, 19).replace(/[-:]/g, "").replace("T", "-");
+
 export const takeSnapshot = {
   id: "take",
   label: "Take snapshot",
   role: "operator",
   async open(volume) {
     const { snapshots } = await getVolume(volume);
-    const stamp = new Date().toISOString().slice(0, 19).replace(/[-:]/g, "").replace("T", "-");
     return {
       title: `Take a snapshot of ${volume}`,
-      fields: [textField("name", "Name", { value: stamp })],
+      fields: [textField("name", "Name", { value: timeStamp() })],
       plan: ({ name }) => ({
         numbers: [["Snapshots", snapshots, snapshots + 1]],
         notes: [

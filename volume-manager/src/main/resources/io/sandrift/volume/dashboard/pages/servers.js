@@ -9,6 +9,7 @@ import {
   undrainServer,
 } from "../actions/servers.js";
 import { readCapacity, readCluster, readServers, serverIds } from "../data/cluster.js";
+import { hasRole } from "../data/connection.js";
 import { IDLE_PRESSURE, loadPoints, throughputOf } from "../data/load.js";
 import { errorOf, read } from "../data/queries.js";
 import { capacityFigures, usedCell } from "../parts/capacity.js";
@@ -28,6 +29,7 @@ import {
   gauge,
   link,
   loading,
+  meter,
   notFound,
   notice,
   pageHead,
@@ -35,7 +37,9 @@ import {
   row,
   serverLink,
   soft,
+  tabs,
 } from "../ui/widgets.js";
+import { logTab, settingsTab } from "./server-report.js";
 
 const CHART_SECONDS = 300;
 
@@ -147,6 +151,25 @@ function lossPanel(id) {
   );
 }
 
+function usagePanel({ id, load }) {
+  const path = `/v1/servers/${id}/usage`;
+  const usage = read(path);
+  const title = "Memory and processors";
+  if (errorOf(path)) return panel(title, null, notice("warn", "Not known at the moment."));
+  if (!usage) return panel(title, null, loading());
+  const { heapUsedBytes, heapMaxBytes, directBytes, processors, loadAverage } = usage;
+  return panel(
+    title,
+    link("#/manual/operating/memory", "Sizing"),
+    facts({
+      "Java heap": box("with-meter", `${size(heapUsedBytes)} of ${size(heapMaxBytes)}`, meter(heapUsedBytes / heapMaxBytes, "Java heap")),
+      "Direct memory": size(directBytes),
+      Processors: `this server uses ${percent(load.cpu ?? 0)} of ${processors}`,
+      "Load average": loadAverage >= 0 && loadAverage.toFixed(2),
+    }),
+  );
+}
+
 function detailsPanel({ id, portals, admin, peer, zone, version, started }) {
   return panel(
     "Details",
@@ -163,15 +186,19 @@ function detailsPanel({ id, portals, admin, peer, zone, version, started }) {
   );
 }
 
-export function serverPage(id) {
+export function serverPage(id, tab = "") {
   const servers = readServers();
   if (!servers) return loading();
   const server = servers.find((each) => each.id === id);
   if (!server) return notFound(`There is no server ${id}.`, link("#/servers", "See all servers"));
   const head = pageHead(id, { parent: link("#/servers", "Servers"), badges: badges(server), actions: buttons(server) });
   if (!server.load) return [head, activity(server), detailsPanel(server)];
+  const parts = hasRole("admin") && tabs(`#/servers/${id}`, { "": "Summary", log: "Log", settings: "Settings" }, tab);
+  if (parts && tab === "log") return [head, parts, logTab(id)];
+  if (parts && tab === "settings") return [head, parts, settingsTab(id)];
   return [
     head,
+    parts,
     figures(...capacityFigures(readCapacity()?.servers.find((each) => each.id === id))),
     box(
       "columns",
@@ -179,6 +206,7 @@ export function serverPage(id) {
       partsChart(loadPoints(CHART_SECONDS), id),
       stopPanel(id),
       lossPanel(id),
+      usagePanel(server),
       detailsPanel(server),
     ),
     disksPanel(id),

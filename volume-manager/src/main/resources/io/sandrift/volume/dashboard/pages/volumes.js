@@ -1,14 +1,16 @@
 // The list of volumes. The server searches, sorts and cuts it into pages.
 import { actionButton } from "../actions/dialog.js";
+import { labelSeveral, protectSeveral, snapshotSeveral } from "../actions/several.js";
 import { createVolume } from "../actions/volumes.js";
 import { withQuery } from "../data/api.js";
 import { classNames, readCluster, readPolicies, serverIds, usedBytesOf } from "../data/cluster.js";
-import { isNotFound, read } from "../data/queries.js";
+import { hasRole } from "../data/connection.js";
+import { isNotFound, read, redraw } from "../data/queries.js";
 import { route } from "../data/route.js";
 import { labelLinks, limitMeter, volumeBadges } from "../parts/volumes.js";
 import { colourOf } from "../ui/colours.js";
 import { box, make } from "../ui/dom.js";
-import { count, rate, setRate, size } from "../ui/format.js";
+import { count, many, rate, setRate, size } from "../ui/format.js";
 import { asChoices, column, filter, numberColumn, pager, pageWindow, searchBox, table } from "../ui/table.js";
 import { empty, link, pageHead, row, small, volumeLink } from "../ui/widgets.js";
 
@@ -57,12 +59,35 @@ const COLUMNS = [
 
 const LABELS = column("Labels", labelLinks, { kind: "wide" });
 
+/** The names of the ticked volumes. Only volumes that the list shows stay selected. */
+let selected = new Set();
+
+function tickBox(label, names) {
+  function onchange({ target }) {
+    for (const name of names) selected[target.checked ? "add" : "delete"](name);
+    redraw();
+  }
+  return make("input", { type: "checkbox", "aria-label": label, checked: names.every((name) => selected.has(name)), onchange });
+}
+
+const selectColumn = (shown) => column(tickBox("Select all", shown), ({ name }) => tickBox(`Select ${name}`, [name]), { kind: "select" });
+
+const selectionBar = (names) =>
+  row(
+    small(names.length > 0 ? `${many(names.length, "volume")} selected` : "Tick volumes to act on several at once."),
+    names.length > 0 && [snapshotSeveral, labelSeveral, protectSeveral].map((action) => actionButton(action, names)),
+  );
+
 export function volumesPage() {
   const { search, state, server, label, class: serviceClass, sort = "name" } = route().query;
   const filters = { search, state, server, label, class: serviceClass };
   const list = read(withQuery("/v1/volumes", { ...filters, sort, ...pageWindow() }), ["volumes", "maps", "sessions"], {
     slot: "volumes",
   });
+  const shown = list?.volumes.map((volume) => volume.name) ?? [];
+  selected = new Set(shown.filter((name) => selected.has(name)));
+  const maySelect = hasRole("operator") && shown.length > 1;
+  const columns = [maySelect && selectColumn(shown), ...COLUMNS, list?.volumes.some(labelLinks) && LABELS];
   const cluster = readCluster();
   const states = Object.keys(cluster?.volumeCounts ?? {}).filter((state) => state !== "unconfirmed");
   const none = Object.values(filters).some(Boolean)
@@ -80,9 +105,8 @@ export function volumesPage() {
         filter("server", "Server", { "": "Any server", ...asChoices(serverIds()) }),
         label && filter("label", "Label", { "": "Any label", ...asChoices([label]) }),
       ),
-      isNotFound("volumes")
-        ? none
-        : table([...COLUMNS, list?.volumes.some(labelLinks) && LABELS], list?.volumes, { key: (volume) => volume.name, sorted: sort, none }),
+      maySelect && box("selection", selectionBar([...selected])),
+      isNotFound("volumes") ? none : table(columns, list?.volumes, { key: (volume) => volume.name, sorted: sort, none }),
       pager(list?.total),
     ),
   ];

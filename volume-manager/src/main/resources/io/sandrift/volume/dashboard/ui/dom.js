@@ -1,7 +1,7 @@
 // Makes elements, and updates the document to look like them. Text is never parsed as HTML.
 
 /** Set as properties, not as attributes. */
-const PROPERTIES = ["onclick", "oninput", "onchange", "onsubmit", "onkeydown", "onblur", "ontoggle", "spec"];
+const PROPERTIES = ["onclick", "oninput", "onchange", "onsubmit", "onkeydown", "onblur", "ontoggle", "checked", "spec"];
 
 export const at = (id) => document.getElementById(id);
 

@@ -1,0 +1,38 @@
+// A server's log and its settings in force. The server has removed the secrets.
+import { errorOf, isNotFound, read } from "../data/queries.js";
+import { route } from "../data/route.js";
+import { box, make } from "../ui/dom.js";
+import { column, searchBox, table } from "../ui/table.js";
+import { empty, link, loading, notice, soft } from "../ui/widgets.js";
+
+const LOG_SECONDS = 5;
+const MAX_ENTRIES = 300;
+
+const matches = (text) => text.toLowerCase().includes((route().query.search ?? "").toLowerCase());
+
+function part(path, seconds, label, draw) {
+  const answer = read(path, [], { seconds });
+  if (isNotFound(path)) return notice("warn", errorOf(path).message);
+  return box("panel", box("toolbar", searchBox(label)), answer ? draw(answer) : loading());
+}
+
+export const logTab = (id) =>
+  part(`/v1/servers/${id}/log`, LOG_SECONDS, "Search the log", ({ log }) => {
+    // The lines of a stack trace are indented, and belong to the entry above them.
+    const entries = log.trimEnd().split(/\n(?! )/).filter(matches).slice(-MAX_ENTRIES).reverse();
+    return [
+      soft("The latest entries, the newest first, with times in UTC. The machine's journal has the whole log."),
+      entries.length > 0 ? box("log", entries.map((entry) => make("pre", {}, entry))) : empty("No entry matches."),
+    ];
+  });
+
+const SETTING_COLUMNS = [
+  column("Setting", ([key]) => make("code", {}, key), { kind: "name" }),
+  column("Value in force", ([, value]) => value || "–", { kind: "text" }),
+];
+
+export const settingsTab = (id) =>
+  part(`/v1/servers/${id}/settings`, 60, "Search the settings", ({ settings }) => [
+    soft("The server read these when it started. See ", link("#/manual/settings", "what they mean"), ", and ", link("#/manual/configuration", "how to change one"), "."),
+    table(SETTING_COLUMNS, Object.entries(settings).filter((pair) => matches(pair.join(" "))), { key: ([key]) => key, none: empty("No setting matches.") }),
+  ]);
