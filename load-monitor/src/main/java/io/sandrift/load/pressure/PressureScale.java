@@ -3,7 +3,7 @@ package io.sandrift.load.pressure;
 import java.time.Duration;
 
 /**
- * The saturation thresholds of the resources that have no learned limit. docs/explanations/load.md explains the
+ * The saturation thresholds of the resources that have no learned limit. docs/contributing/rules.md explains the
  * defaults.
  *
  * @param latencyRatio the ratio of the 99th percentile to its unloaded value at which latency

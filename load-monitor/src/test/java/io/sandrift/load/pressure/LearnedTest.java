@@ -74,7 +74,7 @@ class LearnedTest {
     assertThat(learned.unloadedP99Micros()).isLessThanOrEqualTo(before * 1.5);
   }
 
-  /** The worked example of docs/explanations/load.md. */
+  /** The worked example of docs/contributing/rules.md. */
   @Test
   void theExampleOfTheDocumentationIsRight() {
     Learned learned = Learned.NOTHING;

@@ -19,7 +19,7 @@ class PressureFormulaTest {
     assertThat(FORMULA.of(Samples.idle("a")).value()).isZero();
   }
 
-  /** The worked example of docs/explanations/load.md. */
+  /** The worked example of docs/contributing/rules.md. */
   @Test
   void theWorkedExampleOfTheDocumentationIsRight() {
     Sample sample =

@@ -127,7 +127,7 @@ public final class DiskCounters implements AutoCloseable {
     if (compare(disk, read(mount), inZooKeeper(), inDataDirectory()) == Freshness.Age.OLD_CATALOG) {
       throw new IOException(
           "it is newer than the data directory and ZooKeeper, which were restored without it; bring"
-              + " the newer data directory back, or see 'Restoring a server' in the manual's page on disks");
+              + " the newer data directory back, or see 'Restoring a data directory' in the manual's page on recovery");
     }
   }
 

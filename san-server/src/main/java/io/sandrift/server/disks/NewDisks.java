@@ -92,7 +92,7 @@ final class NewDisks {
     if (Files.exists(DiskCounters.file(mount)) || hasExtents(mount)) {
       throw refusal(
           mount,
-          "is not in this server's list, but has its data. If the server was restored, see 'Restoring a server' in the manual's page on disks. If the disk was removed, its data are out of date"
+          "is not in this server's list, but has its data. If the server was restored, see 'Restoring a data directory' in the manual's page on recovery. If the disk was removed, its data are out of date"
               + wipe);
     }
   }
